@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
 import { filesOf, postFile, Uploader } from "./files_support.mjs";
+import { writeTemporary } from "./identity_provider.mjs";
 import { NatsServer, ready, RECOVERY, startMember } from "./nats.mjs";
 import { until } from "./providers.mjs";
 import { asking, startHub, syncer, temporaryDirectory } from "./support.mjs";
@@ -60,4 +61,24 @@ test("files and lists survive the loss of their object's hub, and a backup has t
   hubs.push(await startHub({ data }), await startMember(nats.url, { more: named }));
   await ready(hubs.at(-1));
   for (const restored of hubs.slice(-2)) await uploader.verify(filesOf(restored, ALBUM, "alice"));
+});
+
+test("a link works at each hub with its secret, and a hub without one says so", async (t) => {
+  const nats = await new NatsServer().start();
+  const more = ["--config", writeTemporary({ links: { secret: "the secret of the links in this cluster" } })];
+  const hubs = await Promise.all([{ more }, { more }, {}].map((options) => startMember(nats.url, options)));
+  const clients = hubs.map((hub) => syncer(hub, "alice"));
+  t.after(async () => {
+    await Promise.all(clients.map((client) => client.close()));
+    await Promise.all(hubs.map((hub) => hub.stop()));
+    await nats.kill();
+  });
+  await ready(...hubs);
+  const unsigned = await clients[2].create(ALBUM);
+  const album = await clients[0].subscribe(ALBUM);
+  const photo = await album.upload(Buffer.from("photo"));
+  const link = new URL(await album.fileUrl(photo));
+  link.port = new URL(hubs[1].url).port;
+  assert.equal(await (await fetch(link)).text(), "photo");
+  await assert.rejects(unsigned.fileUrl(photo), { code: 400, reason: "no_link_secret", message: /links\.secret/ });
 });

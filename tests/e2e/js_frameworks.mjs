@@ -110,6 +110,24 @@ for (const framework of ["vue", "svelte"]) {
       await lists("Pond");
     }));
 
+  test(`${framework}: useFileUrl follows the reference and the name, and a click saves the file`, () =>
+    withPage(framework, "Steps", async (page) => {
+      const object = await bob.create(unique(), { steps: [] }, { access: "open" });
+      const links = (pattern) => eventually(async () => pattern.test(await page.locator("a").getAttribute("href")), `a link like ${pattern}`);
+      await page.getByLabel("URL").fill(object.url);
+      await page.getByLabel("URL").blur();
+      for (const text of ["<p>first", "<p>second"]) {
+        object.value.plan = await object.upload(new Blob([text], { type: "text/html" }));
+        await links(new RegExp(`${object.value.plan.file}.*name=Ann$`));
+      }
+      await page.getByLabel("Name").fill("Plan; 2.html");
+      await links(/2\.html$/);
+      const [download] = await Promise.all([page.waitForEvent("download"), page.locator("a").click()]);
+      assert.deepEqual([download.suggestedFilename(), readFileSync(await download.path(), "utf8")], ["Plan; 2.html", "<p>second"]);
+      delete object.value.plan;
+      await links(/^null$/);
+    }));
+
   test(`${framework}: lists, component state, presence and undo follow a shared object`, () =>
     withPage(framework, "Steps", async (page) => {
       const steps = ["plan", "paint", "sand"].map((what) => ({ id: what, what, done: false }));

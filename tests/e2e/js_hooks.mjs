@@ -1,4 +1,4 @@
-// useObject, useValue and useList with a real hub. The three frameworks share this code; js_frameworks.mjs runs the other two.
+// useObject, useValue, useList and useFileUrl with a real hub. The three frameworks share this code; js_frameworks.mjs runs the other two.
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -7,7 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocket } from "ws";
 import { Syncer } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
-import { useList, useObject, useValue } from "@syncline/client/react";
+import { useFileUrl, useList, useObject, useValue } from "@syncline/client/react";
+import { startTokenHub, tokenOf } from "./links_support.mjs";
 import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 
 // The client's own React, which the hooks import too.
@@ -126,4 +127,40 @@ test("a storage keeps the pages of 32 lists", async () => {
   const { size } = await storage.read("syncline://storage/lists");
   await dave.close();
   assert.equal(size, 32);
+});
+
+test("useFileUrl keeps its link offline, replaces it after a restart, and drops it at a kick", async (t) => {
+  let away = await startHub();
+  const [owner, guest] = [syncer(away, "alice"), syncer(away, "bob")];
+  t.after(() => Promise.all([owner.close(), guest.close(), away.stop()]));
+  const hers = await owner.create(unique());
+  const [photo, his] = [await hers.upload(Buffer.from("photo")), await guest.subscribe(hers.url)];
+  let link;
+  const page = await mount(() => {
+    const { url, error } = useFileUrl(his, { ...photo });
+    const text = !url ? "none" : url === (link?.first ?? url) ? "first" : "another";
+    link = { first: link?.first ?? url, url };
+    return error?.code === 403 ? `${text} 403` : text;
+  });
+  await page.shows("first");
+  await away.stop();
+  await page.shows("first");
+  away = await startHub({ port: away.port, data: away.data });
+  for (const client of [owner, guest]) client.reconnect();
+  await page.shows("another");
+  assert.deepEqual([(await fetch(link.first)).status, await (await fetch(link.url)).text()], [401, "photo"]);
+  await owner.kick(hers.url, guest.identity);
+  await page.shows("none 403");
+  await page.unmount();
+});
+
+test("useFileUrl renews a link that ends with a short token", async (t) => {
+  const tokenHub = await startTokenHub(t);
+  const board = await tokenHub.connect(tokenOf("ann")).create(unique());
+  const photo = await board.upload(Buffer.from("photo"));
+  const copy = await tokenHub.connect(() => tokenOf("ann", {}, 5)).subscribe(board.url);
+  const links = new Set([undefined]);
+  const page = await mount(() => (links.add(useFileUrl(copy, photo).url).size > 2 ? "renewed" : "waiting"));
+  await page.shows("renewed");
+  await page.unmount();
 });

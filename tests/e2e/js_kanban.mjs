@@ -163,6 +163,31 @@ test("two users see each other on a card, and share its description and photo", 
   await both(showsPhoto);
 });
 
+test("after a reload, the photo comes from the browser's cache", async (t) => {
+  const page = await browser.newPage();
+  t.after(() => page.close());
+  page.setDefaultTimeout(DEADLINE);
+  const session = await page.context().newCDPSession(page);
+  const [responses, cached, frames] = [[], new Set(), []];
+  session.on("Network.requestServedFromCache", ({ requestId }) => cached.add(requestId));
+  session.on("Network.responseReceived", ({ requestId, response }) => response.url.includes("/files/") && responses.push({ requestId, ...response }));
+  page.on("websocket", (socket) => socket.on("framereceived", ({ payload }) => frames.push(payload)));
+  await session.send("Network.enable");
+  const load = async (navigate) => {
+    await navigate();
+    await showsPhoto(page);
+    await becomes(() => responses.length > 0, true);
+    const all = responses.splice(0);
+    return { url: all[0].url, isDownloaded: all.some(({ requestId, fromDiskCache }) => !fromDiskCache && !cached.has(requestId)) };
+  };
+  const first = await load(() => page.goto(alice.url()));
+  let again = await load(() => page.reload());
+  // The rounded expiry moves on every 35 minutes.
+  if (again.url !== first.url) again = await load(() => page.reload());
+  assert.deepEqual([first.isDownloaded, again.isDownloaded], [true, false]);
+  assert.ok(frames.length > 0 && !frames.some((frame) => frame.includes("IHDR")), "no PNG on the WebSocket");
+});
+
 test("only a lead sets the goal, and an open editor survives the rejection", async () => {
   await enter(alice, "Set the goal", "Finish by May");
   await says(bob, "Goal: Finish by May");

@@ -57,6 +57,7 @@ writeFileSync(
         proxy_set_header X-Forwarded-Prefix /collab;
         proxy_read_timeout 120s;
         proxy_request_buffering off;
+        proxy_buffering off;
         client_max_body_size 0;
         gzip off;
       }
@@ -122,7 +123,11 @@ test("the command and the JavaScript client accept the prefix in each form", asy
     assert.equal(stdout, '"Plan"', `${path}: ${stderr}`);
     const client = new Syncer({ identity, token, url: `ws://${host}${path}`, WebSocket });
     t.after(() => client.close());
-    assert.deepEqual((await within(client.subscribe(url), path)).toJSON(), { title: "Plan" });
+    const board = await within(client.subscribe(url), path);
+    assert.deepEqual(board.toJSON(), { title: "Plan" });
+    const { file } = await board.upload(Buffer.from(path));
+    const link = await (await rest(`/collab/api/v1/objects/${encodeURIComponent(url)}/link/${file}`)).json();
+    for (const address of [await board.fileUrl(file), `http://${host}${link.url}`]) assert.equal(await (await fetch(address)).text(), path);
   }
 });
 

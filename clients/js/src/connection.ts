@@ -140,6 +140,9 @@ export class Connection {
     return this.bytesMax;
   }
 
+  get url(): string {
+    return this.options.url;
+  }
   /** Whether the session's token may grant more than `writer` on something. */
   get privileged(): boolean {
     return this.mayOwn;

@@ -12,7 +12,7 @@ import { Draft } from "./draft.js";
 import { Emitter } from "./emitter.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
-import type { FileReference, StoredFile, TransferOptions, UploadOptions } from "./files.js";
+import type { FileReference, Files, FileUrlOptions, StoredFile, TransferOptions, UploadOptions } from "./files.js";
 import { HotKeys } from "./hot_keys.js";
 import { plain } from "./json.js";
 import { LocalUpdates } from "./local_updates.js";
@@ -222,6 +222,19 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   /** Fetches a file by its reference or ID. Errors: 403; 404 "no_file"; 503 "offline". */
   download(file: Pick<FileReference, "file"> | string, options: TransferOptions = {}): Promise<Blob> {
     return this.wire.files.download(this, file, options);
+  }
+
+  /**
+   * Resolves to an HTTP link to a file, for `<img>`, `<video>` and downloads. It holds no token, and has this syncer's right to
+   * read, for at most two hours and no longer than its token. Errors: as `download`; 400 "no_link_secret" from a cluster.
+   */
+  async fileUrl(file: Pick<FileReference, "file"> | string, options: FileUrlOptions = {}): Promise<string> {
+    return (await this.wire.files.link(this, file, options)).url;
+  }
+
+  /** @internal */
+  get fileCalls(): Files {
+    return this.wire.files;
   }
 
   /** Deletes a file, even if the object or its history refers to it. Errors: as `download`. */

@@ -1,9 +1,10 @@
-// The files of objects: uploads and downloads, part by part over the syncer's connection.
+// The files of objects: uploads and downloads, part by part over the syncer's connection, and links.
 import { isPeerUrl } from "./address.js";
 import type { Message, MessageOf } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import { refuseUnknown, SynclineError, undisturbed } from "./error.js";
 import type { Requests } from "./requests.js";
+import { TransferWindow } from "./transfer_window.js";
 
 /** The result of an upload. Write it into the object. */
 export type FileReference = { file: string; size: number; type: string };
@@ -27,6 +28,11 @@ export interface UploadOptions extends TransferOptions {
   type?: string | undefined;
 }
 
+export interface FileUrlOptions {
+  /** The name under which a browser saves the file. */
+  name?: string | undefined;
+}
+
 /** What a transfer needs of its object. */
 export interface FileOwner {
   readonly url: string;
@@ -38,29 +44,87 @@ export interface FileOwner {
 type Fields = Partial<Pick<MessageOf<"file">, "file" | "offset" | "size" | "media_type" | "bytes">>;
 /** Sends one request of a call. */
 type Ask = (op: string, fields?: Fields) => Promise<Message>;
+/** A request that was sent. */
+type Started = { reply: Promise<unknown> };
 
 /** The size of each part but the last. It is fixed by the protocol. */
 const PART_BYTES = 256 * 1024;
-/** Transfers in progress, and the parts that each has on their way. Edits wait behind those parts. */
-const TRANSFERS_AT_ONCE = 2;
+/** Transfers of more than a part that are in progress. Uploads are fewer, since the hub ends one that pauses too long. */
+const UPLOADS_AT_ONCE = 2;
+const DOWNLOADS_AT_ONCE = 6;
+/** The parts that are on their way on a fast connection. */
 const PARTS_AT_ONCE = 3;
+/** A request for a small file counts as at least these bytes, so that 16 to 48 are on their way. */
+const REQUEST_BYTES = 16 * 1024;
 /** Milliseconds between two looks at a connection or a subscription that is being made. */
 const LOOK_EVERY = 20;
+
+/** Uploads and downloads never wait for each other, nor small files for large ones. */
+class Direction {
+  /** The large transfers, and the bytes of their parts. */
+  private readonly turns: TransferWindow;
+  private readonly parts = new TransferWindow(PART_BYTES, PARTS_AT_ONCE * PART_BYTES);
+  private readonly smallFiles = new TransferWindow(PART_BYTES, PARTS_AT_ONCE * PART_BYTES);
+
+  constructor(atOnce: number) {
+    this.turns = new TransferWindow(atOnce);
+  }
+
+  /** Runs `work` in the turn of a file of `size` bytes. */
+  run<R>(size: number, work: () => Promise<R>): Promise<R> {
+    return isSmall(size) ? this.smallFiles.run(Math.max(size, REQUEST_BYTES), work) : this.turns.run(1, work);
+  }
+
+  /** Calls `start` for one part after another. Only one waits for the window, so that transfers take turns. REQUIRES: inside `run`. */
+  async eachPart(total: number, stop: AbortSignal, onProgress: TransferOptions["onProgress"], start: (offset: number) => Promise<Started>): Promise<void> {
+    const open: Promise<unknown>[] = [];
+    let reported: Promise<void> = Promise.resolve();
+    for (let offset = 0; offset < total; offset += PART_BYTES) {
+      if (open.length === PARTS_AT_ONCE) await open.shift();
+      const bytes = Math.min(offset + PART_BYTES, total);
+      const { reply } = await (isSmall(total) ? start(offset) : this.startPart(bytes - offset, () => start(offset)));
+      reported = Promise.all([reported, reply]).then(() => report(stop, onProgress, bytes, total));
+      // Only the first failure is awaited.
+      reported.catch(() => {});
+      open.push(reported);
+    }
+    await reported;
+    stop.throwIfAborted();
+  }
+
+  /** Resolves when the part was sent. It occupies the window until its reply. */
+  private startPart(bytes: number, start: () => Promise<Started>): Promise<Started> {
+    return new Promise((resolve, reject) => {
+      const send = async (): Promise<unknown> => {
+        const started = await start();
+        resolve(started);
+        return started.reply;
+      };
+      this.parts.run(bytes, send).catch(reject);
+    });
+  }
+}
 
 /** A syncer's calls for files. */
 export class Files {
   /** The calls in progress. */
   private readonly calls = new Set<AbortController>();
-  private running = 0;
-  private readonly waiting: (() => void)[] = [];
+  private readonly uploads = new Direction(UPLOADS_AT_ONCE);
+  private readonly downloads = new Direction(DOWNLOADS_AT_ONCE);
+  /** False once the hub has ignored the content of a `begin`, as those of earlier versions do. */
+  private beginsWithContent = true;
 
   constructor(
     private readonly requests: Requests,
     private readonly state: () => ConnectionState,
+    private readonly hubUrl: string,
+    /** Calls `listener` at each new connection. Returns the function that ends this. */
+    readonly onConnected: (listener: () => void) => () => void,
   ) {}
 
   /** Fails all calls in progress. */
   disconnected(error: SynclineError): void {
+    this.beginsWithContent = true;
     for (const call of [...this.calls]) call.abort(error.code === 503 ? offline(error.message) : error);
   }
 
@@ -69,16 +133,21 @@ export class Files {
     refuseUnknown(rest);
     const blob = blobOf(data);
     const { size } = blob;
+    const read = async (offset: number): Promise<Uint8Array> => new Uint8Array(await blob.slice(offset, offset + PART_BYTES).arrayBuffer());
     return this.call(object, signal, (ask, stop, commit) =>
-      this.inTurn(async () => {
-        const { file } = valueOf<FileReference>(await ask("begin", { size, media_type: String(type ?? blob.type) }));
+      this.uploads.run(size, async () => {
+        const content = isSmall(size) && size > 0 && this.beginsWithContent ? { bytes: await read(0) } : null;
+        const begun = valueOf<FileReference>(await ask("begin", { size, media_type: String(type ?? blob.type), ...content }));
+        const { file } = begun;
+        const isStored = content !== null && begun.size === size;
+        if (content) this.beginsWithContent = isStored;
         try {
-          const read = async (offset: number): Promise<Uint8Array> => new Uint8Array(await blob.slice(offset, offset + PART_BYTES).arrayBuffer());
-          await eachPart(size, stop, onProgress, async (offset) => ({ reply: ask("write", { file, offset, bytes: await read(offset) }) }));
+          if (isStored) report(stop, onProgress, size, size);
+          else await this.uploads.eachPart(size, stop, onProgress, async (offset) => ({ reply: ask("write", { file, offset, bytes: await read(offset) }) }));
           commit();
-          return valueOf<FileReference>(await ask("finish", { file, size }));
+          return isStored ? begun : valueOf<FileReference>(await ask("finish", { file, size }));
         } catch (error) {
-          this.send(object.url, "abort", { file }).catch(() => {});
+          this.send(object.url, isStored ? "delete" : "abort", { file }).catch(() => {});
           throw error;
         }
       }),
@@ -89,18 +158,35 @@ export class Files {
     const { signal, onProgress, ...rest } = checked(options);
     refuseUnknown(rest);
     const file = idOf(reference);
-    return this.call(object, signal, (ask, stop) =>
-      this.inTurn(async () => {
-        const { size, type } = valueOf<FileReference>(await ask("describe", { file }));
-        const parts: Blob[] = [];
-        const read = async (offset: number): Promise<void> => {
-          const { bytes } = (await ask("read", { file, offset })) as MessageOf<"file_part">;
-          parts[offset / PART_BYTES] = new Blob([bytes as Uint8Array<ArrayBuffer>]);
-        };
-        await eachPart(size, stop, onProgress, async (offset) => ({ reply: read(offset) }));
-        return new Blob(parts, { type });
-      }),
-    );
+    // The reference's size is only a hint. It lets a small file's content be asked for at once.
+    const hint = Number((reference as FileReference).size);
+    const expected = hint > 0 && isSmall(hint) ? hint : 0;
+    return this.call(object, signal, async (ask, stop) => {
+      const parts: Blob[] = [];
+      const read = async (offset: number): Promise<void> => {
+        const { bytes } = (await ask("read", { file, offset })) as MessageOf<"file_part">;
+        parts[offset / PART_BYTES] = new Blob([bytes as Uint8Array<ArrayBuffer>]);
+      };
+      // If that read fails, it is repeated below.
+      const [about] = await this.downloads.run(expected, () => Promise.all([ask("describe", { file }), expected > 0 ? read(0).catch(() => {}) : null]));
+      const { size, type } = valueOf<FileReference>(about);
+      if (parts[0]?.size === size) report(stop, onProgress, size, size);
+      else await this.downloads.run(size, () => this.downloads.eachPart(size, stop, onProgress, async (offset) => ({ reply: read(offset) })));
+      return new Blob(parts, { type });
+    });
+  }
+
+  /** Resolves to a link, and the milliseconds for which it is valid. */
+  async link(object: FileOwner, reference: Pick<FileReference, "file"> | string, options: FileUrlOptions): Promise<{ url: string; validFor: number }> {
+    if (typeof options !== "object" || options === null) throw new SynclineError(400, "malformed", 'invalid options: expected an object, such as { name: "plan.pdf" }');
+    const { name = "", ...rest } = options;
+    refuseUnknown(rest);
+    if (typeof name !== "string") throw new SynclineError(400, "malformed", 'invalid option "name": expected a string');
+    const fields = { file: idOf(reference), bytes: new TextEncoder().encode(name) };
+    const link = valueOf<{ url: string; valid_ms: number }>(await this.call(object, undefined, (ask) => ask("link", fields)));
+    // This keeps a proxy's path prefix, and drops the query, which may hold a token.
+    const { protocol, host, pathname } = new URL(this.hubUrl);
+    return { url: `${protocol.replace("ws", "http")}//${host}${pathname.replace(/\/(sync)?$/, "")}${link.url}`, validFor: link.valid_ms };
   }
 
   async delete(object: FileOwner, reference: Pick<FileReference, "file"> | string): Promise<void> {
@@ -156,43 +242,24 @@ export class Files {
     }
   }
 
-  private async inTurn<R>(transfer: () => Promise<R>): Promise<R> {
-    if (this.running < TRANSFERS_AT_ONCE) this.running++;
-    else await new Promise<void>((resolve) => this.waiting.push(resolve));
-    try {
-      return await transfer();
-    } finally {
-      const next = this.waiting.shift();
-      if (next) next();
-      else this.running--;
-    }
-  }
-
   private async send(url: string, op: string, fields: Fields = {}): Promise<Message> {
     if (this.state() !== "connected") throw offline(`the syncer is ${this.state()}`);
     try {
       return await this.requests.send({ type: "file", url, op, file: "", offset: 0, size: 0, media_type: "", bytes: new Uint8Array(), ...fields });
     } catch (error) {
-      throw (error as SynclineError).reason === "unknown_message" ? new SynclineError(400, "unknown_message", "the hub does not support files: upgrade it") : error;
+      throw (error as SynclineError).reason === "unknown_message" ? new SynclineError(400, "unknown_message", `the hub does not support ${op === "link" ? "links to files" : "files"}: upgrade it`) : error;
     }
   }
 }
 
-/** Calls `start` for one part after another, while only a few wait for their replies. */
-async function eachPart(total: number, stop: AbortSignal, onProgress: TransferOptions["onProgress"], start: (offset: number) => Promise<{ reply: Promise<unknown> }>): Promise<void> {
-  const open: Promise<unknown>[] = [];
-  for (let started = 0, bytes = 0; bytes < total; ) {
-    for (; started < total && open.length < PARTS_AT_ONCE; started += PART_BYTES) {
-      const { reply } = await start(started);
-      // Only the first failure is awaited.
-      reply.catch(() => {});
-      open.push(reply);
-    }
-    await open.shift();
-    stop.throwIfAborted();
-    bytes = Math.min(bytes + PART_BYTES, total);
-    undisturbed(() => onProgress?.({ bytes, total }));
-  }
+function isSmall(size: number): boolean {
+  return size < PART_BYTES;
+}
+
+/** Throws if the transfer was stopped, also by `onProgress`. */
+function report(stop: AbortSignal, onProgress: TransferOptions["onProgress"], bytes: number, total: number): void {
+  stop.throwIfAborted();
+  undisturbed(() => onProgress?.({ bytes, total }));
   stop.throwIfAborted();
 }
 

@@ -4,7 +4,7 @@ export type { Asked, CompactResult, OpenOptions, SubscribeOptions, SyncerEvents,
 export type { DocumentFormat, EditorDescription, EditorPreset, EditorSchema, ReadOptions } from "./place.js";
 export type { ConditionalEditResult, EditResult, PlainEditOp } from "./edit.js";
 export type { UpdateFunction, UpdateOptions } from "./value_updates.js";
-export type { FileReference, StoredFile, TransferOptions, UploadOptions } from "./files.js";
+export type { FileReference, FileUrlOptions, StoredFile, TransferOptions, UploadOptions } from "./files.js";
 export { LiveList } from "./live_list.js";
 export type { ListEntry, LiveListEvents, WatchListOptions } from "./live_list.js";
 export type { Description } from "./description.js";

@@ -1,6 +1,8 @@
 // @syncline/client/react: hooks for React 18 and later.
 import { equalityDeep } from "lib0/function";
 import { useEffect, useMemo, useRef, useSyncExternalStore } from "react";
+import { fileUrlKey, fileUrlSource, NO_FILE_URL } from "./bindings/file_urls.js";
+import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
 import { NO_HISTORY } from "./bindings/history.js";
 import type { UndoState } from "./bindings/history.js";
 import { OPENING } from "./bindings/leases.js";
@@ -13,12 +15,13 @@ import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js"
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
+import type { FileUrlOptions } from "./files.js";
 import { isContainer, isPlain } from "./json.js";
 import type { WatchListOptions } from "./live_list.js";
 import type { OpenOptions, Syncer } from "./syncer.js";
 import { revisionOf } from "./view/tree.js";
 
-export type { ListState, ObjectState, Peer, Snapshot, UndoState };
+export type { FileUrlState, ListState, ObjectState, Peer, Snapshot, UndoState };
 
 /**
  * Opens an object while the component is mounted: with `options` as `syncer.open` does; without, or with nothing
@@ -27,6 +30,11 @@ export type { ListState, ObjectState, Peer, Snapshot, UndoState };
  */
 export function useObject<T extends object = Content>(syncer: Syncer, url: string | null | undefined, options?: OpenOptions<T>): ObjectState<T> {
   return useSource(() => objectSource(syncer, url, options), [syncer, objectKey(url, options)], OPENING);
+}
+
+/** A link to a file, as from `object.fileUrl`, which is renewed while the component is mounted. Without an object or a file, there is none. */
+export function useFileUrl(object: MaybeObject, file: MaybeFile, options?: FileUrlOptions): FileUrlState {
+  return useSource(() => fileUrlSource(object, file, options), [fileUrlKey(object, file, options)], NO_FILE_URL);
 }
 
 /** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */

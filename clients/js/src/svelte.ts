@@ -3,6 +3,8 @@
 import { onMount } from "svelte";
 import { createSubscriber } from "svelte/reactivity";
 import { toStore } from "svelte/store";
+import { fileUrlKey, fileUrlSource } from "./bindings/file_urls.js";
+import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
 import type { UndoState } from "./bindings/history.js";
 import type { ObjectState } from "./bindings/leases.js";
 import { listKey, listSource } from "./bindings/lists.js";
@@ -14,10 +16,11 @@ import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js"
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
+import type { FileUrlOptions } from "./files.js";
 import type { WatchListOptions } from "./live_list.js";
 import type { OpenOptions, Syncer } from "./syncer.js";
 
-export type { ListState, Peer, Snapshot, UndoState };
+export type { FileUrlState, ListState, Peer, Snapshot, UndoState };
 
 export type MaybeGetter<T> = T | (() => T);
 
@@ -63,6 +66,12 @@ export function useObject<T extends object = Content>(syncer: Syncer, url: Maybe
       return state.current.error;
     },
   };
+}
+
+/** A link to a file, as from `object.fileUrl`, which is renewed while the component is mounted. Without an object or a file, there is none. */
+export function useFileUrl(object: MaybeGetter<MaybeObject>, file: MaybeGetter<MaybeFile>, options?: MaybeGetter<FileUrlOptions | undefined>): Current<FileUrlState> {
+  const given = () => [valueOf(object), valueOf(file), valueOf(options)] as const;
+  return useSource(() => fileUrlKey(...given()), () => fileUrlSource(...given()));
 }
 
 /** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */

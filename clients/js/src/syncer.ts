@@ -494,7 +494,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       typedForms,
       channels: new Map(),
       rejected: new RejectedEdits(this.store),
-      files: new Files(requests, () => link.state),
+      files: new Files(requests, () => link.state, link.url, (listener) => this.on("state", ({ state }) => state === "connected" && listener())),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
       changesRights: (url) => requests.isWaiting(url, "set_access", "transfer", "take_over"),
       send: (message) => link.send(message),

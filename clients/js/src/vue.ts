@@ -1,6 +1,8 @@
 // @syncline/client/vue: composables for Vue 3. Each argument but `syncer` may be a ref or a getter.
 import { computed, getCurrentScope, onScopeDispose, shallowRef, toRaw, toValue, triggerRef, watch } from "vue";
 import type { MaybeRefOrGetter, Ref } from "vue";
+import { fileUrlKey, fileUrlSource } from "./bindings/file_urls.js";
+import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
 import type { UndoState } from "./bindings/history.js";
 import { listKey, listSource } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
@@ -12,10 +14,11 @@ import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content, DataObject } from "./data_object.js";
 import type { SynclineError } from "./error.js";
+import type { FileUrlOptions } from "./files.js";
 import type { WatchListOptions } from "./live_list.js";
 import type { OpenOptions, Syncer } from "./syncer.js";
 
-export type { ListState, Peer, Snapshot, UndoState };
+export type { FileUrlState, ListState, Peer, Snapshot, UndoState };
 
 /** The result of `useObject`. All three hold null while the object is opening. */
 export interface ObjectRefs<T extends object> {
@@ -44,6 +47,12 @@ export function useObject<T extends object = Content>(syncer: Syncer, url: Maybe
   const state = useSource(() => objectKey(toValue(url), toValue(options)), () => objectSource(toRaw(syncer), toValue(url), toRaw(toValue(options))));
   const object = computed(() => state.value.object);
   return { object, value: computed(() => reactiveView(object.value?.value ?? null)), error: computed(() => state.value.error) };
+}
+
+/** A link to a file, as from `object.fileUrl`, which is renewed while the component is mounted. Without an object or a file, there is none. */
+export function useFileUrl(object: MaybeRefOrGetter<MaybeObject>, file: MaybeRefOrGetter<MaybeFile>, options?: MaybeRefOrGetter<FileUrlOptions | undefined>): Readonly<Ref<FileUrlState>> {
+  const given = () => [toRaw(toValue(object)), toValue(file), toValue(options)] as const;
+  return useSource(() => fileUrlKey(...given()), () => fileUrlSource(...given()));
 }
 
 /** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */

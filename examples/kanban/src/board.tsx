@@ -40,7 +40,7 @@ export function BoardView({ board, onError }: Props) {
     const card = tree.at(id) as Card;
     return (
       <li key={id} {...movable(id)}>
-        {card.photo && <Photo key={card.photo.file} board={board} photo={card.photo} />}
+        {card.photo && <Photo board={board} photo={card.photo} />}
         <button className="title" {...handle(id)} onClick={() => setOpened(id)}>{card.title || "Untitled"}</button>
         <footer>
           <small>#{numbers[id] ?? "…"}</small>

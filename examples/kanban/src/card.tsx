@@ -1,10 +1,11 @@
 // The parts of a card: votes, a photo, and the panel that edits it.
 import { SharedSet } from "@syncline/client";
 import type { DataObject, FileReference } from "@syncline/client";
+import { useFileUrl } from "@syncline/client/react";
 import { Editor } from "@tiptap/core";
 import { Collaboration } from "@tiptap/extension-collaboration";
 import { StarterKit } from "@tiptap/starter-kit";
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useRef } from "react";
 import type { ChangeEvent } from "react";
 import type * as Y from "yjs";
 import { me, useOnline } from "./model";
@@ -16,20 +17,10 @@ export function Votes({ card }: { card: Card }) {
   return <button aria-label={`Votes: ${votes.size}`} aria-pressed={votes.has(me)} title={votes.values().join(", ")} onClick={toggle}>▲ {votes.size}</button>;
 }
 
-/** The board holds only a reference to the photo. The hub stores the file. */
-export function Photo({ board, photo: { file } }: { board: DataObject<Board>; photo: FileReference }) {
-  const [url, setUrl] = useState("");
+/** The board holds only a reference to the photo. The hub stores the file, and the browser caches its link. */
+export function Photo({ board, photo }: { board: DataObject<Board>; photo: FileReference }) {
+  const { url } = useFileUrl(board, photo);
   const online = useOnline();
-  useEffect(() => {
-    if (url || !online) return;
-    const stop = new AbortController();
-    // A data URL, since an SVG file at an object URL could run scripts in this page's origin.
-    const reader = new FileReader();
-    reader.onload = () => setUrl(reader.result as string);
-    // After a failure, the next connection tries again.
-    board.download(file, { signal: stop.signal }).then((blob) => reader.readAsDataURL(blob), () => {});
-    return () => stop.abort();
-  }, [board, file, url, online]);
   return url ? <img className="photo" src={url} alt="Photo" draggable={false} /> : <small className="photo">{online ? "Photo" : "The photo needs a connection"}</small>;
 }
 

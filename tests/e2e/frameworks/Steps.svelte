@@ -1,6 +1,6 @@
 <!-- Uses every function of @syncline/client/svelte. Steps.vue is the same page. -->
 <script>
-  import { useConnectionState, useList, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/svelte";
+  import { useConnectionState, useFileUrl, useList, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/svelte";
   import { syncer } from "./syncer.js";
 
   let url = $state(null);
@@ -16,6 +16,7 @@
   const connection = useConnectionState(syncer);
   let glob = $state(null);
   const list = useList(syncer, () => glob, { only: ["/title"] });
+  const plan = useFileUrl(() => opened.object, () => board?.plan, () => ({ name }));
 </script>
 
 <input aria-label="URL" onchange={(event) => (url = event.target.value || null)} />
@@ -23,6 +24,7 @@
 <h1>{Object.keys(board ?? {}).sort().join()}</h1>
 <input aria-label="Glob" onchange={(event) => (glob = event.target.value)} />
 <nav>{list.current.loading ? "loading" : list.current.entries.map((entry) => entry.value.title).join()}</nav>
+<a href={plan.current.url}>Plan</a>
 <input aria-label="Name" bind:value={name} />
 <p>{connection.current}, {pending.current} pending, with {peers.current.map((peer) => peer.state.name).join()}, {snapshot.current?.steps.length} steps</p>
 {#if board}

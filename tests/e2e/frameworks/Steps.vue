@@ -1,6 +1,6 @@
 <!-- Uses every composable of @syncline/client/vue. Steps.svelte is the same page. -->
 <script setup>
-import { useConnectionState, useList, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/vue";
+import { useConnectionState, useFileUrl, useList, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/vue";
 import { ref } from "vue";
 import { syncer } from "./syncer.js";
 
@@ -16,6 +16,7 @@ const pending = usePending(object);
 const state = useConnectionState(syncer);
 const glob = ref(null);
 const list = useList(syncer, glob, { only: ["/title"] });
+const plan = useFileUrl(object, () => board.value?.plan, () => ({ name: name.value }));
 </script>
 
 <template>
@@ -24,6 +25,7 @@ const list = useList(syncer, glob, { only: ["/title"] });
   <h1>{{ Object.keys(board ?? {}).sort().join() }}</h1>
   <input aria-label="Glob" v-model.lazy="glob" />
   <nav>{{ list.loading ? "loading" : list.entries.map((entry) => entry.value.title).join() }}</nav>
+  <a :href="plan.url">Plan</a>
   <input aria-label="Name" v-model="name" />
   <p>{{ state }}, {{ pending }} pending, with {{ peers.map((peer) => peer.state.name).join() }}, {{ snapshot?.steps.length }} steps</p>
   <template v-if="board">

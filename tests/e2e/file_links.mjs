@@ -1,0 +1,139 @@
+// Links to files: what they allow, how long they last, and the names of downloads.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { writeTemporary } from "./identity_provider.mjs";
+import { startTokenHub, tokenOf } from "./links_support.mjs";
+import { objectPath } from "./rest_client.mjs";
+import { DEADLINE, run, startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
+
+const PHOTO = new Blob(["a photo"], { type: "image/svg+xml" });
+const links = { secret: "the secret of the links in these tests" };
+
+/** The text of a download, or the status and reason of its error. */
+async function outcome(link, options) {
+  const response = await fetch(link, options);
+  return response.ok ? response.text() : `${response.status} ${(await response.json()).error.reason}`;
+}
+
+async function album(t, settings, access = "open") {
+  const hub = await startTokenHub(t, settings);
+  const ann = hub.connect(tokenOf("ann"));
+  const board = await ann.create(`${unique()}/a b`, {}, { access });
+  const photo = await board.upload(PHOTO);
+  const restLink = async (token, query = "") => (await fetch(`${hub.http}${objectPath(board.url)}/link/${photo.file}?token=${token}${query}`)).json();
+  return { hub, ann, board, photo, restLink };
+}
+
+test("a link holds no token, can be cached, and serves ranges but no page", async (t) => {
+  const { hub, board, photo, restLink } = await album(t);
+  const token = tokenOf("bob");
+  const link = await (await hub.connect(undefined, { url: `${hub.url}/sync?token=${token}` }).subscribe(board.url)).fileUrl(photo);
+  assert.ok(token.split(".").every((part) => !link.includes(part)));
+  assert.equal(await outcome(link, { headers: { Range: "bytes=2-" } }), "photo");
+  const before = Date.now();
+  const headers = Object.fromEntries((await fetch(link, { method: "HEAD" })).headers);
+  const seconds = Number(/^private, max-age=(\d+), immutable$/.exec(headers["cache-control"])[1]);
+  assert.ok(seconds > 1800 && seconds <= 3601, `${seconds}`);
+  assert.deepEqual([headers["content-disposition"], headers["content-security-policy"]], ["attachment", "sandbox; default-src 'none'"]);
+  for (const date of [headers.date, (await fetch(`${hub.http}/none`)).headers.get("Date")]) {
+    assert.equal(new Date(date).toUTCString(), date);
+    assert.ok(Date.parse(date) > before - 1000 && Date.parse(date) <= Date.now());
+  }
+  // Newer tokens give the same link. The rounded expiry may move on once.
+  const later = await Promise.all([1, 2, 3, 4].map(async (more) => hub.http + (await restLink(tokenOf("bob", {}, 3600 + more))).url));
+  assert.ok(new Set([link, ...later]).size <= 2);
+  assert.ok((await restLink(tokenOf("bob", {}, 1e6))).valid_ms <= 7_200_000);
+});
+
+test("a link allows only the download of its file", async (t) => {
+  const { ann, board, photo, restLink } = await album(t);
+  const link = await board.fileUrl(photo.file);
+  const [other, elsewhere] = [await board.upload(PHOTO), await ann.create(unique())];
+  const bobsClaims = /link=[^.]+/.exec((await restLink(tokenOf("bob"))).url)[0];
+  const at = (route) => link.replace(`/files/${photo.file}`, route);
+  const changed = [link.slice(0, -1), link.replace(/link=.*/, "link="), link.replace(/link=[^.]+/, bobsClaims), link.replace(/\/api.*(?=\/files)/, objectPath(elsewhere.url))];
+  for (const wrong of [...changed, ...["", "/data", "/files", `/files/${other.file}`, `/link/${photo.file}`].map(at)]) assert.equal(await outcome(wrong), "401 invalid_link", wrong);
+  assert.equal(await outcome(link, { method: "DELETE" }), "401 invalid_link");
+  assert.match(await outcome(at("/files"), { method: "POST", body: "x" }), /^401 /);
+  assert.match(await outcome(link.replace("link=", "token=")), /^401 /);
+  assert.equal(await outcome(link), "a photo");
+  await board.deleteFile(photo);
+  assert.equal(await outcome(link), "404 no_file");
+  await assert.rejects(board.fileUrl(photo), { reason: "no_file" });
+});
+
+test("a link has its token's groups, and ends with a kick or with the token", async (t) => {
+  const rules = [
+    { effect: "allow", actions: ["read", "subscribe", "write", "administer"], who: "owner" },
+    { effect: "allow", actions: ["read"], who: "group:crew" },
+  ];
+  const { hub, ann, board, restLink } = await album(t, {}, { rules });
+  const crew = { syncline: { groups: ["crew"] } };
+  assert.equal((await restLink(tokenOf("bob"))).error.reason, "denied");
+  const { url } = await restLink(tokenOf("bob", crew));
+  assert.equal(await outcome(hub.http + url), "a photo");
+  await ann.kick(board.url, "hyperty://example.org/bob");
+  assert.equal(await outcome(hub.http + url), "403 kicked");
+
+  const exp = Math.ceil(Date.now() / 1000) + 5;
+  const brief = await restLink(tokenOf("carol", { ...crew, exp }));
+  assert.ok(brief.expires_ms <= exp * 1000);
+  await sleep(brief.valid_ms + 50);
+  assert.equal(await outcome(hub.http + brief.url), "401 link_expired");
+
+  const groups = ["crew", ...Array.from({ length: 180 }, (_, i) => `${i}`.padEnd(36, "g"))];
+  assert.match((await restLink(tokenOf("carol", { syncline: { groups } }))).error.message, /fewer groups/);
+});
+
+test("a link ends when the application's backend withdraws the object", async (t) => {
+  let role = "writer";
+  const backend = createServer((_, response) => response.end(JSON.stringify({ role }))).listen(0, "127.0.0.1").unref();
+  await once(backend, "listening");
+  const auth = { grants: undefined, authorize_url: `http://127.0.0.1:${backend.address().port}/`, authorize_secret: `whsec_${"A".repeat(32)}`, authorize_cache: 1 };
+  const { board, photo } = await album(t, { auth });
+  const link = await board.fileUrl(photo);
+  assert.equal(await outcome(link), "a photo");
+  role = "none";
+  for (const end = Date.now() + DEADLINE; (await outcome(link)) === "a photo" && Date.now() < end; ) await sleep(100);
+  assert.match(await outcome(link), /^404 /);
+});
+
+test("links.secret keeps links across a restart, and another one ends them", async (t) => {
+  const { hub, board, photo } = await album(t, { links });
+  const link = await board.fileUrl(photo);
+  await hub.stop();
+  await assert.rejects(board.fileUrl(photo), { code: 503 });
+
+  const open = await startHub({ data: hub.data, more: ["--config", writeTemporary({ links })] });
+  const claimed = syncer(open, "ann");
+  const unproven = await (await claimed.subscribe(board.url)).fileUrl(photo);
+  await Promise.all([claimed.close(), open.stop()]);
+
+  const next = await startTokenHub(t, { links }, { data: hub.data });
+  const there = (address) => outcome(address.replace(/^.*?(?=\/api)/, next.http));
+  assert.deepEqual([await there(link), await there(unproven)], ["a photo", "401 invalid_link"]);
+  await next.reload({ links: { secret: links.secret.toUpperCase() } });
+  assert.equal(await there(link), "401 invalid_link");
+
+  for (const section of [{ secret: "brief" }, "brief", {}]) {
+    const { stderr } = await run(["hub", "--listen", "127.0.0.1:0", "--data", temporaryDirectory(), "--config", writeTemporary({ links: section })]);
+    assert.match(stderr, /links\.secret: expected a string of at least 32 bytes/);
+    assert.doesNotMatch(stderr, /brief/);
+  }
+});
+
+test("a name stays text in its header", async (t) => {
+  const { hub, board, photo, restLink } = await album(t);
+  for (const name of ["Offer.pdf", "Plän 1+1 & 屋根's #2.pdf", 'a"; b=\\\r\nSet-Cookie: c=%0a\0', "../../x"]) {
+    for (const link of [await board.fileUrl(photo, { name }), hub.http + (await restLink(tokenOf("bob"), `&name=${encodeURIComponent(name)}`)).url]) {
+      const { headers } = await fetch(link, { method: "HEAD" });
+      const [, encoded] = /^attachment; filename="[^"\\/;%]+"; filename\*=UTF-8''([\w.~%-]+)$/.exec(headers.get("Content-Disposition"));
+      assert.deepEqual([decodeURIComponent(encoded), headers.get("Set-Cookie")], [name, null]);
+    }
+  }
+  assert.equal(await outcome(`${await board.fileUrl(photo)}&name=%FF`), "400 malformed");
+  for (const options of ["a.pdf", { name: 1 }, { filename: "a" }, { name: "n".repeat(5000) }]) await assert.rejects(board.fileUrl(photo, options), { code: 400 });
+});
