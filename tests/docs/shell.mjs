@@ -7,10 +7,10 @@ import { fileURLToPath } from "node:url";
 import { temporaryDirectory, within } from "../e2e/support.mjs";
 
 const MODULES = fileURLToPath(new URL("../../node_modules", import.meta.url));
-/** The npm packages that a page may tell its reader to install, and Node's stand-in for IndexedDB. */
+/** The npm packages that a page may tell its reader to install, and Node's stand-ins for IndexedDB and the DOM. */
 const PACKAGES = [
   "@syncline/client", "yjs", "y-websocket", "ws", "vite", "@hocuspocus/provider", "@y-sweet/client", "@tiptap", "standardwebhooks",
-  "fake-indexeddb",
+  "fake-indexeddb", "jsdom",
 ];
 
 /** Writes a file, and creates its directory if needed. */
