@@ -48,7 +48,7 @@ struct Check {
 struct CheckedData {
   /// Null: every value is missing.
   const crdt::Doc* doc = nullptr;
-  /// The value that `add` puts at the target.
+  /// The value that `add` or `change` puts at the target.
   Stored added = {};
 };
 

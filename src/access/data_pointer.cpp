@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "access/identity_lists.hpp"
+
 namespace syncline::access {
 
 Result<DataPointer> DataPointer::parse(std::string_view text) {
@@ -19,7 +21,7 @@ bool DataPointer::fits(const Pattern& path) const {
   return steps_.fixed_wildcards().size() <= path.fixed_wildcards().size();
 }
 
-Stored DataPointer::read(const Pattern& path, const Trail& trail) const {
+std::size_t DataPointer::shared_steps(const Pattern& path, const Trail& trail) const {
   const std::vector<std::string>& keys = steps_.keys();
   const auto is_shared = [&](std::size_t step) {
     return steps_.is_wildcard(step) == path.is_wildcard(step) && keys[step] == path.keys()[step];
@@ -27,7 +29,22 @@ Stored DataPointer::read(const Pattern& path, const Trail& trail) const {
   const std::size_t most = trail.is_in_data ? std::min(keys.size(), path.fixed_steps()) : 0;
   std::size_t shared = 0;
   while (shared < most && is_shared(shared)) ++shared;
+  return shared;
+}
 
+bool DataPointer::names(std::string_view identity, const Pattern& path, const Trail& trail) const {
+  std::size_t depth = shared_steps(path, trail);
+  if (const std::size_t wildcards = steps_.fixed_wildcards().size(); wildcards > 0)
+    depth = std::max(depth, path.fixed_wildcards()[wildcards - 1] + 1);
+  Trail::Answers& answers = depth > 0 ? *trail.nodes[depth - 1].answers : *trail.answers;
+  const auto [known, is_new] = answers.try_emplace({this, &path});
+  if (is_new) known->second = names_identity(read(path, trail), identity);
+  return known->second;
+}
+
+Stored DataPointer::read(const Pattern& path, const Trail& trail) const {
+  const std::vector<std::string>& keys = steps_.keys();
+  const std::size_t shared = shared_steps(path, trail);
   Stored value = shared > 0 ? trail.nodes[shared - 1].value : trail.data;
   const std::vector<std::size_t> wildcards = path.fixed_wildcards();
   auto bound = std::ranges::lower_bound(wildcards, shared);

@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "access/effects.hpp"
+#include "access/identity_lists.hpp"
 #include "access/new_values.hpp"
 #include "access/tuning.hpp"
 
@@ -119,16 +120,26 @@ class DenialSearch {
     found_[touch] = {std::move(place), answer->action, answer->ruling};
   }
 
+  /// Ways that start from the same one share what `at:` has found.
+  const Way& way_into_root(std::string_view root) {
+    const auto [known, is_new] = roots_.try_emplace(root);
+    if (is_new) {
+      known->second = judged_.verdict.way_into(root, &judged_.doc);
+      ways_size_ += 1 + known->second.size();
+    }
+    return known->second;
+  }
+
   Way way_into(TypeView type) {
     if (ways_size_ > kWaysKept) {
       ways_.clear();
+      roots_.clear();
       ways_size_ = 0;
     }
     std::vector<UnitView> holders;
     for (; type.holder && !ways_.contains(*type.holder); type = holders.back().parent)
       holders.push_back(*crdt::unit_at(judged_.doc, *type.holder));
-    Way way =
-        type.holder ? ways_.at(*type.holder) : judged_.verdict.way_into(type.root, &judged_.doc);
+    Way way = type.holder ? ways_.at(*type.holder) : way_into_root(type.root);
     for (const UnitView& held : holders | std::views::reverse) {
       judged_.verdict.go(
           way, {.key = std::string(held.key.value_or("*")), .element = !held.key, .item = held.id},
@@ -150,7 +161,7 @@ class DenialSearch {
     const Way map = way_into(touch.node.type);
     if (touch.needs.contains(Action::kAdd)) {
       std::vector<NewValues::Placed> values;
-      if (reads_added(map)) values = new_values_.of(touch);
+      if (reads_added(map) || set_string_of(step.key)) values = new_values_.of(touch);
       if (values.empty()) values.emplace_back();
       for (const auto& [value, after] : values)
         if (Answer answer = effects_.add(effects_.below(map, step, value), value)) return answer;
@@ -159,10 +170,14 @@ class DenialSearch {
     const Stored before = Stored::at(judged_.doc, *step.item);
     const Way way = effects_.below(map, step, before);
     if (touch.needs.contains(Action::kChange)) {
-      if (Answer answer = effects_.ask(way, Action::kChange)) return answer;
-      if (way.looks_below() && (before.has_nodes() || reads_added(way)))
-        for (const auto& [value, after] : new_values_.of(touch))
-          if (Answer answer = effects_.replace(way, before, value)) return answer;
+      std::vector<NewValues::Placed> values;
+      if (judged_.verdict.reads_written(way) ||
+          (way.looks_below() && (before.has_nodes() || reads_added(way))))
+        values = new_values_.of(touch);
+      if (values.empty())
+        if (Answer answer = effects_.ask(way, Action::kChange)) return answer;
+      for (const auto& [value, after] : values)
+        if (Answer answer = effects_.replace(way, before, value)) return answer;
     }
     return touch.needs.contains(Action::kRemove) ? effects_.remove(way, before) : std::nullopt;
   }
@@ -226,6 +241,7 @@ class DenialSearch {
   std::vector<std::optional<DeniedTouch>> found_;
   /// By the item that holds the type.
   std::map<ID, Way> ways_;
+  std::map<std::string_view, Way> roots_;
   std::size_t ways_size_ = 0;  ///< of them all, for kWaysKept
 };
 

@@ -119,6 +119,7 @@ Answer Effects::ask(const Way& way, Action action) const {
 }
 
 Answer Effects::add(Way way, const Stored& value) {
+  verdict_.note_written(way, value);
   if (Answer answer = ask(way, Action::kAdd)) return answer;
   way.enter(Action::kAdd);
   return add_parts(std::move(way), value);
@@ -151,7 +152,8 @@ Answer Effects::remove_parts(const Way& way, const Stored& value, Parts parts) {
     return remove_parts(inner, part, parts);
   };
   if (!value.is_type()) return each_part(value, visit);
-  const auto [known, is_new] = removals_.try_emplace({*value.item(), way.entered(), parts});
+  const auto [known, is_new] =
+      removals_.try_emplace({*value.item(), way.entered(), way.scope(), parts});
   if (is_new) known->second = each_part(value, visit);
   return known->second;
 }
@@ -166,7 +168,8 @@ Answer Effects::unembed(const Way& way, const Stored& type) {
   return via(step, remove_parts(below(way, step, type), type, Parts::kAll));
 }
 
-Answer Effects::replace(const Way& way, const Stored& before, const Stored& after) {
+Answer Effects::replace(Way way, const Stored& before, const Stored& after) {
+  verdict_.note_written(way, after);
   if (Answer answer = ask(way, Action::kChange)) return answer;
   // Items go even if their content comes back, and other clients' edits of them are lost.
   if (Answer answer = remove_parts(way, before, Parts::kItems)) return answer;
@@ -186,7 +189,8 @@ Answer Effects::compare(const Way& way, const Stored& before, const Stored& afte
   return std::nullopt;
 }
 
-Answer Effects::compare_member(const Way& way, const Stored& before, const Stored& after) {
+Answer Effects::compare_member(Way way, const Stored& before, const Stored& after) {
+  verdict_.note_written(way, after);
   const bool is_container = before.kind() == Kind::kObject || before.kind() == Kind::kList;
   if (!way.looks_below() || !is_container || before.kind() != after.kind()) {
     Answer answer = ask(way, Action::kChange);
@@ -207,7 +211,7 @@ Answer Effects::compare_members(const Way& way, const Stored& before, const Stor
     Way inner = below(way, step, value);
     Answer answer = !is    ? remove(std::move(inner), value)
                     : !was ? add(std::move(inner), value)
-                           : compare_member(inner, value, b->second);
+                           : compare_member(std::move(inner), value, b->second);
     if (answer) return via(step, std::move(answer));
     if (was) ++a;
     if (is) ++b;
@@ -256,11 +260,31 @@ Answer Effects::remove_element(const Way& list, const Element& element, const St
   if (successor == nullptr && compares_) return remove_parts(inside, value, Parts::kAll);
   if (Answer answer = remove_parts(inside, value, Parts::kItems); answer || !compares_)
     return answer;
+  if (way.asks_version(1))
+    if (Answer answer = succeed_in_version_1(way, value, *successor)) return answer;
+  return way.asks_version(2) ? succeed_in_version_2(list, value, *successor) : std::nullopt;
+}
+
+Answer Effects::succeed_in_version_1(Way way, const Stored& before, const Stored& after) {
+  way.keep_version(1);
   if (Answer answer = ask(way, Action::kChange); answer &&
                                                  verdict_.denies_only_change(answer->ruling) &&
-                                                 value.fingerprint() != successor->fingerprint())
+                                                 before.fingerprint() != after.fingerprint())
     return answer;
-  return compare(inside, value, *successor);
+  way.enter(Action::kRemove);
+  return compare(way, before, after);
+}
+
+Answer Effects::succeed_in_version_2(Way list, const Stored& before, const Stored& after) {
+  list.keep_version(2);
+  Way way = below(list, element_step(before), before);
+  Answer as_edit = compare_member(way, before, after);
+  if (!as_edit || verdict_.denies_only_change(as_edit->ruling) || way.asks_only_change_denials() ||
+      remove(way, before) || add(below(list, element_step(after), after), after))
+    return as_edit;
+  // Every edit of a plain record is a replacement, so a rule against changes must hold here too.
+  way.keep_change_denials();
+  return compare_member(std::move(way), before, after);
 }
 
 Effects::ListAnswer Effects::splice(const Way& way, std::span<const Element> removed,

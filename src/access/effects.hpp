@@ -53,9 +53,11 @@ class Effects {
   // `way` leads to the node.
   Answer ask(const Way& way, Action action) const;
   Answer add(Way way, const Stored& value);
+  /// Asks only about what is inside `value`.
+  Answer add_parts(Way way, const Stored& value);
   Answer remove(Way way, const Stored& value);
   /// `after` takes the place of `before` under a key.
-  Answer replace(const Way& way, const Stored& before, const Stored& after);
+  Answer replace(Way way, const Stored& before, const Stored& after);
   /// The same two for a type that is embedded in the text at `way`.
   Answer embed(const Way& way, const Stored& type);
   Answer unembed(const Way& way, const Stored& type);
@@ -67,11 +69,13 @@ class Effects {
   /// Which parts of a value that goes count as removed.
   enum class Parts : bool { kItems, kAll };
 
-  Answer add_parts(Way way, const Stored& value);
   Answer remove_parts(const Way& way, const Stored& value, Parts parts);
   Answer remove_element(const Way& list, const Element& element, const Stored* successor);
+  /// How each version judges the element `after`, which takes the place of `before`.
+  Answer succeed_in_version_1(Way way, const Stored& before, const Stored& after);
+  Answer succeed_in_version_2(Way list, const Stored& before, const Stored& after);
   Answer compare(const Way& way, const Stored& before, const Stored& after);
-  Answer compare_member(const Way& way, const Stored& before, const Stored& after);
+  Answer compare_member(Way way, const Stored& before, const Stored& after);
   Answer compare_members(const Way& way, const Stored& before, const Stored& after);
   Answer compare_elements(const Way& way, const Stored& before, const Stored& after);
 
@@ -79,7 +83,7 @@ class Effects {
   const Authors& authors_;
   const bool compares_;
   /// Results of remove_parts() for types, so that nested removals visit each part once.
-  std::map<std::tuple<crdt::ID, std::size_t, Parts>, Answer> removals_;
+  std::map<std::tuple<crdt::ID, std::size_t, unsigned, Parts>, Answer> removals_;
 };
 
 }  // namespace syncline::access

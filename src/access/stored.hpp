@@ -35,6 +35,8 @@ class Stored {
   bool exists() const { return kind() != Kind::kMissing; }
   bool has_nodes() const { return kind() > Kind::kScalar; }
   bool is_type() const { return doc_ != nullptr && !plain_; }
+  /// Null for a value that is in no document.
+  const crdt::Doc* doc() const { return doc_; }
   /// Whether it lies inside a plain value, and so has no item of its own.
   bool is_inner() const { return is_inner_; }
   /// The item that holds it, or the plain value around it.

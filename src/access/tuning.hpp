@@ -36,6 +36,11 @@ inline constexpr std::size_t kWaysKept = 3'000'000;
 /// The deepest node that rules are asked about: a plain value of the greatest depth in the deepest
 /// type. Past it: the write is denied.
 inline constexpr std::size_t kJudgedDepthMax = 2100;
+/// Entries from which a list of identities keeps its index between writes. Below it: each write
+/// reads the list.
+inline constexpr std::size_t kIndexedIdentitiesMin = 16;
+/// Values that the warnings about one object's data look at. Past it: the rest gets none.
+inline constexpr std::size_t kWarnedValuesMax = 50'000;
 /// Levels of all, any and not in a condition.
 inline constexpr int kConditionDepthMax = 16;
 

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <utility>
 
+#include "access/identity_lists.hpp"
 #include "access/standing.hpp"
 
 namespace syncline::access {
@@ -15,6 +17,25 @@ constexpr std::array kWrites{Action::kAdd, Action::kChange, Action::kRemove};
 const std::vector<Pattern>& patterns_of(const Rule& rule) {
   static const std::vector<Pattern> every_node{Pattern::parse("/**").value()};
   return rule.patterns.empty() ? every_node : rule.patterns;
+}
+
+/// `written` is null if it is unknown. So is all that no operator can compare, such as a text,
+/// whose content depends on concurrent edits. A rule then counts against the writer.
+NewValue new_value_for(const Rule& rule, Action action, const Stored* written) {
+  if (action == Action::kRemove || (written != nullptr && !written->exists())) return {};
+  if (written != nullptr && written->kind() == Stored::Kind::kScalar) {
+    Value value = *written->scalar();
+    if (value.is_string() || value.is_bool() || value.is_null() ||
+        (value.is_number() && !std::isnan(value.number())))
+      return {.scalar = std::move(value)};
+  }
+  return {.assumed = rule.effect == Effect::kDeny};
+}
+
+/// Whether the set's entry for `identity` would hold anything else, which its readers would list.
+bool is_false_entry(const Stored* written, const std::string& identity) {
+  return written != nullptr && written->exists() &&
+         (written->kind() != Stored::Kind::kScalar || *written->scalar() != Value(identity));
 }
 
 }  // namespace
@@ -48,6 +69,16 @@ PathVerdict PathVerdict::of_reads(const Rules& rules, const Subject& subject,
   return verdict;
 }
 
+PathVerdict PathVerdict::of_initial(const Rules& rules, const Subject& subject,
+                                    const Circumstances& now) {
+  PathVerdict verdict(subject.identity);
+  verdict.now_ = {.now_ms = now.now_ms, .schema = now.schema};
+  if (now.hub != nullptr && now.hub->rules().version() > 1)
+    verdict.add_layer(now.hub->rules(), rules, subject, now, {Action::kAdd}, true);
+  verdict.settle({Action::kAdd});
+  return verdict;
+}
+
 void PathVerdict::settle(std::initializer_list<Action> actions) {
   bool all = true;
   bool none = true;
@@ -67,25 +98,37 @@ void PathVerdict::settle(std::initializer_list<Action> actions) {
 }
 
 void PathVerdict::add_layer(const Rules& rules, const Rules& object, const Subject& subject,
-                            const Circumstances& now, ActionSet about) {
+                            const Circumstances& now, ActionSet about, bool is_initial) {
   const Standing standing(rules, object, subject, now);
   Layer layer{.rules = rules, .hub = &rules != &object, .relevant = {}};
   for (std::uint32_t i = 0; i < rules.rules().size(); ++i) {
     const Rule& rule = rules.rules()[i];
     if ((rule.actions & about).empty()) continue;
+    if (is_initial && rule.effect == Effect::kDeny && rule.paths.empty()) continue;
     const Standing::Match match = standing.match(rule, Action::kChange);
     const bool is_creator = match == Standing::Match::kCreator;
     // Without a path or a root, `creator` has never applied to reads.
-    if (match == Standing::Match::kYes || (is_creator && (about == kWrite || !rule.everywhere())))
+    if (match == Standing::Match::kYes ||
+        (is_creator && (!about.contains(Action::kRead) || !rule.everywhere())))
       add_clauses(layer, {i, is_creator}, patterns_of(rule));
-    if (match == Standing::Match::kYes || !standing.matches_self(rule)) continue;
-    std::vector<Pattern> own;
-    for (const Pattern& pattern : rule.patterns)
-      own.push_back(pattern.with_last_wildcard(identity_));
-    own_.push_back(std::make_shared<const std::vector<Pattern>>(std::move(own)));
-    add_clauses(layer, {i, false}, *own_.back());
+    if (match != Standing::Match::kYes && standing.matches_self(rule)) add_own_clauses(layer, i);
   }
   layers_.push_back(std::move(layer));
+}
+
+void PathVerdict::add_own_clauses(Layer& layer, std::uint32_t index) {
+  const Rule& rule = layer.rules.rules()[index];
+  const auto with_key = [&](const std::string& key) -> const std::vector<Pattern>& {
+    std::vector<Pattern> own;
+    own.reserve(rule.patterns.size());
+    for (const Pattern& pattern : rule.patterns) own.push_back(pattern.with_last_wildcard(key));
+    return *own_.emplace_back(std::make_shared<const std::vector<Pattern>>(std::move(own)));
+  };
+  add_clauses(layer, {index, false}, with_key(identity_));
+  const std::vector<Pattern>& entries = with_key(set_key_of(identity_));
+  for (std::size_t i = 0; i < entries.size(); ++i)
+    if (const Pattern& path = rule.patterns[i]; path.is_wildcard(path.keys().size() - 1))
+      clauses_.push_back({&rule, &entries[i], &path, layers_.size(), {index, false}, true});
 }
 
 void PathVerdict::add_clauses(Layer& layer, Relevant relevant,
@@ -146,6 +189,9 @@ PathVerdict::Status PathVerdict::status(const Layer& layer, Action action) const
 
 PathVerdict::Way PathVerdict::way_into(std::string_view root, const crdt::Doc* doc) const {
   Way way;
+  for (const Layer& layer : layers_)
+    if (!layer.hub || !layer.relevant.empty())
+      way.scope_ |= static_cast<unsigned>(layer.rules.version());
   if (reads_data_)
     way.trail_ = std::make_shared<const Trail>(
         Trail{doc != nullptr ? Stored::root(*doc, "data") : Stored(), root == "data", {}});
@@ -183,6 +229,20 @@ void PathVerdict::go(Way& way, const Step& step, const Stored& value) const {
   std::erase_if(way.leads_, [](const Way::Lead& lead) { return lead.met == 0 && !lead.names; });
 }
 
+bool PathVerdict::reads_written(const Way& way) const {
+  return std::ranges::any_of(way.leads_, [&](const Way::Lead& lead) {
+    const Clause& clause = clauses_[lead.clause];
+    return lead.names && lead.depth == way.depth_ &&
+           (clause.is_set_entry || clause.rule->tests_new());
+  });
+}
+
+void PathVerdict::note_written(Way& way, const Stored& value) const {
+  if (!reads_written(way)) return;
+  way.written_ = std::make_shared<const Stored>(value);
+  way.written_depth_ = way.depth_;
+}
+
 PathVerdict::Way PathVerdict::way_to(const Place& place) const {
   Way way = way_into(place.root);
   for (const Step& step : place.steps) go(way, step);
@@ -195,11 +255,15 @@ bool PathVerdict::applies(const Way::Lead& lead, const Way& way, Action action,
   const Rule& rule = *clause.rule;
   if (lead.depth != way.depth_ && action != Action::kRead) action = lead.below;
   if (!rule.actions.contains(action)) return false;
+  const Stored* const written = lead.depth == way.written_depth_ ? way.written_.get() : nullptr;
+  if (clause.is_set_entry && rule.effect == Effect::kAllow && action != Action::kRemove &&
+      is_false_entry(written, identity_))
+    return false;
   if (rule.when_reads_data()) {
     Subject subject;
     subject.identity = identity_;
     const auto read = [&](const DataPointer& at) { return at.read(*clause.written, *way.trail_); };
-    if (!rule.when->holds(now_, subject, read)) return false;
+    if (!rule.when->holds(now_, subject, read, new_value_for(rule, action, written))) return false;
   }
   if (!clause.relevant.by_node) return true;
   if (!rule.who_at.empty() && is_named(clause, *way.trail_)) return true;
@@ -211,14 +275,8 @@ bool PathVerdict::applies(const Way::Lead& lead, const Way& way, Action action,
 }
 
 bool PathVerdict::is_named(const Clause& clause, const Trail& trail) const {
-  const auto is_identity = [this](const Stored& value) {
-    const std::optional<Value> scalar = value.scalar();
-    return scalar && scalar->is_string() && scalar->string() == identity_;
-  };
   return std::ranges::any_of(clause.rule->who_at, [&](const DataPointer& at) {
-    const Stored value = at.read(*clause.written, trail);
-    return value.kind() == Stored::Kind::kList ? std::ranges::any_of(value.elements(), is_identity)
-                                               : is_identity(value);
+    return at.names(identity_, *clause.written, trail);
   });
 }
 
@@ -257,13 +315,14 @@ PathVerdict::Ruling PathVerdict::decide(const Way& way, Action action,
   Ruling ruling{.allow = true};
   for (std::size_t i = 0; i < layers_.size(); ++i) {
     const Layer& layer = layers_[i];
-    if (way.is_in_added_ && layer.rules.version() < 2) continue;
+    if (!way.asks_version(layer.rules.version())) continue;
     ruling.layer = static_cast<std::int32_t>(i);
     ruling.rule = deciding(i, way, action, authors);
     ruling.allow =
         ruling.rule < 0
             ? layer.hub
             : layer.rules.rules()[static_cast<std::size_t>(ruling.rule)].effect == Effect::kAllow;
+    if (way.asks_only_change_denials() && !denies_only_change(ruling)) ruling.allow = true;
     if (!ruling.allow) break;
   }
   return ruling;
@@ -290,6 +349,8 @@ std::vector<PathVerdict::Reading> PathVerdict::readings(const Way& way) const {
                                       .rule = static_cast<std::int32_t>(clause.relevant.rule)});
     for (const DataPointer& at : clause.rule->pointers())
       all.push_back({rule, at.text(), at.read(*clause.written, *way.trail_)});
+    if (clause.rule->tests_new() && way.written_ && lead.depth == way.written_depth_)
+      all.push_back({rule, "new", *way.written_});
   }
   return all;
 }
@@ -324,9 +385,13 @@ void PathVerdict::write(encoding::Writer& writer) const {
   writer.var_uint(layers_.size());
   for (const Layer& layer : layers_)
     writer.var_uint(2 * static_cast<unsigned>(layer.rules.combine()) + (layer.hub ? 1 : 0));
-  writer.var_uint(clauses_.size());
+  // A set's entry follows from the clause for the plain key. Writing it too would change the view
+  // marks of released copies.
+  writer.var_uint(
+      static_cast<std::size_t>(std::ranges::count(clauses_, false, &Clause::is_set_entry)));
   const Rule* previous = nullptr;
   for (const Clause& clause : clauses_) {
+    if (clause.is_set_entry) continue;
     const Rule& rule = *clause.rule;
     // Rule numbers are left out, since they change with rules that do not matter here.
     for (const bool flag :

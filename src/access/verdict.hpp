@@ -49,6 +49,10 @@ class PathVerdict {
   PathVerdict(const Rules& rules, const Subject& subject, const Circumstances& now);
   /// The same for reads. A rule set that never reads parts is left out: decide() has asked it.
   static PathVerdict of_reads(const Rules& rules, const Subject& subject, const Circumstances& now);
+  /// The same for the initial content of an object with `rules`. It has only the hub's rules of
+  /// version 2, without the deny rules that have no path.
+  static PathVerdict of_initial(const Rules& rules, const Subject& subject,
+                                const Circumstances& now);
 
   /// `kAll` or `kNone` where no path makes a difference.
   Verdict verdict() const { return verdict_; }
@@ -77,12 +81,21 @@ class PathVerdict {
     /// Notes that the node is added or removed with all below it. The rules that name it are then
     /// asked about that action for the nodes below, instead of about a change.
     void enter(Action action) {
-      is_in_added_ = is_in_added_ || action == Action::kAdd;
+      if (action == Action::kAdd) enter_new_value();
       for (Lead& lead : leads_)
         if (lead.names && lead.depth == depth_) lead.below = action;
     }
     /// Notes that the nodes below are part of an added value, which only version 2 judges.
-    void enter_new_value() { is_in_added_ = true; }
+    void enter_new_value() { keep_version(2); }
+    /// Whether some rule set of this version has a say.
+    bool asks_version(int version) const { return (scope_ & static_cast<unsigned>(version)) != 0; }
+    /// Leaves out the rule sets of the other version from here on.
+    void keep_version(int version) { scope_ &= static_cast<unsigned>(version) | kChangeDenials; }
+    /// From here on, counts only the denials for which denies_only_change() holds.
+    void keep_change_denials() { scope_ |= kChangeDenials; }
+    bool asks_only_change_denials() const { return (scope_ & kChangeDenials) != 0; }
+    /// Equal for two ways if those calls have left them the same rules.
+    unsigned scope() const { return scope_; }
     /// How many patterns name a node that enter() has noted.
     std::size_t entered() const {
       return leads_.size() -
@@ -113,7 +126,12 @@ class PathVerdict {
     };
     std::size_t depth_ = 0;
     bool looks_below_ = false;
-    bool is_in_added_ = false;
+    static constexpr unsigned kChangeDenials = 4;
+    /// The sum of the versions that are asked, and of kChangeDenials.
+    unsigned scope_ = 0;
+    /// What the edit leaves at the node of this depth. Null if that is unknown.
+    std::shared_ptr<const Stored> written_;
+    std::size_t written_depth_ = 0;
     std::vector<Lead> leads_;  ///< in the order of their clauses
     /// Null unless rules read data. It ends at the last step that a pointer can need.
     std::shared_ptr<const Trail> trail_;
@@ -124,6 +142,10 @@ class PathVerdict {
   /// `value`: what the node held before the edit, or else what the edit adds. Only rules that read
   /// data need it.
   void go(Way& way, const Step& step, const Stored& value = {}) const;
+  /// Whether a rule needs what the edit leaves at the node.
+  bool reads_written(const Way& way) const;
+  /// Notes that value. Without this call it is unknown.
+  void note_written(Way& way, const Stored& value) const;
   Ruling decide(const Way& way, Action action, const Authors& authors) const;
   /// Whether `ruling` comes from a rule that denies changing a value, but not removing it. Such a
   /// rule would be void if the value could be replaced.
@@ -170,13 +192,17 @@ class PathVerdict {
     const Pattern* written = nullptr;
     std::size_t layer = 0;
     Relevant relevant;
+    /// `pattern` names the entry that the session's identity has in a set.
+    bool is_set_entry = false;
   };
   enum class Status : std::uint8_t { kDeny, kAllow, kDepends };
 
   /// `object`: the object's rules, which are the layer itself unless that is the hub's.
   void add_layer(const Rules& rules, const Rules& object, const Subject& subject,
-                 const Circumstances& now, ActionSet about);
+                 const Circumstances& now, ActionSet about, bool is_initial = false);
   void add_clauses(Layer& layer, Relevant relevant, const std::vector<Pattern>& patterns);
+  /// Adds the clauses of a rule for `self`.
+  void add_own_clauses(Layer& layer, std::uint32_t index);
   void settle(std::initializer_list<Action> actions);
   Status status(const Layer& layer, Action action) const;
   /// Whether other rules allow reading at each path of the deny rule `rule`, and override it.

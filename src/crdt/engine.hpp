@@ -180,6 +180,8 @@ class Engine {
   Conflicts* conflicts = nullptr;
   /// Items that resolve_conflicts passed one by one.
   std::uint64_t searched = 0;
+  /// For memo_of(): by the holder of a type, its `changed_stamp` and what was computed then.
+  std::map<ID, std::pair<std::uint64_t, std::shared_ptr<const void>>> memos;
   /// Undo managers that want to know what transactions change.
   int undo_managers = 0;
   /// Set while a Rollback is open. It gets the map values that are overwritten in place, and no

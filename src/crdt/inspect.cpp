@@ -4,6 +4,7 @@
 #include <string>
 
 #include "crdt/engine.hpp"
+#include "crdt/tuning.hpp"
 #include "crdt/wire.hpp"
 
 namespace syncline::crdt {
@@ -96,6 +97,19 @@ SharedType* live_type_at(const Doc& doc, ID id) {
   const Item& item = engine.store[engine.store.find(engine.store.index_of(id.client), id.clock)];
   if (item.deleted || item.kind != StructKind::kType) return nullptr;
   return &engine.type(static_cast<TypeIndex>(item.content()));
+}
+
+std::shared_ptr<const void>& memo_of(const Doc& doc, ID holder) {
+  Engine& engine = inside(doc);
+  if (engine.memos.size() >= tuning::kMemosMax && !engine.memos.contains(holder))
+    engine.memos.clear();
+  const Item& item =
+      engine.store[engine.store.find(engine.store.index_of(holder.client), holder.clock)];
+  const std::uint64_t changed = engine.type(static_cast<TypeIndex>(item.content())).changed_stamp;
+  auto& [stamp, memo] = engine.memos[holder];
+  if (stamp != changed) memo.reset();
+  stamp = changed;
+  return memo;
 }
 
 bool all_parts(const Doc& doc, const IdRange& range,

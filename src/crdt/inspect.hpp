@@ -2,6 +2,7 @@
 // (src/access): the struct that holds it, its parent, its key. Reads only, and hands out views.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -54,6 +55,9 @@ std::uint64_t searched(const Doc& doc);
 std::optional<UnitView> unit_at(const Doc& doc, ID id);
 /// The type that the item `id` holds; nullptr unless the document has it and it is not deleted.
 SharedType* live_type_at(const Doc& doc, ID id);
+/// A slot for what access checks compute from the live map or list that `holder` holds. It is null
+/// again once that type has other keys or elements, or earlier. REQUIRES: no open transaction.
+std::shared_ptr<const void>& memo_of(const Doc& doc, ID holder);
 /// The element or member's value `id`; nullopt if it is missing, deleted, or a part of a text.
 std::optional<Element> live_element_at(const Doc& doc, ID id);
 /// Whether `holds` is true of all of a range: asked of each part that one struct has, in order, and

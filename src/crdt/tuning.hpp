@@ -81,4 +81,7 @@ inline constexpr std::size_t kItemsPerFormatKey = 8;
 /// A longer retain in a delta is looked up in the indexes instead of walked.
 inline constexpr std::size_t kRetainWalkedMax = 64;
 
+/// Types of one document that have a memo, which may outlive its type. Past it: all are dropped.
+inline constexpr std::size_t kMemosMax = 64;
+
 }  // namespace syncline::crdt::tuning

@@ -31,7 +31,14 @@ constexpr std::uint64_t kCreditsFormat = 13;
 /// Adds `has_files`. Only objects with that flag have it: older versions would not erase their
 /// files.
 constexpr std::uint64_t kFilesFormat = 14;
-constexpr std::uint64_t kFormat = kFilesFormat;
+/// Adds nothing. Only objects whose rules have `new` or `delete_file` have it. Older versions would
+/// take them for damaged, and let a `create` replace them.
+constexpr std::uint64_t kNewValueFormat = 15;
+constexpr std::uint64_t kFormat = kNewValueFormat;
+
+bool needs_new_value_format(const access::Rule& rule) {
+  return rule.tests_new() || rule.actions.contains(access::Action::kDeleteFile);
+}
 
 bool needs_partial_format(const access::Rule& rule) {
   return rule.reads_part() || rule.asks(access::Who::Kind::kSelf);
@@ -168,6 +175,7 @@ Bytes Head::encode() const {
   if (std::ranges::any_of(rules.rules(), needs_partial_format)) format = kPartialFormat;
   if (has_credits || rules.version() > 1) format = kCreditsFormat;
   if (has_files) format = kFilesFormat;
+  if (std::ranges::any_of(rules.rules(), needs_new_value_format)) format = kNewValueFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);

@@ -99,7 +99,7 @@ TEST(Condition, KnowsWhetherTimeMatters) {
 TEST(Condition, WhatIsMisspeltIsAnError) {
   EXPECT_EQ(condition_error(R"({"tme": "22:00"})"),
             "access rules: rule 1, when: unknown condition \"tme\"; expected one of time, "
-            "weekday, date, schema, domain, at:POINTER, all, any, not");
+            "weekday, date, schema, domain, at:POINTER, new, all, any, not");
   EXPECT_NE(condition_error(R"({"time": {"betwen": ["22:00", "06:00"]}})").find("unknown operator"),
             std::string::npos);
   EXPECT_NE(condition_error(R"({"time": {"between": "22:00"}})").find("a list"), std::string::npos);

@@ -3,6 +3,8 @@
 
 #include "access/authorship.hpp"
 #include "access/check.hpp"
+#include "access/denials.hpp"
+#include "access/identity_lists.hpp"
 #include "access/warnings.hpp"
 #include "content/stored_kind.hpp"
 #include "subjects.hpp"
@@ -34,6 +36,9 @@ TEST(DataRules, MistakesAreErrorsThatNameTheRemedy) {
   const std::pair<Result<Rules>, const char*> wrong[] = {
       {rule_with(R"("who": "at:/mods")", 1), "needs \"version\": 2"},
       {rule_with(R"("when": {"at:/open": true})", 1), "needs \"version\": 2"},
+      {rule_with(R"("path": "/a", "when": {"new": 1})", 1), "needs \"version\": 2"},
+      {rule_with(R"("when": {"new": 1})"), "needs a path"},
+      {rule_with(R"("path": "/a", "actions": "read", "when": {"new": 1})"), "and write only"},
       {rule_with("", 3), "must be 1 or 2"},
       {rule_with(R"("who": "at:/mods", "actions": "read")"), "cannot depend on data"},
       {rule_with(R"("who": "at:/a/*/b", "path": "/a")"), "has more *"},
@@ -100,6 +105,49 @@ TEST(DataRules, ACheckCoversTheMembersOfAnAddedValue) {
   EXPECT_TRUE(decide_on("sum").allow);
   EXPECT_FALSE(decide_on("ok").allow);
   EXPECT_EQ(decide_on("ok").rule, "managers");
+}
+
+TEST(DataRules, ARuleThatTestsEveryNewValueKeepsItsPath) {
+  const Rules all = rule_with(R"("path": "/**", "root": "*", "when": {"new": 1})").value();
+  EXPECT_EQ(Rules::parse(all.print()).value(), all);
+  EXPECT_TRUE(all.for_subdocuments().rules().empty());
+}
+
+/// Returns how many entries of `members` are read for three writes of 50 rows each.
+std::uint64_t entries_read_for_rows(const Value& members) {
+  crdt::Doc doc({.client = 1});
+  const auto data_of = [](crdt::Doc& of) {
+    return crdt::Map(*of.root("data", crdt::TypeKind::kMap).value());
+  };
+  content::fill_map(data_of(doc), Value::object({{"members", members}})).or_throw();
+  crdt::Doc writer({.client = 2});
+  const PathVerdict verdict(rule_with(R"("who": "at:/members")").value(), subject(kBob), {});
+  const Authorship authors;
+  const std::uint64_t before = identity_entries_read();
+  for (int write = 0; write < 3; ++write) {
+    for (int row = 0; row < 50; ++row)
+      data_of(writer).set(std::to_string(50 * write + row), Value::object({{"sum", 1}}));
+    const crdt::Update update =
+        crdt::decode_update_v1(writer.encode_state_as_update_v1(doc.state_vector())).value();
+    const auto denials =
+        find_denials({update, doc, authors, verdict, {}}, trace(update, doc, authors));
+    EXPECT_EQ(std::ranges::count_if(denials, [](const auto& denial) { return !denial; }), 50);
+    doc.apply(update);
+  }
+  return identity_entries_read() - before;
+}
+
+TEST(DataRules, AListOfIdentitiesIsNotReadForEachRow) {
+  Value list = Value::array();
+  Value set = Value::object();
+  for (int i = 1; i <= 200; ++i) {
+    const std::string identity = i == 200 ? kBob : "hyperty://example.org/" + std::to_string(i);
+    list.items().emplace_back(identity);
+    set.set(set_key_of(identity), identity);
+  }
+  EXPECT_EQ(entries_read_for_rows(list), 200U);
+  EXPECT_EQ(entries_read_for_rows(set), 200U);
+  EXPECT_EQ(entries_read_for_rows(Value::object({{"$type", "value"}, {"value", list}})), 3 * 200U);
 }
 
 TEST(DataRules, ASubdocumentKeepsTheirDenialsAndDropsTheRest) {

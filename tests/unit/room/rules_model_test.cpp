@@ -37,6 +37,8 @@ struct RuleModel {
   Value after;
   /// The containers that are stored as plain values.
   std::set<Keys> plain;
+  /// Whether only rules that deny changing a value, but not removing it, forbid anything.
+  bool counts_only_change_denials = false;
 
   /// `replaced`: the container that the writer replaces, if any.
   bool allows(const std::optional<Keys>& replaced) const {
@@ -58,18 +60,37 @@ struct RuleModel {
     if (!old->is_object()) return may(at, "change", marks);
     const bool starts = !is_rewritten && (at == replaced || plain.contains(at));
     if ((starts || is_rewritten) && is_element_key(at.back())) {
-      const Value* const change = deciding(at, "change", marks);
-      if (change != nullptr && (*change)["effect"] == "deny" && !covers(*change, "remove"))
-        return false;
       if (!may(at, "remove", marks) || !may(at, "add", marks)) return false;
+      if (rules["version"] == Value(2)) return may_replace_element(at, marks);
+      if (denies_only_change(deciding(at, "change", marks))) return false;
       marks[at.size()] = "remove";
     } else if (starts && !may(at, "change", marks)) {
       return false;
     }
-    for (const Value* const side : {old, now})
-      for (const auto& [key, member] : side->members())
-        if (!may_differ(with_key(at, key), replaced, is_rewritten || starts, marks)) return false;
+    return may_members_differ(at, replaced, is_rewritten || starts, marks);
+  }
+
+  bool may_members_differ(const Keys& at, const std::optional<Keys>& replaced, bool is_rewritten,
+                          const Marks& marks) const {
+    for (const Value* const side : {&before, &after})
+      for (const auto& [key, member] : value_under(*side, at)->members())
+        if (!may_differ(with_key(at, key), replaced, is_rewritten, marks)) return false;
     return true;
+  }
+
+  /// Version 2: as an edit, or as a whole removal and a whole addition.
+  bool may_replace_element(const Keys& at, const Marks& marks) const {
+    if (may_members_differ(at, std::nullopt, true, marks)) return true;
+    RuleModel lenient = *this;
+    lenient.counts_only_change_denials = true;
+    return may_all(at, *value_under(before, at), "remove", marks) &&
+           may_all(at, *value_under(after, at), "add", marks) &&
+           lenient.may_members_differ(at, std::nullopt, true, marks);
+  }
+
+  static bool denies_only_change(const Value* rule) {
+    return rule != nullptr && (*rule)["effect"] == "deny" && covers(*rule, "change") &&
+           !covers(*rule, "remove");
   }
 
   bool may_all(const Keys& at, const Value& value, const std::string& action, Marks marks) const {
@@ -95,6 +116,7 @@ struct RuleModel {
 
   bool may(const Keys& at, const std::string& action, const Marks& marks) const {
     const Value* const rule = deciding(at, action, marks);
+    if (counts_only_change_denials) return !denies_only_change(rule);
     return rule != nullptr && (*rule)["effect"] == "allow";
   }
 
@@ -109,7 +131,21 @@ struct RuleModel {
   }
 
   static bool covers(const Value& rule, const std::string& action) {
-    return rule["actions"] == "write" || rule["actions"] == action;
+    const Value& actions = rule["actions"];
+    if (actions.is_array()) return std::ranges::count(actions.items(), Value(action)) > 0;
+    return actions == "write" || actions == action;
+  }
+
+  /// Evaluates a test of `new`, or its negation. `left` is null after a removal.
+  static bool passes_new(const Value& rule, const Value* left) {
+    if (left != nullptr && left->is_object()) return rule["effect"] == "deny";
+    const Value* const negated = rule["when"].find("not");
+    const Value& test = (negated != nullptr ? *negated : rule["when"])["new"];
+    const bool holds =
+        left != nullptr &&
+        (test.is_object() ? left->is_number() && left->number() > test["greater_than"].number()
+                          : *left == test);
+    return holds == (negated == nullptr);
   }
 
   bool applies(const Value& rule, const Keys& at, const std::string& action,
@@ -121,8 +157,10 @@ struct RuleModel {
     for (std::size_t i = 0; i < pattern.size(); ++i)
       if (pattern[i] != "*" && pattern[i] != at[i]) return false;
     const auto mark = marks.find(depth);
-    if (!covers(rule, depth == at.size() ? action : mark != marks.end() ? mark->second : "change"))
-      return false;
+    const std::string asked = depth == at.size()    ? action
+                              : mark != marks.end() ? mark->second
+                                                    : "change";
+    if (!covers(rule, asked)) return false;
     std::size_t added = action == "add" ? at.size() : at.size() + 1;
     for (const auto& [above, counts_as] : marks)
       if (counts_as == "add") added = std::min(added, above);
@@ -133,7 +171,11 @@ struct RuleModel {
         if (pointer[i] == "*") pointer[i] = at[i];
       return value_under(std::cmp_less_equal(added, shared) ? after : before, pointer);
     };
-    if (const Value* const when = rule.find("when")) {
+    const Value* const when = rule.find("when");
+    if (when != nullptr && !when->members().front().first.starts_with("at:")) {
+      const Value* const left = value_under(after, std::span(at).first(depth));
+      if (!passes_new(rule, asked == "remove" ? nullptr : left)) return false;
+    } else if (when != nullptr) {
       const Value* const state = read(when->members().front().first);
       if (state == nullptr || *state != when->members().front().second) return false;
     }
@@ -180,9 +222,18 @@ class RulesGame final : public RoomTest {
         rule.set("who", one_of({kBob, "at:/mods", "at:" + records + "/author"}));
         if (pick(3) == 0) rule.set("when", Value::object({{"at:" + records + "/state", "draft"}}));
       }
+      if (pick(5) == 0) rule.set("actions", Value::array({"add", one_of({"change", "remove"})}));
+      if (reads_data && pick(3) == 0) rule.set("when", draw_test_of_new());
       rules.push_back(std::move(rule));
     }
-    if (pick(4) > 0)
+    // Bob may replace records but not edit them, which tells an edit from a mixture.
+    const bool only_replaces = pick(4) == 0;
+    if (only_replaces)
+      rules.push_back(Value::object({{"effect", "allow"},
+                                     {"actions", Value::array({"add", "remove"})},
+                                     {"who", kBob},
+                                     {"path", "/list/*"}}));
+    if (!only_replaces && pick(4) > 0)
       rules.push_back(Value::object({{"effect", "allow"}, {"actions", "write"}, {"who", kBob}}));
     for (const char* const action : {"read", "subscribe", "administer"})
       rules.push_back(Value::object({{"effect", "allow"}, {"actions", action}, {"who", "*"}}));
@@ -190,6 +241,12 @@ class RulesGame final : public RoomTest {
         {{"version", reads_data || pick(3) == 0 ? 2 : 1},
          {"combine", one_of({"deny-overrides", "first-applicable", "allow-overrides"})},
          {"rules", std::move(rules)}});
+  }
+
+  Value draw_test_of_new() {
+    const Value test = Value::object(
+        {{"new", pick(2) == 0 ? Value("sent") : Value::object({{"greater_than", 120}})}});
+    return pick(3) == 0 ? Value::object({{"not", test}}) : test;
   }
 
   Value draw_member(const std::string& key) {
