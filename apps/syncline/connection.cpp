@@ -37,12 +37,13 @@ Value ask_peer(const Caller& caller, const std::string& method, const Value& par
   return result;
 }
 
-void warn_of_undefined_groups(Client& hub, const std::string& url, const Value& source) {
+void print_hub_warnings(Client& hub, const std::string& url, const Value& source) {
   const access::Rules rules = access::Rules::parse(source).take_or_throw();
-  const bool names_groups = std::ranges::any_of(rules.rules(), [](const access::Rule& rule) {
-    return rule.asks(access::Who::Kind::kGroup) || rule.asks(access::Who::Kind::kRole);
+  const bool needs_hub = std::ranges::any_of(rules.rules(), [](const access::Rule& rule) {
+    return rule.asks(access::Who::Kind::kGroup) || rule.asks(access::Who::Kind::kRole) ||
+           rule.reads_data();
   });
-  if (!names_groups) return;
+  if (!needs_hub) return;
   Value about;
   try {
     about = hub.describe(url);

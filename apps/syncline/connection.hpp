@@ -22,7 +22,7 @@ Value ask_peer(const Caller& caller, const std::string& method, const Value& par
 void note_other_roots(Client& hub, const std::string& url);
 
 /// Prints the warnings about the rules `source`, just given to `url`, that only the hub can find:
-/// groups and roles that its configuration does not define.
-void warn_of_undefined_groups(Client& hub, const std::string& url, const Value& source);
+/// groups and roles that its configuration does not define, and values that `at:` cannot use.
+void print_hub_warnings(Client& hub, const std::string& url, const Value& source);
 
 }  // namespace syncline::command

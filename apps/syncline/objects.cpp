@@ -66,7 +66,7 @@ int run(const Create& arguments) {
       if (url.starts_with("peer://self/")) ask_peer(hub, "status", nullptr);
       hub.create(url, data, options);
       if (on_peer) print(cell(hub.describe(url).find("url")) + "\n");
-      warn_of_undefined_groups(hub, url, options.access);
+      print_hub_warnings(hub, url, options.access);
     });
   }
   if (adapters::os::is_terminal(2) && !on_peer) tell("created " + url);

@@ -108,7 +108,7 @@ int run(const Access& arguments) {
     hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
       syncer.set_access(url, access, 0, std::move(done));
     });
-    warn_of_undefined_groups(hub, url, access);
+    print_hub_warnings(hub, url, access);
   });
   return kDone;
 }

@@ -119,6 +119,7 @@ int run(const PolicyCheck& arguments) {
   const Value source = access_of(arguments.rules, arguments.config.empty() ? nullptr : &policy);
   const access::Rules rules =
       must_mean([&] { return access::Rules::parse(source).take_or_throw(); });
+  if (doc) warn("--data", access::data_warnings_of(rules, *doc));
   access::Subject subject;
   subject.identity = identities_of({arguments.identity}).front();
   subject.owner =
@@ -142,7 +143,7 @@ int run(const PolicyCheck& arguments) {
       access::check(rules, subject, now, asked, target, OneCreator(arguments.creator), data);
   for (const auto& reading : readings) tell(access::explain(reading));
   if (!readings.empty() && arguments.data.empty() && arguments.value.empty())
-    tell("give the object's data with --data, and an added value with --value");
+    tell("give the object's data with --data, and the written value with --value");
   if (rules_below)
     tell("some rules apply below " + (arguments.path.empty() ? "the root" : arguments.path) +
          ": removing or replacing it also needs permission to remove the values below it");

@@ -6,6 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include "access/identity_lists.hpp"
+#include "access/tuning.hpp"
 #include "base/glob.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
@@ -147,21 +149,169 @@ void check_test(const std::string& attribute, std::string_view op, const Value& 
     out.add(where, operand, "ends before it starts and never matches; swap the dates");
 }
 
+/// Takes an attribute, an object with its operators, and their place in the rule.
+using VisitTests = FunctionRef<void(const std::string&, const Value&, const std::string&)>;
+
 /// REQUIRES: Condition::parse accepted `condition`.
-void check_condition(const Value& condition, const std::string& where, WarningList& out) {
+void each_attribute(const Value& condition, const std::string& where, VisitTests visit) {
   for (const auto& [name, value] : condition.members()) {
     const std::string here = where + "." + name;
     if (name == "not") {
-      check_condition(value, here, out);
+      each_attribute(value, here, visit);
     } else if (name == "all" || name == "any") {
-      for (const Value& item : value.items()) check_condition(item, here, out);
-    } else if (value.is_object()) {
-      for (const auto& [op, operand] : value.members()) check_test(name, op, operand, here, out);
+      for (const Value& item : value.items()) each_attribute(item, here, visit);
     } else {
-      check_test(name, "equals", value, here, out);
+      visit(name, value.is_object() ? value : Value::object({{"equals", value}}), here);
     }
   }
 }
+
+/// For the operators of `new` or `at:`, whose bounds are strings or numbers.
+Problem range_problem(const Value& tests) {
+  const auto ascends = [](const Value& a, const Value& b) {
+    return a.kind() == b.kind() &&
+           (a.is_string() ? a.string() < b.string() : a.number() < b.number());
+  };
+  const Value* const range = tests.find("between");
+  const Value* const low = tests.find("greater_than");
+  const Value* const high = tests.find("less_than");
+  if ((range != nullptr && range->items()[0] != range->items()[1] &&
+       !ascends(range->items()[0], range->items()[1])) ||
+      (low != nullptr && high != nullptr && !ascends(*low, *high)))
+    return "never matches; use two numbers or two strings, with the smaller as the lower bound";
+  return std::nullopt;
+}
+
+void check_condition(const Rule& rule, const std::string& where, WarningList& out) {
+  each_attribute(rule.when->print(), where,
+                 [&](const std::string& name, const Value& tests, const std::string& here) {
+                   for (const auto& [op, operand] : tests.members())
+                     check_test(name, op, operand, here, out);
+                   if (name == "new" || name.starts_with(kDataPrefix))
+                     out.add(here, tests, range_problem(tests));
+                 });
+  if (rule.tests_new() && rule.actions == ActionSet{Action::kRemove})
+    out.add(where, "new", "never matches, because a removal has no new value; use at:POINTER");
+  // In an addition `at:` reads the new value, and a rule with both tests a transition.
+  if (rule.effect != Effect::kDeny || !rule.actions.contains(Action::kChange) || rule.tests_new())
+    return;
+  for (const DataPointer& at : rule.when->pointers())
+    if (rule.covers_root("data") && std::ranges::count(rule.patterns, at.steps()) > 0)
+      out.add(where, at.text(),
+              "reads the value before a change; use \"new\" to test the written value");
+}
+
+/// Compares the rules with the values that their pointers find.
+class DataCheck {
+ public:
+  enum class Values : bool { kLeftOut, kQuoted };
+
+  static Warnings run(const Rules& rules, const crdt::Doc& doc, Values values) {
+    if (std::ranges::none_of(rules.rules(), &Rule::reads_data)) return {};
+    DataCheck data(doc, values);
+    for (const Rule& rule : rules.rules()) data.check(rule);
+    return data.out_.take();
+  }
+
+ private:
+  DataCheck(const crdt::Doc& doc, Values values)
+      : data_(Stored::root(doc, "data")), values_(values) {}
+
+  std::string found(const Value& value) const {
+    return values_ == Values::kQuoted ? "finds " + encoding::write_json_short(value) + ", which "
+                                      : "finds a value that ";
+  }
+
+  void check(const Rule& rule) {
+    const std::string where = "rule " + std::to_string(rule.number) + ", ";
+    for (const DataPointer& at : rule.who_at)
+      out_.add(where + "who", at.text(),
+               first_problem(data_, at.steps(), 0,
+                             [this](const Stored& value) { return subject_problem(value); }));
+    if (!rule.when) return;
+    each_attribute(rule.when->print(), where + "when",
+                   [&](const std::string& name, const Value& tests, const std::string&) {
+                     if (!name.starts_with(kDataPrefix)) return;
+                     const DataPointer at = DataPointer::parse(name).value();
+                     out_.add(where + "when", name,
+                              first_problem(data_, at.steps(), 0, [&](const Stored& value) {
+                                return comparison_problem(value, tests);
+                              }));
+                   });
+  }
+
+  /// `value` is at the first `depth` steps of `pointer`. A null stands for a value that is not set.
+  Problem first_problem(const Stored& value, const Pattern& pointer, std::size_t depth,
+                        FunctionRef<Problem(const Stored&)> problem_of) {
+    if (!value.exists() || ++visited_ > kWarnedValuesMax) return std::nullopt;
+    if (depth == pointer.keys().size()) {
+      const std::optional<Value> scalar = value.scalar();
+      return scalar && scalar->is_null() ? std::nullopt : problem_of(value);
+    }
+    const auto below = [&](const Stored& part) {
+      return first_problem(part, pointer, depth + 1, problem_of);
+    };
+    if (!pointer.is_wildcard(depth)) {
+      if (value.kind() != Stored::Kind::kList) return below(value.member(pointer.keys()[depth]));
+      return "leads into a list by a key or an index and finds nothing; name the list, or use *";
+    }
+    for (const auto& [key, member] : value.members())
+      if (Problem problem = below(member)) return problem;
+    for (const Stored& element : value.elements())
+      if (Problem problem = below(element)) return problem;
+    return std::nullopt;
+  }
+
+  Problem entry_problem(const std::optional<Value>& entry) const {
+    if (!entry)
+      return "finds a value that names no identity; store a string, or a list or set of strings";
+    const auto canonical =
+        entry->is_string() ? canonical_identities(entry->string()) : std::nullopt;
+    const Problem problem =
+        canonical ? identity_problem(*canonical) : "is no identity; write hyperty://DOMAIN/NAME";
+    if (!problem) return std::nullopt;
+    return found(*entry) + *problem;
+  }
+
+  Problem subject_problem(const Stored& value) {
+    if (value.kind() != Stored::Kind::kList && value.kind() != Stored::Kind::kObject) {
+      const std::optional<Value> scalar = value.scalar();
+      if (!scalar || !scalar->is_string()) return entry_problem(scalar);
+      if (scalar->string().find('*') != std::string::npos)
+        return "finds a glob, which matches only in a list or a set";
+      return scalar->string().empty() ? std::nullopt : entry_problem(scalar);
+    }
+    const std::vector<Stored::Member> members = value.members();
+    const std::vector<Stored> elements = value.elements();
+    visited_ += members.size() + elements.size();
+    for (const auto& [key, member] : members) {
+      const std::optional<std::string> entry = set_string_of(key);
+      if (Problem problem = entry ? entry_problem(Value(*entry)) : entry_problem(std::nullopt))
+        return problem;
+    }
+    for (const Stored& element : elements)
+      if (Problem problem = entry_problem(element.scalar())) return problem;
+    return std::nullopt;
+  }
+
+  Problem comparison_problem(const Stored& value, const Value& tests) const {
+    const std::optional<Value> scalar = value.scalar();
+    if (!scalar) return "finds an object or a list, which fails every test; name a single value";
+    const auto compares = [&](const Value& operand) {
+      return operand.is_null() || operand.kind() == scalar->kind();
+    };
+    for (const auto& [op, operand] : tests.members())
+      if (operand.is_array() ? std::ranges::none_of(operand.items(), compares) : !compares(operand))
+        return found(*scalar) + "never matches " + encoding::write_json_short(operand) +
+               "; use the same type for both";
+    return std::nullopt;
+  }
+
+  const Stored data_;
+  const Values values_;
+  WarningList out_;
+  std::size_t visited_ = 0;
+};
 
 /// Whether version 2 would apply `rule` to more: a value above `path` can be added with it inside.
 bool misses_new_members(const Rules& rules, const Rule& rule, const Pattern& path) {
@@ -182,7 +332,9 @@ void check_rules(const Rules& rules, const Policy* policy, WarningList& out) {
         out.add(where + "path", rule.paths[i],
                 "is not denied inside a newly added value; add \"version\": 2 to the rule set");
     out.add(where + "root", rule.root, root_problem(rule.root));
-    if (rule.when) check_condition(rule.when->print(), where + "when", out);
+    if (rule.when) check_condition(rule, where + "when", out);
+    for (const DataPointer& at : rule.pointers())
+      out.add(where + "pointer", at.text(), path_problem(at.text().substr(kDataPrefix.size())));
   }
 }
 
@@ -200,6 +352,15 @@ Warnings warnings_of(const Rules& rules, const Policy* policy) {
   WarningList out;
   check_rules(rules, policy, out);
   return out.take();
+}
+
+Warnings data_warnings_of(const Rules& rules, const crdt::Doc& doc) {
+  return DataCheck::run(rules, doc, DataCheck::Values::kQuoted);
+}
+
+void log_data_warnings(std::string_view url, const Rules& rules, const crdt::Doc& doc) {
+  for (const std::string& warning : DataCheck::run(rules, doc, DataCheck::Values::kLeftOut))
+    log::warning("access", std::string(url) + ": " + warning);
 }
 
 Warnings warnings_of(const Policy& policy) {

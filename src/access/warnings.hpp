@@ -20,6 +20,12 @@ using Warnings = std::vector<std::string>;
 /// Checks an object's rules. Groups and roles are looked up in `policy`, unless it is null.
 Warnings warnings_of(const Rules& rules, const Policy* policy);
 
+/// Checks the values that `at:` finds in `doc` now. The warnings quote them, so they are only for
+/// callers that may read everything. Thread: the document's.
+Warnings data_warnings_of(const Rules& rules, const crdt::Doc& doc);
+/// Logs them.
+void log_data_warnings(std::string_view url, const Rules& rules, const crdt::Doc& doc);
+
 /// Checks a hub's own rules and the members of its groups and roles.
 Warnings warnings_of(const Policy& policy);
 

@@ -3,12 +3,15 @@
 #include <set>
 #include <utility>
 
+#include "access/warnings.hpp"
 #include "room/room.hpp"
 
 namespace syncline::room {
 
 void Room::finish_change(const bus::Message& message, const Result<PeopleChange>& change) {
   if (!change.ok()) return services_.refuse(message, change.error());
+  if (std::holds_alternative<bus::SetAccess>(message.body) && !jobs_.is_large())
+    access::log_data_warnings(url(), state_.head.rules, *state_.doc);
   if (change->changed) services_.log_head(message.identity);
   for (const PeopleChange::Announcement& announcement : change->notices) announce(announcement);
   if (change->rights == PeopleChange::Rights::kBeforeReply) rights_changed(message);

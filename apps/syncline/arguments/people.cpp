@@ -141,7 +141,7 @@ void add_policy(CommandLine& line) {
       ->type_name("TIME");
   sub.add_option("--data", to.data, "The object's data, which at: reads; - is standard input")
       ->type_name("JSON");
-  sub.add_option("--value", to.value, "The value that is added at the path")->type_name("JSON");
+  sub.add_option("--value", to.value, "The value that is written at the path")->type_name("JSON");
   sub.add_flag("--exists", to.exists, "Treat the path as already having a value");
   add_json(sub, to.json);
 }
