@@ -3,6 +3,7 @@
 #include <set>
 
 #include "access/blind_writes.hpp"
+#include "access/initial_content.hpp"
 #include "bus/address.hpp"
 #include "crdt/doc.hpp"
 #include "object/live_object.hpp"
@@ -52,7 +53,7 @@ Result<access::Rules> rules_for(const Value& access, std::string_view owner) {
 }
 
 Result<Creation> judge_creation(const bus::Create& request, std::string_view identity,
-                                const access::Token* token) {
+                                const access::Token* token, const access::Circumstances& now) {
   if (request.nonce.size() > kNonceBytes)
     return Error(Code::kMalformed,
                  "the nonce is longer than " + std::to_string(kNonceBytes) + " bytes");
@@ -69,6 +70,7 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
     SYNCLINE_TRY(check_schema(request.schema, initial, request.url));
     out.head.schema = request.schema;
   }
+  out.head.url = request.url;
   out.head.owner = identity;
   out.head.rules = std::move(rules);
   out.head.nonce = request.nonce;
@@ -82,6 +84,10 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
       out.head.invited.push_back({invited, std::string(identity), true});
   }
   SYNCLINE_TRY(check_invited(out.head.invited, request.url, 0));
+  if (initial)
+    SYNCLINE_TRY(
+        access::check_initial_content(*initial, out.head.rules, out.head.subject(identity, token),
+                                      out.head.circumstances(now.now_ms, now.hub), request.url));
   out.initial = std::move(initial);
   return out;
 }

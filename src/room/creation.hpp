@@ -10,7 +10,7 @@
 namespace syncline::room {
 
 struct Creation {
-  /// Without url, incarnation, time and base_seq.
+  /// Without incarnation, time and base_seq.
   Head head;
   std::optional<crdt::Update> initial;
 };
@@ -21,8 +21,8 @@ Result<access::Rules> rules_for(const Value& access, std::string_view owner);
 
 /// kMalformed (rules, identities, nonce, state), kSchema (the first state does not keep to
 /// the schema; a schema that is none is kMalformed), kUnauthenticated (nobody would own it),
-/// kTooLarge.
+/// kTooLarge, kDenied (a rule of `now.hub` forbids a part of the first state).
 Result<Creation> judge_creation(const bus::Create& request, std::string_view identity,
-                                const access::Token* token);
+                                const access::Token* token, const access::Circumstances& now = {});
 
 }  // namespace syncline::room

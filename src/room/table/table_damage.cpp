@@ -32,7 +32,7 @@ Result<void> authorize_discard(const Head& head, const bus::Message& message,
     // A retry of an earlier request does not ask for a replacement.
     if (!create->nonce.empty() && (create->nonce == head.nonce || head.buries(create->nonce)))
       return damaged_object(head.url);
-    SYNCLINE_TRY(judge_creation(*create, message.identity, message.token.get()));
+    SYNCLINE_TRY(judge_creation(*create, message.identity, message.token.get(), now));
   }
   const access::Subject subject = head.subject(message.identity, message.token.get());
   const access::Decision decision =
