@@ -14,6 +14,7 @@ import type { MapNode } from "../view/map_node.js";
 import { nodeOf } from "../view/node.js";
 import type { Container, ViewNode } from "../view/node.js";
 import { readings } from "../view/readings.js";
+import { viewOfDocument } from "../view_mark.js";
 import { rebased } from "./base.js";
 import { equal, isScalar, isTuple, sameKey } from "./content.js";
 import type { Members } from "./content.js";
@@ -81,7 +82,7 @@ export class Plan {
     let shared;
     if (this.explicit) shared = this.kinds.convert(given, at);
     else if (!had) shared = this.kinds.convert(given, at, isContainer(given) ? modelsForMember(node, key, given) : []);
-    else if (sameKey(open(shown), open(given)) === false) shared = this.kinds.convert(given, at, [stored]);
+    else if (isOtherRecord(stored, shown, given)) shared = this.kinds.convert(given, at, [stored]);
     else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(shown, given))) shared = this.kinds.convertOver(given, at, stored);
     else shared = this.value(stored, shown, given, at, base);
     if (had && Object.is(shared, stored)) return stored;
@@ -259,6 +260,18 @@ function scalarSources(given: unknown[], node: ListNode): Pick<ListSplice, "know
   }
   const isAligned = readings.aligned.has(given) && readings.baseOf(given, node) && given.length === target.length && given.every(isScalar) && target.every(isScalar);
   return isAligned ? { known: Int32Array.from(given, (value, at) => (Object.is(value, target[at]) ? at : -1)), exact: "mapped" } : null;
+}
+
+/**
+ * Whether `given` is another record than the member `stored`. Their keys decide. In a partial copy, a view or snapshot
+ * of another member of the same map is one too, since editing `stored` would give its absent parts to that record.
+ */
+function isOtherRecord(stored: unknown, shown: unknown, given: unknown): boolean {
+  const same = sameKey(open(shown), open(given));
+  if (typeof same === "boolean") return !same;
+  if (!(stored instanceof Y.Map) || !isPlain(given)) return false;
+  const source = (nodeOf(given) ?? readings.sourceOf(given))?.lastType?._item;
+  return source?.parent === stored.parent && source.parentSub !== stored._item!.parentSub && viewOfDocument(stored.doc!) !== "";
 }
 
 function changesKind(old: Members, given: Members): boolean {
