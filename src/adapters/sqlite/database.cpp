@@ -135,6 +135,14 @@ Result<void> Database::execute(const std::string& sql) {
   return {};
 }
 
+Result<void> Database::execute_unsynced(const std::string& sql) {
+  SYNCLINE_TRY(execute("PRAGMA synchronous=NORMAL"));
+  Result<void> outcome = execute(sql);
+  // Later commits would not be durable.
+  if (!execute("PRAGMA synchronous=FULL").ok()) connection_->sync_failed = true;
+  return outcome;
+}
+
 Result<Statement> Database::prepare(const std::string& sql) {
   sqlite3_stmt* statement = nullptr;
   if (sqlite3_prepare_v3(connection_->handle, sql.data(), static_cast<int>(sql.size()),
@@ -188,6 +196,17 @@ std::size_t Database::value_bytes_max() const {
 
 void Database::set_value_bytes_max(int bytes) {
   sqlite3_limit(connection_->handle, SQLITE_LIMIT_LENGTH, bytes);
+}
+
+Result<void> Database::skip_zeroing(bool skips) {
+  if (skips == secure_delete_.has_value()) return {};
+  if (!skips) {
+    const std::optional<std::int64_t> earlier = std::exchange(secure_delete_, std::nullopt);
+    return earlier == 1 ? execute("PRAGMA secure_delete=ON") : Result<void>();
+  }
+  SYNCLINE_TRY_ASSIGN(setting, query_integer("PRAGMA secure_delete"));
+  secure_delete_ = setting;
+  return setting == 1 ? execute("PRAGMA secure_delete=FAST") : Result<void>();
 }
 
 Result<void> Database::tolerate_truncation(bool on) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -96,6 +97,8 @@ class Database {
   static Result<Database> open(const std::string& path, Mode mode, const std::string& vfs);
 
   Result<void> execute(const std::string& sql);
+  /// Power loss may undo `sql` until the next commit or checkpoint. REQUIRES: WAL mode.
+  Result<void> execute_unsynced(const std::string& sql);
   Result<Statement> prepare(const std::string& sql);
   struct Preparation {
     Statement& statement;
@@ -120,6 +123,10 @@ class Database {
   /// SQLite's limit for one row. Setting it can only lower it.
   std::size_t value_bytes_max() const;
   void set_value_bytes_max(int bytes);
+
+  /// Some builds of SQLite overwrite each page that they free, which writes as much as the content
+  /// had. Turns that off, or back to the build's setting.
+  Result<void> skip_zeroing(bool skips);
 
   /// While on, a file that is shorter than its header says can be read up to its end.
   Result<void> tolerate_truncation(bool on);
@@ -146,6 +153,8 @@ class Database {
 
   std::unique_ptr<Connection> connection_;
   std::unique_ptr<int> wal_pages_ = std::make_unique<int>(0);
+  /// The earlier value of PRAGMA secure_delete, while zeroing is skipped.
+  std::optional<std::int64_t> secure_delete_;
 };
 
 }  // namespace syncline::adapters

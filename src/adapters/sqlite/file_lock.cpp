@@ -25,7 +25,9 @@ Result<FileLock> FileLock::acquire(const std::string& path) {
     if (!file->is_at(path)) continue;
     FileLock lock(path, std::move(*file));
     failed = lock.file_.write(std::to_string(os::process_id()) + "\n");
-    if (failed) return not_writable(path, failed.message());
+    // The lock holds without the PID, and a hub must start on a full disk.
+    if (failed && failed != std::errc::no_space_on_device)
+      return not_writable(path, failed.message());
     return lock;
   }
 }

@@ -38,6 +38,12 @@ bool file_exists(const std::string& path) {
   return std::filesystem::exists(os::to_path(path), ignored);
 }
 
+std::int64_t size_of_file(const std::string& path) {
+  std::error_code failed;
+  const std::uintmax_t bytes = std::filesystem::file_size(os::to_path(path), failed);
+  return failed ? 0 : static_cast<std::int64_t>(bytes);
+}
+
 std::string followed(std::string file) {
   constexpr int kLinksMax = 40;  // as many as Linux follows
   std::error_code failed;

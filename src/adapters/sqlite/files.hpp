@@ -1,6 +1,7 @@
 // File system operations on a database and the files that SQLite keeps beside it.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -11,6 +12,10 @@ namespace syncline::adapters {
 /// The name of the database in a hub's data directory.
 inline constexpr std::string_view kDatabaseName = "syncline.db";
 
+/// The write-ahead log's format: https://www.sqlite.org/fileformat2.html, section 4.
+inline constexpr std::int64_t kLogHeaderBytes = 32;
+inline constexpr std::int64_t kFrameHeaderBytes = 24;
+
 /// The error {kInternal, "not_writable"}.
 Error not_writable(const std::string& path, const std::string& why);
 
@@ -20,6 +25,9 @@ std::string database_in(const std::string& directory);
 std::string folder_of(const std::string& path);
 
 bool file_exists(const std::string& path);
+
+/// In bytes; 0 if it does not exist.
+std::int64_t size_of_file(const std::string& path);
 
 /// Resolves symbolic links, also those to a file that does not exist yet.
 std::string followed(std::string file);

@@ -17,6 +17,12 @@ struct Fresh {
   struct Object {
     std::vector<std::int64_t> rows;  ///< of log, oldest first
     std::int64_t head = 0;           ///< row of fresh_head; 0: the head in `object` is the newest
+    std::int64_t first_head = 0;     ///< its oldest row of fresh_head
+
+    void add_head(std::int64_t row) {
+      if (first_head == 0) first_head = row;
+      head = row;
+    }
   };
 
   std::mutex mutex;

@@ -11,6 +11,7 @@
 #include "adapters/os/system.hpp"
 #include "adapters/sqlite/file_lock.hpp"
 #include "adapters/sqlite/files.hpp"
+#include "adapters/sqlite/log_drain.hpp"
 #include "adapters/sqlite/repair.hpp"
 #include "adapters/sqlite/salvage.hpp"
 #include "adapters/sqlite/schema.hpp"
@@ -145,6 +146,7 @@ Result<Replacement> restore_database(const std::string& backup, const std::strin
   SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
   const bool replaces = file_exists(file);
   if (replaces) SYNCLINE_TRY(lock.extend_to(file));
+  SYNCLINE_TRY(check_no_drain(file));
 
   SYNCLINE_TRY_ASSIGN(structure, check_structure(source));
   ScratchFile restored(file + ".tmp");

@@ -24,6 +24,8 @@ class Names {
   Result<std::int64_t> intern(std::string_view name);
   /// Forgets what it remembers: after a rollback ids may name nothing.
   void forget() { known_.clear(); }
+  /// Forgets a name whose row was deleted.
+  void forget(const std::string& name) { known_.erase(name); }
 
  private:
   struct Hash {

@@ -21,8 +21,6 @@ namespace {
 /// That happens when an older copy is written over the file of a crashed process. The format is in
 /// section 4.1 of https://www.sqlite.org/fileformat2.html.
 Result<bool> log_is_foreign(Database& database) {
-  constexpr std::int64_t kLogHeaderBytes = 32;
-  constexpr std::int64_t kFrameHeaderBytes = 24;
   SYNCLINE_TRY_ASSIGN(pages, database.query_integer("PRAGMA page_count"));
   SYNCLINE_TRY_ASSIGN(page_bytes, database.query_integer("PRAGMA page_size"));
   std::error_code failed;

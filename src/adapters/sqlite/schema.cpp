@@ -10,6 +10,7 @@
 #include "adapters/os/path.hpp"
 #include "adapters/sqlite/crc32c.hpp"
 #include "adapters/sqlite/files.hpp"
+#include "adapters/sqlite/log_drain.hpp"
 #include "adapters/sqlite/tuning.hpp"
 
 namespace syncline::adapters {
@@ -83,6 +84,7 @@ Result<void> create_tables(Database& database) {
 Result<Database> open_existing(const std::string& path, Database::Mode mode,
                                const std::string& vfs) {
   SYNCLINE_TRY(check_header(path));
+  SYNCLINE_TRY(check_no_drain(path));
   SYNCLINE_TRY_ASSIGN(database, Database::open(path, mode, vfs));
   SYNCLINE_TRY(database.tolerate_truncation(true));
   SYNCLINE_TRY(database.execute("PRAGMA cell_size_check=ON"));

@@ -35,6 +35,8 @@ void Upkeep::write_failed(std::size_t bytes) {
 void Upkeep::probe() {
   if (health_ != WriteState::kFailing || !database_.in_place().ok()) return;
   static_cast<void>(database_.truncate_log());
+  space_.measure();
+  if (!space_.admit(probe_bytes_)) return;
   const bool written =
       database_
           .execute("BEGIN IMMEDIATE; INSERT INTO fresh_head VALUES(NULL,0,zeroblob(" +
@@ -49,20 +51,56 @@ void Upkeep::probe() {
 }
 
 Result<void> Upkeep::run() {
+  // On a tight disk, the next step of a deletion would only release it again.
+  if (space_.is_low() && !space_.is_tight()) space_.restore_reserve();
   const Time now = steady_clock::now();
   if (!due_ || now < *due_) return {};
   due_.reset();
+  if (space_.is_enabled()) schedule(now + kDiskCheckInterval);
   probe();
   if (health_ == WriteState::kFailing) schedule(steady_clock::now() + kProbeInterval);
   const bool idle = now - last_write_ >= kIdleAfter;
   if (!idle) schedule(last_write_ + kIdleAfter);
-  SYNCLINE_TRY_ASSIGN(more, release_some(idle ? Load::kIdle : Load::kBusy));
+  SYNCLINE_TRY_ASSIGN(more, release_some(idle || space_.is_tight() ? Load::kIdle : Load::kBusy));
   if (more) {
     schedule(now);
   } else if (idle) {
     SYNCLINE_TRY_ASSIGN(shrunk, shrink_log());
     if (!shrunk) schedule(now + kIdleAfter);
   }
+  if (!more) space_.restore_reserve();
+  return {};
+}
+
+Result<void> Upkeep::on_open() {
+  space_.measure();
+  schedule(steady_clock::now() + kIdleAfter);
+  SYNCLINE_TRY(release_all(Load::kStarting));
+  space_.restore_reserve();
+  return {};
+}
+
+Result<void> Upkeep::release_erased(std::int64_t keys) {
+  has_erased_ = true;
+  SYNCLINE_TRY_ASSIGN(unused, database_.query_integer("PRAGMA freelist_count"));
+  const std::int64_t excess = unused - (space_.is_tight() ? 0 : kFreePagesWhileErasing);
+  return excess > 0 ? release(std::min(excess, keys * kReleasedPagesPerKey)) : Result<void>();
+}
+
+Result<void> Upkeep::release(std::int64_t pages) {
+  const bool is_tight = space_.is_tight();
+  if (is_tight) {
+    space_.release_reserve();
+    SYNCLINE_TRY(database_.truncate_log());
+    space_.measure();
+  }
+  released_pages_ = true;
+  // This commit changes no data, so it can share the sync of the next commit or checkpoint.
+  SYNCLINE_TRY(
+      database_.execute_unsynced("PRAGMA incremental_vacuum(" +
+                                 std::to_string(std::min(pages, space_.releasable_pages())) + ")"));
+  if (is_tight) SYNCLINE_TRY(database_.truncate_log());
+  space_.measure();
   return {};
 }
 
@@ -79,16 +117,17 @@ Result<void> Upkeep::release_all(Load load) {
 
 Result<bool> Upkeep::release_some(Load load) {
   SYNCLINE_TRY_ASSIGN(unused, database_.query_integer("PRAGMA freelist_count"));
-  if (unused < (load == Load::kBusy ? kReleaseStepPages : kFreePagesKept)) return false;
+  if (unused == 0) has_erased_ = false;
+  // The writer has not zeroed these pages.
+  const std::int64_t least = has_erased_ || space_.is_low() ? 1 : kFreePagesKept;
+  if (unused < (load == Load::kBusy ? kReleaseStepPages : least)) return false;
   SYNCLINE_TRY_ASSIGN(pages, database_.query_integer("PRAGMA page_count"));
   const bool much = unused >= pages / kMuchFreeShare;
   // A busy writer soon reuses a small share of free pages.
   if (load == Load::kBusy && !much) return false;
   SYNCLINE_TRY_ASSIGN(auto_vacuum, database_.query_integer("PRAGMA auto_vacuum"));
   if (auto_vacuum != 0) {
-    released_pages_ = true;
-    SYNCLINE_TRY(
-        database_.execute("PRAGMA incremental_vacuum(" + std::to_string(kReleaseStepPages) + ")"));
+    SYNCLINE_TRY(release(kReleaseStepPages));
     return true;
   }
   SYNCLINE_TRY_ASSIGN(page_bytes, database_.query_integer("PRAGMA page_size"));

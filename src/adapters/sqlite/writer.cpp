@@ -7,6 +7,7 @@
 #include "adapters/sqlite/schema.hpp"
 #include "adapters/sqlite/tuning.hpp"
 #include "base/log.hpp"
+#include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
 
 namespace syncline::adapters {
@@ -22,6 +23,22 @@ std::size_t bytes_of(const AppendCall& call) {
   return bytes;
 }
 
+/// The space that `call` needs; 0 if it only deletes or changes metadata.
+std::size_t content_bytes_of(const AppendCall& call) {
+  const auto is_update = [](const Record& record) { return record.kind == RecordKind::kUpdate; };
+  return std::ranges::any_of(call.records, is_update)
+             ? bytes_of(call) + (call.records.size() * kRowBytes)
+             : 0;
+}
+
+std::int64_t file_bytes_of(const WriteCall& call) {
+  const auto* const append = std::get_if<AppendCall>(&call);
+  if (append == nullptr || append->records.empty() ||
+      !storage::is_file_key(append->records.front().object))
+    return 0;
+  return static_cast<std::int64_t>(content_bytes_of(*append));
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, Progress& progress,
@@ -29,8 +46,8 @@ Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, P
   auto owned = std::make_unique<Database>(std::move(database));
   SYNCLINE_TRY_ASSIGN(objects, Names::open(*owned, "object"));
   SYNCLINE_TRY_ASSIGN(identities, Names::open(*owned, "identity"));
-  std::unique_ptr<Writer> writer(
-      new Writer(std::move(owned), fresh, progress, std::move(objects), std::move(identities)));
+  std::unique_ptr<Writer> writer(new Writer(std::move(owned), fresh, progress, std::move(objects),
+                                            std::move(identities), options));
   SYNCLINE_TRY(writer->prepare());
   SYNCLINE_TRY(writer->find_fresh_rows());
   writer->database_->keep_log_on_close(false);
@@ -42,12 +59,13 @@ Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, P
 }
 
 Writer::Writer(std::unique_ptr<Database> database, Fresh& fresh, Progress& progress, Names objects,
-               Names identities)
+               Names identities, Options options)
     : database_(std::move(database)),
       fresh_(fresh),
       progress_(progress),
       objects_(std::move(objects)),
-      identities_(std::move(identities)) {}
+      identities_(std::move(identities)),
+      space_(*database_, options.keeps_reserve) {}
 
 Writer::~Writer() {
   calls_.stop();
@@ -56,6 +74,11 @@ Writer::~Writer() {
     log::error("storage", there.error().message());
   // After a failed fsync the write-ahead log may be all that is left of what was acknowledged.
   if (distrusted_) database_->keep_log_on_close(true);
+}
+
+void Writer::push(WriteCall call) {
+  space_.add_queued(file_bytes_of(call));
+  calls_.push(std::move(call));
 }
 
 Result<void> Writer::prepare() {
@@ -80,6 +103,13 @@ Result<void> Writer::prepare() {
       {statements_.seq_of_row, "SELECT seq FROM log WHERE id = ?1"},
       {statements_.drop_row, "DELETE FROM log WHERE id = ?1 AND seq <= ?2"},
       {statements_.drop_entry, "DELETE FROM entry WHERE object = ?1 AND row = ?2"},
+      {statements_.discard_indexed,
+       "DELETE FROM log WHERE object = ?1 AND id IN (SELECT row FROM entry WHERE object = ?1)"},
+      {statements_.discard_entries, "DELETE FROM entry WHERE object = ?1"},
+      {statements_.discard_row, "DELETE FROM log WHERE id = ?1"},
+      {statements_.erase_heads,
+       "DELETE FROM fresh_head WHERE object = ?1 AND id BETWEEN ?2 AND ?3"},
+      {statements_.erase_object, "DELETE FROM object WHERE id = ?1"},
   });
 }
 
@@ -104,7 +134,7 @@ Result<void> Writer::find_fresh_rows() {
   for (;;) {
     SYNCLINE_TRY_ASSIGN(row, heads.step());
     if (!row) break;
-    fresh_.objects[heads.integer(0)].head = heads.integer(1);
+    fresh_.objects[heads.integer(0)].add_head(heads.integer(1));
     next_head_ = heads.integer(1) + 1;
     ++fresh_.rows;
   }
@@ -136,7 +166,8 @@ std::optional<CommitPacer::Time> Writer::pace(const std::vector<WriteCall>& call
   if (!pacer_) return std::nullopt;
   for (const WriteCall& call : calls) {
     const auto* const append = std::get_if<AppendCall>(&call);
-    if (append != nullptr && !append->records.empty() && bytes_of(*append) < kLargeCommitBytes)
+    if (append != nullptr && !append->records.empty() && bytes_of(*append) < kLargeCommitBytes &&
+        append->records.front().kind != RecordKind::kErase)
       pacer_->add(append->records.front().object, append->called);
   }
   return pacer_->begin_commit(std::chrono::steady_clock::now());
@@ -146,7 +177,10 @@ void Writer::carry_out(std::vector<WriteCall>& calls) {
   std::vector<FoldCall> folds;
   std::size_t bytes = 0;
   std::uint64_t writes = 0;
+  std::int64_t file_bytes = 0;
+  space_.measure();
   for (WriteCall& call : calls) {
+    file_bytes += file_bytes_of(call);
     auto* const fold = std::get_if<FoldCall>(&call);
     if (fold == nullptr || bytes > kCommitBytesMax) {
       carry_out(std::exchange(folds, {}));
@@ -167,6 +201,8 @@ void Writer::carry_out(std::vector<WriteCall>& calls) {
   }
   carry_out(std::move(folds));
   commit_appends();
+  if (space_.is_low()) space_.measure();
+  space_.add_queued(-file_bytes);
   progress_.advance(writes);
 }
 
@@ -175,15 +211,32 @@ void Writer::carry_out(AppendCall& call) {
   if (distrusted_) return fail_appends(call, *distrusted_);
   const std::size_t bytes = bytes_of(call);
   // Small appends need not wait for a large one that came after them.
-  if (bytes >= kLargeCommitBytes && open_bytes_ < kLargeCommitBytes) {
-    commit_appends();
-    if (call.generation <= call.caller->failed_generation) return;
-  }
+  if (bytes >= kLargeCommitBytes && open_bytes_ < kLargeCommitBytes) commit_appends();
+  const std::size_t content_bytes = content_bytes_of(call);
+  const Result<void> fits = make_space(content_bytes);
+  if (call.generation <= call.caller->failed_generation) return;
+  if (!fits.ok()) return fail_appends(call, give_up(fits.error(), bytes));
   if (open_.empty()) open_bytes_ = 0;
   open_.push_back(&call);
   open_bytes_ += bytes;
   if (Result<void> added = add(call); !added.ok()) return finish_appends(std::move(added));
-  if (open_bytes_ >= kCommitBytesMax) commit_appends();
+  // A deletion must not fail with content that follows it.
+  if (open_bytes_ >= kCommitBytesMax || (content_bytes == 0 && space_.is_tight())) commit_appends();
+}
+
+Result<void> Writer::make_space(std::size_t bytes) {
+  if (bytes == 0 ? !space_.is_tight() : space_.admit(bytes)) return {};
+  commit_appends();
+  if (bytes == 0) space_.release_reserve();
+  if (!distrusted_)
+    if (const Result<bool> truncated = database_->truncate_log(); !truncated.ok())
+      handle_upkeep(truncated.error());
+  if (distrusted_) return *distrusted_;
+  space_.measure();
+  if (bytes == 0 || space_.admit(bytes)) return {};
+  return storage::storage_error(
+      "storage: " + database_->path() +
+      ": the disk is full; the write was not stored: free space on the disk and try again");
 }
 
 Result<void> Writer::add(const AppendCall& call) {
@@ -193,6 +246,8 @@ Result<void> Writer::add(const AppendCall& call) {
 }
 
 Result<void> Writer::add(const Record& record) {
+  SYNCLINE_TRY(database_->skip_zeroing(record.kind == RecordKind::kErase || space_.is_low()));
+  if (record.kind == RecordKind::kErase) return erase(record.object);
   SYNCLINE_TRY_ASSIGN(object, objects_.intern(record.object));
   if (record.kind == RecordKind::kReset) SYNCLINE_TRY(discard_content({object, record.object}));
   if (record.kind != RecordKind::kUpdate) {
@@ -213,21 +268,32 @@ Result<void> Writer::add(const Record& record) {
 }
 
 Result<void> Writer::discard_content(ObjectKey object) {
-  for (const char* sql :
-       {"DELETE FROM log WHERE object = ?1 AND id IN (SELECT row FROM entry WHERE object = ?1)",
-        "DELETE FROM entry WHERE object = ?1"}) {
-    SYNCLINE_TRY_ASSIGN(statement, database_->prepare(sql));
-    SYNCLINE_TRY(statement.bind(1, object.id).run());
-  }
+  SYNCLINE_TRY(statements_.discard_indexed.bind(1, object.id).run());
+  SYNCLINE_TRY(statements_.discard_entries.bind(1, object.id).run());
   std::vector<std::int64_t> unindexed;
   if (const auto fresh = fresh_.objects.find(object.id); fresh != fresh_.objects.end())
     unindexed = fresh->second.rows;
   for (const AddedRow& row : added_)
     if (row.object == object.id && row.kind == RecordKind::kUpdate) unindexed.push_back(row.row);
-  SYNCLINE_TRY_ASSIGN(drop, database_->prepare("DELETE FROM log WHERE id = ?1"));
-  for (const std::int64_t row : unindexed) SYNCLINE_TRY(drop.bind(1, row).run());
+  for (const std::int64_t row : unindexed) SYNCLINE_TRY(statements_.discard_row.bind(1, row).run());
   added_.push_back({object.id, 0, RecordKind::kReset});
   return snapshots_.erase(object);
+}
+
+/// SQLite may give the key's id to the next new object, so no row may still refer to it.
+Result<void> Writer::erase(const std::string& key) {
+  SYNCLINE_TRY_ASSIGN(object, objects_.find(key));
+  if (!object) return {};
+  SYNCLINE_TRY(discard_content({*object, key}));
+  const auto fresh = fresh_.objects.find(*object);
+  Fresh::Object heads = fresh == fresh_.objects.end() ? Fresh::Object{} : fresh->second;
+  if (const auto open = heads_.extract(*object)) heads.add_head(open.mapped());
+  SYNCLINE_TRY(
+      statements_.erase_heads.bind(1, *object).bind(2, heads.first_head).bind(3, heads.head).run());
+  objects_.forget(key);
+  added_.push_back({*object, 0, RecordKind::kErase});
+  ++erased_keys_;
+  return statements_.erase_object.bind(1, *object).run();
 }
 
 void Writer::commit_appends() {
@@ -264,7 +330,8 @@ Result<void> Writer::redo_appends() {
 
 Result<void> Writer::commit() {
   SYNCLINE_TRY(database_->in_place());
-  const bool index_moves = fresh_.rows + added_.size() > kFreshRowsMax;
+  // Indexing may need more space than a full disk has for a deletion.
+  const bool index_moves = fresh_.rows + added_.size() > kFreshRowsMax && !space_.is_tight();
   if (index_moves) SYNCLINE_TRY(move_index());
   const std::lock_guard lock(fresh_.mutex);
   SYNCLINE_TRY(statements_.commit.run());
@@ -275,13 +342,14 @@ Result<void> Writer::commit() {
   } else {
     for (const AddedRow& row : added_) {
       Fresh::Object& object = fresh_.objects[row.object];
-      ++fresh_.rows;
+      if (row.kind == RecordKind::kHead || row.kind == RecordKind::kUpdate) ++fresh_.rows;
       if (row.kind == RecordKind::kHead)
-        object.head = row.row;
+        object.add_head(row.row);
       else if (row.kind == RecordKind::kUpdate)
         object.rows.push_back(row.row);
       else
         fresh_.rows -= std::exchange(object.rows, {}).size();
+      if (row.kind == RecordKind::kErase) fresh_.objects.erase(row.object);
     }
   }
   added_.clear();
@@ -336,6 +404,10 @@ void Writer::carry_out(std::vector<FoldCall> folds) {
 }
 
 Result<void> Writer::fold(const std::vector<FoldCall>& folds) {
+  std::size_t bytes = 0;
+  for (const FoldCall& fold : folds) bytes += fold.snapshot.size();
+  SYNCLINE_TRY(make_space(bytes));
+  SYNCLINE_TRY(database_->skip_zeroing(space_.is_low()));
   SYNCLINE_TRY(statements_.begin.run());
   Dropped dropped;
   for (const FoldCall& fold : folds) SYNCLINE_TRY(this->fold(fold, dropped));
@@ -478,8 +550,15 @@ void Writer::distrust(const Error& error) {
 // ---- between commits ----
 
 void Writer::keep_up(bool after_large_commit) {
-  if (!distrusted_ && (after_large_commit || database_->wal_pages() >= kWalPagesMax)) {
+  int wal_pages_max = kWalPagesMax;
+  if (const std::int64_t keys = std::exchange(erased_keys_, 0); keys > 0 && !distrusted_) {
+    handle_upkeep(upkeep_.release_erased(keys));
+    wal_pages_max = kWalPagesWhileErasing;
+  }
+  if (!distrusted_ && (after_large_commit || database_->wal_pages() >= wal_pages_max ||
+                       space_.is_checkpoint_due())) {
     const Result<void> done = database_->checkpoint();
+    if (space_.is_low()) space_.measure();
     if (done.ok()) upkeep_warned_ = false;
     handle_upkeep(done);
   }

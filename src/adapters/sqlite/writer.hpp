@@ -31,6 +31,7 @@ class Writer {
     /// Whether to rebuild the file on meeting a damaged page, instead of stopping.
     bool repairs;
     bool paces_commits;
+    bool keeps_reserve;
   };
 
   static Result<std::unique_ptr<Writer>> start(Database database, Fresh& fresh, Progress& progress,
@@ -38,18 +39,21 @@ class Writer {
   /// Carries out what was called, copies the write-ahead log back and ends the thread.
   ~Writer();
 
-  void push(WriteCall call) { calls_.push(std::move(call)); }
+  void push(WriteCall call);
 
   /// Blocks until the file is repaired; false if it cannot be. Thread: the reader.
   bool repair_for_reader(int repairs_seen);
   /// Thread: any.
   WriteState state() const { return health_; }
+  /// Thread: any.
+  std::optional<storage::Space> usable_space() const { return space_.usable(); }
 
  private:
   struct Statements {
     Statement begin, commit, append_log, append_head;
     Statement index_log, index_heads, empty_heads, set_indexed;
     Statement snapshot_upto, entries, seq_of_row, drop_row, drop_entry;
+    Statement discard_indexed, discard_entries, discard_row, erase_heads, erase_object;
   };
   /// Rows added by the open transaction, for Fresh once it is committed.
   struct AddedRow {
@@ -59,7 +63,7 @@ class Writer {
   };
 
   Writer(std::unique_ptr<Database> database, Fresh& fresh, Progress& progress, Names objects,
-         Names identities);
+         Names identities, Options options);
 
   Result<void> prepare();
   Result<void> find_fresh_rows();
@@ -71,9 +75,13 @@ class Writer {
   void carry_out(AppendCall& call);
   void carry_out(std::vector<FoldCall> folds);
 
+  /// Fails if `bytes` of content do not fit. With 0 bytes, it makes space for a deletion. May
+  /// commit.
+  Result<void> make_space(std::size_t bytes);
   Result<void> add(const AppendCall& call);
   Result<void> add(const storage::Record& record);
   Result<void> discard_content(ObjectKey object);
+  Result<void> erase(const std::string& key);
   void commit_appends();
   void finish_appends(Result<void> outcome);
   Result<void> redo_appends();
@@ -104,7 +112,10 @@ class Writer {
   Statements statements_;
   Snapshots snapshots_;
   Health health_ = WriteState::kWritable;
-  Upkeep upkeep_{*database_, health_};
+  DiskSpace space_;
+  Upkeep upkeep_{*database_, space_, health_};
+  /// Since the last keep_up().
+  std::int64_t erased_keys_ = 0;
   int repairs_left_ = 0;
   std::optional<CommitPacer> pacer_;
 

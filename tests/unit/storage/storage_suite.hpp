@@ -60,6 +60,12 @@ inline Record head(std::string object, std::uint64_t seq, std::string bytes) {
           .bytes = Bytes(bytes.begin(), bytes.end())};
 }
 
+inline Record erasure(std::string key) {
+  Record record = head(std::move(key), 0, "");
+  record.kind = RecordKind::kErase;
+  return record;
+}
+
 inline Bytes bytes_of(const std::string& text) { return Bytes(text.begin(), text.end()); }
 
 inline std::vector<std::uint64_t> seqs(const std::vector<Record>& records) {
@@ -160,6 +166,23 @@ TEST_P(StorageSuite, AResetLeavesOnlyItsHeadAndLaterUpdates) {
       stored("comm://a/x"),
       (Stored{.head = reset.bytes, .snapshot = {}, .upto = 0, .tail = {update("comm://a/x", 1)}}));
   EXPECT_EQ(stored("comm://a/y").tail.size(), 1U);
+}
+
+TEST_P(StorageSuite, AnErasedFileLeavesNothingForTheNextObjects) {
+  const std::string record = "~files/record/a/f";
+  const std::string part = "~files/part/a/f/0";
+  ASSERT_TRUE(append({head(record, 0, "begun")}).ok());
+  ASSERT_TRUE(append({update(part, 1), head(part, 1, "part")}).ok());
+  ASSERT_TRUE(append({head(record, 0, "complete")}).ok());
+  EXPECT_EQ(list("~files/**", "", 9).size(), 2U);
+  ASSERT_TRUE(append({erasure("~files/part/a/f/1"), erasure(part)}).ok());
+  start({head(record, 0, "deleted")});
+  ASSERT_TRUE(append({erasure(record), update("comm://a/x", 1), update("comm://a/y", 1)}).ok());
+  EXPECT_EQ(list("", "", 9), (std::vector<std::string>{"comm://a/x", "comm://a/y"}));
+  for (const std::string& key : {record, part}) EXPECT_FALSE(load(key).value().has_value());
+  for (const char* url : {"comm://a/x", "comm://a/y"})
+    EXPECT_EQ(stored(url),
+              (Stored{.head = {}, .snapshot = {}, .upto = 0, .tail = {update(url, 1)}}));
 }
 
 TEST_P(StorageSuite, AnObjectThatWasNeverAppendedIsNothing) {
