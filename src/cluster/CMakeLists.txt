@@ -5,6 +5,7 @@ syncline_layer(cluster SOURCES
   cluster_storage.cpp
   endpoint.cpp
   envelope.cpp
+  erasure.cpp
   link.cpp
   log_reader.cpp
   membership.cpp

@@ -36,6 +36,8 @@ struct StreamSpec {
 struct Topic {
   /// For reading all keys.
   static constexpr const char* kAll = ">";
+  /// For purging all entries.
+  static constexpr std::uint64_t kEnd = UINT64_MAX;
 
   std::string stream;
   std::string key;

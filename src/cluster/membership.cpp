@@ -71,7 +71,8 @@ void Membership::register_id() {
 }
 
 Bytes Membership::own_record(const std::string& id) const {
-  return encode_hub({id, threads_, HubLoad{load_, clock_.now() < joined_at_ + kNewHubTime}, true});
+  return encode_hub(
+      {id, threads_, HubLoad{load_, clock_.now() < joined_at_ + kNewHubTime}, true, true});
 }
 
 void Membership::append(const std::string& hub, const Bytes& record,
@@ -199,7 +200,8 @@ void Membership::apply(const HubRecord& record, std::uint64_t sequence) {
                    .sequence = sequence,
                    .seen_at = clock_.now(),
                    .load = record.load,
-                   .lacks_live_lists = sequence > 0 && !record.has_live_lists};
+                   .lacks_live_lists = sequence > 0 && !record.has_live_lists,
+                   .reads_erasures = record.reads_erasures};
   if (!added) return;
   log::info("cluster", "hub " + record.hub + " is a member");
   publish();
@@ -213,6 +215,7 @@ void Membership::publish() {
     view->hubs.emplace(hub, other.threads);
     if (other.load) view->loads.emplace(hub, *other.load);
     view->lacks_live_lists |= other.lacks_live_lists;
+    view->all_read_erasures &= other.reads_erasures;
   }
   for (const auto& [hub, since] : gone_) view->gone.insert(hub);
   view->failure = failure_;

@@ -37,6 +37,8 @@ struct View {
   std::optional<Error> failure;
   /// The stored record of one of `hubs` shows that it lacks live lists.
   bool lacks_live_lists = false;
+  /// The stored records of all `hubs` show that they read the journal of erased files.
+  bool all_read_erasures = true;
 
   /// Whether all hubs cope with an object that leaves a live owner. Release 0.2 does not.
   bool all_can_move() const { return !self.empty() && loads.size() == hubs.size(); }
@@ -72,6 +74,7 @@ class Membership {
     bool evicting = false;
     std::optional<HubLoad> load = {};
     bool lacks_live_lists = false;
+    bool reads_erasures = false;
   };
 
   void join();

@@ -23,7 +23,9 @@ Node::Node(Executor& executor, const Clock& clock, std::unique_ptr<Broker> broke
       storage_(streams_, {.is_alive = [this](const std::string& hub,
                                              Done<bool> done) { is_alive(hub, std::move(done)); },
                           .holds_lease = [this] { return holds_lease(); },
-                          .health = [this] { return health(); }}),
+                          .health = [this] { return health(); },
+                          .all_read_erasures =
+                              [this] { return !view_->self.empty() && view_->all_read_erasures; }}),
       full_streams_(*broker_),
       reserve_(clock, *broker_, [this](const Result<std::uint64_t>& space) { share_space(space); }),
       stream_watch_(clock, *broker_,
@@ -40,6 +42,7 @@ Handle Node::attach(host::Host& host) {
   };
   streams_.set_on_full(on_full);
   streams_.set_allowance(0);
+  streams_.set_file_space({.allowance = 0});
   streams_.set_on_used_up([this] { post(0, [](Node& first) { first.stream_watch_.check(); }); });
   if (host.bus().shard() == 0) {
     membership_.emplace(clock_, *broker_, process_, host.bus().shards(),
@@ -86,8 +89,13 @@ void Node::share_space(const Result<std::uint64_t>& space) {
   Result<std::uint64_t> allowance = space;
   // Half, because the sizes of the streams lack the appends that are on their way.
   if (allowance.ok()) *allowance = *allowance / (2 * threads) + 1;
+  FileSpace files = reserve_.file_space();
+  files.allowance = files.allowance / (2 * threads) + 1;
   for (std::size_t shard = 0; shard < shards; ++shard)
-    post(shard, [allowance](Node& node) { node.streams_.set_allowance(allowance); });
+    post(shard, [allowance, files](Node& node) {
+      node.streams_.set_allowance(allowance);
+      node.streams_.set_file_space(files);
+    });
 }
 
 void Node::balance() {

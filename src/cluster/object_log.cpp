@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "cluster/erasure.hpp"
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
 
@@ -37,6 +38,7 @@ void ObjectLog::locate(bool create, Done<std::optional<Endpoint>> done) {
 void ObjectLog::load(Done<std::optional<storage::Stored>> done) { enqueue(Load{std::move(done)}); }
 
 void ObjectLog::append(std::vector<storage::Record> records, Done<void> done) {
+  if (records.front().kind == storage::RecordKind::kErase) return enqueue(Erase{std::move(done)});
   enqueue(Append{std::move(records), std::move(done)});
 }
 
@@ -80,6 +82,7 @@ void ObjectLog::start() {
   using Loaded = Result<std::optional<storage::Stored>>;
   Operation& next = queue_.front();
   if (std::holds_alternative<Barrier>(next)) return answer<Barrier>();
+  if (std::holds_alternative<Erase>(next)) return erase();
   if (const auto* const request = std::get_if<HandOver>(&next)) return write_hand_over(*request);
   if (const auto* const request = std::get_if<Locate>(&next))
     return acquire(request->create, [this](auto owner) { answer<Locate>(std::move(owner)); });
@@ -223,7 +226,7 @@ void ObjectLog::read(Done<std::optional<storage::Stored>> done) {
     // A damaged object still takes the record that discards it.
     content_ = Content::kLoaded;
     summary_ = {};
-    if (!content.ok()) return done(content.error());
+    if (!content.ok()) return confirm_damage(content.error(), done);
     if (!content->stored) return done(std::move(content->stored));
     summary_ = {true, content->stored->head, content->stored->upto, std::move(content->commits)};
     check_index([done, stored = std::make_shared<std::optional<storage::Stored>>(
@@ -254,9 +257,40 @@ void ObjectLog::check_index(Done<void> done) {
   }));
 }
 
+// ---- erasing ----
+
+void ObjectLog::erase() {
+  forget();
+  erase_subjects(streams_, url_,
+                 scope_.bind([this](const Result<void>& erased) { answer<Erase>(erased); }));
+}
+
+void ObjectLog::forget() {
+  release();
+  content_ = Content::kUnread;
+  range_ = {};
+  summary_ = {};
+  index_sequence_ = 0;
+}
+
+void ObjectLog::confirm_damage(const Error& damage, Done<std::optional<storage::Stored>> done) {
+  if (!storage::is_file_key(url_)) return done(damage);
+  streams_.last(topics_.log,
+                scope_.bind([this, damage, done = std::move(done)](const NewestEntry& newest) {
+                  if (newest.ok() && *newest) return done(damage);
+                  forget();
+                  if (!newest.ok()) return done(newest.error());
+                  done(std::optional<storage::Stored>());
+                }));
+}
+
 // ---- writing ----
 
 void ObjectLog::write_appends() {
+  // An erased record has no entry that would fence a former owner.
+  if (!owned_ && storage::is_file_record_key(url_) && context_.holds_lease &&
+      !context_.holds_lease())
+    return fail_writes(taken_over(url_));
   encoding::Writer writer;
   std::size_t count = 0;
   std::optional<Bytes> head;
@@ -286,8 +320,9 @@ void ObjectLog::write_appends() {
   };
   // Deletions and changes of rights go on while the storage is full.
   const bool adds_content = last_seq || (!summary_.exists && !resets);
+  const IfFull for_content = storage::is_file_key(url_) ? IfFull::kRejectEarly : IfFull::kReject;
   commit(share(writer.take()), 0, resets ? previous : range_.obsolete_upto,
-         adds_content ? IfFull::kReject : IfFull::kUseReserve,
+         adds_content ? for_content : IfFull::kUseReserve,
          [this, head = std::move(head), last_seq, resets, previous,
           on_indexed](const Result<void>& stored) mutable {
            if (!stored.ok()) return abandon_commit(previous, stored.error());

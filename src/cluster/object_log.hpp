@@ -78,6 +78,9 @@ class ObjectLog {
     Bytes snapshot;
     Done<void> done;
   };
+  struct Erase {
+    Done<void> done;
+  };
   struct Barrier {
     std::function<void()> done;
   };
@@ -85,7 +88,7 @@ class ObjectLog {
     std::optional<Endpoint> successor;
     Done<void> done;
   };
-  using Operation = std::variant<Locate, Load, Append, Fold, Barrier, HandOver>;
+  using Operation = std::variant<Locate, Load, Append, Fold, Erase, Barrier, HandOver>;
   using Operations = std::list<Operation>;
 
   /// What writes need to know of the content.
@@ -122,6 +125,12 @@ class ObjectLog {
   void write_hand_over(const HandOver& request);
   void read(Done<std::optional<storage::Stored>> done);
   void check_index(Done<void> done);
+
+  void erase();
+  /// Returns to the state of a log that was never used.
+  void forget();
+  /// Reports `damage`, unless another hub has erased this key of a file.
+  void confirm_damage(const Error& damage, Done<std::optional<storage::Stored>> done);
 
   void write_appends();
   /// Fails the writes of a commit that began after the position `previous`.

@@ -10,9 +10,6 @@ namespace {
 using encoding::Reader;
 using encoding::Writer;
 
-/// Each stream has its own leader and its own files, so several of them use more cores and servers.
-/// The number is part of the format.
-constexpr int kLogStreams = 8;
 /// Follows the values of storage::RecordKind.
 constexpr std::uint8_t kSnapshotItem = 4;
 constexpr std::uint8_t kFirstChunk = 1;
@@ -40,6 +37,10 @@ std::vector<StreamSpec> all_streams() {
 }
 
 Topic restore_marker() { return {log_stream(0), "restore"}; }
+
+Topic erasure_journal() { return {log_stream(0), "erased"}; }
+
+Topic erasure_marker() { return {kIndexStream, "erased"}; }
 
 ObjectTopics::ObjectTopics(const std::string& digest)
     : log{log_stream(std::stoi(digest.substr(0, 2), nullptr, 16) % kLogStreams), digest},
@@ -157,6 +158,7 @@ Bytes encode_hub(const HubRecord& record) {
     writer.var_uint(record.load->objects);
     writer.u8(record.load->is_new ? 1 : 0);
     if (record.has_live_lists) writer.u8(1);
+    if (record.has_live_lists && record.reads_erasures) writer.u8(1);
   }
   return writer.take();
 }
@@ -170,6 +172,7 @@ Result<HubRecord> decode_hub(ByteView bytes) {
   if (!reader.at_end())
     record.load = HubLoad{static_cast<std::size_t>(reader.var_uint()), reader.u8() != 0};
   if (!reader.at_end()) record.has_live_lists = reader.u8() != 0;
+  if (!reader.at_end()) record.reads_erasures = reader.u8() != 0;
   return unless_failed(reader, std::move(record));
 }
 

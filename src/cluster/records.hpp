@@ -22,11 +22,18 @@ inline constexpr std::uint64_t kFormat = 1;
 
 inline constexpr const char* kHubsStream = "hubs";
 inline constexpr const char* kIndexStream = "index";
+/// Each stream has its own leader and its own files, so several of them use more cores and servers.
+/// The number is part of the format.
+inline constexpr int kLogStreams = 8;
 
 std::vector<StreamSpec> all_streams();
 
 /// Has an entry from the start of a restore until its end. No hub joins meanwhile.
 Topic restore_marker();
+
+/// See erasure.hpp. The entries of both are IndexRecords without a head.
+Topic erasure_journal();
+Topic erasure_marker();
 
 /// Where one object is stored.
 struct ObjectTopics {
@@ -114,6 +121,8 @@ struct HubRecord {
   std::optional<HubLoad> load = {};
   /// Whether the hub answers WatchTopic. Only a record with a `load` can say so.
   bool has_live_lists = false;
+  /// Whether the hub reads erasure_journal(). Only a record that `has_live_lists` can say so.
+  bool reads_erasures = false;
 };
 
 Bytes encode_hub(const HubRecord& record);

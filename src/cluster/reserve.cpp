@@ -5,6 +5,7 @@
 
 #include "cluster/tuning.hpp"
 #include "storage/contents.hpp"
+#include "storage/file_space.hpp"
 
 namespace syncline::cluster {
 namespace {
@@ -14,6 +15,10 @@ std::uint64_t space_below(std::uint64_t limit, std::uint64_t used) {
   const std::uint64_t reserve =
       std::clamp(limit / kReserveShare, std::min(kReserveBytesMin, limit / 4), kReserveBytesMax);
   return limit - reserve - std::min(used, limit - reserve);
+}
+
+std::uint64_t file_space_below(std::uint64_t limit, std::uint64_t used) {
+  return storage::Space{.capacity = limit, .free = space_below(limit, used)}.for_files();
 }
 
 Error storage_full(const std::string& what) {
@@ -31,8 +36,8 @@ void Reserve::update(const StreamUsages& usages) {
   while (totals_.front().time + kStatisticsAge < now) totals_.pop_front();
 
   // The first measurement had no earlier sizes to go by, so it is repeated soon.
-  const bool soon =
-      measurements_ < 2 || (limit_ && space_below(*limit_, total.bytes) < *limit_ / kReserveShare);
+  const bool soon = measurements_ < 2 ||
+                    (limit_ && file_space_below(*limit_, total.bytes) < *limit_ / kReserveShare);
   if (!measuring_ &&
       (measurements_ == 0 || now >= measured_at_ + (soon ? kStatisticsAge : kMeasureEvery)))
     measure();
@@ -45,19 +50,46 @@ void Reserve::measure() {
     measuring_ = false;
     measured_at_ = clock_.now();
     if (free.ok() || measurements_ == 0) measurements_ = std::min(measurements_ + 1, 2);
-    if (free.ok()) limit_ = *free;
-    // The servers may not have counted the latest writes yet.
-    if (free.ok() && limit_) *limit_ += std::ranges::min(totals_, {}, &Sample::bytes).bytes;
+    if (free.ok()) estimate_limit(*free);
     on_space_(space());
   }));
 }
 
-Result<std::uint64_t> Reserve::space() const {
+void Reserve::estimate_limit(std::optional<std::uint64_t> free) {
+  if (!free) return limit_.reset();
+  // The servers' figure belongs to one of the recent sizes. An estimate that agrees with it stays,
+  // or a large upload or deletion would lower the limit by its size, and stop the edits.
+  const auto [least, most] = std::ranges::minmax(totals_, {}, &Sample::bytes);
+  limit_ = std::clamp(limit_.value_or(0), *free + least.bytes, *free + most.bytes);
+}
+
+std::optional<std::uint64_t> Reserve::shared_limit() const {
   // NATS has set the `max_bytes` of such streams aside, so it is not part of the free space.
   const bool all_limited = std::ranges::all_of(
       usages_, [](const auto& stream) { return stream.second.limit.has_value(); });
-  std::uint64_t space = limit_ && !all_limited ? space_below(*limit_, totals_.back().bytes)
-                                               : std::numeric_limits<std::uint64_t>::max();
+  return all_limited ? std::nullopt : limit_;
+}
+
+FileSpace Reserve::file_space() const {
+  FileSpace space;
+  if (const auto limit = shared_limit())
+    space.total = space.allowance = file_space_below(*limit, totals_.back().bytes);
+  for (const auto& [name, usage] : usages_) {
+    if (!usage.limit) continue;
+    const std::uint64_t left = file_space_below(*usage.limit, usage.bytes);
+    if (left == 0) return {.total = 0, .allowance = 0};
+    if (name == kIndexStream) continue;
+    space.allowance = std::min(space.allowance, left);
+    // Parts spread evenly over the log streams.
+    if (left < space.total / kLogStreams) space.total = left * kLogStreams;
+  }
+  return space;
+}
+
+Result<std::uint64_t> Reserve::space() const {
+  const std::optional<std::uint64_t> limit = shared_limit();
+  std::uint64_t space =
+      limit ? space_below(*limit, totals_.back().bytes) : std::numeric_limits<std::uint64_t>::max();
   if (space == 0) return storage_full("the NATS storage");
   for (const auto& [name, usage] : usages_) {
     if (usage.limit) space = std::min(space, space_below(*usage.limit, usage.bytes));

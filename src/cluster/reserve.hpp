@@ -10,6 +10,7 @@
 
 #include "base/callback_scope.hpp"
 #include "cluster/stream_watch.hpp"
+#include "cluster/streams.hpp"
 
 namespace syncline::cluster {
 
@@ -29,6 +30,8 @@ class Reserve {
   bool measured() const { return measurements_ > 0; }
   /// Fails while only the reserve is left.
   Result<void> status() const;
+  /// For all hubs together. REQUIRES: measured().
+  FileSpace file_space() const;
 
  private:
   struct Sample {
@@ -37,6 +40,9 @@ class Reserve {
   };
 
   void measure();
+  void estimate_limit(std::optional<std::uint64_t> free);
+  /// `limit_`, if it applies.
+  std::optional<std::uint64_t> shared_limit() const;
   Result<std::uint64_t> space() const;
 
   const Clock& clock_;

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "storage/file_space.hpp"
+
 namespace syncline::cluster {
 
 template <typename T>
@@ -47,6 +49,7 @@ void Streams::start_waiting(Lane& lane) {
 void Streams::cancel() {
   scope_.cancel();
   open_ = 0;
+  file_bytes_in_flight_ = 0;
   for (Lane* const lane : {&appends_, &lookups_, &reads_}) *lane = {lane->limit};
 }
 
@@ -67,13 +70,15 @@ void Streams::append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expe
   run<std::uint64_t>(
       appends_,
       [this, append, if_full](Done<std::uint64_t> attempt_done) {
-        if (if_full == IfFull::kReject && append->attempts == 0)
-          if (const Result<void> spent = spend(append->bytes.size()); !spent.ok())
+        if (if_full != IfFull::kUseReserve && append->attempts == 0)
+          if (const Result<void> spent = spend(append->bytes.size(), if_full); !spent.ok())
             return executor_.post([done = std::move(attempt_done), spent] { done(spent.error()); });
         ++append->attempts;
         broker_.append(append->topic, append->bytes, append->options, std::move(attempt_done));
       },
-      [this, append, done = std::move(done)](Result<std::uint64_t> stored) {
+      [this, append, if_full, done = std::move(done)](Result<std::uint64_t> stored) {
+        if (if_full == IfFull::kRejectEarly && append->attempts > 0)
+          file_bytes_in_flight_ -= append->bytes.size();
         if (stored.ok()) append_durations_.add(clock_.now() - append->started);
         if (stored.ok() || stored.error().code() != Code::kInternal || append->attempts == 0)
           return done(std::move(stored));
@@ -83,13 +88,26 @@ void Streams::append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expe
       });
 }
 
-Result<void> Streams::spend(std::size_t bytes) {
+void Streams::set_file_space(FileSpace space) {
+  space.total -= std::min(space.total, file_bytes_in_flight_);
+  space.allowance -= std::min(space.allowance, file_bytes_in_flight_);
+  file_space_ = space;
+}
+
+Result<void> Streams::spend(std::size_t bytes, IfFull if_full) {
+  const bool is_file = if_full == IfFull::kRejectEarly;
+  if (is_file && !has_space_for_file(bytes)) return storage::no_space_for_files();
   if (!allowance_.ok()) return allowance_.error();
-  if (*allowance_ == 0) {
+  std::uint64_t& allowance = is_file ? file_space_.allowance : *allowance_;
+  if (allowance == 0) {
     on_used_up_();
     return fault("this hub cannot find out how much space NATS has left");
   }
-  *allowance_ -= std::min<std::uint64_t>(*allowance_, bytes);
+  allowance -= std::min<std::uint64_t>(allowance, bytes);
+  if (is_file) {
+    file_space_.total -= bytes;
+    file_bytes_in_flight_ += bytes;
+  }
   return {};
 }
 
@@ -103,12 +121,16 @@ void Streams::last(Topic topic, Done<std::optional<StreamEntry>> done) {
 }
 
 void Streams::purge(Topic topic, std::uint64_t below) {
+  purge(std::move(topic), below, [](const Result<void>&) {});
+}
+
+void Streams::purge(Topic topic, std::uint64_t below, Done<void> done) {
   run<void>(
       lookups_,
       [this, topic = std::move(topic), below](Done<void> attempt_done) {
         broker_.purge(topic, below, std::move(attempt_done));
       },
-      [](const Result<void>&) {});
+      std::move(done));
 }
 
 void Streams::read(Topic topic, std::uint64_t from, std::uint64_t upto,

@@ -18,7 +18,20 @@
 namespace syncline::cluster {
 
 /// What an append does when only the reserve is left (reserve.hpp).
-enum class IfFull { kReject, kUseReserve };
+enum class IfFull {
+  kReject,
+  kUseReserve,
+  /// For files, which are rejected while edits still have space.
+  kRejectEarly,
+};
+
+/// The bytes that files may still use. Value type.
+struct FileSpace {
+  /// If they spread over all streams.
+  std::uint64_t total = std::numeric_limits<std::uint64_t>::max();
+  /// Until the next reading of the sizes, whichever streams they go to.
+  std::uint64_t allowance = std::numeric_limits<std::uint64_t>::max();
+};
 
 /// Every operation is retried for kPatience, and then fails with fault(). Thread: the executor.
 class Streams {
@@ -42,6 +55,7 @@ class Streams {
             Done<std::vector<StreamEntry>> done);
   /// A failure only leaves garbage until the next purge, so it is not reported.
   void purge(Topic topic, std::uint64_t below);
+  void purge(Topic topic, std::uint64_t below, Done<void> done);
 
   /// Ends all operations without calling back.
   void cancel();
@@ -51,6 +65,11 @@ class Streams {
   /// Limits the appends with IfFull::kReject until the next call; an error rejects them all. One
   /// append may exceed the allowance. Later ones call `on_used_up`, and wait. Unlimited at first.
   void set_allowance(Result<std::uint64_t> bytes) { allowance_ = std::move(bytes); }
+  /// The same for IfFull::kRejectEarly. The appends in flight count against it.
+  void set_file_space(FileSpace space);
+  bool has_space_for_file(std::uint64_t bytes) const { return bytes < file_space_.total; }
+  /// Calls `on_used_up`, because space was freed.
+  void request_allowance() const { on_used_up_(); }
   void set_on_used_up(std::function<void()> on_used_up) { on_used_up_ = std::move(on_used_up); }
   const room::Durations& append_durations() const { return append_durations_; }
 
@@ -83,7 +102,7 @@ class Streams {
   void attempted(const std::shared_ptr<Operation<T>>& operation, Result<T> result);
   static void start_waiting(Lane& lane);
   /// Takes `bytes` from the allowance. Error: fault() if that is used up.
-  Result<void> spend(std::size_t bytes);
+  Result<void> spend(std::size_t bytes, IfFull if_full);
   void read_more(const std::shared_ptr<Reading>& reading);
   /// Fails instead of returning an empty batch from a replica that lags.
   void read_batch(const Topic& topic, std::uint64_t from, Done<EntryBatch> done);
@@ -99,7 +118,9 @@ class Streams {
   std::uint64_t last_id_ = 0;
   OnFull on_full_;
   Result<std::uint64_t> allowance_ = std::numeric_limits<std::uint64_t>::max();
-  std::function<void()> on_used_up_;
+  FileSpace file_space_;
+  std::uint64_t file_bytes_in_flight_ = 0;
+  std::function<void()> on_used_up_ = [] {};
   room::Durations append_durations_;
   CallbackScope scope_;
 };

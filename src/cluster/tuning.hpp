@@ -57,6 +57,12 @@ inline constexpr Duration kStatisticsAge = std::chrono::seconds(12);
 /// How often the free space is measured. Near the limit, that is once in kStatisticsAge.
 inline constexpr Duration kMeasureEvery = std::chrono::minutes(30);
 
+// ---- erased files
+
+/// The journal keeps at least so many. A catalog that has missed as many reads the whole index
+/// again.
+inline constexpr std::size_t kErasuresKept = 1000;
+
 // ---- moves
 
 /// How long after joining a hub takes objects from the others.

@@ -28,6 +28,18 @@ Bytes incomplete_file(ByteView listed) {
   return record.ok() && *record ? room::FileRecord{.url = (*record)->url}.encode() : Bytes();
 }
 
+/// Whether `key` belongs to a file that has been deleted, or was never complete.
+bool is_of_deleted_file(ClusterCopier& copier, const std::string& key) {
+  if (!storage::is_file_key(key)) return false;
+  const auto entry =
+      copier.last(copier.streams().topics_of(room::FileKey::parse(key).record()).index);
+  if (!entry) return true;
+  const Result<cluster::IndexRecord> listed = cluster::decode_index(entry->bytes);
+  if (!listed.ok() || !listed->head) return false;
+  const auto record = room::FileRecord::decode(*listed->head);
+  return record.ok() && !(*record && (*record)->complete);
+}
+
 /// Throws unless the cluster exists and is whole.
 void require_readable(ClusterCopier& copier, const std::string& name) {
   const std::string failure = "cannot read the cluster \"" + name + "\": ";
@@ -84,6 +96,7 @@ std::vector<adapters::DamagedObject> copy_from_cluster(const adapters::NatsOptio
     }
     copier.wait_for_copies(0).or_throw();
   }
+  std::erase_if(damaged, [&](const auto& key) { return is_of_deleted_file(copier, key.url); });
   return damaged;
 }
 

@@ -99,6 +99,31 @@ TEST_F(ClusterLog, AFormerOwnerCannotAppendOrFoldUntilItLoadsAgain) {
   EXPECT_TRUE(append({update(kObject, 3)}).ok());
 }
 
+TEST_F(ClusterLog, AnotherHubStopsListingErasedFilesHoweverManyItMissed) {
+  for (const std::size_t files : {std::size_t{2}, 2 * cluster::kErasuresKept}) {
+    std::vector<Record> records;
+    for (std::size_t i = files; i < 2 * files; ++i)
+      records.push_back(head("~files/record/a/" + std::to_string(i), 0, "file"));
+    ASSERT_TRUE(append(records).ok());
+    EXPECT_EQ(list("~files/**", "", files).size(), files);
+    switch_hub();
+    for (const Record& record : records) ASSERT_TRUE(append({erasure(record.object)}).ok());
+    switch_hub();
+    EXPECT_EQ(list("", "", 9), std::vector<std::string>{kObject});
+  }
+  EXPECT_LT(nats().entries(cluster::erasure_journal()).size(), 2 * cluster::kErasuresKept);
+}
+
+TEST_F(ClusterLog, AFormerOwnerCannotCompleteAnErasedFile) {
+  const std::string record = "~files/record/a/f";
+  ASSERT_TRUE(append({head(record, 0, "begun")}).ok());
+  switch_hub();
+  ASSERT_TRUE(append({erasure(record)}).ok());
+  switch_hub();
+  expect_unknown(append({head(record, 0, "complete")}));
+  EXPECT_FALSE(load(record).value().has_value());
+}
+
 TEST_F(ClusterLog, AnAppendThatArrivesAfterATakeoverIsFenced) {
   nats().holds = [](const auto&) { return true; };
   expect_unknown(append({update(kObject, 2)}));

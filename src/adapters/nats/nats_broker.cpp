@@ -295,7 +295,9 @@ void NatsBroker::read(const cluster::Topic& topic, std::uint64_t from,
 
 void NatsBroker::purge(const cluster::Topic& topic, std::uint64_t below, Done<void> done) {
   SYNCLINE_CHECK(below > 0, "to NATS, a purge below 0 means all entries");
-  call("PURGE", topic.stream, Value::object({{"filter", subject_of(topic)}, {"seq", below}}),
+  Value body = Value::object({{"filter", subject_of(topic)}});
+  if (below != cluster::Topic::kEnd) body.set("seq", below);
+  call("PURGE", topic.stream, body,
        [done = std::move(done)](const Reply& reply) { done(reply.outcome()); });
 }
 
