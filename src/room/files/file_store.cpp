@@ -9,6 +9,7 @@
 #include "room/tuning.hpp"
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
+#include "storage/file_space.hpp"
 
 namespace syncline::room {
 namespace {
@@ -30,8 +31,8 @@ std::uint64_t part_number(std::string_view key) {
   return number;
 }
 
-storage::Record reset_of(std::string key) {
-  return {.object = std::move(key), .kind = storage::RecordKind::kReset};
+storage::Record erasure_of(std::string key) {
+  return {.object = std::move(key), .kind = storage::RecordKind::kErase};
 }
 
 }  // namespace
@@ -88,11 +89,20 @@ std::vector<std::string> file_prefixes(const std::string& incarnation) {
 
 Error FileStore::failure(const Error& cause) const {
   if (cause.reason() == storage::kClusterFault) return cause;
+  if (storage::is_no_space_for_files(cause)) {
+    log::warning("files", "rejected an upload to " + object_.url + ": " + cause.message());
+    return cause;
+  }
   const bool damaged = cause.code() == Code::kMalformed || cause.reason() == storage::kDamaged;
   const std::string what =
       "a file of " + object_.url + (damaged ? " is damaged: " : " cannot be accessed: ");
   log::error("files", what + cause.message());
   return {Code::kInternal, "storage", what + "see the hub's log"};
+}
+
+Result<void> FileStore::check_space(std::uint64_t bytes) const {
+  if (storage_->has_space_for_file(bytes)) return {};
+  return failure(storage::no_space_for_files());
 }
 
 void FileStore::list(Done<Records> done) const {
@@ -163,60 +173,90 @@ void FileStore::append(std::vector<storage::Record> records, Done<void> done) co
   });
 }
 
+void FileStore::append_with_retries(const std::vector<storage::Record>& records, int retries,
+                                    Done<void> done) const {
+  append(records, [*this, records, retries, done = std::move(done)](const Result<void>& stored) {
+    // A cluster has retried already.
+    if (stored.ok() || retries == 0 || stored.error().reason() == storage::kClusterFault)
+      return done(stored);
+    append_with_retries(records, retries - 1, done);
+  });
+}
+
 // An erasure that fails leaves its record, and the next FileSweep repeats it.
 
 void FileStore::erase(const std::string& file, Done<void> marked) const {
-  store(file, {.url = object_.url},
-        [*this, file, marked = std::move(marked)](const Result<void>& stored) {
-          if (stored.ok()) erase_content({file});
-          if (marked) marked(stored);
-        });
+  const storage::Record incomplete{.object = key_of(file).record(),
+                                   .kind = storage::RecordKind::kHead,
+                                   .bytes = FileRecord{.url = object_.url}.encode()};
+  append_with_retries({incomplete}, kErasureRetries,
+                      [*this, file, marked = std::move(marked)](const Result<void>& stored) {
+                        if (stored.ok()) erase_content({.files = {file}});
+                        if (marked) marked(stored);
+                      });
 }
 
 void FileStore::erase_if_incomplete(const std::string& file) const {
   load(file, [*this, file](const Result<std::optional<FileRecord>>& record) {
-    if (record.ok() && *record && !(*record)->complete) erase_content({file});
+    if (!record.ok()) return;
+    // A cluster still lists a record whose erasure was interrupted.
+    if (!*record) return erase_parts({.files = {file}}, 0);
+    if (!(*record)->complete) erase_content({.files = {file}});
   });
 }
 
 void FileStore::erase_all() const {
   list([*this](const Result<Records>& records) {
     if (!records.ok()) return;
-    std::vector<std::string> files;
-    for (const auto& [file, record] : *records) files.push_back(file);
-    erase_content(std::move(files));
+    Erasure erasure;
+    for (const auto& [file, record] : *records) erasure.files.push_back(file);
+    erase_content(std::move(erasure));
   });
 }
 
-void FileStore::erase_content(std::vector<std::string> files) const {
-  if (files.empty()) return;
-  const std::string parts = part_prefix(object_.incarnation) + files.back() + "/*";
-  auto on_keys = [*this, files = std::move(files)](
+void FileStore::erase_if_orphaned(const std::string& file, std::function<void()> ended) const {
+  // The list comes first, because a load would fence an upload that has just begun.
+  storage_->list(
+      key_of(file).record(), {}, 1,
+      [*this, file, ended = std::move(ended)](const Result<std::vector<storage::ListEntry>>& keys) {
+        if (!keys.ok() || (!keys->empty() && !keys->front().head.empty())) return ended();
+        // A damaged record is listed as empty too, but fails to load.
+        load(file, [*this, file, ended](const Result<std::optional<FileRecord>>& record) {
+          record.ok() && !*record ? erase_content({.files = {file}, .ended = ended}) : ended();
+        });
+      });
+}
+
+void FileStore::erase_content(Erasure erasure) const {
+  if (erasure.files.empty()) return erasure.ended();
+  const std::string parts = part_prefix(object_.incarnation) + erasure.files.back() + "/*";
+  auto on_keys = [*this, erasure = std::move(erasure)](
                      const Result<std::vector<storage::ListEntry>>& keys) mutable {
-    if (!keys.ok()) return;
+    if (!keys.ok()) return erasure.ended();
     std::uint64_t end = 0;
-    for (const storage::ListEntry& key : *keys)
-      if (!key.head.empty()) end = std::max(end, part_number(key.object) + 1);
+    for (const storage::ListEntry& key : *keys) end = std::max(end, part_number(key.object) + 1);
     // A cluster may have one more part, whose hub died before it was listed.
-    erase_parts(std::move(files), end + 1);
+    erase_parts(std::move(erasure), end + 1);
   };
   storage_->list(parts, {}, kAllKeys, std::move(on_keys));
 }
 
-void FileStore::erase_parts(std::vector<std::string> files, std::uint64_t end) const {
-  const FileKey key = key_of(files.back());
+void FileStore::erase_parts(Erasure erasure, std::uint64_t end) const {
+  const FileKey key = key_of(erasure.files.back());
   const bool has_parts = end > 0;
-  std::vector<storage::Record> resets;
-  while (end > 0 && resets.size() < kErasedPartsAtOnce) resets.push_back(reset_of(key.part(--end)));
+  std::vector<storage::Record> records;
+  while (end > 0 && records.size() < kErasedPartsAtOnce)
+    records.push_back(erasure_of(key.part(--end)));
   if (!has_parts) {
-    resets.push_back(reset_of(key.record()));
-    files.pop_back();
+    records.push_back(erasure_of(key.record()));
+    erasure.files.pop_back();
   }
-  append(std::move(resets),
-         [*this, files = std::move(files), end, has_parts](const Result<void>& erased) mutable {
-           if (!erased.ok()) return;
-           has_parts ? erase_parts(std::move(files), end) : erase_content(std::move(files));
-         });
+  append_with_retries(
+      records, kErasureRetries,
+      [*this, erasure = std::move(erasure), end, has_parts](const Result<void>& erased) mutable {
+        if (!erased.ok()) return erasure.ended();
+        has_parts ? erase_parts(std::move(erasure), end) : erase_content(std::move(erasure));
+      });
 }
 
 }  // namespace syncline::room

@@ -63,6 +63,9 @@ class FileStore {
   FileStore(storage::Storage& storage, Origin object)
       : storage_(&storage), object_(std::move(object)) {}
 
+  /// Fails if `bytes` more would use the storage's reserve for edits.
+  Result<void> check_space(std::uint64_t bytes) const;
+
   void list(Done<Records> done) const;
   /// In a cluster, an earlier owner of the object can no longer change the record afterwards.
   void load(const std::string& file, Done<std::optional<FileRecord>> done) const;
@@ -79,14 +82,25 @@ class FileStore {
   void erase_if_incomplete(const std::string& file) const;
   /// Erases all files of a deleted object, one after another.
   void erase_all() const;
+  /// Erases the keys of a file whose record is missing or empty. Calls `ended` in any case.
+  void erase_if_orphaned(const std::string& file, std::function<void()> ended) const;
 
  private:
+  struct Erasure {
+    /// The last one is being erased.
+    std::vector<std::string> files;
+    std::function<void()> ended = [] {};
+  };
+
   FileKey key_of(const std::string& file) const { return {object_.incarnation, file}; }
   void append(std::vector<storage::Record> records, Done<void> done) const;
-  /// Erases the parts of the last of `files`, its record, and then the other files.
-  void erase_content(std::vector<std::string> files) const;
+  /// On a full disk, an append also fails with a rejected edit that came before it.
+  void append_with_retries(const std::vector<storage::Record>& records, int retries,
+                           Done<void> done) const;
+  /// Erases the parts of the last file, its record, and then the other files.
+  void erase_content(Erasure erasure) const;
   /// Continues that with the parts below `end`.
-  void erase_parts(std::vector<std::string> files, std::uint64_t end) const;
+  void erase_parts(Erasure erasure, std::uint64_t end) const;
   /// Logs `cause`, and returns the error for a client.
   Error failure(const Error& cause) const;
 

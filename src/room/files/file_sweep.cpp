@@ -13,6 +13,8 @@ void FileSweep::start() {
   scope_.cancel();
   pause_.reset();
   objects_.clear();
+  recorded_.clear();
+  orphans_.clear();
   scan({});
 }
 
@@ -20,23 +22,47 @@ void FileSweep::scan(const std::string& after) {
   const auto on_page = [this](const Result<std::vector<storage::ListEntry>>& page) {
     if (!page.ok()) return visit_next();
     for (const storage::ListEntry& entry : *page) {
+      (entry.head.empty() ? orphans_ : recorded_).insert(entry.object);
       const auto record = FileRecord::decode(entry.head);
       if (!record.ok() || !*record) continue;
       FileKey key = FileKey::parse(entry.object);
       std::vector<std::string>& incomplete = objects_[{(*record)->url, key.incarnation}];
       if (!(*record)->complete) incomplete.push_back(std::move(key.file));
     }
-    page->size() == kListEntries ? scan(page->back().object) : visit_next();
+    page->size() == kListEntries ? scan(page->back().object) : scan_parts({});
   };
   ports_.storage.list(std::string(storage::kFileRecordPrefix) + "**", after, kListEntries,
                       scope_.bind(on_page));
 }
 
-void FileSweep::visit_next() {
-  if (objects_.empty()) {
+void FileSweep::scan_parts(const std::string& after) {
+  const auto on_page = [this](const Result<std::vector<storage::ListEntry>>& page) {
+    if (!page.ok()) return visit_next();
+    for (const storage::ListEntry& entry : *page)
+      if (std::string key = FileKey::parse(entry.object).record(); !recorded_.contains(key))
+        orphans_.insert(std::move(key));
+    if (page->size() < kListEntries) return visit_next();
+    // This sorts after the other parts of the same file.
+    const std::string& last = page->back().object;
+    scan_parts(last.substr(0, last.rfind('/')) + "/~");
+  };
+  ports_.storage.list(std::string(storage::kFilePartPrefix) + "**", after, kListEntries,
+                      scope_.bind(on_page));
+}
+
+void FileSweep::erase_next_orphan() {
+  if (orphans_.empty()) {
+    recorded_.clear();
     pause_ = ports_.executor.after(kFileSweepPause, [this] { start(); });
     return;
   }
+  const FileKey key = FileKey::parse(orphans_.extract(orphans_.begin()).value());
+  FileStore(ports_.storage, {"an unknown object", key.incarnation})
+      .erase_if_orphaned(key.file, scope_.bind([this] { erase_next_orphan(); }));
+}
+
+void FileSweep::visit_next() {
+  if (objects_.empty()) return erase_next_orphan();
   const auto on_head = [this](const Result<std::vector<storage::ListEntry>>& heads) {
     const auto object = objects_.extract(objects_.begin());
     if (heads.ok() && !heads->empty())

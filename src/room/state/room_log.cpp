@@ -10,6 +10,20 @@
 #include "room/tuning.hpp"
 
 namespace syncline::room {
+namespace {
+
+/// Retries, because on a full disk a fold also fails with a rejected edit that came before it.
+void fold_away(storage::Storage& storage, const std::string& url, std::uint64_t seq, int retries) {
+  storage.fold(url, seq, {}, seq, [&storage, url, seq, retries](const Result<void>& done) {
+    if (done.ok()) return;
+    if (retries > 0 && done.error().code() == Code::kInternal)
+      return fold_away(storage, url, seq, retries - 1);
+    log::warning("room", url + ": cannot remove the content of the deleted object: " +
+                             done.error().message());
+  });
+}
+
+}  // namespace
 
 void erase_attachments(storage::Storage& storage, const Head& tombstone) {
   HistoryArchive::erase(storage, tombstone);
@@ -291,13 +305,8 @@ void RoomLog::end_fold_waits() {
 void RoomLog::drop_content() {
   // The head stays, so that the URL stays gone. If this fails, the content still does not come
   // back: the next incarnation ignores older records (Head::base_seq).
-  const std::string& url = state_.head.url;
   erase_attachments(ports_.storage, state_.head);
-  ports_.storage.fold(url, state_.seq, {}, state_.seq, [url](const Result<void>& done) {
-    if (!done.ok())
-      log::warning("room", url + ": cannot remove the content of the deleted object: " +
-                               done.error().message());
-  });
+  fold_away(ports_.storage, state_.head.url, state_.seq, kErasureRetries);
 }
 
 }  // namespace syncline::room
