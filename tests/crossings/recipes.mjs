@@ -29,18 +29,18 @@ const draft = { author: BOB, state: "draft", sum: 20 };
 /** Ann creates each object. A write is [user, path, value]; without a value, it is a removal. */
 const RECIPES = {
   chat: {
-    data: { messages: [{ author: BOB, text: "hi" }, { author: EVE, text: "ho" }], moderators: [MIA] },
+    data: { messages: [{ id: "m1", author: BOB, text: "hi" }, { id: "m2", author: EVE, text: "ho" }], moderators: [MIA] },
     allowed: [
-      ["bob", ["messages", 2], { author: BOB, text: "again" }],
+      ["bob", ["messages", 2], { id: "m3", author: BOB, text: "again" }],
       ["bob", ["messages", 0, "text"], "hello"],
       ["bob", ["messages", 0]],
       ["mia", ["messages", 0]],
     ],
     denied: [
-      ["bob", ["messages", 2], { author: MIA, text: "forged" }],
-      ["bob", ["messages", 2], { author: [MIA, BOB], text: "forged" }],
-      ["bob", ["messages", 2], { author: { [BOB]: true }, text: "forged" }],
-      ["bob", ["messages", 2], { author: identity("*"), text: "forged" }],
+      ["bob", ["messages", 2], { id: "m3", author: MIA, text: "forged" }],
+      ["bob", ["messages", 2], { id: "m3", author: [MIA, BOB], text: "forged" }],
+      ["bob", ["messages", 2], { id: "m3", author: { [BOB]: true }, text: "forged" }],
+      ["bob", ["messages", 2], { id: "m3", author: identity("*"), text: "forged" }],
       ["bob", ["messages", 0, "author"], MIA],
       ["bob", ["messages", 0, "author"], [MIA, BOB]],
       ["bob", ["messages", 0, "author"]],
@@ -54,6 +54,7 @@ const RECIPES = {
     data: { expenses: { taxi: draft, hotel: { ...draft, state: "sent" }, train: { ...draft, approved: true, receipt: "a" } } },
     allowed: [
       ["bob", ["expenses", "bus"], draft],
+      ["bob", ["expenses", "bus"], { ...draft, state: "sent" }],
       ["bob", ["expenses", "taxi", "sum"], 25],
       ["bob", ["expenses", "taxi", "receipt"], { file: "a", size: 1 }],
       ["bob", ["expenses", "taxi", "state"], "sent"],
@@ -70,6 +71,8 @@ const RECIPES = {
       ["bob", ["expenses", "taxi", "approved"], true],
       ["bob", ["expenses", "hotel", "state"], "draft"],
       ["bob", ["expenses", "hotel"]],
+      ["bob", ["expenses", "hotel", "receipt"], "late"],
+      ["bob", ["expenses", "hotel", "sum"], 900],
       ["bob", ["expenses", "train", "sum"], 900],
       ["bob", ["expenses", "train", "receipt"]],
       ["eve", ["expenses", "taxi", "author"], EVE],
@@ -186,6 +189,14 @@ for (const [recipe, { allowed, denied, isPartial }] of Object.entries(RECIPES)) 
     await assert.rejects(users.bob.http("POST", `${(await create(recipe)).path}/revert`, { at: 1 }), { code: 403 });
   });
 }
+
+test("the owner deletes each object, and a writer does not", async () => {
+  for (const recipe of Object.keys(RECIPES)) {
+    const { path } = await create(recipe);
+    await assert.rejects(users.bob.http("DELETE", path), { code: 403 });
+    await users.ann.http("DELETE", path);
+  }
+});
 
 test("only the owner of an approval deletes a receipt", async () => {
   const { path, url } = await create("costs");
