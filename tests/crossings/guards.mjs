@@ -23,23 +23,25 @@ if (existsSync("/dev/shm")) process.env.TMPDIR = "/dev/shm";
 const shared = await startGuardedHub();
 const counts = { all: 0, passed: 0 };
 
-async function play(hub, column, row) {
+async function play(hub, column, row, replays = 2) {
   const name = `${column.name}: ${row.name}`;
-  counts.all++;
   const cell = new Cell(hub, column, row);
   try {
     await cell.play();
-    counts.passed++;
+    return void counts.passed++;
   } catch (error) {
-    console.log(`FAILED ${name}: ${error.message.replace(/\s+/g, " ")}`);
+    if (replays === 0 || !column.transient?.test(error.message)) return console.log(`FAILED ${name}: ${error.message.replace(/\s+/g, " ")}`);
   } finally {
     cell.close();
   }
+  console.log(`replaying ${name}`);
+  await play(hub, column, row, replays - 1);
 }
 
 for (const column of COLUMNS) {
   const left = rows.filter((row) => patterns.every((pattern) => pattern.test(`${column.name}: ${row.name}`)));
   if (left.length === 0) continue;
+  counts.all += left.length;
   const hub = (await column.hub?.()) ?? shared;
   await Promise.all(Array.from({ length: column.atOnce ?? CELLS_AT_ONCE }, async () => {
     while (left.length > 0) await play(hub, column, left.shift());

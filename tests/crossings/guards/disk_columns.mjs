@@ -24,7 +24,13 @@ async function fillUp({ hub, ann, url }) {
   assert.fail("the hub accepts edits on a full disk");
 }
 
-const ON_VOLUME = { hub: hubOnVolume, atOnce: 1, before: ({ ann, url }) => ann.http("POST", "/api/v1/objects", { url: `${url}-filler` }) };
+const ON_VOLUME = {
+  hub: hubOnVolume,
+  atOnce: 1,
+  // A write fails with a rejected one right before it, such as the history of an earlier cell's idle object.
+  transient: /(^|expected allowed, got )500 storage/,
+  before: ({ ann, url }) => ann.http("POST", "/api/v1/objects", { url: `${url}-filler` }),
+};
 const uploads = (row) => /^(POST .*\/files|file (begin|write))/.test(row.name);
 
 function errorOnFullDisk(row) {
