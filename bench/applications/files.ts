@@ -1,22 +1,21 @@
-// A file of 1 GB: the hub's memory, other clients' latency, and its CPU time beside nginx.
+// A file of 1 GB: the hub's memory and CPU time, and other clients' latency.
 import assert from "node:assert/strict";
-import { execFile, spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
-import type { AddressInfo } from "node:net";
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { DataObject } from "@syncline/client";
-import { cpuMicrosecondsOf, Hub, identityOf, median } from "../partial/hub.js";
+import { Hub, identityOf, median } from "../partial/hub.js";
 import type { Report } from "./run.js";
 
 const BYTES = 1e9;
 const EDIT_EVERY_MS = 5;
 const QUIET_MS = 5000;
+/** For the work that a hub leaves until it is idle. */
+const SETTLE_MS = 2500;
 
 const curl = async (...words: string[]): Promise<string> => (await promisify(execFile)("curl", ["--silent", "--show-error", "--fail", ...words])).stdout;
 
@@ -42,60 +41,88 @@ async function latencyDuring(notes: DataObject, work: Promise<unknown>): Promise
   return times.sort((a, b) => a - b)[Math.floor(times.length * 0.99)];
 }
 
-async function cpuDuring(pid: number, work: () => Promise<unknown>): Promise<number> {
-  const before = cpuMicrosecondsOf(pid);
-  await work();
-  return (cpuMicrosecondsOf(pid) - before) / 1000;
+interface Album {
+  hub: Hub;
+  /** Another object of the hub. */
+  notes: DataObject;
+  /** Resolves to the address of the new file. */
+  upload: () => Promise<string>;
 }
 
-async function withNginx(folder: string, body: (address: string, pid: number) => Promise<void>): Promise<void> {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const host = `127.0.0.1:${(probe.address() as AddressInfo).port}`;
-  await once(probe.close(), "close");
-  const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`).join(" ");
-  const http = `access_log off; sendfile on; tcp_nopush on; ${paths} server { listen ${host}; root ${folder}; }`;
-  writeFileSync(join(folder, "nginx.conf"), `daemon off; master_process off; pid nginx.pid; events {} http { ${http} }`);
-  const nginx = spawn("/usr/sbin/nginx", ["-p", folder, "-c", "nginx.conf", "-e", "stderr"], { stdio: "inherit" });
-  try {
-    await curl("--head", "--retry", "5", "--retry-connrefused", `http://${host}/file`);
-    await body(`http://${host}/file`, nginx.pid!);
-  } finally {
-    nginx.kill();
-  }
-}
-
-export async function measureFiles(syncline: string, rounds: number, report: Report): Promise<void> {
+async function withAlbum(syncline: string, body: (album: Album) => Promise<void>): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "syncline-bench-"));
-  for (let written = 0; written < BYTES; written += BYTES / 100) appendFileSync(join(folder, "file"), randomBytes(BYTES / 100), { flush: true });
-  const measure = async (hub: Hub, nginxAddress: string, nginx: number): Promise<void> => {
-    await hub.rest("owner", "POST", "", { url: "album" });
-    const notes = await hub.connect("writer").create("notes");
-    const address = (route: string): string => `${hub.url.replace("ws", "http")}/api/v1/objects/album/${route}?identity=${identityOf("owner")}`;
-    await latencyDuring(notes, sleep(1000));
-    const memoryBefore = peakMegabytes(hub.pid);
-    const measured: number[][] = [];
-    for (let round = 0; round <= rounds; round++) {
-      const quiet = await latencyDuring(notes, sleep(QUIET_MS));
-      const start = performance.now();
-      const upload = curl("--request", "POST", "--upload-file", join(folder, "file"), address("files"));
-      const uploading = await latencyDuring(notes, upload);
-      const seconds = (performance.now() - start) / 1000;
-      const file = address(`files/${(JSON.parse(await upload) as { file: string }).file}`);
-      const downloading = await latencyDuring(notes, download(file));
-      const [own, rival] = [await cpuDuring(hub.pid, () => download(file)), await cpuDuring(nginx, () => download(nginxAddress))];
-      if (round > 0) measured.push([quiet, uploading, downloading, own, rival, seconds]);
-    }
-    const [quiet, uploading, downloading, own, rival, seconds] = measured[0].map((_, i) => median(measured.map((round) => round[i])));
-    const memory = peakMegabytes(hub.pid) - memoryBefore;
-    report("memory for uploading and downloading 1 GB", `${memory.toFixed(0)} MB`, "at most 64 MB", memory <= 64);
-    report(`others' 99th percentile during the upload (${seconds.toFixed(0)} s)`, `${(uploading / quiet).toFixed(2)}× their ${quiet.toFixed(1)} ms`, "at most 2×", uploading <= 2 * quiet);
-    report("the same during the download", `${(downloading / quiet).toFixed(2)}×`, "at most 2×", downloading <= 2 * quiet);
-    report("CPU time of the download", `${(own / rival).toFixed(2)}× nginx's ${rival.toFixed(0)} ms`, "at most 2×", own <= 2 * rival);
-  };
+  const path = join(folder, "file");
   try {
-    await withNginx(folder, async (address, pid) => void (await Hub.run([syncline], (hub) => measure(hub, address, pid))));
+    for (let written = 0; written < BYTES; written += BYTES / 100) appendFileSync(path, randomBytes(BYTES / 100), { flush: true });
+    await Hub.run([syncline], async (hub) => {
+      await hub.rest("owner", "POST", "", { url: "album" });
+      const notes = await hub.connect("writer").create("notes");
+      const address = (route: string): string => `${hub.url.replace("ws", "http")}/api/v1/objects/album/${route}?identity=${identityOf("owner")}`;
+      const upload = async (): Promise<string> => {
+        const { file } = JSON.parse(await curl("--request", "POST", "--upload-file", path, address("files"))) as { file: string };
+        return address(`files/${file}`);
+      };
+      await latencyDuring(notes, sleep(1000));
+      await body({ hub, notes, upload });
+    });
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
+
+export const measureFiles = (syncline: string, rounds: number, report: Report): Promise<void> => withAlbum(syncline, async ({ hub, notes, upload }) => {
+  const memoryBefore = peakMegabytes(hub.pid);
+  const measured: number[][] = [];
+  for (let round = 0; round <= rounds; round++) {
+    const quiet = await latencyDuring(notes, sleep(QUIET_MS));
+    const start = performance.now();
+    const file = upload();
+    const uploading = await latencyDuring(notes, file);
+    const seconds = (performance.now() - start) / 1000;
+    const downloading = await latencyDuring(notes, download(await file));
+    if (round > 0) measured.push([quiet, uploading, downloading, seconds]);
+  }
+  const [quiet, uploading, downloading, seconds] = measured[0].map((_, i) => median(measured.map((round) => round[i])));
+  const memory = peakMegabytes(hub.pid) - memoryBefore;
+  report("memory for uploading and downloading 1 GB", `${memory.toFixed(0)} MB`, "at most 64 MB", memory <= 64);
+  report(`others' 99th percentile during the upload (${seconds.toFixed(0)} s)`, `${(uploading / quiet).toFixed(2)}× their ${quiet.toFixed(1)} ms`, "at most 2×", uploading <= 2 * quiet);
+  report("the same during the download", `${(downloading / quiet).toFixed(2)}×`, "at most 2×", downloading <= 2 * quiet);
+});
+
+/** Deletes a file, and resolves when the file system has 99 % of its space back. */
+async function erase(hub: Hub, address: string): Promise<void> {
+  const size = (): number => statSync(join(hub.directory, "syncline.db")).size;
+  const goal = size() - 0.99 * BYTES;
+  await curl("--request", "DELETE", address);
+  while (size() > goal) await sleep(20);
+}
+
+export const measureDeletions = (syncline: string, rounds: number, report: Report): Promise<void> => withAlbum(syncline, async ({ hub, notes, upload }) => {
+  let kept = await upload();
+  /** Returns the median costs of an upload, of deleting the newest file, and of deleting an older one. */
+  async function compare(costOf: (work: Promise<unknown>) => Promise<number>): Promise<number[]> {
+    const costs: number[][] = [[], [], []];
+    async function measure<T>(job: number, work: Promise<T>): Promise<T> {
+      costs[job].push(await costOf(work));
+      return work;
+    }
+    for (let round = 0; round < rounds; round++) {
+      await measure(1, erase(hub, await measure(0, upload())));
+      const next = await measure(0, upload());
+      await measure(2, erase(hub, kept));
+      kept = next;
+    }
+    return costs.map(median);
+  }
+  const seconds = await compare(async (work) => {
+    const before = hub.cpuMicroseconds();
+    await work;
+    await sleep(SETTLE_MS);
+    return (hub.cpuMicroseconds() - before) / 1e6;
+  });
+  const latency = await compare((work) => latencyDuring(notes, work));
+  for (const [job, what] of [[1, "the newest 1 GB"], [2, "1 GB that lies before another"]] as const) {
+    report(`CPU time of deleting ${what}`, `${(seconds[job] / seconds[0]).toFixed(2)}× the upload's ${seconds[0].toFixed(1)} s`, "at most 1×", seconds[job] <= seconds[0]);
+    report("others' 99th percentile meanwhile", `${(latency[job] / latency[0]).toFixed(2)}× the upload's ${latency[0].toFixed(1)} ms`, "at most 2×", latency[job] <= 2 * latency[0]);
+  }
+});

@@ -24,7 +24,7 @@ export class Hub {
   private log = "";
   url = "";
   private readonly clients: Syncer[] = [];
-  private readonly directory = mkdtempSync(join(tmpdir(), "syncline-bench-"));
+  readonly directory = mkdtempSync(join(tmpdir(), "syncline-bench-"));
   private readonly process: ChildProcess;
 
   private constructor([program, ...rest]: string[]) {
