@@ -6,6 +6,7 @@
 #include <limits>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "access/identity.hpp"
 #include "base/result.hpp"
@@ -44,6 +45,10 @@ class Verifier {
   }
   /// Fails with kUnavailable while it lacks the keys for its users' tokens.
   virtual Result<void> ready() const { return {}; }
+  /// Returns a fingerprint of the key that has signed `token`; empty if there is none.
+  virtual std::string signer_of(const std::string& /*token*/) const { return {}; }
+  /// Returns all that signer_of() may give for an accepted caller.
+  virtual std::vector<std::string> signers() const { return {std::string()}; }
 };
 
 /// Takes every identity at its word, and whoever gives none for anonymous. For hosts that only this

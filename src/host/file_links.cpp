@@ -66,7 +66,7 @@ bool equal_in_constant_time(std::string_view a, std::string_view b) {
 
 Error invalid_link() {
   return {Code::kUnauthenticated, "invalid_link",
-          "invalid link: it is not for this file, or the hub's secret (links.secret) has changed; "
+          "invalid link: it is not for this file, or links.secret or its token's key has changed; "
           "ask for a new one"};
 }
 
@@ -90,11 +90,12 @@ void FileLinks::configure(Bytes secret, Hmac hmac) {
   hmac_ = hmac;
 }
 
-std::string FileLinks::signature(std::string_view claims, const LinkedFile& target) const {
+std::string FileLinks::signature(std::string_view claims, const LinkedFile& target,
+                                 const std::string& signer) const {
   // The prefix keeps it from being a token's signature, should both have the same secret.
   const std::string text = "syncline file link 1\n" + transport::percent_encode(target.url, "") +
-                           "\n" + transport::percent_encode(target.file, "") + "\n" +
-                           std::string(claims);
+                           "\n" + transport::percent_encode(target.file, "") + "\n" + signer +
+                           "\n" + std::string(claims);
   return encoding::to_base64url(hmac_(secret_, view_of(text)));
 }
 
@@ -113,7 +114,7 @@ Result<Value> FileLinks::sign(const access::Verified& caller, const LinkedFile& 
   const std::string claims = write_link_claims(caller, target.url, expires_ms);
   std::string path = "/api/v1/objects/" + transport::percent_encode(target.url, "") + "/files/" +
                      transport::percent_encode(target.file, "") + "?link=" + claims + "." +
-                     signature(claims, target);
+                     signature(claims, target, verifier_.signer_of(caller.proof));
   if (!name.empty()) path += "&name=" + transport::percent_encode(name, "");
   if (path.size() > tuning::kLinkBytesMax)
     return Error(Code::kTooLarge, "the link would exceed " + std::to_string(tuning::kLinkBytesMax) +
@@ -124,8 +125,12 @@ Result<Value> FileLinks::sign(const access::Verified& caller, const LinkedFile& 
 
 Result<access::Verified> FileLinks::verify(std::string_view link, const LinkedFile& target) const {
   const std::size_t dot = link.find('.');
+  const auto has_signed = [&](const std::string& signer) {
+    return equal_in_constant_time(link.substr(dot + 1),
+                                  signature(link.substr(0, dot), target, signer));
+  };
   if (secret_.empty() || dot == std::string_view::npos ||
-      !equal_in_constant_time(link.substr(dot + 1), signature(link.substr(0, dot), target)))
+      std::ranges::none_of(verifier_.signers(), has_signed))
     return invalid_link();
   Result<access::Verified> caller = read_link_claims(link.substr(0, dot), target.url);
   if (!caller.ok()) return invalid_link();

@@ -31,8 +31,9 @@ class FileLinks {
  public:
   using Hmac = Bytes (*)(ByteView key, ByteView message);
 
-  /// `clock` must outlive it.
-  explicit FileLinks(const Clock& clock) : clock_(clock) {}
+  /// Both must outlive it.
+  FileLinks(const Clock& clock, const access::Verifier& verifier)
+      : clock_(clock), verifier_(verifier) {}
 
   /// Enables links, and ends those of another secret. `secret` is empty in a cluster without one.
   void configure(Bytes secret, Hmac hmac);
@@ -46,9 +47,12 @@ class FileLinks {
   Result<access::Verified> verify(std::string_view link, const LinkedFile& target) const;
 
  private:
-  std::string signature(std::string_view claims, const LinkedFile& target) const;
+  /// `signer` stands for the key of the caller's token, so that removing the key ends its links.
+  std::string signature(std::string_view claims, const LinkedFile& target,
+                        const std::string& signer) const;
 
   const Clock& clock_;
+  const access::Verifier& verifier_;
   Bytes secret_;
   Hmac hmac_ = nullptr;
 };

@@ -202,12 +202,7 @@ Result<access::Verified> verify_link(host::Host& host, const RestRequest& reques
   if (!reads || request.action != "files" || request.suffix.size() <= 1)
     return Error(Code::kUnauthenticated, "invalid_link",
                  "a link allows only GET and HEAD of its file");
-  Result<access::Verified> caller =
-      host.links().verify(request.query("link"), {request.url, request.suffix.substr(1)});
-  if (caller.ok() && caller->token == nullptr && !host.believes_everybody())
-    return Error(Code::kUnauthenticated, "invalid_link",
-                 "the link is from a hub without authentication: ask for a new one");
-  return caller;
+  return host.links().verify(request.query("link"), {request.url, request.suffix.substr(1)});
 }
 
 }  // namespace syncline::hub

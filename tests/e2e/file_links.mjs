@@ -137,3 +137,12 @@ test("a name stays text in its header", async (t) => {
   assert.equal(await outcome(`${await board.fileUrl(photo)}&name=%FF`), "400 malformed");
   for (const options of ["a.pdf", { name: 1 }, { filename: "a" }, { name: "n".repeat(5000) }]) await assert.rejects(board.fileUrl(photo, options), { code: 400 });
 });
+
+test("a link ends with the key of its token, and outlasts other reloads", async (t) => {
+  const { hub, board, photo, restLink } = await album(t, { links });
+  const both = [await board.fileUrl(photo), hub.http + (await restLink(tokenOf("bob"))).url];
+  await hub.reload({ links });
+  for (const link of both) assert.equal(await outcome(link), "a photo");
+  await hub.reload({ links, auth: { secret: "another secret of the tokens in these tests" } });
+  for (const link of both) assert.equal(await outcome(link), "401 invalid_link");
+});

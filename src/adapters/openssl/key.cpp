@@ -9,12 +9,14 @@
 #include <openssl/hmac.h>
 #include <openssl/param_build.h>
 #include <openssl/rsa.h>
+#include <openssl/x509.h>
 
 #include <algorithm>
 #include <array>
 #include <optional>
 #include <vector>
 
+#include "adapters/openssl/hmac.hpp"
 #include "adapters/openssl/pem.hpp"
 #include "adapters/openssl/tuning.hpp"
 #include "encoding/base64.hpp"
@@ -140,6 +142,7 @@ struct Key::Material {
   static Result<std::shared_ptr<Material>> parse_x5c(const Value& chain);
 
   Bytes mac(const Algorithm& algorithm, std::string_view text) const;
+  std::string fingerprint() const;
 };
 
 Result<std::shared_ptr<Key::Material>> Key::Material::parse_secret(const Value& jwk) {
@@ -276,12 +279,24 @@ Bytes Key::Material::mac(const Algorithm& algorithm, std::string_view text) cons
   return out;
 }
 
+std::string Key::Material::fingerprint() const {
+  Bytes der;
+  if (pair) {
+    der.resize(static_cast<std::size_t>(std::max(i2d_PUBKEY(pair.get(), nullptr), 0)));
+    std::uint8_t* end = der.data();
+    i2d_PUBKEY(pair.get(), &end);
+  }
+  constexpr std::string_view kLabel = "syncline key fingerprint";
+  return encoding::to_base64url(hmac_sha256(view_of(kLabel), pair ? der : secret));
+}
+
 Result<Key> Key::parse(const Value& jwk) {
   const std::string use = text_member(jwk, "use");
   if (!use.empty() && use != "sig") return malformed("is not for signatures (\"use\")");
   SYNCLINE_TRY_ASSIGN(material, Material::parse(jwk));
   Key out;
   out.material_ = material;
+  out.fingerprint_ = material->fingerprint();
   out.id_ = text_member(jwk, "kid");
   const std::string algorithm = text_member(jwk, "alg");
   if (algorithm.empty()) return out;
@@ -298,6 +313,7 @@ Result<Key> Key::parse_pem(const PemBlock& block, std::string id) {
   SYNCLINE_TRY_ASSIGN(material, Material::parse_pem(block));
   Key out;
   out.material_ = material;
+  out.fingerprint_ = material->fingerprint();
   out.id_ = std::move(id);
   return out;
 }

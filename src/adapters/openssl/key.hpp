@@ -26,6 +26,8 @@ class Key {
 
   /// Its name in a set; empty: it has none.
   const std::string& id() const { return id_; }
+  /// Equal for keys with the same secret or public part.
+  const std::string& fingerprint() const { return fingerprint_; }
   /// The algorithm with which it signs.
   std::string_view algorithm() const { return signing_algorithm().name; }
   bool is_secret() const;
@@ -45,6 +47,7 @@ class Key {
   const Algorithm& signing_algorithm() const;
 
   std::string id_;
+  std::string fingerprint_;
   /// The `alg` of its JWK; null if it has none.
   const Algorithm* only_ = nullptr;
   std::shared_ptr<const Material> material_;

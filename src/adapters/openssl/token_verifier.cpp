@@ -49,6 +49,29 @@ Result<void> TokenVerifier::ready() const {
                "the hub has no keys from auth.jwks_url yet: see its log");
 }
 
+std::vector<Key> TokenVerifier::all_keys() const {
+  std::vector<Key> all = keys_.keys();
+  if (provider_)
+    for (const KeySet* keys : {&fetched_.keys, &provider_->keys})
+      all.insert(all.end(), keys->keys().begin(), keys->keys().end());
+  return all;
+}
+
+std::string TokenVerifier::signer_of(const std::string& token) const {
+  for (const Key& key : all_keys()) {
+    KeySet alone;
+    alone.add(key);
+    if (alone.read(token).ok()) return key.fingerprint();
+  }
+  return {};
+}
+
+std::vector<std::string> TokenVerifier::signers() const {
+  std::vector<std::string> fingerprints;
+  for (const Key& key : all_keys()) fingerprints.push_back(key.fingerprint());
+  return fingerprints;
+}
+
 std::optional<std::string> TokenVerifier::unknown_key(const std::string& token) const {
   if (!provider_ || provider_->jwks_url.empty()) return std::nullopt;
   const std::optional<std::string> id = public_key_id(token);

@@ -37,6 +37,8 @@ class TokenVerifier final : public access::Verifier {
   Handle fetch_key(const access::Claim& claim, std::function<void()> done) const override;
 
   Result<void> ready() const override;
+  std::string signer_of(const std::string& token) const override;
+  std::vector<std::string> signers() const override;
 
   /// See access::limit_lifetime(). It applies to all tokens.
   void set_max_token_age(std::optional<std::int64_t> age_ms) { max_age_ms_ = age_ms; }
@@ -47,6 +49,7 @@ class TokenVerifier final : public access::Verifier {
   bool set_fetched(FetchedKeys fetched);
 
  private:
+  std::vector<Key> all_keys() const;
   Result<access::Verified> read(const std::string& token) const;
   /// `login`: that of the provider whose key signed `payload`; null for the hub's own tokens.
   Result<access::Verified> read_payload(const Value& payload, const access::Login* login) const;
