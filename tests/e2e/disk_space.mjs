@@ -7,7 +7,7 @@ import test from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { until } from "./providers.mjs";
 import { isReady, noise, overfill, request, succeeds } from "./space_support.mjs";
-import { run, Running, startHub, temporaryDirectory } from "./support.mjs";
+import { run, Running, startHub, syncer, temporaryDirectory } from "./support.mjs";
 import { MIB, mountVolume } from "./volume.mjs";
 
 const VIDEO = randomBytes(6 * MIB);
@@ -60,6 +60,18 @@ test("uploads leave space for edits, and a rejected one leaves nothing", async (
   await overfill(hub, { count: 40 });
   await until(() => volume.free() > 28 * MIB && fileKeys(volume.options) === 0, "the space of the rejected uploads");
   await succeeds(hub, "POST", "/album/files", Buffer.alloc(16 * MIB));
+});
+
+test("of uploads that do not fit together, the first one is stored", async (t) => {
+  const hub = await hubOn(t, (await volumeFor(t)).options);
+  const ann = syncer(hub, "ann");
+  t.after(() => ann.close());
+  const album = await ann.create("comm://local/album", {});
+  const video = new Uint8Array(15 * MIB);
+  let sent = 0;
+  const second = () => assert.rejects(album.upload(video, { onProgress: ({ bytes }) => (sent = bytes) }), { reason: "storage" });
+  const [first] = await Promise.all([album.upload(video), second()]);
+  assert.deepEqual([first.size, sent], [video.length, 0]);
 });
 
 const FILLERS = {

@@ -244,8 +244,13 @@ Result<void> Files::check_space(std::uint64_t bytes, const Upload* except) const
                  "the file exceeds the limit of " + std::to_string(limits.file_bytes) +
                      " bytes (limits.file_bytes)");
   std::uint64_t total = file_bytes_ + bytes;
-  for (const auto& [file, upload] : uploads_)
-    if (&upload != except) total += std::max(upload.announced_bytes, upload.record.size);
+  std::uint64_t expected = 0;
+  for (const auto& [file, upload] : uploads_) {
+    if (&upload == except) continue;
+    const std::uint64_t size = std::max(upload.announced_bytes, upload.record.size);
+    total += size;
+    expected += size - upload.record.size;
+  }
   if (total > limits.object_bytes)
     return Error(Code::kTooLarge, "files_full",
                  "the files of " + room_.url() + " would exceed the limit of " +
@@ -255,7 +260,8 @@ Result<void> Files::check_space(std::uint64_t bytes, const Upload* except) const
     return Error(Code::kTooLarge, "files_full",
                  room_.url() + " has " + std::to_string(kFilesPerObject) +
                      " files, which is the limit: delete unused ones");
-  return store_.check_space(except == nullptr ? bytes : bytes - except->record.size);
+  // Uploads that have begun come first, or all of them could fail halfway.
+  return store_.check_space(except == nullptr ? bytes + expected : bytes - except->record.size);
 }
 
 void Files::stored(const std::string& file, const Result<void>& result) {
