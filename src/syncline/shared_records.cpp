@@ -44,7 +44,8 @@ bool SharedRecords::holds_foreign(const crdt::Doc& doc, crdt::ID type) const {
     const crdt::ID holder = open.back();
     open.pop_back();
     if (crdt::live_type_at(doc, holder) == nullptr) continue;
-    crdt::each_value(doc, {.holder = holder}, [&](const crdt::UnitView& unit) {
+    // Deleted content counts too, since its author may redo it.
+    crdt::each_struct_in(doc, {.holder = holder}, [&](const crdt::UnitView& unit) {
       found = found || !own_clients_.contains(unit.id.client);
       if (unit.kind == crdt::StructKind::kType) open.push_back(unit.id);
     });

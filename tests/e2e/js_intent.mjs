@@ -259,6 +259,22 @@ test("undoing a seed removes its node until another user has written in it", asy
   assert.equal(String(noteOf(hers)), "Inbox of Bob");
 });
 
+test("undoing a seed leaves its node for another user's redo", async (t) => {
+  const { hers, his, merged } = await apart(t, {});
+  const [herHistory, hisHistory] = [hers, his].map((object) => new UndoHistory(object));
+  seed(hers);
+  await merged();
+  new Tree(his.value, "nodes").at("inbox").note += " of Bob";
+  hisHistory.undo();
+  await his.flush();
+  await ann.ping();
+  herHistory.undo();
+  hisHistory.redo();
+  await his.flush();
+  await ann.ping();
+  assert.equal(String(noteOf(hers)), "Inbox of Bob");
+});
+
 test("undoing a resumed edit leaves the restored record if another user has written in it", async (t) => {
   const { hers, his, merged, bob } = await apart(t, { todo: cards(1) });
   const history = new UndoHistory(his);

@@ -91,6 +91,18 @@ def test_undoing_a_seed_removes_its_node_until_another_user_has_written_in_it(pa
     assert users.sync()["nodes"]["inbox"]["value"] == {"note": "Inbox of Bob"}
 
 
+def test_undoing_a_seed_leaves_its_node_for_another_users_redo(pair):
+    users = pair({})
+    ours, theirs = UndoHistory(users.ours), UndoHistory(users.theirs)
+    seed(users.ours)
+    users.sync()
+    seed(users.theirs).text("note").insert(5, " of Bob")
+    for step in theirs.undo, ours.undo, theirs.redo:
+        users.sync()
+        step()
+    assert users.sync()["nodes"]["inbox"]["value"] == {"note": "Inbox of Bob"}
+
+
 @pytest.mark.parametrize("initial", [{}, {"nodes": {}}])
 @pytest.mark.parametrize("unsent", [0, 1, 2])
 def test_a_merged_seed_keeps_one_text_after_undo_and_redo(pair, initial, unsent):

@@ -115,7 +115,7 @@ export class SharedUndoManager extends Y.UndoManager {
   }
 
   private amend(step: Step): void {
-    spareSharedRecords(step, this.doc, holdsForeign);
+    spareSharedRecords(step, this.doc, isOwn);
     const { stuck } = (this.movesBack = new MovesBack(this.doc, step));
     const skipped = inside(overtakenRemovals.get(this.doc) ?? [], step.deletions);
     const spared: Units[] = [];

@@ -1,13 +1,12 @@
 // Keeps undo from removing a record that is not this user's alone, once another user has written in it.
 // src/syncline/shared_records.hpp does the same.
 import * as Y from "yjs";
-import { itemsIn, valueAt } from "../insertions.js";
-import { deletionsFrom, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
+import { itemsIn } from "../insertions.js";
+import { deletionsFrom, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Units } from "../updates.js";
 import { latestCopy } from "./restorations.js";
 
 type Step = Y.UndoManager["undoStack"][number];
-type Type = Y.ContentType["type"];
 
 /** The nodes that were inserted with a given ID, and the records that `resume` has put back. */
 export const sharedRecords = new WeakSet<object>();
@@ -20,10 +19,11 @@ export function unitsWithin({ content }: Y.Item): Units[] {
 }
 
 /** Takes the shared records that are in use, with their content, out of `step`. */
-export function spareSharedRecords(step: Step, doc: Y.Doc, isInUse: (record: Type) => boolean): void {
+export function spareSharedRecords(step: Step, doc: Y.Doc, isOwn: (client: number, doc: Y.Doc) => boolean): void {
   const records = unitsIn(step.insertions).flatMap((units) => structsIn(doc, units)).filter(isSharedRecord).filter(({ id }) => {
-    const record = valueAt(doc, latestCopy(doc, id));
-    return record instanceof Y.AbstractType && isInUse(record);
+    const record = itemAt(doc, latestCopy(doc, id));
+    // Deleted content counts too, since its author may redo it.
+    return record && !record.deleted && unitsWithin(record).some(({ client }) => !isOwn(client, doc));
   });
   if (records.length === 0) return;
   const spared = deletionsFrom(records.flatMap((item) => [rangeOf(item), ...unitsWithin(item)]));
