@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "access/moves.hpp"
-#include "access/swaps.hpp"
 
 namespace syncline::access {
 namespace {
@@ -152,8 +151,6 @@ class Search {
       if (const Touch& touch = touches_.touches[i]; !has_all_of(write_, touch.node.type))
         touch.entry ? check_entry(i) : check_elements(i);
     for (std::size_t i = 0; i < found_.size() && !sources_.empty(); ++i) check_sources(i);
-    for (const std::size_t i : find_blind_swaps(write_, touches_))
-      if (found_[i] == Blindness::kNone) found_[i] = Blindness::kSwap;
     return std::move(found_);
   }
 

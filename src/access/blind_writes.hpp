@@ -36,7 +36,6 @@ enum class Blindness : std::uint8_t {
   kNone,
   kAbsentValue,  ///< it writes a key whose value the copy lacks
   kAbsentParts,  ///< it removes or replaces a value of which the copy lacks a part
-  kSwap,         ///< it makes records of a map change places without their hidden parts
 };
 
 /// What find_blind_writes() knows about an update.

@@ -27,4 +27,5 @@ syncline_layer(object SOURCES
   record_marks.cpp
   roots.cpp
   schema_guard.cpp
+  value_size.cpp
 )

@@ -11,27 +11,17 @@
 #include "base/check.hpp"
 #include "base/last_resort.hpp"
 #include "base/log.hpp"
+#include "content/swaps.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/rollback.hpp"
 #include "crdt/succession.hpp"
 #include "object/difference.hpp"
 #include "object/net_changes.hpp"
 #include "object/records.hpp"
+#include "object/value_size.hpp"
 
 namespace syncline::object {
 namespace {
-
-/// The bytes of its longest string, or binary.
-std::size_t longest(const Value& value) {
-  if (value.is_string()) return value.string().size();
-  if (value.kind() == Value::Kind::kBinary) return value.binary().size();
-  std::size_t most = 0;
-  if (value.is_array())
-    for (const Value& item : value.items()) most = std::max(most, longest(item));
-  if (value.is_object())
-    for (const auto& [name, member] : value.members()) most = std::max(most, longest(member));
-  return most;
-}
 
 /// Whether the hub would reject a write for this reason. The schema is checked at the end.
 bool is_rejection(const Error& error) {
@@ -69,6 +59,7 @@ struct LiveObject::Attempt {
   bool is_strict = true;
   bool has_rejected_write = false;
   std::uint64_t writes = 0;
+  content::Swaps swaps;
 };
 
 LiveObject::LiveObject(std::string url, std::string identity, std::unique_ptr<crdt::Doc> doc,
@@ -238,6 +229,10 @@ void LiveObject::begin_attempt() {
 
 void LiveObject::end_attempt(std::exception_ptr failure) {
   if (!failure) failure = attempt_->failure;
+  if (const Result<void> checked = attempt_->swaps.check(); !checked.ok()) {
+    attempt_->has_rejected_write = true;
+    if (!failure) failure = std::make_exception_ptr(checked.error());
+  }
   if (failure && (attempt_->is_strict || attempt_->has_rejected_write)) {
     restored_ = attempt_->rollback.earlier_copy();
     is_rolling_back_ = restored_ != nullptr;
@@ -374,6 +369,18 @@ Result<void> LiveObject::assign(content::Tree& tree, const detail::Target& targe
                                 const Value& value, content::AssignOptions options,
                                 const void* holder) {
   SYNCLINE_TRY(check_size(tree, path, value));
+  // A draft writes the members that the program has changed.
+  if ((value.is_object() || value.is_array()) && options.grain == content::Grain::kFine &&
+      !options.is_draft && events_ != nullptr && events_->is_partial_copy()) {
+    const auto is_partial = [this](crdt::SharedType& map, const Path& record) {
+      return events_->may_lack_part_of({.type = &map, .key = std::get<std::string>(record.back())});
+    };
+    const content::Found stored = tree.find(path);
+    SYNCLINE_TRY(content::check_sibling_view(stored, value, options.sources, is_partial));
+    content::Swaps alone;
+    (attempt_ != nullptr ? attempt_->swaps : alone).note(stored, value, is_partial);
+    SYNCLINE_TRY(alone.check());
+  }
   if (options.grain == content::Grain::kFine && !options.is_draft && events_ != nullptr &&
       events_->forbids_fine_edits())
     options.grain = options.coarse();
@@ -412,21 +419,7 @@ void LiveObject::write_directly(FunctionRef<void()> body) {
 Result<void> LiveObject::check_size(const content::Tree& tree, const Path& path,
                                     const Value& value) const {
   if (events_ == nullptr) return {};
-  const std::size_t bytes = longest(value);
-  const std::size_t most = events_->value_bytes_max();
-  if (bytes <= most) return {};
-  // What is written into a live text goes in pieces, and each member may be one.
-  const content::Found here = tree.find(path);
-  if (value.is_string() && here.found() && here.type(crdt::TypeKind::kText) != nullptr) return {};
-  if (value.is_object() && here.found() && here.type(crdt::TypeKind::kMap) != nullptr) {
-    for (const auto& [name, member] : value.members())
-      SYNCLINE_TRY(check_size(tree, below(path, name), member));
-    return {};
-  }
-  return Error(Code::kTooLarge, (path.empty() ? "the top" : to_pointer(path)) + ": a value of " +
-                                    std::to_string(bytes) + " bytes exceeds the size limit (" +
-                                    std::to_string(most) +
-                                    "): write it as a list of smaller values, or as a live text");
+  return check_value_size(tree, path, value, events_->value_bytes_max());
 }
 
 Result<void> LiveObject::check_value(std::string_view root, const Path& path,

@@ -68,6 +68,9 @@ class LiveObjectEvents {
   /// Whether the rules may forbid the fine edits of an assignment that they allow as a whole, in a
   /// way that may_edit cannot tell.
   virtual bool forbids_fine_edits() const { return false; }
+  /// Whether the copy lacks parts of its object, and whether some may be in an existing `member`.
+  virtual bool is_partial_copy() const { return false; }
+  virtual bool may_lack_part_of(const content::TreeTouch& /*member*/) const { return false; }
   virtual content::TypedForms typed_forms() const { return content::TypedForms::kKinds; }
   /// The longest string, or bytes, that can be sent: a single value goes in one message.
   virtual std::size_t value_bytes_max() const { return std::numeric_limits<std::size_t>::max(); }

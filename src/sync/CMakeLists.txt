@@ -32,4 +32,5 @@ syncline_layer(sync SOURCES
   transfers.cpp
   value_updates.cpp
   watched_lists.cpp
-  write_rights.cpp)
+  write_rights.cpp
+  absent_parts.cpp)

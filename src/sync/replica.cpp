@@ -9,6 +9,7 @@
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/incarnation.hpp"
+#include "sync/absent_parts.hpp"
 #include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/trees.hpp"
@@ -550,6 +551,12 @@ Result<void> Replica::may_write() {
 
 Result<void> Replica::may_edit(const content::TreeTouch& touch, crdt::ID since) {
   return rights_.check(touch, since, live_->doc(), url_);
+}
+
+bool Replica::may_lack_part_of(const content::TreeTouch& member) const {
+  const Selected selected = selected_of(member, selection_.held);
+  return selected == Selected::kPart ||
+         (selected == Selected::kAllButHidden && may_hide_part_of(member, rights_.rules()));
 }
 
 void Replica::on_local_update(SharedBytes update) {

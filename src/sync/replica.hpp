@@ -189,6 +189,8 @@ class Replica final : public object::LiveObjectEvents,
   bool judges_places() const override { return rights_.has_path_rules(); }
   Result<void> may_edit(const content::TreeTouch& touch, crdt::ID since) override;
   bool forbids_fine_edits() const override { return rights_.forbids_fine_edits(); }
+  bool is_partial_copy() const override { return is_partial_; }
+  bool may_lack_part_of(const content::TreeTouch& member) const override;
   content::TypedForms typed_forms() const override { return context_->typed_forms(); }
   std::size_t value_bytes_max() const override { return tuning::kUpdateBytesMax; }
   void on_local_update(SharedBytes update) override;

@@ -179,15 +179,48 @@ test("records of a map do not change places without their hidden members", async
     [(url) => accepts(url, ({ shifts }) => ([shifts.a, shifts.b] = [{ ...shifts.b }, { ...shifts.a }])), false],
     [(url) => accepts(url, (value) => (value.shifts = rotated)), false],
     [async (url) => (await request(url, "edit", { ops: [{ op: "set", pointer: "/shifts", value: rotated }] })).ok, false],
-    [(url) => accepts(url, swap("c", "d")), true],
+    [(url) => accepts(url, swap("c", "d")), false], // A client cannot know that neither has a salary.
+    [(url) => accepts(url, ({ shifts }, his) => his.transact(() => Object.assign(shifts, rotated))), false],
+    [async (url) => (await request(url, "edit", { ops: Object.entries(rotated).map(([key, value]) => ({ op: "set", pointer: `/shifts/${key}`, value })) })).ok, false],
+    [(url) => accepts(url, ({ shifts }) => (shifts.a = { ...seen.c })), true],
     [(url) => accepts(url, ({ shifts: { a, b } }, his) => his.transact(() => ([a.name, b.name] = [b.name, a.name]))), true],
   ];
   for (const [edit, passes] of edits) {
     const { url } = await owner.create(unique(), initial, { access });
     const before = await owner.read(url);
     assert.equal(await edit(url), passes, String(edit));
+    await bob.flush();
     assert.equal(isDeepStrictEqual(await owner.read(url), before), !passes, String(edit));
   }
+});
+
+test("writes of single members are no swap", async () => {
+  const access = rules(deny(["read", "write"], "/*/hand"), allow("write"));
+  const edits = [
+    (url) => accepts(url, ({ a, b }, his) => his.transact(() => ([a.turn, b.turn] = [false, true]))),
+    (url) => bob.edit(url, [{ op: "set", pointer: "/a/turn", value: false }, { op: "set", pointer: "/b/turn", value: true }]),
+    (url) => request(url, "edit", { ops: [{ op: "merge", pointer: "", value: { a: { turn: false }, b: { turn: true } } }] }),
+  ];
+  for (const edit of edits) {
+    const { url } = await owner.create(unique(), { a: { turn: true, hand: 1 }, b: { turn: false, hand: 2 } }, { access });
+    await edit(url);
+    assert.deepEqual(await owner.read(url), { a: { turn: false, hand: 1 }, b: { turn: true, hand: 2 } }, String(edit));
+  }
+});
+
+test("whole records of a partial copy swap, and merge with a concurrent edit", async () => {
+  const [initial, access] = [{ seats: { a: { n: 1 }, b: { n: 2 } }, secret: 1 }, rules(deny("read", "/secret"), allow("write"))];
+  const swap = ({ value: { seats } }) => ([seats.a, seats.b] = [seats.b, seats.a]);
+  for (const only of [null, ["/seats"]]) {
+    const hers = await owner.create(unique(), initial, { access });
+    const his = await bob.subscribe(hers.url, { only });
+    swap(his);
+    hers.value.seats.a.note = "x";
+    await Promise.all([his.flush(), hers.flush()]);
+    assert.deepEqual(await owner.read(hers.url, "/seats"), { a: { n: 2, note: "x" }, b: { n: 1 } });
+  }
+  const narrow = await bob.subscribe((await owner.create(unique(), initial, { access })).url, { only: ["/seats/*/n"] });
+  assert.throws(() => swap(narrow), { code: 403, reason: "hidden", message: /write the members/ });
 });
 
 const BANS = rules(deny("write", null, { who: "at:/banned" }), allow("write"));

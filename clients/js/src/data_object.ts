@@ -3,6 +3,7 @@
 import { applyAwarenessUpdate } from "y-protocols/awareness";
 import type { Awareness } from "y-protocols/awareness";
 import * as Y from "yjs";
+import { Swaps } from "./assign/swaps.js";
 import { isPeerUrl } from "./address.js";
 import { changesOf } from "./changes.js";
 import type { Cause } from "./changes.js";
@@ -99,6 +100,10 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   get value(): T {
     this.tree ??= new ViewTree(this.document, {
       foresight: this.replica.rights.foresight,
+      swaps: new Swaps({
+        isPartial: () => this.replica.selection.view !== "",
+        mayLackPartOf: (map, key) => this.replica.rights.mayLackPartOf(map, key, this.replica.selection.held),
+      }),
       typedForms: this.wire.typedForms,
       hasHub: !isPeerUrl(this.url),
       reporting: () => this.reporting,

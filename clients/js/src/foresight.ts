@@ -90,7 +90,7 @@ export class Foresight {
     return new SynclineError(403, "denied", `${who} may not ${touch.action} ${print(touch.place)} of ${url}: ${why}`, rule);
   }
 
-  private placeIn(type: Y.AbstractType<unknown>, key: string | null): Place {
+  placeIn(type: Y.AbstractType<unknown>, key: string | null): Place {
     const { root, steps } = type._item ? this.placeOf(type._item) : { root: Y.findRootTypeKey(type), steps: [] };
     return { root, steps: key === null && type instanceof Y.Text ? steps : [...steps, { key, own: null }] };
   }

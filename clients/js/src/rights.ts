@@ -4,7 +4,9 @@ import type { Json, Message } from "./codec.js";
 import { Draft } from "./draft.js";
 import { SynclineError } from "./error.js";
 import { Foresight } from "./foresight.js";
-import { ANONYMOUS } from "./rules.js";
+import { ANONYMOUS, mayLackPartOf } from "./rules.js";
+import type { Writer } from "./rules.js";
+import type { Only } from "./selection.js";
 import type { Wire } from "./wire.js";
 
 /** "all": everything; "none": nothing; "paths": the rules decide path by path. */
@@ -25,6 +27,7 @@ export class Rights {
   readonly foresight = new Foresight();
   /** The hub has confirmed a change of rules or owner, and is about to send it. */
   private outdated = false;
+  private writer: Writer = { identity: "", owner: null, subscriber: null };
 
   constructor(
     private readonly wire: Wire,
@@ -41,7 +44,8 @@ export class Rights {
     const owner = owns || (privileged || ["", ANONYMOUS].includes(ownerName) ? null : false);
     // The creator of an object is subscribed, whatever its rules say.
     const subscriber = mayWrite === "paths" || null;
-    this.foresight.learn(byPath ? access : null, { identity, owner, subscriber });
+    this.writer = { identity, owner, subscriber };
+    this.foresight.learn(byPath ? access : null, this.writer);
     this.outdated = false;
   }
 
@@ -66,6 +70,11 @@ export class Rights {
     if (!denial || !this.current || !draft.reversible || mayThrow?.(draft) === false) return null;
     draft.takeBack();
     return denial;
+  }
+
+  /** Whether a partial copy with the selection `only` may lack a part of this member. */
+  mayLackPartOf(map: Y.Map<unknown>, key: string, only: Only): boolean {
+    return mayLackPartOf(this.foresight.placeIn(map as unknown as Y.AbstractType<unknown>, key), this.metadata.access, only, this.writer);
   }
 
   denied(consequence = ""): SynclineError {

@@ -3,6 +3,7 @@
 // What only the room knows is supposed to be in the writer's favour: a rule that allows applies where
 // it may, one that denies where it must. However rules are combined, a no is then the room's no, too.
 import type { Json } from "./codec.js";
+import type { Only } from "./selection.js";
 
 export const ANONYMOUS = "hyperty://local/anonymous";
 
@@ -101,6 +102,28 @@ export class Rules {
   }
 }
 
+/** Whether a partial copy may lack a part of `place`, in the root "data". Its document has no trace of where absent content belongs. */
+export function mayLackPartOf(place: Place, access: Json, only: Only, reader: Writer): boolean {
+  const selects = (path: string): boolean => /^(data:)?(\/|$)/.test(path) && along(patternOf(path), place).some((row) => row.at(-1));
+  if (only && !only.some(selects)) return true;
+  const { rules = [], combine } = (access ?? {}) as { rules?: Written[]; combine?: string };
+  const reads = rules.filter(({ actions, who }) => actions.includes("read") && who.some((each) => each === "creator" || is(reader, each) !== false));
+  reads.sort((a, b) => (a.priority ?? 0) - (b.priority ?? 0));
+  const showsAll = ({ effect, path, root, when, who }: Written): boolean => effect === "allow" && !path && !root && !when && who.some((each) => is(reader, each));
+  const readsAll = combine !== "deny-overrides" && (combine === "first-applicable" ? reads.slice(0, 1) : reads).some(showsAll);
+  // Without a selection, the hub's unknown rules must be what hides something.
+  if (readsAll || !reads.some(({ path, root }) => path ?? root)) return !only;
+  const reachesInto = (path: string): boolean => {
+    const met = along(patternOf(path), place).at(-1)!;
+    return met.includes(true) && !met.at(-1);
+  };
+  return reads.some(({ path, root = "data" }) => ["data", "*"].includes(root) && path?.some(reachesInto));
+}
+
+function patternOf(path: string): string[] {
+  return path.split("/").slice(1).map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
+}
+
 /** null for one that says nothing of this writer's writes. */
 function read(rule: Written, number: number, writer: Writer): Rule | null {
   const allows = rule.effect === "allow";
@@ -110,13 +133,12 @@ function read(rule: Written, number: number, writer: Writer): Rule | null {
   const meant = answers.some((answer) => answer ?? allows);
   const creator = rule.who.includes("creator") && writer.identity !== ANONYMOUS;
   if (actions.length === 0 || (!meant && !creator) || (rule.when && !allows)) return null;
-  const keyOf = (step: string): string => step.replaceAll("~1", "/").replaceAll("~0", "~");
   return {
     name: rule.name ?? `rule ${number}`,
     allows,
     actions,
     root: rule.root ?? (rule.path ? "data" : "*"),
-    patterns: (rule.path ?? ["/**"]).map((path) => path.split("/").slice(1).map(keyOf)),
+    patterns: (rule.path ?? ["/**"]).map(patternOf),
     priority: rule.priority ?? 0,
     creatorOnly: !meant,
     certain: !rule.when && (creator || answers.includes(true)),

@@ -4,9 +4,7 @@
 #include <numeric>
 #include <utility>
 
-#include "access/view_mark.hpp"
 #include "content/list_plan.hpp"
-#include "content/record_match.hpp"
 #include "convert.hpp"
 
 namespace syncline::python {
@@ -163,17 +161,6 @@ bool would_confuse_records(Place& list, const Step& step, const Incoming& incomi
                                     incoming.value, detail::Shape::value());
 }
 
-/// Whether another record of `map` takes the place of this member in a partial copy. An edit of the
-/// member would give its absent parts to that record.
-bool displaces_partial_record(Place& map, const Step& step, const Incoming& incoming) {
-  if (map.is_list() || incoming.whole() == nullptr || !incoming.value.is_object() ||
-      !incoming.whole()->is_other_member(map, std::get<std::string>(step)) ||
-      access::view_of_copy(map.document()->live().doc().state_vector()) == access::kWholeView)
-    return false;
-  const std::optional<Value> old = map.copy(step);
-  return old && old->is_object() && !content::has_same_key(*old, incoming.value);
-}
-
 void assign(Place& container, const Step& step, Incoming incoming, bool is_whole) {
   object::LiveObject& live = container.document()->live();
   const Value& value = incoming.value;
@@ -190,8 +177,7 @@ void assign(Place& container, const Step& step, Incoming incoming, bool is_whole
   const ElementIds ids = old && !is_whole ? ids_of_views(*old, incoming) : ElementIds();
   content::AssignOptions options{
       .is_same_record = !ids.empty(), .element_ids = ids, .sources = incoming.sources};
-  if (is_whole || would_confuse_records(container, step, incoming) ||
-      displaces_partial_record(container, step, incoming))
+  if (is_whole || would_confuse_records(container, step, incoming))
     options.grain = content::Grain::kReplace;
   for (Occurrence& view : incoming.views) view.path.insert(view.path.begin(), step);
   Rehoming rehoming(incoming.views);

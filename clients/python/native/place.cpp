@@ -199,7 +199,6 @@ std::optional<Step> Place::current_step() {
 }
 
 void Place::link(std::shared_ptr<Place> parent, Key key) {
-  last_parent_ = parent;
   unlink();
   if (const auto other = parent->children_.find(key); other != parent->children_.end())
     other->second->unlink();

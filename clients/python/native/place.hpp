@@ -81,10 +81,6 @@ class Place : public std::enable_shared_from_this<Place> {
 
   // ---- the tree ----
 
-  /// Whether it is, or last was, a member of `map` with another name than `name`.
-  bool is_other_member(const Place& map, const std::string& name) const {
-    return last_parent_.lock().get() == &map && key_ != Key(name);
-  }
   bool has_children() const { return !children_.empty(); }
   /// Returns the places of the members or elements that have one, with their current steps.
   std::vector<std::pair<Step, std::shared_ptr<Place>>> children();
@@ -127,8 +123,6 @@ class Place : public std::enable_shared_from_this<Place> {
   /// `detached_` with its kinds is at `path` in `source`, if that is known.
   content::SourceAt detached_source_;
   std::shared_ptr<Place> parent_;
-  /// Stays when it is detached, as `key_` does.
-  std::weak_ptr<Place> last_parent_;
   Key key_;
   std::map<Key, Place*> children_;
   /// The document's generation for which the keys of `children_` hold.

@@ -87,7 +87,7 @@ def test_self_matches_an_entry_of_a_set(shared):
 
 def test_records_do_not_swap_without_their_hidden_members(shared):
     changes = shared(
-        {"day": {"name": "Ann", "salary": 1}, "night": {"name": "Bea", "salary": 9}},
+        {"day": {"name": "Ann", "salary": 1}, "night": {"name": "Bea"}},
         rule("deny", ["read", "write"], "/*/salary"),
         rule("allow", "write"),
     )
@@ -98,4 +98,28 @@ def test_records_do_not_swap_without_their_hidden_members(shared):
     assert not changes(swap)
     assert not changes(swap, in_transaction=False)
     assert not changes(lambda plan: plan.update(day={"name": "Bea"}, night={"name": "Ann"}))
-    assert changes(lambda plan: plan.update(day={"name": "Anna"}))
+
+    def swap_copies(plan):
+        plan["day"], plan["night"] = dict(plan["night"]), dict(plan["day"])
+
+    def swap_names(plan):
+        plan["day"]["name"], plan["night"]["name"] = "Bea", "Ann"
+
+    assert not changes(swap_copies)
+    assert changes(swap_names)
+    assert changes(lambda plan: plan.update(day={"name": "Ann"}))
+
+
+def test_whole_records_of_a_partial_copy_swap(shared):
+    changes = shared(
+        {"seats": {"a": {"n": 1}, "b": {"n": 2}}, "secret": 1},
+        rule("deny", "read", "/secret"),
+        rule("allow", "write"),
+    )
+
+    def swap(plan):
+        seats = plan["seats"]
+        seats["a"], seats["b"] = seats["b"], seats["a"]
+        assert seats == {"a": {"n": 2}, "b": {"n": 1}}
+
+    assert changes(swap, in_transaction=False)

@@ -18,14 +18,6 @@ Result<void> may_take_room(const crdt::Struct& one, const Head& head, const Writ
   return check_room_of(one, head.url, writer.token);
 }
 
-std::string describe_blind_write(access::Blindness blindness, const std::string& node) {
-  if (blindness == access::Blindness::kAbsentValue)
-    return "overwrite " + node + ": its value is hidden or not subscribed";
-  if (blindness == access::Blindness::kSwap)
-    return "swap the record around " + node + " with another: their hidden members would stay";
-  return "replace, move or remove " + node + ": a part of it is hidden or not subscribed";
-}
-
 }  // namespace
 
 std::string writer_name(std::string_view identity) {
@@ -109,8 +101,12 @@ void Partition::refuse_blind_writes(const crdt::Update& update, const crdt::Doc&
     if (!rule_.empty()) continue;
     is_blind_ = true;
     rule_ = access::kHiddenParts;
-    message_ = writer_name(writer_.identity) + " may not " +
-               describe_blind_write(found[i], path + " of " + head_.url);
+    message_ =
+        writer_name(writer_.identity) + " may not " +
+        (found[i] == access::Blindness::kAbsentValue
+             ? "overwrite " + path + " of " + head_.url + ": its value is"
+             : "replace, move or remove " + path + " of " + head_.url + ": a part of it is") +
+        " hidden or not subscribed";
   }
 }
 

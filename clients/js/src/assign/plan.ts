@@ -14,7 +14,6 @@ import type { MapNode } from "../view/map_node.js";
 import { nodeOf } from "../view/node.js";
 import type { Container, ViewNode } from "../view/node.js";
 import { readings } from "../view/readings.js";
-import { viewOfDocument } from "../view_mark.js";
 import { rebased } from "./base.js";
 import { equal, isScalar, isTuple, sameKey } from "./content.js";
 import type { Members } from "./content.js";
@@ -23,6 +22,7 @@ import type { Kinds } from "./kinds.js";
 import { editList } from "./list_edits.js";
 import { ListPlan } from "./list_plan.js";
 import type { ListSplice } from "./list_plan.js";
+import type { AssignedRecord } from "./swaps.js";
 import { contentOfTyped, describes, fromTyped } from "./typed.js";
 import type { TypedForm } from "./typed.js";
 import { wordEdits } from "./words.js";
@@ -56,6 +56,8 @@ export class Plan {
   readonly lists = new Map<object, ListPlan>();
   /** The views of the values that it removes or replaces. */
   readonly removed: ViewNode[] = [];
+  /** The records of maps that it changes, except into one with another key. */
+  readonly records: AssignedRecord[] = [];
   /** Whether the program only adds one element to a list. */
   addsOneElement = false;
 
@@ -82,9 +84,13 @@ export class Plan {
     let shared;
     if (this.explicit) shared = this.kinds.convert(given, at);
     else if (!had) shared = this.kinds.convert(given, at, isContainer(given) ? modelsForMember(node, key, given) : []);
-    else if (isOtherRecord(stored, shown, given)) shared = this.kinds.convert(given, at, [stored]);
+    else if (sameKey(open(shown), open(given)) === false) shared = this.kinds.convert(given, at, [stored]);
     else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(shown, given))) shared = this.kinds.convertOver(given, at, stored);
-    else shared = this.value(stored, shown, given, at, base);
+    else {
+      const steps = this.steps.length;
+      shared = this.value(stored, shown, given, at, base);
+      if (isPlain(given) && isPlain(shown) && (shared !== stored || this.steps.length > steps)) this.records.push({ node, key, given });
+    }
     if (had && Object.is(shared, stored)) return stored;
     this.noteRemoved(shown);
     if (this.explicit) node.tree.moves.noteReplacement(shared);
@@ -260,18 +266,6 @@ function scalarSources(given: unknown[], node: ListNode): Pick<ListSplice, "know
   }
   const isAligned = readings.aligned.has(given) && readings.baseOf(given, node) && given.length === target.length && given.every(isScalar) && target.every(isScalar);
   return isAligned ? { known: Int32Array.from(given, (value, at) => (Object.is(value, target[at]) ? at : -1)), exact: "mapped" } : null;
-}
-
-/**
- * Whether `given` is another record than the member `stored`. Their keys decide. In a partial copy, a view or snapshot
- * of another member of the same map is one too, since editing `stored` would give its absent parts to that record.
- */
-function isOtherRecord(stored: unknown, shown: unknown, given: unknown): boolean {
-  const same = sameKey(open(shown), open(given));
-  if (typeof same === "boolean") return !same;
-  if (!(stored instanceof Y.Map) || !isPlain(given)) return false;
-  const source = (nodeOf(given) ?? readings.sourceOf(given))?.lastType?._item;
-  return source?.parent === stored.parent && source.parentSub !== stored._item!.parentSub && viewOfDocument(stored.doc!) !== "";
 }
 
 function changesKind(old: Members, given: Members): boolean {

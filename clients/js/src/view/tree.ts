@@ -4,6 +4,7 @@ import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
 import { isXml, Kinds } from "../assign/kinds.js";
 import { editText, Plan } from "../assign/plan.js";
+import type { Swaps } from "../assign/swaps.js";
 import { isTyped, withTypedForms } from "../assign/typed.js";
 import { isText, units } from "../difference.js";
 import type { Draft } from "../draft.js";
@@ -31,6 +32,7 @@ import type { Reordering } from "./reordering.js";
 /** How a view changes its document. The writing methods throw if the write is not allowed. */
 export interface Writer {
   readonly foresight: Foresight;
+  readonly swaps: Swaps;
   /** Whether typed forms in assigned values name kinds. */
   readonly typedForms: boolean;
   /** False among peers, where two concurrent replacements of a list element both stay. */
@@ -160,6 +162,7 @@ export class ViewTree {
     // Only the whole plan shows a record that changes its list.
     if (!assignment.whole && (removed = plan.recordsThatReturn())) [plan, planned] = planFor(false);
     if (!assignment.whole && plan.mayBeDenied(this.writer.foresight, node.type!)) [plan, planned] = planFor(true);
+    this.writer.swaps.check(plan.records);
     const change = (): void =>
       this.following(plan, () => {
         for (const value of assignment.old) nodeOf(value)?.preserve();
