@@ -13,8 +13,8 @@ import { MIB, mountVolume } from "./volume.mjs";
 const VIDEO = randomBytes(6 * MIB);
 const PHOTO = randomBytes(MIB + 1);
 
-async function volumeFor(t) {
-  const volume = await mountVolume(32 * MIB);
+async function volumeFor(t, bytes = 32 * MIB) {
+  const volume = await mountVolume(bytes);
   t.after(volume.close);
   return volume;
 }
@@ -86,7 +86,8 @@ const FILLERS = {
 for (const [filler, fill] of Object.entries(FILLERS)) {
   for (const what of ["a file", "an object with files", "a large object"]) {
     test(`deleting ${what} frees a disk that was filled by ${filler}`, async (t) => {
-      const volume = await volumeFor(t);
+      // The large object is also in its history, and for a moment in the log.
+      const volume = await volumeFor(t, 48 * MIB);
       const hub = await hubOn(t, volume.options);
       if (what === "a large object") await succeeds(hub, "POST", "", { url: "large", data: { text: noise(5 * MIB) } });
       const { video, photo } = await populate(hub);
