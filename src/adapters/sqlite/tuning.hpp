@@ -30,8 +30,9 @@ inline constexpr std::size_t kFreshRowsMax = 8192;
 /// between two commits (10 ms or so); only a reader that stays in an old state makes the file grow
 /// beyond.
 inline constexpr int kWalPagesMax = 1000;
-/// The same while a file is erased, which would make other writers wait that long all the time.
-inline constexpr int kWalPagesWhileErasing = 128;
+/// The same while a file is erased. A checkpoint then also truncates the database by what those
+/// pages have released, and other writers wait about a millisecond for each MiB of that.
+inline constexpr int kWalPagesWhileErasing = 20;
 /// A commit of this size, such as the part of a file, is copied back at once. Other writers then
 /// wait briefly for each, instead of long for many.
 inline constexpr std::size_t kLargeCommitBytes = std::size_t{256} << 10;
