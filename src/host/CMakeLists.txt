@@ -1,3 +1,5 @@
+syncline_find_dependency(zstd zstd.h)
+
 syncline_layer(host SOURCES
   authorization_backend.cpp
   authorization_requests.cpp
@@ -8,6 +10,7 @@ syncline_layer(host SOURCES
   hocuspocus.cpp
   host.cpp
   intake.cpp
+  issued_links.cpp
   logins.cpp
   loopback_connector.cpp
   quota_gate.cpp
@@ -22,4 +25,5 @@ syncline_layer(host SOURCES
   webhooks.cpp
   y_protocol.cpp
   y_session.cpp
-  y_transfer.cpp)
+  y_transfer.cpp
+  LINK SynclineDependency::zstd)

@@ -1,10 +1,13 @@
 #include "host/file_links.hpp"
 
+#include <zstd.h>
+
 #include <algorithm>
 #include <bit>
 #include <utility>
 #include <vector>
 
+#include "base/check.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
@@ -28,6 +31,29 @@ Value sorted_link_names(std::vector<std::string> names) {
   return Value::Array(names.begin(), names.end());
 }
 
+Bytes compress_link_claims(std::string_view json) {
+  // Higher levels look for shorter matches, which lengthen a list of random IDs.
+  constexpr int kLevel = 1;
+  Bytes frame(ZSTD_compressBound(json.size()));
+  const std::size_t size =
+      ZSTD_compress(frame.data(), frame.size(), json.data(), json.size(), kLevel);
+  SYNCLINE_CHECK(ZSTD_isError(size) == 0, "memory suffices to compress");
+  frame.resize(size);
+  return frame;
+}
+
+Result<std::string> decompress_link_claims(ByteView frame) {
+  // Far above any token's claims, and below the values by which zstd reports errors.
+  constexpr std::uint64_t kBytesMax = std::uint64_t{1} << 20;
+  const std::uint64_t size = ZSTD_getFrameContentSize(frame.data(), frame.size());
+  if (size <= kBytesMax) {
+    std::string json(static_cast<std::size_t>(size), '\0');
+    if (ZSTD_decompress(json.data(), json.size(), frame.data(), frame.size()) == size) return json;
+  }
+  return Error(Code::kMalformed, "a link's claims cannot be decompressed");
+}
+
+/// Keeps every group and role, since a later rule may deny any of them.
 std::string write_link_claims(const access::Verified& caller, const std::string& url,
                               std::int64_t expires_ms) {
   Value claims = Value::object({{"sub", caller.identity}, {"until", expires_ms}});
@@ -36,12 +62,13 @@ std::string write_link_claims(const access::Verified& caller, const std::string&
     claims.set("groups", sorted_link_names(token->groups));
     claims.set("roles", sorted_link_names(token->roles));
   }
-  return encoding::to_base64url(view_of(encoding::write_json(claims)));
+  return encoding::to_base64url(compress_link_claims(encoding::write_json(claims)));
 }
 
 Result<access::Verified> read_link_claims(std::string_view text, const std::string& url) try {
-  SYNCLINE_TRY_ASSIGN(json, encoding::from_base64url(text));
-  const Value claims = encoding::parse_json(text_of(json)).take_or_throw();
+  SYNCLINE_TRY_ASSIGN(frame, encoding::from_base64url(text));
+  SYNCLINE_TRY_ASSIGN(json, decompress_link_claims(frame));
+  const Value claims = encoding::parse_json(json).take_or_throw();
   access::Verified caller{.identity = claims["sub"].as<std::string>(),
                           .until_ms = claims["until"].as<std::int64_t>()};
   if (claims.find("grant") == nullptr) return caller;
@@ -117,8 +144,9 @@ Result<Value> FileLinks::sign(const access::Verified& caller, const LinkedFile& 
                      signature(claims, target, verifier_.signer_of(caller.proof));
   if (!name.empty()) path += "&name=" + transport::percent_encode(name, "");
   if (path.size() > tuning::kLinkBytesMax)
-    return Error(Code::kTooLarge, "the link would exceed " + std::to_string(tuning::kLinkBytesMax) +
-                                      " bytes: use a token with fewer groups and roles");
+    return Error(Code::kTooLarge,
+                 "the link would exceed " + std::to_string(tuning::kLinkBytesMax) +
+                     " bytes: use a token with fewer groups and roles, or a shorter name");
   return Value::object(
       {{"url", path}, {"expires_ms", expires_ms}, {"valid_ms", expires_ms - now_ms}});
 }

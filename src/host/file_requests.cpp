@@ -84,10 +84,13 @@ const char* FileRequests::advance(Open& open, const bus::Body& answer) {
   return file_op::kAbort;
 }
 
-bus::Body FileRequests::link_reply(const bus::File& request) const {
-  Result<Value> link =
-      ports_.links.sign(caller_, {request.url, request.file}, text_of(data_of(request)));
-  if (link.ok()) return bus::ValueReply{.request = request.request, .value = *std::move(link)};
+bus::Body FileRequests::link_reply(const bus::File& request) {
+  const LinkedFile target{request.url, request.file};
+  Result<Value> link = ports_.links.sign(caller_, target, text_of(data_of(request)));
+  if (link.ok()) {
+    links_.add(caller_, target, *link);
+    return bus::ValueReply{.request = request.request, .value = *std::move(link)};
+  }
   return bus::Refused{.request = request.request,
                       .code = link.error().code(),
                       .reason = std::string(link.error().reason()),

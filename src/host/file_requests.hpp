@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "host/issued_links.hpp"
 #include "host/session.hpp"
 
 namespace syncline::host {
@@ -34,6 +35,7 @@ class FileRequests {
   std::optional<bus::Body> receive(bus::Body answer);
   /// Aborts the uploads in progress, with request IDs above `last`.
   void close(bus::RequestId last);
+  const IssuedLinks& links() const { return links_; }
 
  private:
   struct Open {
@@ -49,11 +51,12 @@ class FileRequests {
   void forget_upload(const std::string& url);
   /// Returns the operation that follows `answer`, or null at the end.
   const char* advance(Open& open, const bus::Body& answer);
-  bus::Body link_reply(const bus::File& request) const;
+  bus::Body link_reply(const bus::File& request);
 
   const SessionPorts& ports_;
   const access::Verified& caller_;
   const Post post_;
+  IssuedLinks links_{ports_};
   /// The unanswered `begin` and `link` requests.
   std::map<bus::RequestId, Open> open_;
   /// The bytes that they hold.

@@ -216,6 +216,12 @@ void Host::verify_again() {
     else if (!now.ok() || now->identity != who.identity || *now->token != *who.token)
       session->close(transport::kCloseRestart, "the token's rights have changed: reconnect");
   }
+  // Clients renew their links at each connection. Closing a session may change `named_`.
+  std::vector<Session*> outdated;
+  for (const auto& [name, session] : named_)
+    if (session->has_revoked_links()) outdated.push_back(session);
+  for (Session* const session : outdated)
+    session->close(transport::kCloseRestart, "the links to files have ended: reconnect");
 }
 
 void Host::collect_statistics(std::function<void(const std::vector<HostStatistics>&)> done) {

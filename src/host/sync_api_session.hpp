@@ -40,6 +40,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   void hold_messages();
   void release_messages();
   const access::Verified& who() const override { return who_; }
+  bool has_revoked_links() const { return files_.links().any_revoked(); }
 
  private:
   struct Following {

@@ -159,7 +159,15 @@ void HubProcess::apply(const Settings& settings) {
                                         adapters::hmac_sha256);
   }
   // After the policy, because grants may name its groups.
-  if (settings.keys) keys_.set(settings);
+  if (settings.keys) {
+    keys_.set(settings);
+  } else {
+    // For the links. keys_.set() does the same.
+    for (Thread& thread : threads_) {
+      const Executor::Guard guard = thread.runtime.enter();
+      thread.host->verify_again();
+    }
+  }
   const Executor::Guard guard = first().enter();
   threads_.front().host->webhooks().recover();
   if (settings.certificate) tls_->set_certificate(*settings.certificate);

@@ -1,5 +1,6 @@
 // Links to files: what they allow, how long they last, and the names of downloads.
 import assert from "node:assert/strict";
+import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import test from "node:test";
@@ -83,9 +84,26 @@ test("a link has its token's groups, and ends with a kick or with the token", as
   assert.ok(brief.expires_ms <= exp * 1000);
   await sleep(brief.valid_ms + 50);
   assert.equal(await outcome(hub.http + brief.url), "401 link_expired");
+});
 
-  const groups = ["crew", ...Array.from({ length: 180 }, (_, i) => `${i}`.padEnd(36, "g"))];
-  assert.match((await restLink(tokenOf("carol", { syncline: { groups } }))).error.message, /fewer groups/);
+test("a link with hundreds of groups fits a proxy's request line, and obeys later deny rules", async (t) => {
+  const { hub, ann, board, photo } = await album(t);
+  const linkFor = async (groups) => (await hub.connect(tokenOf("bob", { syncline: { groups } })).subscribe(board.url)).fileUrl(photo, { name: "Offer.pdf" });
+  const uuid = (i) => createHash("sha256").update(`${i}`).digest("hex").replace(/(.{8})(.{4})(.{3})(.{4})(.{12}).*/, "$1-$2-4$3-$4-$5");
+  const allow = { effect: "allow", actions: ["read", "subscribe", "administer"], who: "*" };
+  const deny = (group) => ann.setAccess(board.url, { rules: [{ effect: "deny", actions: ["read", "subscribe"], who: `group:${group}` }, allow] });
+  for (const groups of [Array.from({ length: 250 }, (_, i) => uuid(i)), Array.from({ length: 600 }, (_, i) => `/Büro/team-${i}`)]) {
+    const link = await linkFor(groups);
+    assert.ok(`GET ${link} HTTP/1.1\r\n`.length <= 8192);
+    for (const group of [groups[0], groups.at(-1)]) {
+      await deny(group);
+      assert.equal(await outcome(link), "403 denied");
+    }
+    await deny("others");
+    assert.equal(await outcome(link), "a photo");
+  }
+  const incompressible = Array.from({ length: 200 }, () => randomBytes(36).toString("base64url"));
+  await assert.rejects(linkFor(incompressible), { code: 413, message: /fewer groups/ });
 });
 
 test("a link ends when the application's backend withdraws the object", async (t) => {

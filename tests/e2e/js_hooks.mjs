@@ -1,5 +1,6 @@
 // useObject, useValue, useList and useFileUrl with a real hub. The three frameworks share this code; js_frameworks.mjs runs the other two.
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import test from "node:test";
@@ -164,3 +165,46 @@ test("useFileUrl renews a link that ends with a short token", async (t) => {
   await page.shows("renewed");
   await page.unmount();
 });
+
+for (const kind of ["with", "without"]) {
+  test(`useFileUrl follows links.secret ${kind} tokens, and only clients with ended links reconnect`, async (t) => {
+    const path = join(temporaryDirectory(), "hub.json");
+    writeFileSync(path, "{}");
+    const own = kind === "with" ? await startTokenHub(t) : await startHub({ more: ["--config", path] });
+    if (kind === "without") t.after(() => own.stop());
+    own.reload ??= (settings) => {
+      const from = own.stderr.length;
+      writeFileSync(path, JSON.stringify(settings));
+      own.child.kill("SIGHUP");
+      return own.until(({ stderr }) => stderr.includes("configuration reloaded", from), "the reload");
+    };
+    let restarts = 0;
+    class Counted extends WebSocket {
+      constructor(...given) {
+        super(...given);
+        this.on("close", (code) => (restarts += code === 1012));
+      }
+    }
+    const login = kind === "with" ? { token: tokenOf("ann") } : { identity: alice.identity };
+    const [viewer, other] = [1, 2].map(() => new Syncer({ url: own.url, WebSocket: Counted, ...login }));
+    t.after(() => Promise.all([viewer.close(), other.close()]));
+    const board = await other.create(unique());
+    const [photo, copy] = [await board.upload(Buffer.from("photo")), await viewer.subscribe(board.url)];
+    let link, before;
+    const page = await mount(() => {
+      link = useFileUrl(copy, photo, { name: "a=b&c" }).url;
+      return link && link !== before ? `after ${before}` : "waiting";
+    });
+    await page.shows("after undefined");
+    for (const settings of [{ links: { secret: "s".repeat(32) } }, {}]) {
+      before = link;
+      await own.reload(settings);
+      await page.shows(`after ${before}`);
+      assert.deepEqual([(await fetch(before)).status, await (await fetch(link)).text()], [401, "photo"]);
+      await own.reload(settings);
+      await Promise.all([board.download(photo), copy.download(photo)]);
+    }
+    assert.equal(restarts, 2);
+    await page.unmount();
+  });
+}
