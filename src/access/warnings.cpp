@@ -372,7 +372,8 @@ Warnings warnings_of(const Policy& policy) {
 }
 
 void log_warnings(std::string_view url, const Rules& rules, const Policy* policy) {
-  for (const std::string& warning : warnings_of(rules, policy))
+  static const Policy kNoPolicy;
+  for (const std::string& warning : warnings_of(rules, policy != nullptr ? policy : &kNoPolicy))
     log::warning("access", std::string(url) + ": " + warning);
 }
 
