@@ -69,6 +69,7 @@ class Sight {
   /// Whether rules may hide something, and not only the selection.
   bool hides() const { return reads_.verdict() != Verdict::kAll; }
   const Selection& selection() const { return selection_; }
+  std::vector<std::string> read_paths() const { return reads_.read_paths(); }
   bool asks_creators() const { return reads_.asks_creators(); }
   /// Returns `place` without the steps inside a value that rules hide. The reader knows the first
   /// `known` steps. After those, the key of a hidden entry becomes `*`.

@@ -380,6 +380,19 @@ bool PathVerdict::asks_creators() const {
   return std::ranges::any_of(clauses_, [](const Clause& one) { return one.relevant.by_node; });
 }
 
+std::vector<std::string> PathVerdict::read_paths() const {
+  std::vector<std::string> paths;
+  for (const Layer& layer : layers_) {
+    if (status(layer, Action::kRead) == Status::kAllow) continue;
+    for (const Relevant& relevant : layer.relevant) {
+      const Rule& rule = layer.rules.rules()[relevant.rule];
+      const std::string prefix = (rule.root.empty() ? "data" : rule.root) + ":";
+      for (const std::string& path : rule.paths) paths.push_back(prefix + path);
+    }
+  }
+  return paths;
+}
+
 void PathVerdict::write(encoding::Writer& writer) const {
   writer.var_bytes(view_of(asks_creators() ? std::string_view(identity_) : std::string_view()));
   writer.var_uint(layers_.size());

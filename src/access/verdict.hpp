@@ -167,6 +167,8 @@ class PathVerdict {
   Shown shown(const Way& way, const Authors& authors) const;
   /// Whether the creator of a node can make a difference.
   bool asks_creators() const;
+  /// The paths of the rules that decide what is shown, as "ROOT:/PATTERN". ROOT may be `*`.
+  std::vector<std::string> read_paths() const;
   /// Appends bytes that are equal for two verdicts only if those decide alike.
   void write(encoding::Writer& writer) const;
 

@@ -335,6 +335,10 @@ SYNCLINE_LAYOUT(Extended<Pong>, 53, "timed_pong") {
 struct WholeUpdate;
 SYNCLINE_LAYOUT(WholeUpdate, 54, "whole_update") { Layout<Extended<Update>>::fields(io, m); }
 SYNCLINE_LAYOUT(Extended<Done>, 55, "done_with_warnings") { io("warnings", m.warnings); }
+SYNCLINE_LAYOUT(Extended<Subscribed>, 63, "subscribed_to_part") {
+  Layout<Subscribed>::fields(io, m);
+  io("read_paths", m.read_paths);
+}
 /// Operations with their members `from` and `base`. A missing base travels as undefined.
 template <typename Ops>
 struct FullOps {
@@ -354,6 +358,7 @@ inline bool is_extended(const Execute& m) { return m.deadline_ms != 0; }
 inline bool is_extended(const Subscribe& m) { return !m.only.is_null(); }
 inline bool is_extended(const Asked& m) { return m.deadline_ms != 0; }
 inline bool is_extended(const Pong& m) { return m.time_ms != 0; }
+inline bool is_extended(const Subscribed& m) { return !m.read_paths.empty(); }
 inline bool is_extended(const Done& m) { return !m.warnings.empty(); }
 
 template <typename M>

@@ -56,6 +56,8 @@ inline constexpr std::string_view kDeadlines = "deadlines";
 inline constexpr std::string_view kWarnings = "warnings";
 /// The feature of a client that accepts partial copies, and of a host that accepts `only`.
 inline constexpr std::string_view kPartial = "partial";
+/// The feature of a client that accepts `read_paths` in Subscribed.
+inline constexpr std::string_view kReadPaths = "read_paths";
 /// The reason why a subscription ends or fails when its copy has another part than it would get
 /// now.
 inline constexpr const char* kViewChanged = "view_changed";
@@ -356,6 +358,8 @@ struct Subscribed {
   bool complete = false;  ///< `missing` is the whole log tail since the position asked for
   bool durable = true;
   Value schema;  ///< what the object has to keep to; null: nothing
+  /// The patterns of the rules that decide which parts the subscriber reads, as "ROOT:/PATTERN".
+  std::vector<std::string> read_paths = {};
 };
 struct Current {
   Channel channel = 0;

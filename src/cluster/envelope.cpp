@@ -244,6 +244,7 @@ void read_appendix(FieldReader& in, bus::Body& body) {
   if (auto* event = std::get_if<bus::Event>(&body)) in(event->standalone);
   if (auto* subscribe = std::get_if<bus::Subscribe>(&body)) in(subscribe->takes_partial);
   if (auto* done = std::get_if<bus::Done>(&body)) in(done->warnings);
+  if (auto* subscribed = std::get_if<bus::Subscribed>(&body)) in(subscribed->read_paths);
 }
 
 /// Calls `io` with the appendix of an internal message.
@@ -307,6 +308,11 @@ Bytes encode_envelope(const bus::Message& message) {
   } else if (const auto* done = std::get_if<bus::Done>(&body); done && !done->warnings.empty()) {
     out(BodyKind::kFrame, bus::encode(bus::Done{.request = done->request}), done->version,
         done->warnings);
+  } else if (const auto* subscribed = std::get_if<bus::Subscribed>(&body);
+             subscribed && !subscribed->read_paths.empty()) {
+    bus::Subscribed plain = *subscribed;
+    plain.read_paths.clear();
+    out(BodyKind::kFrame, bus::encode(std::move(plain)), subscribed->read_paths);
   } else {
     out(BodyKind::kFrame, bus::encode(body));
     bus_only_fields(out, body);

@@ -194,6 +194,7 @@ void SyncApiSession::greet(bus::Body body) {
   takes_deadlines_ = std::ranges::find(hello->features, bus::kDeadlines) != hello->features.end();
   takes_partial_ = std::ranges::find(hello->features, bus::kPartial) != hello->features.end();
   takes_warnings_ = std::ranges::find(hello->features, bus::kWarnings) != hello->features.end();
+  takes_read_paths_ = std::ranges::find(hello->features, bus::kReadPaths) != hello->features.end();
   connection_->let_in();
   expiry_.watch(who_.until_ms);
   welcome(hello->request);
@@ -430,6 +431,7 @@ void SyncApiSession::send(const FrameCache::Frame& frame) {
 }
 
 void SyncApiSession::send_subscribed(bus::Subscribed subscribed) {
+  if (!takes_read_paths_) subscribed.read_paths.clear();
   if (!takes_pieces_ || subscribed.missing.size() != 1 ||
       subscribed.missing[0].update->size() <= bus::kFramePieceBytes)
     return send(std::move(subscribed));

@@ -126,6 +126,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   bool takes_deadlines_ = false;
   bool takes_partial_ = false;
   bool takes_warnings_ = false;
+  bool takes_read_paths_ = false;
   bool has_lists_ = false;
   bool closed_ = false;
   /// When it was told last that its message is coming.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "access/warnings.hpp"
+#include "room/deletion_request.hpp"
 #include "room/write/precondition.hpp"
 
 namespace syncline::room {
@@ -75,6 +76,10 @@ void Room::receive(bus::Message message) {
 
 void Room::process(bus::Message message, bool deferred) {
   if (life_ == Life::kReplaced) return subscribers_.send(std::move(message));
+  // It is for the object's next room, once fail() has ended this one.
+  if (life_ == Life::kFailed && is_deletion_request(message))
+    return log_.outputs().stored() ? subscribers_.send(std::move(message))
+                                   : log_.outputs().push(std::move(message));
   // It is for whatever takes this object's place once its end is stored.
   if (life_ == Life::kDeleted && std::holds_alternative<bus::Create>(message.body))
     return log_.outputs().push(std::move(message));
@@ -252,6 +257,7 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
                          .state_vector = clocks.encode(),
                          .durable = head.durable,
                          .schema = head.schema};
+  if (sight) answer.read_paths = sight->read_paths();
   answer.may_write =
       access::name(gate_.write_verdict(message.identity, message.token.get()).verdict);
 

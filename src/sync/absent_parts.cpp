@@ -1,5 +1,7 @@
 #include "sync/absent_parts.hpp"
 
+#include <algorithm>
+
 #include "access/authorship.hpp"
 #include "access/sight.hpp"
 #include "access/touches.hpp"
@@ -16,33 +18,30 @@ access::Place place_of_member(const content::TreeTouch& member) {
   return place;
 }
 
-}  // namespace
-
-Selected selected_of(const content::TreeTouch& member, const Value& only) {
+bool selects_all_of(const access::Place& place, const Value& only) {
   const Result<access::Selection> selection = access::parse_selection(only);
   const auto sight =
       selection.ok() ? access::Sight::of(access::Rules::open(), {}, {}, *selection) : nullptr;
-  if (!sight) return Selected::kAllButHidden;
-  if (sight->way_to(place_of_member(member), access::Authorship()).shown() != access::Shown::kAll)
-    return Selected::kPart;
-  return sight->mark() == access::view_of_copy(member.type->doc().state_vector())
-             ? Selected::kAll
-             : Selected::kAllButHidden;
+  return !sight || sight->way_to(place, access::Authorship()).shown() == access::Shown::kAll;
 }
 
-bool may_hide_part_of(const content::TreeTouch& member, const Value& rules) {
-  const Result<access::Rules> parsed = access::Rules::parse(rules);
-  if (!parsed.ok() || !parsed->reads_parts()) return true;
+bool reaches_into(const access::Place& place, std::string_view read_path) {
+  const std::string root = read_path.starts_with("*:") ? "*:" : place.root + ":";
+  if (!read_path.starts_with(root)) return false;
+  const Result<access::Pattern> pattern = access::Pattern::parse(read_path.substr(root.size()));
+  if (!pattern.ok()) return false;
+  access::Pattern::Met met = pattern->at_root();
+  for (const access::Step& step : place.steps) met = pattern->below(met, step);
+  return pattern->reaches_below(met) && !pattern->names(met);
+}
+
+}  // namespace
+
+bool may_be_incomplete(const content::TreeTouch& member, const Selection& selection) {
   const access::Place place = place_of_member(member);
-  for (const access::Rule& rule : parsed->rules()) {
-    if (!rule.actions.contains(access::Action::kRead) || !rule.covers_root(place.root)) continue;
-    for (const access::Pattern& pattern : rule.patterns) {
-      access::Pattern::Met met = pattern.at_root();
-      for (const access::Step& step : place.steps) met = pattern.below(met, step);
-      if (pattern.reaches_below(met) && !pattern.names(met)) return true;
-    }
-  }
-  return false;
+  return !selects_all_of(place, selection.held) ||
+         std::ranges::any_of(selection.read_paths,
+                             [&](const std::string& path) { return reaches_into(place, path); });
 }
 
 }  // namespace syncline::sync

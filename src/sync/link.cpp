@@ -120,14 +120,15 @@ void Link::connected(Result<std::unique_ptr<transport::Connection>> connection) 
 
 void Link::greet(const std::string& token) {
   if (!up()) grants_ = access::grants_of(token);
-  connection_->send(share(bus::encode(
-      bus::Hello{.request = kHello,
-                 .version = bus::kProtocolVersion,
-                 .token = token,
-                 .identity = options_.identity,
-                 .session = session_,
-                 .features = {std::string(bus::kPieces), std::string(bus::kDeadlines),
-                              std::string(bus::kPartial), std::string(bus::kWarnings)}})));
+  connection_->send(share(
+      bus::encode(bus::Hello{.request = kHello,
+                             .version = bus::kProtocolVersion,
+                             .token = token,
+                             .identity = options_.identity,
+                             .session = session_,
+                             .features = {std::string(bus::kPieces), std::string(bus::kDeadlines),
+                                          std::string(bus::kPartial), std::string(bus::kWarnings),
+                                          std::string(bus::kReadPaths)}})));
 }
 
 void Link::on_message(ByteView message) {

@@ -324,6 +324,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
   const bool is_partial = access::view_of_copy(room) != access::kWholeView;
   if (is_partial) use_schema(subscribed.schema, true);
   selection_.held = selection_.asked;
+  selection_.read_paths = subscribed.read_paths;
   missing_ = missing_ && is_whole;
   if (position_ && (position_->seq > subscribed.position.seq ||
                     (asked == Want::kResume && !subscribed.complete)))
@@ -554,9 +555,7 @@ Result<void> Replica::may_edit(const content::TreeTouch& touch, crdt::ID since) 
 }
 
 bool Replica::may_lack_part_of(const content::TreeTouch& member) const {
-  const Selected selected = selected_of(member, selection_.held);
-  return selected == Selected::kPart ||
-         (selected == Selected::kAllButHidden && may_hide_part_of(member, rights_.rules()));
+  return may_be_incomplete(member, selection_);
 }
 
 void Replica::on_local_update(SharedBytes update) {

@@ -84,7 +84,8 @@ Facts Replica::facts() const {
           .schema = schema_,
           .missing = missing_,
           .followed = phase_ != Phase::kEnded,
-          .only = selection_.held};
+          .only = selection_.held,
+          .read_paths = selection_.read_paths};
 }
 
 std::uint64_t Replica::safe_position() const {
@@ -104,6 +105,7 @@ void Replica::restore(const Kept& kept) {
     creation_ = {*creation, kept.first, true};
   }
   selection_.wanted = selection_.held = kept.facts.only;
+  selection_.read_paths = kept.facts.read_paths;
   use_schema(kept.facts.schema ? *kept.facts.schema : Value(),
              access::view_of_copy(live_->doc().state_vector()) != access::kWholeView);
   if (live_->doc().has_pending()) want_ = Want::kDiff;

@@ -12,6 +12,8 @@ struct Selection {
   Value asked;
   /// By the document. A data file stores this one.
   Value held;
+  /// Those of the rules that hide parts of the document. See bus::Subscribed.
+  std::vector<std::string> read_paths;
 
   /// Returns the paths for the next subscription. `needs_places`: queued edits must be reapplied
   /// after a compaction, which takes a document that has their places.

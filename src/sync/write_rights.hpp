@@ -29,7 +29,6 @@ class WriteRights {
   void note_own(const crdt::Doc& doc);
   void forget_authors() { authors_ = {}; }
 
-  const Value& rules() const { return access_; }
   bool is_read_only() const { return is_read_only_; }
   bool has_path_rules() const { return foresight_.has_value(); }
   bool forbids_fine_edits() const { return forbids_fine_edits_; }

@@ -4,7 +4,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { replace, SharedSet } from "@syncline/client";
+import { replace, SharedSet, Syncer } from "@syncline/client";
+import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
@@ -221,6 +222,41 @@ test("whole records of a partial copy swap, and merge with a concurrent edit", a
   }
   const narrow = await bob.subscribe((await owner.create(unique(), initial, { access })).url, { only: ["/seats/*/n"] });
   assert.throws(() => swap(narrow), { code: 403, reason: "hidden", message: /write the members/ });
+});
+
+/** A WebSocket that never opens. */
+class Unreachable extends EventTarget {
+  close() {}
+}
+
+test("a hub-wide rule stops the swaps that it reaches into, also offline after a restart", async () => {
+  const hiding = await startHub({ more: ["--config", fileWith({ access: ordered(deny("read", "/staff/*/pay", { who: id("bob") })) })] });
+  const author = syncer(hiding, "owner");
+  const swap = (map) => ([map.a, map.b] = [map.b, map.a]);
+  const initial = { staff: { a: { n: 1, pay: 1 }, b: { n: 2, pay: 2 } }, seats: { a: { n: 1 }, b: { n: 2 } }, secret: 1 };
+  for (const [access, only] of [["open", null], ["open", ["/staff", "/seats"]], [rules(deny("read", "/secret"), allow("write")), null]]) {
+    const { url } = await author.create(unique(), initial, { access });
+    const file = join(temporaryDirectory(), "bob.data");
+    for (const [socket, n] of [[WebSocket, 2], [Unreachable, 1]]) {
+      const reader = new Syncer({ url: hiding.url, identity: id("bob"), storage: fileStorage(file), WebSocket: socket });
+      const { value } = await reader.subscribe(url, { only });
+      assert.throws(() => swap(value.staff), { code: 403, reason: "hidden" });
+      swap(value.seats);
+      assert.equal(value.seats.a.n, n);
+      await reader.close();
+    }
+  }
+  await author.close();
+  await hiding.stop();
+});
+
+test("a removed record's view does not take over another's hidden members", async () => {
+  const { url } = await owner.create(unique(), { a: { n: 1, pay: 1 }, b: { n: 2, pay: 2 } }, { access: rules(deny("read", "/*/pay"), allow("write")) });
+  const { value } = await bob.subscribe(url);
+  const { b } = value;
+  delete value.b;
+  assert.throws(() => (value.a = b), { code: 403, reason: "hidden" });
+  assert.equal(value.a.n, 1);
 });
 
 const BANS = rules(deny("write", null, { who: "at:/banned" }), allow("write"));

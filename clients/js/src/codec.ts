@@ -118,6 +118,20 @@ const op = record<Omit<EditOp, "from" | "base">>(opFields);
 const fullOp = record<Required<EditOp>>({ ...opFields, from: string, base: any });
 const entry = record<Entry>({ url: string, about: any });
 
+const subscribed = {
+  channel: uint,
+  access: any,
+  owner: string,
+  epoch: uint,
+  position,
+  may_write: string,
+  state_vector: bytes,
+  complete: flag,
+  durable: flag,
+  missing: list(part),
+  schema: any,
+};
+
 /** Every message: its type number, and its fields in wire order. Numbers are never reused. */
 const layouts = {
   // To the room; presence, event, ping and pong travel both ways.
@@ -167,22 +181,8 @@ const layouts = {
   refused: [33, { code: uint, reason: string, message: string, rule: string }],
   created: [34, { channel: uint, epoch: uint, access: any, owner: string, position }],
   provisional: [35, {}],
-  subscribed: [
-    36,
-    {
-      channel: uint,
-      access: any,
-      owner: string,
-      epoch: uint,
-      position,
-      may_write: string,
-      state_vector: bytes,
-      complete: flag,
-      durable: flag,
-      missing: list(part),
-      schema: any,
-    },
-  ],
+  subscribed: [36, subscribed],
+  subscribed_to_part: [63, { ...subscribed, read_paths: list(string) }],
   current: [37, { channel: uint, seq: uint }],
   ack: [38, { channel: uint, upto: uint, durable: flag, first: uint, seq: uint, epoch: uint }],
   update_refused: [

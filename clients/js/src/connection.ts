@@ -249,7 +249,7 @@ export class Connection {
     if (this.socket !== socket) return;
     this.shown = word;
     const { session } = this;
-    const features = ["pieces", "partial", "warnings"];
+    const features = ["pieces", "partial", "warnings", "read_paths"];
     socket.send(encode({ type: "hello", request: HELLO, version: VERSION, token: word, identity, session, features }));
   }
 
@@ -288,6 +288,7 @@ export class Connection {
       this.lost("the hub sent a frame that is not one");
       return;
     }
+    if (message.type === "subscribed_to_part") message = { ...message, type: "subscribed" };
     if (message.type === "pong" && message.nonce === 0 && --this.pings === 0) {
       this.leftBy = 0; // what was sent before the ping has arrived
       this.count(0);

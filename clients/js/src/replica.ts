@@ -204,7 +204,7 @@ export class Replica {
   }
 
   /** `wanted`: what `open` would have created. */
-  subscribed(message: MessageOf<"subscribed">, wanted: Creation | null): void {
+  subscribed(message: MessageOf<"subscribed"> & { read_paths?: string[] }, wanted: Creation | null): void {
     this.host.seal();
     if (isUnusedRoom(message)) this.fill(wanted);
     const { channel, epoch, owner, access, position, durable, schema } = message;
@@ -220,7 +220,7 @@ export class Replica {
     if (isKnown && !compaction && !this.notices.replacing && isOfAnother(doc.store.clients.keys(), this.url, position.incarnation)) return this.recreated();
 
     const mayWrite = message.may_write as MayWrite;
-    this.rights.learn({ owner, access, epoch, durable, mayWrite, schema });
+    this.rights.learn({ owner, access, epoch, durable, mayWrite, schema, readPaths: message.read_paths ?? [] });
     if (!message.complete) this.rights.foresight.forgetAuthors();
     this.whole = false;
     if (viewOf(clocks) !== viewOfDocument(doc) && clocksOf(doc).size > 0) this.viewChanged();

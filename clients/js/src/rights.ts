@@ -5,7 +5,6 @@ import { Draft } from "./draft.js";
 import { SynclineError } from "./error.js";
 import { Foresight } from "./foresight.js";
 import { ANONYMOUS, mayLackPartOf } from "./rules.js";
-import type { Writer } from "./rules.js";
 import type { Only } from "./selection.js";
 import type { Wire } from "./wire.js";
 
@@ -20,6 +19,8 @@ export interface Metadata {
   mayWrite: MayWrite;
   epoch: number;
   durable: boolean;
+  /** The patterns of the rules that hide parts of the copy, as "ROOT:/PATTERN". */
+  readPaths?: string[];
 }
 
 export class Rights {
@@ -27,7 +28,6 @@ export class Rights {
   readonly foresight = new Foresight();
   /** The hub has confirmed a change of rules or owner, and is about to send it. */
   private outdated = false;
-  private writer: Writer = { identity: "", owner: null, subscriber: null };
 
   constructor(
     private readonly wire: Wire,
@@ -44,8 +44,7 @@ export class Rights {
     const owner = owns || (privileged || ["", ANONYMOUS].includes(ownerName) ? null : false);
     // The creator of an object is subscribed, whatever its rules say.
     const subscriber = mayWrite === "paths" || null;
-    this.writer = { identity, owner, subscriber };
-    this.foresight.learn(byPath ? access : null, this.writer);
+    this.foresight.learn(byPath ? access : null, { identity, owner, subscriber });
     this.outdated = false;
   }
 
@@ -74,7 +73,7 @@ export class Rights {
 
   /** Whether a partial copy with the selection `only` may lack a part of this member. */
   mayLackPartOf(map: Y.Map<unknown>, key: string, only: Only): boolean {
-    return mayLackPartOf(this.foresight.placeIn(map as unknown as Y.AbstractType<unknown>, key), this.metadata.access, only, this.writer);
+    return mayLackPartOf(this.foresight.placeIn(map as unknown as Y.AbstractType<unknown>, key), only, this.metadata.readPaths ?? []);
   }
 
   denied(consequence = ""): SynclineError {

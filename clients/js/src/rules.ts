@@ -103,21 +103,13 @@ export class Rules {
 }
 
 /** Whether a partial copy may lack a part of `place`, in the root "data". Its document has no trace of where absent content belongs. */
-export function mayLackPartOf(place: Place, access: Json, only: Only, reader: Writer): boolean {
+export function mayLackPartOf(place: Place, only: Only, readPaths: readonly string[]): boolean {
   const selects = (path: string): boolean => /^(data:)?(\/|$)/.test(path) && along(patternOf(path), place).some((row) => row.at(-1));
   if (only && !only.some(selects)) return true;
-  const { rules = [], combine } = (access ?? {}) as { rules?: Written[]; combine?: string };
-  const reads = rules.filter(({ actions, who }) => actions.includes("read") && who.some((each) => each === "creator" || is(reader, each) !== false));
-  reads.sort((a, b) => (a.priority ?? 0) - (b.priority ?? 0));
-  const showsAll = ({ effect, path, root, when, who }: Written): boolean => effect === "allow" && !path && !root && !when && who.some((each) => is(reader, each));
-  const readsAll = combine !== "deny-overrides" && (combine === "first-applicable" ? reads.slice(0, 1) : reads).some(showsAll);
-  // Without a selection, the hub's unknown rules must be what hides something.
-  if (readsAll || !reads.some(({ path, root }) => path ?? root)) return !only;
-  const reachesInto = (path: string): boolean => {
+  return readPaths.some((path) => {
     const met = along(patternOf(path), place).at(-1)!;
-    return met.includes(true) && !met.at(-1);
-  };
-  return reads.some(({ path, root = "data" }) => ["data", "*"].includes(root) && path?.some(reachesInto));
+    return /^(data|\*):\//.test(path) && met.includes(true) && !met.at(-1);
+  });
 }
 
 function patternOf(path: string): string[] {

@@ -3,7 +3,7 @@
 import contextlib
 
 import pytest
-from support import identity
+from support import Hub, identity
 
 import syncline
 
@@ -123,3 +123,28 @@ def test_whole_records_of_a_partial_copy_swap(shared):
         assert seats == {"a": {"n": 2}, "b": {"n": 1}}
 
     assert changes(swap, in_transaction=False)
+
+
+def test_a_hub_wide_rule_stops_the_swaps_that_it_reaches_into(connect, url, tmp_path):
+    def swap_both(hub, first_seat):
+        with connect("bob", hub=hub.url, data=str(tmp_path / "bob.db")) as bob:
+            plan = bob.subscribe(url)
+            staff, seats = plan["staff"], plan["seats"]
+            with pytest.raises(syncline.DeniedError):
+                staff["a"], staff["b"] = staff["b"], staff["a"]
+            seats["a"], seats["b"] = seats["b"], seats["a"]
+            assert seats["a"] == first_seat
+
+    hidden = rule("deny", "read", "/staff/*/pay", who=identity("bob"))
+    records = {"a": {"n": 1, "pay": 1}, "b": {"n": 2, "pay": 2}}
+    with Hub(tmp_path, config={"access": {"rules": [hidden]}}) as hub:
+        connect("ann", hub=hub.url).create(url, {"staff": records, "seats": records}, access="open")
+        swap_both(hub, records["b"])
+    swap_both(hub, records["a"])  # from the data file
+
+
+def test_a_hosting_syncer_warns_of_an_undefined_group(connect, url, caplog):
+    rules = [rule("allow", ["read", "subscribe"]), rule("allow", "write", who="group:staff")]
+    with connect("ann", hub=None) as host:
+        host.create(url, {}, access={"rules": rules})
+    assert "group:staff" in caplog.text

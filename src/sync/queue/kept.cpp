@@ -24,6 +24,8 @@ using encoding::Writer;
 constexpr std::uint64_t kFormat = 5;
 /// Adds `only` to the facts. Only partial subscriptions have it.
 constexpr std::uint64_t kSelectionFormat = 6;
+/// Adds `read_paths` to the facts. Only copies with hidden parts have it.
+constexpr std::uint64_t kReadPathsFormat = 7;
 /// Adds the totals of counters to the queue of a snapshot. Only a queue with such totals has it.
 constexpr std::uint64_t kTotalsFormat = 7;
 /// Adds the declared moves as well. Only a queue that declares moves has it.
@@ -318,7 +320,10 @@ Result<void> check_updates(const Kept& kept) {
 
 Bytes Facts::encode() const {
   Writer writer;
-  writer.var_uint(only.is_null() ? kFormat : kSelectionFormat);
+  const std::uint64_t format = !read_paths.empty() ? kReadPathsFormat
+                               : only.is_null()    ? kFormat
+                                                   : kSelectionFormat;
+  writer.var_uint(format);
   writer.var_string(owner);
   writer.var_uint(epoch);
   // Once the room's verdict on writes, which is another by the next run.
@@ -334,14 +339,18 @@ Bytes Facts::encode() const {
     writer.u8(creation->durable ? 1 : 0);
   }
   writer.any(schema ? *schema : Value());
-  if (!only.is_null()) writer.any(only);
+  if (format >= kSelectionFormat) writer.any(only);
+  if (format >= kReadPathsFormat) {
+    writer.var_uint(read_paths.size());
+    for (const std::string& path : read_paths) writer.var_string(path);
+  }
   return writer.take();
 }
 
 Result<Facts> Facts::decode(ByteView bytes) {
   Reader reader(bytes);
   const std::uint64_t format = reader.var_uint();
-  SYNCLINE_TRY(known_format(reader, format, kSelectionFormat));
+  SYNCLINE_TRY(known_format(reader, format, kReadPathsFormat));
   Facts facts;
   facts.owner = reader.var_string();
   facts.epoch = reader.var_uint();
@@ -362,6 +371,9 @@ Result<Facts> Facts::decode(ByteView bytes) {
     if (Value schema = reader.any(); !schema.is_null())
       facts.schema = std::make_shared<const Value>(std::move(schema));
   if (format >= kSelectionFormat) facts.only = reader.any();
+  if (format >= kReadPathsFormat)
+    for (std::uint64_t left = reader.var_uint(); left > 0 && !reader.failed(); --left)
+      facts.read_paths.emplace_back(reader.var_string());
   SYNCLINE_TRY(finished(reader, "head"));
   return facts;
 }

@@ -57,6 +57,8 @@ struct Facts {
   bool followed = true;
   /// The selected paths of a partial subscription; null: all.
   Value only = {};
+  /// The paths of the rules that hide parts of the copy.
+  std::vector<std::string> read_paths = {};
 
   Bytes encode() const;
   /// kMalformed for damaged bytes, kUnavailable for a format that a newer version wrote.

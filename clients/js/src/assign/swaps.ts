@@ -82,8 +82,8 @@ export class Swaps {
 
   private isViewOfSibling({ node, key, given }: AssignedRecord): boolean {
     const source = nodeOf(given) ?? readings.sourceOf(given);
-    if (source?.parent !== node || sameKey(open(node.target[key]), open(given))) return false;
-    const from = node.keyOf(source) as string;
+    if (!source || (source.parent ?? source.former?.parent) !== node || sameKey(open(node.target[key]), open(given))) return false;
+    const from = source.parent ? (node.keyOf(source) as string) : source.former!.key!;
     return from !== key && [key, from].some((each) => this.absent.mayLackPartOf(node.type!, each));
   }
 }
