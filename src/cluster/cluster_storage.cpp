@@ -142,6 +142,13 @@ void ClusterStorage::list(const std::string& glob, const std::string& after, std
   ask_catalog({glob, after, limit, std::move(done)});
 }
 
+bool ClusterStorage::has_space_for_file(std::uint64_t bytes) const {
+  if (context_.streams.has_space_for_file(bytes)) return true;
+  // Any hub may have freed space since the last reading, and the upload will ask again.
+  context_.streams.request_allowance();
+  return false;
+}
+
 void ClusterStorage::take_changes(std::function<void(Result<storage::HeadChanges>)> done) {
   // The empty list brings the catalog up to date.
   list({}, {}, 0, [this, done = std::move(done)](const Result<Catalog::Entries>& updated) {

@@ -66,9 +66,7 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
             std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
   storage::HeadSource* head_source() override { return this; }
   Result<void> writable() const override { return health_ ? health_() : Result<void>(); }
-  bool has_space_for_file(std::uint64_t bytes) const override {
-    return context_.streams.has_space_for_file(bytes);
-  }
+  bool has_space_for_file(std::uint64_t bytes) const override;
 
  private:
   struct Known {

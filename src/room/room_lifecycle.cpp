@@ -1,6 +1,8 @@
 // A room's turns, the release of its outputs, its folds, and its end.
+#include <set>
 #include <utility>
 
+#include "room/deletion_request.hpp"
 #include "room/room.hpp"
 #include "storage/contents.hpp"
 
@@ -76,7 +78,8 @@ void Room::flush() {
     }
     subscribers_.deliver();
     if (auto* message = std::get_if<Boxed<bus::Message>>(&output)) {
-      subscribers_.send(std::move(**message));
+      // A deletion waits here only for fail().
+      if (!is_deletion_request(**message)) subscribers_.send(std::move(**message));
     } else {
       std::get<ActionOutput>(output).run();
     }
@@ -87,6 +90,7 @@ void Room::flush() {
 // ---- the end ------------------------------------------------------------------------------------
 
 void Room::remove(const bus::Message& message, const bus::Delete& request) {
+  if (!log_.outputs().stored()) log_.outputs().push(message);
   life_ = Life::kDeleted;
   state_.head.deleted_ms = ports_.clock.wall_ms();
   state_.head.bury(state_.doc->state_vector(), state_.compactions.retired_runs());
@@ -150,6 +154,13 @@ void Room::close(const char* reason, std::function<void()> done) {
 
 void Room::fail(const Error& error) {
   life_ = Life::kFailed;
+  const bool is_rejected =
+      error.reason() != storage::kClusterFault && !storage::has_unknown_outcome(error);
+  if (is_rejected && !log_.outputs().stored() && files_.is_deleting()) {
+    // The deletions end first. The empty list waits for the storage's earlier calls.
+    const auto resume = bind_turn([this, error] { on_append_failed(error); });
+    return ports_.storage.list({}, {}, 0, [resume](const auto&) { resume(); });
+  }
   // What the disk said, and where it is, is for the log.
   const Error told =
       error.reason() == storage::kClusterFault
@@ -160,6 +171,8 @@ void Room::fail(const Error& error) {
                       "hub's log, and read the object after the hub's restart"
                     : "the change could not be stored and was discarded: see the hub's log, and "
                       "try again");
+  // The deletions behind the failed write go to the object's next room, which answers them.
+  std::set<std::pair<bus::Address, bus::RequestId>> passed_on;
   while (!log_.outputs().empty()) {
     Output output = log_.outputs().pop();
     bus::UpdateRefused refusal{.code = told.code(),
@@ -173,7 +186,12 @@ void Room::fail(const Error& error) {
       subscribers_.send(author->session, std::move(refusal));
     } else if (const auto* boxed = std::get_if<Boxed<bus::Message>>(&output)) {
       const bus::Message* const message = &**boxed;
-      if (const auto* refused = std::get_if<bus::UpdateRefused>(&message->body)) {
+      if (passed_on.contains({message->to, bus::request_of(message->body)})) continue;
+      if (is_deletion_request(*message)) {
+        if (!is_rejected) continue;
+        passed_on.emplace(message->from, bus::request_of(message->body));
+        subscribers_.send(*message);
+      } else if (const auto* refused = std::get_if<bus::UpdateRefused>(&message->body)) {
         refusal.sequence = refused->sequence;
         subscribers_.send(message->to, std::move(refusal));
       } else if (const bus::RequestId request = bus::request_of(message->body); request != 0) {

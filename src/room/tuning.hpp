@@ -334,6 +334,10 @@ inline constexpr std::size_t kMediaTypeBytes = 255;
 inline constexpr std::size_t kErasedPartsAtOnce = 2;
 /// Failures in a row that an erasure retries. Past it: the next sweep continues it.
 inline constexpr int kErasureRetries = 3;
+/// An upload that does not fit waits in rounds: this pause, and a trip through the storage's queue.
+inline constexpr Duration kSpaceRoundPause = std::chrono::milliseconds(40);
+/// Rounds in which no space is freed; an erasure needs a few to begin. Past it: 500 "storage".
+inline constexpr int kSpaceRoundsWithoutGrowth = 12;
 
 /// Attempts of a revert to pair values with those of the same creator. Each copies the object. Past
 /// it, a list that still has a wrong pair is rewritten whole.

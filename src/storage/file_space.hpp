@@ -31,8 +31,7 @@ struct Space {
 /// It may be shown to clients.
 inline Error no_space_for_files() {
   return storage_error(
-      "the hub's storage is full, and has no space for this file: delete files or add storage; "
-      "freed space returns within seconds");
+      "the hub's storage is full, and has no space for this file: delete files or add storage");
 }
 
 inline bool is_no_space_for_files(const Error& error) {

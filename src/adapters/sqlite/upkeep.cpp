@@ -82,6 +82,10 @@ Result<void> Upkeep::on_open() {
 
 Result<void> Upkeep::release_erased(std::int64_t keys) {
   has_erased_ = true;
+  // Failed uploads may have left a long log, whose space the next upload needs.
+  if (space_.is_low() &&
+      std::cmp_greater(size_of_file(database_.path() + "-wal"), kIdleWalBytesMax))
+    SYNCLINE_TRY(database_.truncate_log());
   SYNCLINE_TRY_ASSIGN(unused, database_.query_integer("PRAGMA freelist_count"));
   const std::int64_t excess = unused - (space_.is_tight() ? 0 : kFreePagesWhileErasing);
   return excess > 0 ? release(std::min(excess, keys * kReleasedPagesPerKey)) : Result<void>();

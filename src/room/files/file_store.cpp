@@ -102,7 +102,7 @@ Error FileStore::failure(const Error& cause) const {
 
 Result<void> FileStore::check_space(std::uint64_t bytes) const {
   if (storage_->has_space_for_file(bytes)) return {};
-  return failure(storage::no_space_for_files());
+  return storage::no_space_for_files();
 }
 
 void FileStore::list(Done<Records> done) const {

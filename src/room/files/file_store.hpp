@@ -94,7 +94,7 @@ class FileStore {
 
   FileKey key_of(const std::string& file) const { return {object_.incarnation, file}; }
   void append(std::vector<storage::Record> records, Done<void> done) const;
-  /// On a full disk, an append also fails with a rejected edit that came before it.
+  /// In a peer's storage, an append also fails with another object's rejected edit.
   void append_with_retries(const std::vector<storage::Record>& records, int retries,
                            Done<void> done) const;
   /// Erases the parts of the last file, its record, and then the other files.

@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "bus/files.hpp"
+#include "room/deletion_request.hpp"
+#include "room/files/space_wait.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -116,6 +118,11 @@ void Files::dispatch(Call call) {
   reply_value(call, file_reference(found->first, found->second));
 }
 
+bool Files::is_deleting() const {
+  return std::ranges::any_of(
+      open_, [](const auto& open) { return is_deletion_request(open.second.message); });
+}
+
 void Files::abort() {
   scope_.cancel();
   for (const auto& [file, upload] : std::exchange(uploads_, {})) store_.erase(file);
@@ -173,8 +180,17 @@ void Files::begin(Call call) {
   const bus::File& request = request_of(call);
   const Result<std::string> type = media_type(request.type);
   if (!type.ok()) return reject(call, type.error());
-  if (const Result<void> fits = check_space(request.size, nullptr); !fits.ok())
-    return reject(call, fits.error());
+  const auto check = [this, call] {
+    return open_.contains(call) ? check_space(request_of(call).size, nullptr) : Result<void>();
+  };
+  const Result<void> fits = check();
+  if (lacks_space(fits))
+    return await_space(room_, scope_, check, [this, call](const Result<void>& checked) {
+      if (!open_.contains(call)) return;
+      if (room_.life != Life::kOpen) return reject(call, room_.ended());
+      checked.ok() ? begin(call) : reject(call, checked.error());
+    });
+  if (!fits.ok()) return reject(call, fits.error());
   if (uploads_.size() >= kUploadsPerObject)
     return reject(call, {Code::kTooFast, room_.url() + " has " + std::to_string(kUploadsPerObject) +
                                              " uploads in progress: try again later"});
@@ -209,8 +225,17 @@ void Files::store_next(const std::string& file) {
   const auto done =
       in_turn<void>([this, file](const Result<void>& result) { stored(file, result); });
   if (request.op == file_op::kBegin) return store_.store(file, record, done);
-  if (const Result<void> valid = check_write(upload, request); !valid.ok())
-    return end_upload(file, valid.error());
+  const auto check = [this, file, call = upload.calls.front()] {
+    return uploads_.contains(file) ? check_write(uploads_.at(file), request_of(call))
+                                   : Result<void>();
+  };
+  const Result<void> valid = check();
+  if (lacks_space(valid))
+    return await_space(room_, scope_, check, [this, file](const Result<void>& checked) {
+      if (uploads_.contains(file))
+        checked.ok() ? store_next(file) : end_upload(file, checked.error());
+    });
+  if (!valid.ok()) return end_upload(file, valid.error());
   if (request.op == file_op::kWrite) {
     store_.store_part(file, record.parts(), *request.bytes, done);
     record.size += request.bytes->size();
@@ -301,6 +326,13 @@ void Files::abort_uploads(Call call) {
     if (upload.session == message.from && (named.empty() || named == file)) aborted.push_back(file);
   for (const std::string& file : aborted)
     end_upload(file, interrupted_upload(room_.url(), "it was aborted"));
+  // The session's other uploads wait for space to begin.
+  std::vector<Call> waiting;
+  for (const auto& [other, open] : open_)
+    if (named.empty() && other < call && open.message.from == message.from && !open.description &&
+        request_of(other).op == file_op::kBegin)
+      waiting.push_back(other);
+  for (const Call other : waiting) reject(other, interrupted_upload(room_.url(), "it was aborted"));
   reply(call, bus::Done{.request = request_of(call).request});
 }
 
@@ -348,7 +380,10 @@ void Files::remove(Call call, const FileRecord& record) {
                  if (!marked.ok()) return reject(call, marked.error());
                  if (const auto removed = files_.extract(file))
                    file_bytes_ -= removed.mapped().size;
-                 reply(call, bus::Done{.request = request_of(call).request});
+                 // The file is gone, even if the edits in progress fail.
+                 room_.subscribers.send(open_.at(call).message.from,
+                                        bus::Done{.request = request_of(call).request});
+                 open_.erase(call);
                }));
 }
 

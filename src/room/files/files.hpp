@@ -30,6 +30,8 @@ class Files {
   void send_with_totals(const bus::Message& message, bus::ValueReply description);
   /// Rejects the open requests, and erases the uploads in progress.
   void abort();
+  /// Whether a request to delete a file is open.
+  bool is_deleting() const;
   bool idle() const { return open_.empty() && uploads_.empty(); }
 
  private:

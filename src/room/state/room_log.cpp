@@ -12,7 +12,7 @@
 namespace syncline::room {
 namespace {
 
-/// Retries, because on a full disk a fold also fails with a rejected edit that came before it.
+/// Retries, because in a peer's storage a fold also fails with another object's rejected edit.
 void fold_away(storage::Storage& storage, const std::string& url, std::uint64_t seq, int retries) {
   storage.fold(url, seq, {}, seq, [&storage, url, seq, retries](const Result<void>& done) {
     if (done.ok()) return;
