@@ -41,7 +41,7 @@ HubProcess::HubProcess(HubProcessOptions options)
     options.hub.totals = std::make_shared<transport::WebSocketTotals>(make_lock());
     if (options.settings.certificate)
       options.hub.certificate_end_ms = [this] { return tls_->certificate().end_ms(); };
-    if (options.data) open_data(*options.data);
+    if (options.data) open_data(*options.data, options.peer.has_value());
     open(options);
   } catch (...) {
     tear_down();
@@ -51,14 +51,17 @@ HubProcess::HubProcess(HubProcessOptions options)
 
 HubProcess::~HubProcess() { stop(); }
 
-void HubProcess::open_data(const std::string& directory) {
+void HubProcess::open_data(const std::string& directory, bool is_peer) {
   {
     Executor& executor = first().executor();
     const Executor::Guard guard = executor.enter();
-    auto storage =
-        adapters::SqliteStorage::open_directory(
-            directory, executor, {.repairs = true, .paces_commits = true, .keeps_reserve = true})
-            .take_or_throw();
+    // A peer relies on the order of appends across keys.
+    auto storage = adapters::SqliteStorage::open_directory(directory, executor,
+                                                           {.repairs = true,
+                                                            .paces_commits = true,
+                                                            .keeps_reserve = true,
+                                                            .fails_by_key = !is_peer})
+                       .take_or_throw();
     for (std::size_t i = 1; i < threads_.size(); ++i)
       threads_[i].storage = storage->share_with(threads_[i].runtime.executor());
     threads_.front().storage = std::move(storage);

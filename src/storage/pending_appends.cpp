@@ -31,6 +31,14 @@ void PendingAppends::failed(std::uint64_t generation, const Error& error) {
   }
 }
 
+void PendingAppends::oldest_failed(const Error& error) {
+  if (closed_) return;
+  ++generation_;
+  const Open append = std::move(open_.front());
+  open_.pop_front();
+  append.on_durable(Error(error));
+}
+
 void PendingAppends::close() {
   closed_ = true;
   open_.clear();

@@ -31,6 +31,9 @@ class PendingAppends {
   /// the current one.
   void failed(std::uint64_t generation, const Error& error);
 
+  /// Reports only the oldest open append as failed, and starts the next generation.
+  void oldest_failed(const Error& error);
+
   /// Nobody is called back from now on.
   void close();
 

@@ -76,6 +76,7 @@ struct ListEntry {
 /// A cluster's storage gives these guarantees of order, atomicity and shared failure for each
 /// object separately. Any of its calls may also fail with {kUnavailable, kClusterFault}. The
 /// outcome of such an append is unknown, and the object takes no append until it is loaded again.
+/// A hub's database also shares failures only within an object.
 class Storage {
  public:
   virtual ~Storage() = default;

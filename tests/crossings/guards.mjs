@@ -23,19 +23,17 @@ if (existsSync("/dev/shm")) process.env.TMPDIR = "/dev/shm";
 const shared = await startGuardedHub();
 const counts = { all: 0, passed: 0 };
 
-async function play(hub, column, row, replays = 2) {
+async function play(hub, column, row) {
   const name = `${column.name}: ${row.name}`;
   const cell = new Cell(hub, column, row);
   try {
     await cell.play();
-    return void counts.passed++;
+    counts.passed++;
   } catch (error) {
-    if (replays === 0 || !column.transient?.test(error.message)) return console.log(`FAILED ${name}: ${error.message.replace(/\s+/g, " ")}`);
+    console.log(`FAILED ${name}: ${error.message.replace(/\s+/g, " ")}`);
   } finally {
     cell.close();
   }
-  console.log(`replaying ${name}`);
-  await play(hub, column, row, replays - 1);
 }
 
 for (const column of COLUMNS) {

@@ -5,7 +5,7 @@ import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { NatsServer, ready, RECOVERY, startMember } from "./nats.mjs";
 import { until } from "./providers.mjs";
-import { isReady, noise, overfill, request, succeeds } from "./space_support.mjs";
+import { isReady, noise, overfill, request, reuseSpace, succeeds } from "./space_support.mjs";
 import { MIB } from "./volume.mjs";
 
 const LOGS = [...Array(8).keys()].map((number) => `log${number}`);
@@ -48,6 +48,11 @@ for (const limited of ["server", "streams"]) {
     await eventually(async () => (await request(hubs[0], "POST", "/album/files", randomBytes(100_000))).status === 201, "space for a photo");
   });
 }
+
+test("an upload gets the space that another hub has just freed", async (t) => {
+  const { hubs } = await startCluster(t, "max_file_store: 32MB");
+  await reuseSpace(...hubs, 11 * MIB);
+});
 
 test("deleting works on full storage, and the next owner lists no deleted file", async (t) => {
   const { server, hubs: [first, second] } = await startCluster(t, "max_file_store: 16MB");

@@ -6,7 +6,7 @@ import { copyFileSync, readFileSync, renameSync, statSync, truncateSync } from "
 import test from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { until } from "./providers.mjs";
-import { isReady, noise, overfill, request, succeeds } from "./space_support.mjs";
+import { isReady, noise, overfill, request, reuseSpace, succeeds } from "./space_support.mjs";
 import { run, Running, startHub, syncer, temporaryDirectory } from "./support.mjs";
 import { MIB, mountVolume } from "./volume.mjs";
 
@@ -74,6 +74,12 @@ test("of uploads that do not fit together, the first one is stored", async (t) =
   assert.deepEqual([first.size, sent], [video.length, 0]);
 });
 
+test("an upload gets the space of a failed upload or a deletion right before it", async (t) => {
+  const hub = await hubOn(t, (await volumeFor(t)).options);
+  await succeeds(hub, "POST", "", { url: "album" });
+  await reuseSpace(hub, hub, 19 * MIB);
+});
+
 const FILLERS = {
   "another program": (hub, volume) => volume.fill(),
   async edits(hub, volume) {
@@ -97,6 +103,42 @@ for (const [filler, fill] of Object.entries(FILLERS)) {
       await assertRecovers(hub, volume, photo);
     });
   }
+}
+
+for (const edited of ["other objects", "the same object"]) {
+  test(`deletions succeed beside a stream of rejected edits of ${edited}`, async (t) => {
+    const volume = await volumeFor(t);
+    const hub = await hubOn(t, volume.options);
+    const boards = ["board", ..."abcdefg"];
+    for (const url of boards) await succeeds(hub, "POST", "", { url });
+    const albums = new Map();
+    for (let number = 0; number < 16; number++) {
+      const url = `album${number}`;
+      await succeeds(hub, "POST", "", { url });
+      const upload = async () => (await succeeds(hub, "POST", `/${url}/files`, randomBytes(100))).json.file;
+      albums.set(url, [await upload(), await upload(), await upload()]);
+    }
+    await FILLERS.edits(hub, volume);
+    const note = noise(30_000);
+    let rejected = 0;
+    const edit = async (url) => (await request(hub, "PUT", `/${url}/data/${randomBytes(8).toString("hex")}`, note)).status >= 500 && rejected++;
+    for (const [album, files] of albums) {
+      let isOver = false;
+      const streams = boards.map(async (board) => {
+        while (!isOver) await edit(edited === "other objects" ? board : album);
+      });
+      try {
+        for (const path of [`/${album}/files/${files[0]}`, `/${album}/files/${files[1]}`, `/${album}`]) await succeeds(hub, "DELETE", path);
+      } finally {
+        isOver = true;
+        await Promise.all(streams);
+      }
+    }
+    assert.ok(rejected > albums.size, `only ${rejected} edits were rejected`);
+    volume.vacate();
+    await until(() => fileKeys(volume.options) === 0, "the erasure");
+    for (const album of albums.keys()) assert.equal((await request(hub, "GET", `/${album}`)).status, 410);
+  });
 }
 
 test("a hub starts on a disk that was filled while it was stopped", async (t) => {

@@ -53,3 +53,15 @@ export async function overfill(hub, { bytes, count }) {
   };
   await Promise.all([edit(), uploads]);
 }
+
+/** Uploads `bytes`, which fit only once, right after each way of freeing their space. */
+export async function reuseSpace(hub, other, bytes) {
+  const video = Buffer.alloc(bytes);
+  await succeeds(other, "POST", "", { url: "other" });
+  await uploadTooMuch(hub);
+  const { file } = (await succeeds(other, "POST", "/other/files", video)).json;
+  await succeeds(other, "DELETE", `/other/files/${file}`);
+  await succeeds(hub, "POST", "/album/files", video);
+  await succeeds(hub, "DELETE", "/album");
+  await succeeds(other, "POST", "/other/files", video);
+}

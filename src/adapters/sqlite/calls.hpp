@@ -182,10 +182,21 @@ struct Caller {
     });
   }
 
+  /// Whether a write to `key` must fail, because an append failed that was not reported before
+  /// `generation`. Thread: the writer.
+  bool follows_failure(const std::string& key, std::uint64_t generation) const {
+    if (generation > failed_generation) return false;
+    const auto failed = failed_keys.find(key);
+    return !fails_by_key || (failed != failed_keys.end() && generation <= failed->second);
+  }
+
   Executor& executor;
   const std::weak_ptr<Callbacks> callbacks;
-  /// Appends of this generation and earlier ones are skipped. Thread: the writer.
+  /// See SqliteStorage::Options.
+  const bool fails_by_key;
+  /// The last generation that a failure has ended, and the same for each key. Thread: the writer.
   std::uint64_t failed_generation = 0;
+  std::unordered_map<std::string, std::uint64_t> failed_keys = {};
 };
 
 }  // namespace syncline::adapters

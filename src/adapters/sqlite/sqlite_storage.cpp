@@ -27,6 +27,7 @@ using storage::Ticket;
 struct SqliteStorage::Threads {
   FileLock lock;
   std::deque<Caller> callers;
+  bool fails_by_key = false;
   Fresh fresh;
   Progress progress;
   std::unique_ptr<Writer> writer;
@@ -51,6 +52,7 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
   const std::string file = followed(path);
   SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
   auto threads = std::make_shared<Threads>(std::move(lock));
+  threads->fails_by_key = options.fails_by_key;
   make_private(file);
   SYNCLINE_TRY(threads->lock.extend_to(file));
   sync_directory(folder_of(file));
@@ -108,8 +110,9 @@ std::unique_ptr<SqliteStorage> SqliteStorage::share_with(Executor& executor) {
 SqliteStorage::SqliteStorage(std::shared_ptr<Threads> threads, Executor& executor)
     : threads_(std::move(threads)),
       callbacks_(std::make_shared<Callbacks>()),
-      caller_(
-          &threads_->callers.emplace_back(Caller{.executor = executor, .callbacks = callbacks_})) {}
+      caller_(&threads_->callers.emplace_back(Caller{
+          .executor = executor, .callbacks = callbacks_, .fails_by_key = threads_->fails_by_key})) {
+}
 
 SqliteStorage::~SqliteStorage() { callbacks_->appends.close(); }
 

@@ -31,6 +31,8 @@ class SqliteStorage : public storage::Storage, private storage::HeadSource {
     bool paces_commits = false;
     /// Whether to keep disk space for deletions (disk_space.hpp).
     bool keeps_reserve = false;
+    /// Whether a failed append takes only the writes to its own keys with it, as in a cluster.
+    bool fails_by_key = false;
     int value_bytes_max = 0;  ///< lowers SQLite's limit for one row, for tests
   };
 

@@ -39,6 +39,14 @@ std::int64_t file_bytes_of(const WriteCall& call) {
   return static_cast<std::int64_t>(content_bytes_of(*append));
 }
 
+bool follows_failed_append(const AppendCall& call) {
+  const Caller& caller = *call.caller;
+  if (!caller.fails_by_key) return call.generation <= caller.failed_generation;
+  return std::ranges::any_of(call.records, [&](const Record& record) {
+    return caller.follows_failure(record.object, call.generation);
+  });
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, Progress& progress,
@@ -207,14 +215,16 @@ void Writer::carry_out(std::vector<WriteCall>& calls) {
 }
 
 void Writer::carry_out(AppendCall& call) {
-  if (call.generation <= call.caller->failed_generation) return;
+  if (call.generation > call.caller->failed_generation && !call.caller->failed_keys.empty())
+    call.caller->failed_keys.clear();
+  if (follows_failed_append(call)) return skip(call);
   if (distrusted_) return fail_appends(call, *distrusted_);
   const std::size_t bytes = bytes_of(call);
   // Small appends need not wait for a large one that came after them.
   if (bytes >= kLargeCommitBytes && open_bytes_ < kLargeCommitBytes) commit_appends();
   const std::size_t content_bytes = content_bytes_of(call);
   const Result<void> fits = make_space(content_bytes);
-  if (call.generation <= call.caller->failed_generation) return;
+  if (follows_failed_append(call)) return skip(call);
   if (!fits.ok()) return fail_appends(call, give_up(fits.error(), bytes));
   if (open_.empty()) open_bytes_ = 0;
   open_.push_back(&call);
@@ -222,6 +232,14 @@ void Writer::carry_out(AppendCall& call) {
   if (Result<void> added = add(call); !added.ok()) return finish_appends(std::move(added));
   // A deletion must not fail with content that follows it.
   if (open_bytes_ >= kCommitBytesMax || (content_bytes == 0 && space_.is_tight())) commit_appends();
+}
+
+void Writer::skip(const AppendCall& call) {
+  // Otherwise the report of the failure covers this append.
+  if (!call.caller->fails_by_key) return;
+  // Outcomes are reported in the order of the calls.
+  commit_appends();
+  fail_appends(call, storage::storage_error("storage: an earlier write to the object has failed"));
 }
 
 Result<void> Writer::make_space(std::size_t bytes) {
@@ -309,12 +327,12 @@ void Writer::finish_appends(Result<void> outcome) {
     const auto known = std::ranges::find(lasts, call->caller, &AppendCall::caller);
     known == lasts.end() ? lasts.push_back(call) : void(*known = call);
   }
-  open_.clear();
+  const std::vector<const AppendCall*> calls = std::exchange(open_, {});
   if (!outcome.ok()) {
     Error error = give_up(outcome.error(), open_bytes_);
     // The transaction may be whole in the write-ahead log, which the next start reads.
     if (distrusted_) error = storage::with_unknown_outcome(error);
-    for (const AppendCall* last : lasts) fail_appends(*last, error);
+    for (const AppendCall* call : calls) fail_appends(*call, error);
     return;
   }
   upkeep_.write_succeeded();
@@ -365,8 +383,15 @@ Result<void> Writer::move_index() {
 }
 
 void Writer::fail_appends(const AppendCall& call, const Error& error) {
-  call.caller->failed_generation = call.generation;
-  call.caller->report([generation = call.generation, error](Callbacks& callbacks) {
+  Caller& caller = *call.caller;
+  if (caller.fails_by_key) {
+    ++caller.failed_generation;
+    for (const Record& record : call.records)
+      caller.failed_keys[record.object] = caller.failed_generation;
+    return caller.report([error](Callbacks& callbacks) { callbacks.appends.oldest_failed(error); });
+  }
+  if (std::exchange(caller.failed_generation, call.generation) == call.generation) return;
+  caller.report([generation = call.generation, error](Callbacks& callbacks) {
     callbacks.appends.failed(generation, error);
   });
 }
@@ -376,7 +401,7 @@ void Writer::carry_out(std::vector<FoldCall> folds) {
   if (folds.empty()) return;
   commit_appends();
   const auto follows_failure = [](const FoldCall& call) {
-    return call.generation <= call.caller->failed_generation;
+    return call.caller->follows_failure(call.object, call.generation);
   };
   Result<void> result;
   if (distrusted_)

@@ -87,6 +87,8 @@ class Writer {
   Result<void> redo_appends();
   Result<void> commit();
   Result<void> move_index();
+  /// Fails an append that follows a failed one.
+  void skip(const AppendCall& call);
   static void fail_appends(const AppendCall& call, const Error& error);
 
   /// How many of an object's fresh rows the open transaction dropped, by object.

@@ -1,5 +1,6 @@
 // The columns of a hub whose small volume has only the reserve for edits left, or nothing.
 import assert from "node:assert/strict";
+import { statSync } from "node:fs";
 import { until } from "../../e2e/providers.mjs";
 import { objectPath } from "../../e2e/rest_client.mjs";
 import { isReady } from "../../e2e/space_support.mjs";
@@ -14,10 +15,18 @@ async function hubOnVolume() {
   return Object.assign(hub, { volume, close: () => close().finally(volume.close) });
 }
 
+const holdsReserve = ({ volume }) => statSync(`${volume.path}/syncline.db.reserve`, { throwIfNoEntry: false })?.size >= MIB / 2;
+
 /** The hub gains space by shortening its log, so this fills the disk until a write has failed. */
 async function fillUp({ hub, ann, url }) {
   for (let attempt = 0; attempt < 10; attempt++) {
     hub.volume.fill();
+    // The hub gives up its reserve while it cleans up after an earlier cell. The filler must not keep that space.
+    if (!holdsReserve(hub)) {
+      hub.volume.vacate();
+      await until(() => holdsReserve(hub), "the reserve");
+      continue;
+    }
     const error = await ann.http("PUT", `${objectPath(`${url}-filler`)}/data/n`, attempt).then(() => null, (rejection) => rejection);
     if (error) return assert.equal(error.reason, "storage");
   }
@@ -27,8 +36,6 @@ async function fillUp({ hub, ann, url }) {
 const ON_VOLUME = {
   hub: hubOnVolume,
   atOnce: 1,
-  // A write fails with a rejected one right before it, such as the history of an earlier cell's idle object.
-  transient: /(^|expected allowed, got )500 storage/,
   before: ({ ann, url }) => ann.http("POST", "/api/v1/objects", { url: `${url}-filler` }),
 };
 const uploads = (row) => /^(POST .*\/files|file (begin|write))/.test(row.name);
