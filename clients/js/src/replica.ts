@@ -12,14 +12,13 @@ import { isUnusedRoom } from "./creation.js";
 import type { Creation } from "./creation.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
-import { HotKeys } from "./hot_keys.js";
+import { Inbox } from "./inbox.js";
 import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
-import { movedMeanwhile, overtakenBy } from "./moves/overtaken.js";
 import { DoublingWarning } from "./peers/doubling_warning.js";
 import { editOf } from "./queue/capture.js";
 import type { Capture } from "./queue/capture.js";
 import { Outbox } from "./queue/outbox.js";
-import { beyond, deletedAlone, deletionOf, hasMore, incarnationOf, takesAway } from "./queue/queue.js";
+import { beyond, deletedAlone, hasMore, incarnationOf, takesAway } from "./queue/queue.js";
 import type { Edit, Queued } from "./queue/queue.js";
 import type { Compactions } from "./recovery/compaction.js";
 import { Notices } from "./recovery/notices.js";
@@ -38,10 +37,8 @@ import { takeIn } from "./storage/intake.js";
 import type { Journal, StoredCopy } from "./storage/journal.js";
 import { successorsOf } from "./successors.js";
 import { creationsIn } from "./tentative/marks.js";
-import { losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
-import { deleteUnits, documentOf, idsOf, tidiesUp, unitsIn, without } from "./updates.js";
-import type { Units } from "./updates.js";
+import { documentOf, idsOf, tidiesUp, without } from "./updates.js";
 import { unitsOfView, viewOf, viewOfDocument } from "./view_mark.js";
 import { Remote } from "./wire.js";
 import type { Wire } from "./wire.js";
@@ -69,6 +66,7 @@ export class Replica {
   readonly selection = new Selection();
 
   private readonly outbox = new Outbox((edit, sequence) => this.transmit(edit, sequence));
+  private readonly inbox: Inbox;
   private readonly notices: Notices;
   private readonly recovery: Recovery;
   private readonly doubling: DoublingWarning | null;
@@ -78,7 +76,6 @@ export class Replica {
   private whole = false;
   /** The stored base, from the last read until the next subscription. */
   private stored: (() => Uint8Array[]) | null = null;
-  private applying = false;
 
   constructor(
     private readonly wire: Wire,
@@ -92,6 +89,7 @@ export class Replica {
     const reported = journal?.reported ?? new ReportedUnits();
     this.notices = new Notices(url, wire.rejected, () => this.recovery.history(), (writes) => reported.admit(writes, this.incarnation));
     this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) => this.post(item, edit));
+    this.inbox = new Inbox(host, this.outbox, this.recovery, this.notices, this.selection, (edit) => this.enqueue(edit));
   }
 
   get pending(): number {
@@ -133,13 +131,13 @@ export class Replica {
     this.creation = creation;
     const { access, schema, durable } = creation;
     this.rights.learn({ owner: this.wire.identity, access, schema, durable, mayWrite: "all" });
-    this.applyQuietly([creation.state]);
+    this.inbox.apply([creation.state]);
     this.journal?.proposed(creation);
   }
 
   /** Continues from the storage. Without `all`, it takes only what other tabs have added to this document. */
   restore(copy: StoredCopy, all: boolean): void {
-    const { host, outbox, pending } = this;
+    const { host, inbox, outbox, pending } = this;
     host.seal();
     if (all) this.stored = copy.confirmed;
     this.compactions.stored = { incarnation: copy.incarnation, maps: copy.maps, crossings: copy.crossings };
@@ -149,13 +147,7 @@ export class Replica {
       this.rights.learn(copy.metadata);
       this.markIncarnation(this.doc, copy.incarnation);
     }
-    const apply = (updates: Uint8Array[], own: boolean): void => {
-      if (!own) return this.applyRemote(updates);
-      // A stored edit may be concurrent with content that this copy shows, which must not pass for masked.
-      this.applyQuietly(updates, this.wire.identity, ({ deleteSet }) => {
-        for (const update of this.selection.view ? updates : []) outbox.noteArrival(update, unitsIn(deleteSet));
-      });
-    };
+    const apply = (updates: Uint8Array[], own: boolean): void => (own ? inbox.applyStored(updates, this.wire.identity) : inbox.applyRemote(updates));
     if (takeIn(copy, { outbox, recovery: this.recovery, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
   }
@@ -270,7 +262,7 @@ export class Replica {
     const creation = this.creation ?? (clocksOf(this.doc).size === 0 ? wanted : null);
     if (!creation?.orOpen) return;
     this.creation = null;
-    this.applyQuietly([creation.state]);
+    this.inbox.apply([creation.state]);
     // It is relayed, since other clients derive the same client ID from the same content.
     const item = this.outbox.add({ update: creation.state, marks: creationsIn(creation.state), relayed: true, viaView: false, restores: false }, this.outbox.items[0], { number: 0 });
     this.journal?.queued(item, this.doc);
@@ -280,7 +272,7 @@ export class Replica {
   private resume(message: MessageOf<"subscribed">, clocks: Map<number, number>, whole: boolean): boolean {
     const { doc, outbox, mayWrite } = this;
     const { confirmed } = this.recovery;
-    outbox.confirm(clocks);
+    outbox.confirm(clocks, doc);
     const deletions = this.mayHaveDeletions(message);
     const first = this.position === null;
     // The document may hold what the hub rejected before a session could rebuild it.
@@ -328,7 +320,7 @@ export class Replica {
 
   /** Whether a transaction must not be sent. A reader may not send the formats that Yjs cleans up by itself. */
   ignores(transaction: Y.Transaction): boolean {
-    return transaction.origin instanceof Remote || (this.applying && !this.mayWrite && tidiesUp(transaction));
+    return transaction.origin instanceof Remote || (this.inbox.applying && !this.mayWrite && tidiesUp(transaction));
   }
 
   captured(update: Uint8Array, capture: Capture): void {
@@ -483,44 +475,8 @@ export class Replica {
       this.rights.foresight.noteAuthor(update, by, this.doc);
       const content = unmarked(update);
       this.journal?.received(content);
-      this.applyRemote([content], by, accepted);
+      this.inbox.applyRemote([content], by, accepted);
     }
-  }
-
-  /** Applies updates that the hub has, and deletes the local replacements that lose to them. */
-  private applyRemote(updates: Uint8Array[], by = "", accepted?: Map<number, number>): void {
-    const { outbox, doc } = this;
-    for (const update of updates) {
-      this.recovery.confirmed.add(update);
-      if (this.selection.view) outbox.noteArrival(update);
-    }
-    const overtaken = overtakenBy(updates, outbox.items, doc, this.recovery.history, accepted);
-    if (overtaken?.writes.length) this.notices.add(movedMeanwhile("writes were", this.url), [], overtaken.writes);
-    let losers: Units[] = [];
-    // In one transaction, so that observers never see an element together with its rival.
-    this.applyQuietly(updates, by, (transaction) => {
-      if (outbox.items.length === 0) return;
-      if (outbox.marks.length > 0) {
-        for (const update of updates) outbox.confirm(Y.parseUpdateMeta(update).to);
-        losers = updates.flatMap((update) => losingReplacements(update, doc, outbox.marks, (client) => HotKeys.of(doc).owns(client)));
-      }
-      deleteUnits(transaction, losers);
-    });
-    if (overtaken?.removals) this.notices.addRemovals(overtaken.removals.returnedIn(doc));
-    if (losers.length > 0) this.enqueue(deletionOf(losers));
-  }
-
-  /** Applies updates without sending them. An observer that throws does not interrupt the caller. */
-  private applyQuietly(updates: Uint8Array[], by = "", then?: (transaction: Y.Transaction) => void): void {
-    if (updates.length === 0) return;
-    this.host.seal();
-    this.applying = true;
-    const body = (transaction: Y.Transaction): void => {
-      for (const update of updates) Y.applyUpdate(this.doc, update);
-      then?.(transaction);
-    };
-    undisturbed(() => Y.transact(this.doc, body, new Remote(by || null), false));
-    this.applying = false;
   }
 
   private markIncarnation(doc: Y.Doc, incarnation: string): void {
@@ -584,7 +540,7 @@ export class Replica {
     this.notices.addUpdate(error, paths, item.update, this.doc);
     const deletes = new Uint8Array([0, ...message.deletes]); // an update without structs
     for (const update of [item.update, deletes]) this.recovery.confirmed.add(update);
-    this.applyQuietly([deletes]);
+    this.inbox.apply([deletes]);
     this.reportRefusals();
     this.host.emit("pending", this.pending);
     this.reportSynced();

@@ -3,7 +3,8 @@
 import * as Y from "yjs";
 import { SynclineError } from "../error.js";
 import { idKey } from "../insertions.js";
-import type { Edit, Queued } from "../queue/queue.js";
+import type { Edit } from "../queue/queue.js";
+import type { QueueIndex } from "../queue/queue_index.js";
 import { origins, writesOf } from "../recovery/writes.js";
 import type { Write } from "../recovery/writes.js";
 import type { History } from "../resume/describe.js";
@@ -25,7 +26,7 @@ const isRecord = (struct: unknown): struct is Y.Item =>
 /** By document and update: the IDs of the records that it writes in. */
 const known = new WeakMap<Y.Doc, WeakMap<Uint8Array, Y.ID[]>>();
 
-function recordsAround(update: Uint8Array, doc: Y.Doc): Y.ID[] {
+export function recordsAround(update: Uint8Array, doc: Y.Doc): Y.ID[] {
   const surroundings = known.get(doc) ?? known.set(doc, new WeakMap()).get(doc)!;
   if (!surroundings.has(update)) {
     const { structs, ds } = Y.decodeUpdate(update);
@@ -81,11 +82,12 @@ export function hasReached({ update }: Edit, clocks: Map<number, number>): boole
 }
 
 /**
- * The writes of `queue` inside the records that `updates`, which `doc` lacks, remove, and the removals that both make.
+ * The queued writes inside the records that `updates`, which the document lacks, remove, and the removals that both make.
  * `accepted` has the hub's clocks at a catch-up. Otherwise only possible moves count:
  * more would fill the rejected edits of a game that removes its entities.
  */
-export function overtakenBy(updates: Uint8Array[], queue: readonly Queued[], doc: Y.Doc, history: () => History, accepted?: Map<number, number>): { writes: Write[]; removals: ContestedRemovals | null } | null {
+export function overtakenBy(updates: Uint8Array[], index: QueueIndex, history: () => History, accepted?: Map<number, number>): { writes: Write[]; removals: ContestedRemovals | null } | null {
+  const { items: queue, doc } = index;
   if (queue.length === 0) return null;
   const removing = updates.map((update) => Y.decodeUpdate(update)).filter(({ structs }) => accepted || structs.length > 0);
   const deleted = removing.flatMap(({ ds }) => unitsIn(ds));
@@ -94,7 +96,7 @@ export function overtakenBy(updates: Uint8Array[], queue: readonly Queued[], doc
   // Clients that overwrite one plain element while online must not pay for a comparison.
   const isType = (struct: unknown): boolean => struct instanceof Y.Item && struct.content instanceof Y.ContentType;
   const mayContest = removed.some(isRemovedElement) && (accepted || removing.some(({ structs }) => structs.some(isType)));
-  if (records.size === 0 && !mayContest) return null;
+  if (!mayContest && ![...records].some((record) => index.writesIn(record))) return null;
   const unsent = accepted ? queue.filter((edit) => !hasReached(edit, accepted)) : queue;
   const applied = mayContest ? unsent.filter(({ unapplied }) => !unapplied) : [];
   const contested = inside(removedElements(applied, doc), deletionsFrom(deleted));

@@ -1,16 +1,13 @@
 // The local updates that the hub has not acknowledged, and their numbers on the current channel.
 import * as Y from "yjs";
-import type { Move } from "../moves/move_log.js";
-import { isReapplied, successorsOf } from "../successors.js";
-import type { Mark } from "../tentative/marks.js";
-import { bringsRival } from "../tentative/rivals.js";
-import { contains, documentOf, idsOf, pieces, rangeOf } from "../updates.js";
+import { documentOf, pieces, rangeOf } from "../updates.js";
 import type { Units } from "../updates.js";
 import { viewOfUpdate, withoutView } from "../view_mark.js";
 import type { Views } from "../view_mark.js";
 import { batchOf, divide, runsOf } from "./batch.js";
 import { beyond, hasMore, incarnationOf, lacking, queued } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
+import { QueueIndex } from "./queue_index.js";
 
 /** Unsent updates are merged up to this size, far below the limit of a message. */
 const MERGE_BYTES = 1024 * 1024;
@@ -27,17 +24,11 @@ const NEVER_ACKNOWLEDGED = Infinity;
 /** What an item may begin with, besides its edit. */
 type ItemState = Partial<Pick<Queued, "number" | "fixed" | "unapplied" | "incarnation" | "inOtherView">>;
 
-/** At a catch-up, a mere removal counts too: only a rebuild reports the writes before the move. */
-function takesSource(update: Uint8Array, moves: Move[], isCatchUp: boolean): boolean {
-  if (moves.length === 0) return false;
-  const [ids, { ds }] = [idsOf(update), Y.decodeUpdate(update)];
-  return (isCatchUp || ids.length > 0) && moves.some(({ from, to }) => Y.isDeleted(ds, from) && !contains(ids, to));
-}
-
 export class Outbox {
   /** The number of the last update that was added. */
   last = 0;
   private queue: Queued[] = [];
+  private index: QueueIndex | null = null;
   private sequence = 0;
   /** The bytes that were queued offline since the last merge, and those that it left. */
   private backlog = { added: 0, merged: 0 };
@@ -62,9 +53,11 @@ export class Outbox {
     return this.queue.slice(first);
   }
 
-  /** The tentative units of the queue. */
-  get marks(): Mark[] {
-    return this.queue.flatMap(({ marks }) => marks);
+  /** The index of the queue, which `doc` has applied. */
+  indexIn(doc: Y.Doc): QueueIndex {
+    const { index, queue } = this;
+    // Only `add` changes the array in place.
+    return index?.doc === doc && index.items === queue && index.size === queue.length ? index : (this.index = new QueueIndex(queue, doc));
   }
 
   /**
@@ -73,20 +66,13 @@ export class Outbox {
    * the original of a reapplied edit. Or it moves the source of a queued move, which would be there twice.
    */
   collides(update: Uint8Array, doc: Y.Doc, isCatchUp = false): boolean {
-    if (this.queue.length === 0) return false;
-    const { marks } = this;
-    if (marks.length > 0 && bringsRival(update, doc, marks)) return true;
-    if (takesSource(update, this.queue.flatMap(({ declared }) => declared?.moves ?? []), isCatchUp)) return true;
-    if (!this.queue.some(({ keys, relayed }) => relayed || keys.length > 0)) return false;
-    const grown = idsOf(update).filter(({ client, to }) => to > Y.getState(doc.store, client));
-    const copies = new Set(grown.flatMap(({ client }) => successorsOf(client, (each) => doc.store.clients.has(each))));
-    if (copies.size > 0 && this.queue.some((item) => idsOf(item.update).some(({ client }) => copies.has(client)))) return true;
-    const fresh = new Set(grown.map(({ client }) => client).filter((client) => !doc.store.clients.has(client)));
-    return fresh.size > 0 && this.queue.some((item) => isReapplied(item.update, (client) => fresh.has(client)));
+    return this.queue.length > 0 && this.indexIn(doc).collides(update, isCatchUp);
   }
 
   /** Drops the marks of the units below `clocks`, which the hub has accepted. */
-  confirm(clocks: Map<number, number>): void {
+  confirm(clocks: Map<number, number>, doc: Y.Doc): void {
+    if (!this.indexIn(doc).hasTentativeBelow(clocks)) return;
+    this.index = null;
     for (const item of this.queue) {
       if (item.declared?.moves.some(({ to }) => to.clock < (clocks.get(to.client) ?? 0))) item.declared = undefined;
       if (item.marks.length > 0) item.marks = item.marks.filter(({ client, clock, len }) => clock + len > (clocks.get(client) ?? 0));
@@ -103,6 +89,7 @@ export class Outbox {
 
   replace(items: Queued[]): void {
     this.queue = items;
+    this.index = null; // it must not keep a replaced document alive
   }
 
   /** Replaces the provisional edits that match by their originals, which the document lacks. Returns the past edits that it has put before them. */
@@ -128,6 +115,7 @@ export class Outbox {
 
   /** Removes from the resent states what only holds in the view that they were taken from. */
   leaveOtherViews({ before, now }: Views): void {
+    this.index = null;
     for (const item of this.queue.filter(({ relayed }) => relayed)) {
       if (![now, ""].includes(viewOfUpdate(item.update) || before)) item.update = withoutView(item.update);
     }

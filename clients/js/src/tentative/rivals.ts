@@ -2,7 +2,7 @@
 import * as Y from "yjs";
 import { hasContent, idKey, insertionsOf, placeKey, placeOf } from "../insertions.js";
 import type { Insertion, Place } from "../insertions.js";
-import { deletionsFrom, firstEndingAfter, itemAt, structsIn } from "../updates.js";
+import { deletionsFrom, firstEndingAfter, inside, itemAt, structsIn, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import type { Mark } from "./marks.js";
 
@@ -17,21 +17,71 @@ export function memberOf(parent: Y.AbstractType<unknown>, key: string): unknown 
   return item && !item.deleted ? item.content.getContent().at(-1) : undefined;
 }
 
-/** Whether `update`, which `doc` has not applied, brings a rival of a creation among `marks`. */
-export function bringsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boolean {
-  const created = new Map<string, Y.Item>();
-  const slot = (place: Place, { origin }: Y.Item): string => placeKey(place) + (place.key === null && origin ? idKey(origin) : "");
-  for (const mark of marks) {
-    const item = mark.kind === "creation" ? itemAt(doc, mark) : null;
-    if (item && (!item.deleted || item.parentSub !== null)) created.set(slot(placeOf(item), item), item);
+/** Equal for a creation and its rival. */
+const slotOf = (place: Place, { origin }: Y.Item): string => placeKey(place) + (place.key === null && origin ? idKey(origin) : "");
+
+/** Finds the rivals of the marked units of one document. An update that has none costs no pass over the marks. */
+export class Rivals {
+  /** By slot, newest first. */
+  private readonly creations = new Map<string, Mark[]>();
+  /** The units that marked list elements follow. A rival deletes one of them. */
+  private readonly origins: Deletions;
+
+  constructor(
+    private readonly doc: Y.Doc,
+    private readonly marks: Mark[],
+  ) {
+    const origins: Units[] = [];
+    for (const mark of marks) {
+      for (const item of structsIn(doc, mark)) {
+        if (!(item instanceof Y.Item)) continue;
+        const origin = item.id.clock < mark.clock ? Y.createID(mark.client, mark.clock - 1) : item.origin;
+        if (origin && item.parentSub === null) origins.push({ client: origin.client, clock: origin.clock, len: 1 });
+        if (mark.kind !== "creation") continue;
+        const slot = slotOf(placeOf(item), item);
+        (this.creations.get(slot) ?? this.creations.set(slot, []).get(slot)!).unshift(mark);
+      }
+    }
+    this.origins = deletionsFrom(origins);
   }
-  // The tombstone of a creation could delete the rival too, and no longer has a kind.
-  const isRival = (type: unknown, item?: Y.Item): boolean => !!item && (item.deleted || sameKind(type, item.content.getContent()[0]));
-  if (created.size === 0) return false;
-  if (newContainers(update, doc).some(({ place, type }) => isRival(type, created.get(slot(place, place.struct))))) return true;
-  // Yjs may also let a rival win that has been removed.
-  const { ds } = Y.decodeUpdate(update);
-  return insertionsOf(update, doc).some((place) => place.key !== null && isNew(place.struct, doc) && (!hasContent(place) || Y.isDeleted(ds, place.struct.id)) && created.get(placeKey(place))?.deleted === false);
+
+  get isEmpty(): boolean {
+    return this.marks.length === 0;
+  }
+
+  /** Whether `update`, which the document has not applied, brings the rival of a creation. */
+  meetCreationIn(update: Uint8Array): boolean {
+    const { doc, creations } = this;
+    let deleted: Deletions | undefined;
+    return creations.size > 0 && insertionsOf(update, doc).some((place) => {
+      const { struct, key } = place;
+      const ours = creations.get(slotOf(place, struct))?.map((mark) => itemAt(doc, mark)).find((item) => item && (!item.deleted || key !== null));
+      if (!ours || !isNew(struct, doc)) return false;
+      // Yjs may also let a rival win that has been removed.
+      if (!hasContent(place) || Y.isDeleted((deleted ??= Y.decodeUpdate(update).ds), struct.id)) return key !== null && !ours.deleted;
+      // The tombstone of a creation could delete the rival too, and no longer has a kind.
+      return struct.content instanceof Y.ContentType && (ours.deleted || sameKind(struct.content.type, ours.content.getContent()[0]));
+    });
+  }
+
+  /** The replacements that lose to a rival in `update`, which the document has just applied. */
+  losersTo(update: Uint8Array, isOurs: (client: number) => boolean): Units[] {
+    const { doc, marks, origins } = this;
+    const theirs = origins.clients.size > 0 && Y.decodeUpdate(update).ds;
+    if (!theirs || inside(unitsIn(theirs), origins).length === 0) return [];
+    const marked = deletionsFrom(marks);
+    const losers: Units[] = [];
+    for (const mark of marks) {
+      for (const item of structsIn(doc, mark)) {
+        // A live item has no deleted unit, so only its first one can be a replacement.
+        if (!(item instanceof Y.Item) || item.deleted || item.parentSub !== null || item.id.clock < mark.clock) continue;
+        const old = replacedBy(doc, item.origin, (id) => startOfRange(marked, id));
+        if (!old || !Y.isDeleted(theirs, old)) continue;
+        if (liveInPlace(doc, old, item.rightOrigin).some(({ id: { client } }) => !marked.clients.has(client) && !isOurs(client))) losers.push({ ...item.id, len: 1 });
+      }
+    }
+    return losers;
+  }
 }
 
 /** Whether a creation in `update` could lose to a value of `doc` that its author had not seen, and that has been removed. */
@@ -65,24 +115,6 @@ export function meetsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boole
     if (!created.has(idKey(id)) || key === null || !holder) return false;
     return sameKind(type, memberOf(holder, key)) && !Y.isDeleted(ds, holder._map.get(key)!.id);
   });
-}
-
-/** The replacements among `marks` that lose to a rival in `update`, which `doc` has just applied. */
-export function losingReplacements(update: Uint8Array, doc: Y.Doc, marks: Mark[], isOurs: (client: number) => boolean): Units[] {
-  const marked = deletionsFrom(marks);
-  const { clients } = marked;
-  let theirs: Deletions | undefined;
-  const losers: Units[] = [];
-  for (const mark of marks) {
-    for (const item of structsIn(doc, mark)) {
-      // A live item has no deleted unit, so only its first one can be a replacement.
-      if (!(item instanceof Y.Item) || item.deleted || item.parentSub !== null || item.id.clock < mark.clock) continue;
-      const old = replacedBy(doc, item.origin, (id) => startOfRange(marked, id));
-      if (!old || !Y.isDeleted((theirs ??= Y.decodeUpdate(update).ds), old)) continue;
-      if (liveInPlace(doc, old, item.rightOrigin).some(({ id: { client } }) => !clients.has(client) && !isOurs(client))) losers.push({ ...item.id, len: 1 });
-    }
-  }
-  return losers;
 }
 
 /**
