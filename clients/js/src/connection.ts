@@ -35,7 +35,8 @@ export interface ConnectionOptions {
   url: string;
   identity: string;
   token: string | (() => string | Promise<string>);
-  WebSocket: WebSocketConstructor;
+  /** The class, or why no connection can be made in this environment. */
+  WebSocket: WebSocketConstructor | string;
 }
 
 /** Milliseconds. The pause before attempt n is drawn from half to all of first * 2^n. */
@@ -198,7 +199,14 @@ export class Connection {
     return this.current === "connected" && this.socket?.readyState === OPEN;
   }
 
+  /** Ends a back-off. If this attempt fails, or one that is under way, the pauses begin small again. */
+  private readonly networkReturned = (): void => {
+    this.attempts = 0;
+    if (this.planned !== 0) this.open();
+  };
+
   private connect(): void {
+    globalThis.addEventListener?.("online", this.networkReturned);
     this.plan(HELLO_TIMEOUT, () => this.lost("the hub did not answer in time"));
     this.enter("connecting", null);
     if (this.current !== "connecting") return; // whoever heard it closed the connection
@@ -206,9 +214,11 @@ export class Connection {
   }
 
   private dial(url: string): void {
+    const { WebSocket } = this.options;
+    if (typeof WebSocket === "string") return this.refuse(new SynclineError(400, "malformed", WebSocket));
     let socket: WebSocketLike;
     try {
-      socket = new this.options.WebSocket(url, SUBPROTOCOL);
+      socket = new WebSocket(url, SUBPROTOCOL);
     } catch (error) {
       this.refuse(new SynclineError(400, "malformed", String(error)));
       return;
@@ -387,6 +397,8 @@ export class Connection {
   private enter(state: ConnectionState, error: SynclineError | null): void {
     if (this.current === "closed") return;
     if (state === "closed") this.planned = 0;
+    const isFinal = state === "closed" || (state === "refused" && this.planned === 0);
+    if (isFinal) globalThis.removeEventListener?.("online", this.networkReturned);
     this.current = state;
     this.handlers.state(state, error);
   }
