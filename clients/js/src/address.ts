@@ -3,6 +3,7 @@
 //
 // Canonical: scheme and authority in lower case; in the path every byte but the unreserved
 // characters (A-Z a-z 0-9 - . _ ~) and "/" percent-encoded in upper case.
+import { encodeUtf8 } from "lib0/string";
 import { SynclineError } from "./error.js";
 
 /** Bytes of a canonical URL, at most. */
@@ -24,7 +25,7 @@ export function objectUrl(text: string): string {
 function roomUrl(name: string): string {
   const wrong = (why: string): SynclineError => malformed(name, "room name", why, `1 to ${ROOM_NAME_BYTES_MAX} bytes of UTF-8`);
   if (name === "") throw wrong("it is empty");
-  if (new TextEncoder().encode(name).length > ROOM_NAME_BYTES_MAX) throw wrong("it is too long");
+  if (encodeUtf8(name).length > ROOM_NAME_BYTES_MAX) throw wrong("it is too long");
   try {
     return `yjs://local/${encodePath(name)}`;
   } catch {

@@ -1,4 +1,5 @@
 // The files of objects: uploads and downloads, part by part over the syncer's connection, and links.
+import { encodeUtf8 } from "lib0/string";
 import { isPeerUrl } from "./address.js";
 import type { Message, MessageOf } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
@@ -108,7 +109,7 @@ class Direction {
 /** A syncer's calls for files. */
 export class Files {
   /** The calls in progress. */
-  private readonly calls = new Set<AbortController>();
+  private readonly calls = new Map<AbortController, FileOwner>();
   private readonly uploads = new Direction(UPLOADS_AT_ONCE);
   private readonly downloads = new Direction(DOWNLOADS_AT_ONCE);
   /** False once the hub has ignored the content of a `begin`, as those of earlier versions do. */
@@ -122,10 +123,14 @@ export class Files {
     readonly onConnected: (listener: () => void) => () => void,
   ) {}
 
+  isRunning(object: FileOwner): boolean {
+    return [...this.calls.values()].includes(object);
+  }
+
   /** Fails all calls in progress. */
   disconnected(error: SynclineError): void {
     this.beginsWithContent = true;
-    for (const call of [...this.calls]) call.abort(error.code === 503 ? offline(error.message) : error);
+    for (const call of [...this.calls.keys()]) call.abort(error.code === 503 ? offline(error.message) : error);
   }
 
   async upload(object: FileOwner, data: Blob | BufferSource, options: UploadOptions): Promise<FileReference> {
@@ -182,7 +187,7 @@ export class Files {
     const { name = "", ...rest } = options;
     refuseUnknown(rest);
     if (typeof name !== "string") throw new SynclineError(400, "malformed", 'invalid option "name": expected a string');
-    const fields = { file: idOf(reference), bytes: new TextEncoder().encode(name) };
+    const fields = { file: idOf(reference), bytes: encodeUtf8(name) };
     const link = valueOf<{ url: string; valid_ms: number }>(await this.call(object, undefined, (ask) => ask("link", fields)));
     // This keeps a proxy's path prefix, and drops the query, which may hold a token.
     const { protocol, host, pathname } = new URL(this.hubUrl);
@@ -217,7 +222,7 @@ export class Files {
       return this.send(object.url, op, fields);
     };
     signal?.addEventListener("abort", cancel);
-    this.calls.add(call);
+    this.calls.set(call, object);
     try {
       const stopped = new Promise<never>((_, reject) => stop.addEventListener("abort", () => reject(stop.reason as Error)));
       return await Promise.race([stopped, this.confirmed(object, stop).then(() => work(ask, stop, commit))]);

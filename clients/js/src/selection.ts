@@ -1,7 +1,8 @@
 // The paths that a copy subscribes to.
+import { encodeUtf8 } from "lib0/string";
 import { SynclineError } from "./error.js";
 
-const PATHS_MAX = 1000;
+export const PATHS_MAX = 1000;
 const PATH_BYTES_MAX = 1024;
 const STEPS_MAX = 63;
 
@@ -38,7 +39,7 @@ export function selectionOf(only: unknown): string[] | null {
   if (only === null) return null;
   if (!Array.isArray(only) || only.length > PATHS_MAX) throw invalid(`expected a list of at most ${PATHS_MAX} paths`);
   for (const path of only as unknown[]) {
-    if (typeof path !== "string" || new TextEncoder().encode(path).length > PATH_BYTES_MAX) throw invalid(`expected paths of at most ${PATH_BYTES_MAX} bytes`);
+    if (typeof path !== "string" || encodeUtf8(path).length > PATH_BYTES_MAX) throw invalid(`expected paths of at most ${PATH_BYTES_MAX} bytes`);
     const problem = problemOf(path.startsWith("/") ? path : path.replace(/^.*?:(?=\/|$)/s, ""));
     if (problem) throw invalid(`"${path}" ${problem}`);
   }

@@ -95,6 +95,10 @@ export type SyncerEvents = {
   throttled: SynclineError;
 };
 
+// commonjs/format.cts reads this, so that `require` does not load a second client.
+Reflect.set(globalThis, Symbol.for("syncline.Doc"), Y.Doc);
+
+const NO_WEBSOCKET = 'no global WebSocket: pass the option "WebSocket", for example from the package ws';
 const REPEATABLE: RequestOptions = { repeatable: true };
 /** The most entries that the hub returns in one answer. */
 const LIST_PAGE = 1000;
@@ -108,29 +112,31 @@ const CONNECT_WAIT = 3000;
  */
 export class Syncer extends Emitter<SyncerEvents> {
   private readonly link: Connection;
-  private readonly requests: Requests;
+  /** @internal */
+  readonly requests: Requests;
   private readonly userStorage: UserStorage | null;
   private readonly store: Store | null;
   private readonly wire: Wire;
-  private readonly subscriptions: Subscriptions;
+  /** @internal */
+  readonly subscriptions: Subscriptions;
   private readonly lists: LiveLists;
   /** Resolves when the storage has been searched for unsent and rejected edits. */
   private readonly resumed: Promise<void>;
   private identityNow: string;
 
-  /** Throws 400 for an invalid or unknown option. */
+  /**
+   * Throws 400 for an invalid or unknown option. Without a WebSocket class or with an unavailable storage,
+   * as in server rendering, the state is "refused" and each request fails with 400.
+   */
   constructor(options: SyncerOptions) {
     super();
     const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, ...others } = options ?? {};
     const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, ...rest } = others;
     refuseUnknown(rest);
     const hub = endpoint(url);
-    if (!WebSocket) {
-      throw new SynclineError(400, "malformed", 'no global WebSocket: pass the option "WebSocket", for example from the package ws');
-    }
     this.identityNow = identity && identityUrl(identity);
     this.link = new Connection(
-      { url: hub, identity: this.identityNow, token, WebSocket },
+      { url: hub, identity: this.identityNow, token, WebSocket: storage?.unavailable ?? WebSocket ?? NO_WEBSOCKET },
       {
         state: (state, error) => this.stateChanged(state, error),
         welcome: (welcome) => this.welcomed(welcome),
@@ -139,7 +145,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     );
     const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
     this.requests = new Requests(this.link, timeout);
-    this.userStorage = storage === undefined ? null : this.partOf(storage, hub, token);
+    this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(storage, hub, token);
     this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
     const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
     this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);

@@ -2,6 +2,7 @@
 import type { EditOp, JsonInput } from "./codec.js";
 import type { DataObject } from "./data_object.js";
 import { SynclineError, refuseUnknown } from "./error.js";
+import { toPlain } from "./json.js";
 import { after, atMost } from "./requests.js";
 import type { Wire } from "./wire.js";
 
@@ -31,6 +32,10 @@ export class ValueUpdates {
     private readonly wire: Wire,
   ) {}
 
+  get isRunning(): boolean {
+    return this.queues.size > 0;
+  }
+
   async update<V>(pointer: string, change: UpdateFunction<V>, { deadline = 20_000, ...rest }: UpdateOptions): Promise<V> {
     refuseUnknown(rest);
     if (typeof change !== "function" || !(deadline >= 0)) throw new SynclineError(400, "malformed", "update() takes a pointer, a function, and a deadline of 0 ms or more");
@@ -56,7 +61,7 @@ export class ValueUpdates {
     for (let limit = PAUSE_FIRST; ; limit = Math.min(2 * limit, PAUSE_MOST)) {
       const [before] = await this.whileOnline(this.edit([{ op: "get", pointer }]));
       // The function may change its argument.
-      const changed = change(structuredClone(before) as V);
+      const changed = change(toPlain(before, pointer, true) as V);
       const next = changed instanceof Promise ? await this.inTime(changed, pointer, until) : changed;
       if (Number.isNaN(next)) throw new SynclineError(400, "malformed", `the update of ${pointer} gave NaN; its function gets undefined for a missing value`);
       const write: EditOp[] = next === undefined ? [] : [{ op: "set", pointer, value: next as JsonInput }];

@@ -1,5 +1,6 @@
 // Containers whose ID is derived from their place, so that peers without a common order create the
 // same one. docs/internals/decisions/0106-derived-containers.md has the rules.
+import { encodeUtf8 } from "lib0/string";
 import * as Y from "yjs";
 import { memberOf } from "../tentative/rivals.js";
 
@@ -21,7 +22,7 @@ export function derivedClientId(map: Type, key: string, container: Type): number
   const parent = map._item ? hashedForm(map._item.id) : `/${Y.findRootTypeKey(map)}`;
   const place = [KINDS.get(container.constructor), firstCharacters(map, key, container).length, hashedForm(map._map.get(key)?.lastId), parent, key];
   // FNV-1a
-  return new TextEncoder().encode(place.join("\n")).reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 0x811c9dc5) >>> 0;
+  return encodeUtf8(place.join("\n")).reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 0x811c9dc5) >>> 0;
 }
 
 /** For a rebase: if `struct` is a derived container, and its place is as its writer saw it, creates it there under the same ID. */
