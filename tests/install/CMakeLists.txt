@@ -5,7 +5,9 @@ function(syncline_install_test name)
   set_tests_properties(install.${name} PROPERTIES LABELS install FIXTURES_REQUIRED client_js ${ARGN})
 endfunction()
 
+syncline_install_test(client_loading TIMEOUT 600)
+syncline_install_test(client_size TIMEOUT 300)
 syncline_install_test(configure TIMEOUT 300)
 syncline_install_test(docs TIMEOUT 300)
 syncline_install_test(packages TIMEOUT 900)
-# git.mjs compiles the whole library again, so `make soak` runs it.
+# git.mjs compiles the whole library again, and client_jest.mjs installs Jest, so `make soak` runs them.

@@ -5,7 +5,7 @@ import type { Awareness } from "y-protocols/awareness";
 import * as Y from "yjs";
 import { Swaps } from "./assign/swaps.js";
 import { isPeerUrl } from "./address.js";
-import { changesOf } from "./changes.js";
+import { changesOf, shortenPathSearches } from "./changes.js";
 import type { Cause } from "./changes.js";
 import type { Json, Message } from "./codec.js";
 import { difference } from "./difference.js";
@@ -108,6 +108,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       hasHub: !isPeerUrl(this.url),
       reporting: () => this.reporting,
       requireWriter: () => this.requireWriter(),
+      object: this,
       write: (change, commit, checked) => this.write(change, commit, checked),
       writeQuietly: (type, change) => {
         this.requireWriter();
@@ -326,7 +327,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   private check(transaction: Y.Transaction, mayThrow?: (draft: Draft) => boolean): void {
     const denial = !this.replica.rebuilding && this.replica.rights.veto(transaction, mayThrow);
     if (!denial) return;
-    if (this.viewed === transaction) this.tree!.takenBack();
+    this.tree?.takenBack(transaction);
     throw denial;
   }
 
@@ -335,7 +336,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     const draft = new Draft(transaction);
     if (!draft.reversible) return;
     draft.takeBack();
-    if (this.viewed === transaction) this.tree!.takenBack();
+    this.tree?.takenBack(transaction);
   }
 
   private received(message: Message): void {
@@ -360,7 +361,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.adopt(doc, presence);
     this.tree?.reload(doc, translate);
     this.onReplaced?.(cause === "recreated" ? null : succession());
-    const changes = difference(before, this.data, cause);
+    const changes = this.reporting ? difference(before, this.data, cause) : [];
     this.emit("rebuilt", doc);
     // After the event, so that the listeners of the new awareness are notified.
     if (!this.over) undisturbed(() => applyAwarenessUpdate(this.presence, others, "remote"));
@@ -380,7 +381,8 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
           clients,
           wholes: transaction ? undefined : this.tree!.edits.take(),
           knowsMoves: !transaction || transaction === this.viewed,
-          isUndo: transaction && transaction.origin instanceof Y.UndoManager,
+          // `instanceof Y.UndoManager` would add that class to every bundle.
+          isUndo: transaction && Array.isArray(transaction.origin?.undoStack) && transaction.origin.trackedOrigins instanceof Set,
           restored: transaction && restorations.get(transaction),
         }),
     });
@@ -393,6 +395,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
 
   private reportChanges(): void {
     const { document, url, wire } = this;
+    document.on("beforeObserverCalls", shortenPathSearches);
     this.data.observeDeep((events, { origin }) => {
       if (document !== this.document) return;
       const local = !(origin instanceof Remote);
