@@ -1,0 +1,33 @@
+// The entry of the part that runs beside the client, in Node or in a page.
+import { closeAll } from "./clients.js";
+import { alternate, host, printRow } from "./host.js";
+import type { Options } from "./host.js";
+import { jobsFor } from "./jobs.js";
+import { runTable } from "./table.js";
+
+const median = (values: number[]): number => values.sort((a, b) => a - b)[values.length >> 1];
+const ms = (time: number): string => `${Math.round(time).toLocaleString("en")} ms`;
+
+async function runJobs(pattern: RegExp, options: Options): Promise<void> {
+  const all = jobsFor(options);
+  const jobs = Object.entries(all).filter(([name]) => pattern.test(name));
+  if (jobs.length === 0) throw new Error(`no job matches ${pattern}: the jobs are ${Object.keys(all).join(", ")}`);
+  await printRow(["Job", "Time", "Compared with", "Cost", "Target", ...(options.isBrowser ? ["Longest task"] : [])]);
+  await host.print(`|---|--:|---|--:|--:|${options.isBrowser ? "--:|" : ""}`);
+  for (const [, { title, against, target, sides }] of jobs) {
+    const prepared = await sides();
+    await host.collectGarbage();
+    const [ours, other] = await alternate(options.rounds, prepared);
+    await closeAll();
+    const cost = median(ours.map(({ time }, round) => time / other[round].time));
+    const longest = options.isBrowser ? [ms(median(ours.map(({ longestTask }) => longestTask!)))] : [];
+    const verdict = target === undefined ? "" : cost <= target ? `${target}×` : `**${target}× MISS**`;
+    await printRow([title, ms(median(ours.map(({ time }) => time))), against, `${cost.toFixed(cost < 1 ? 2 : 1)}×`, verdict, ...longest]);
+  }
+  await host.print("");
+}
+
+export async function main(options: Options): Promise<void> {
+  if (options.jobs !== undefined) await runJobs(new RegExp(options.jobs), options);
+  if (options.cells !== undefined) await runTable(new RegExp(options.cells), options);
+}

@@ -1,0 +1,79 @@
+// Bundles the benchmark with a client, and runs it in Node or Chromium against a new hub.
+import "fake-indexeddb/auto";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { resolve } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { build } from "esbuild";
+import { WebSocket } from "ws";
+import { withHub } from "../local_hub.mjs";
+import { runInChromium } from "./chromium.js";
+import type { Host, Options } from "./host.js";
+
+const { values: given } = parseArgs({
+  options: {
+    jobs: { type: "string" },
+    cells: { type: "string" },
+    rounds: { type: "string", default: "5" },
+    records: { type: "string", default: "20000" },
+    browser: { type: "boolean", default: false },
+    client: { type: "string", default: "clients/js" },
+    syncline: { type: "string", default: "build/release/syncline" },
+  },
+});
+const [rounds, records] = [Number(given.rounds), Number(given.records)];
+if (!Number.isInteger(rounds) || rounds < 1) throw new Error(`invalid --rounds "${given.rounds}": expected a positive integer`);
+if (!(records > 0) || records % 1000 !== 0) throw new Error(`invalid --records "${given.records}": expected a multiple of 1000`);
+
+/** The frameworks are their production builds for browsers. React has the version of the client's tests. */
+async function bundle(): Promise<string> {
+  const ofTests = createRequire(resolve("clients/js/package.json")).resolve;
+  const { outputFiles } = await build({
+    entryPoints: ["bench/client/main.ts"],
+    bundle: true,
+    write: false,
+    format: "esm",
+    platform: "browser",
+    conditions: ["production"],
+    define: { "process.env.NODE_ENV": '"production"' },
+    alias: { "@syncline/client": resolve(given.client, "dist"), react: ofTests("react"), "react-test-renderer": ofTests("react-test-renderer") },
+    nodePaths: [resolve("node_modules")],
+  });
+  return outputFiles[0].text;
+}
+
+/** The CPU time of this thread in milliseconds. V8's other threads compile at random moments, and block no page. */
+function threadTime(): number {
+  process.cpuUsage(); // makes Linux account for the running time slice
+  return Number.parseInt(readFileSync("/proc/thread-self/schedstat", "utf8")) / 1e6;
+}
+
+async function runInNode(code: string, options: Options, print: Host["print"]): Promise<void> {
+  let start = 0;
+  const host: Host = {
+    print,
+    nextTurn,
+    collectGarbage: async () => gc!(),
+    start: async () => void (start = threadTime()),
+    stop: async () => ({ time: threadTime() - start }),
+  };
+  Object.assign(globalThis, { host, WebSocket });
+  const file = new URL("main.js", import.meta.url);
+  writeFileSync(file, code);
+  await ((await import(file.href)) as typeof import("./main.js")).main(options);
+}
+
+const lines: string[] = [];
+function print(line: string): void {
+  lines.push(line);
+  console.log(line);
+}
+
+const code = await bundle();
+const selection = given.jobs === undefined && given.cells === undefined ? { jobs: "", cells: given.browser ? undefined : "" } : { jobs: given.jobs, cells: given.cells };
+await withHub(given.syncline, (address: string) => (given.browser ? runInChromium : runInNode)(code, { ...selection, hub: `ws://${address}`, rounds, records, isBrowser: given.browser }, print));
+mkdirSync("build/bench", { recursive: true });
+writeFileSync(`build/bench/client${given.browser ? "-browser" : ""}.md`, lines.join("\n"));
+// y-websocket leaves its BroadcastChannels open.
+process.exit();
