@@ -1,9 +1,11 @@
 // The Storage for browsers: one IndexedDB database, which the tabs of an origin may share.
-import { SynclineError } from "../error.js";
-import { acquireLease } from "./lease.js";
-import type { LeaseUpdate } from "./lease.js";
+import { SynclineError, undisturbed } from "../error.js";
+import { Leases } from "./lease.js";
+import type { Lease } from "./lease.js";
 import { Rescued } from "./rescue.js";
 import type { RecordChange, Storage } from "./storage.js";
+
+type RecordName = Pick<RecordChange, "url" | "key">;
 
 const RECORDS = "records";
 
@@ -12,22 +14,23 @@ const LOCK_WAIT_MAX = 15_000;
 
 /**
  * Returns a storage in the IndexedDB database `name`. Each identity and hub has its own part of it.
- * Throws 400 where there is no IndexedDB.
+ * Where there is no IndexedDB, as in server rendering, its syncer never connects and fails each request with 400.
  */
 export function indexedDbStorage(name = "syncline"): Storage {
-  if (!globalThis.indexedDB) {
-    throw new SynclineError(400, "malformed", 'IndexedDB is not available: in Node, use fileStorage() from "@syncline/client/file-storage"');
-  }
   return new IndexedDbStorage(name);
 }
 
 class IndexedDbStorage implements Storage {
+  readonly unavailable = globalThis.indexedDB ? undefined : 'IndexedDB is not available: in Node, use fileStorage() from "@syncline/client/file-storage"';
   private database: Promise<IDBDatabase> | null = null;
   private opened: IDBDatabase | null = null;
   /** Whether the browser has ended the last connection. The database may be another one since. */
   private isLost = false;
-  private sender: BroadcastChannel | null = null;
+  /** Reaches the other tabs. A channel does not receive its own messages. */
+  private broadcast: BroadcastChannel | null = null;
+  private readonly listeners = new Set<(records: RecordName[]) => void>();
   private readonly rescued: Rescued;
+  private readonly leases = new Leases((change) => this.updateLeases(change));
   private recovering: Promise<void> | null = null;
 
   constructor(private readonly name: string) {
@@ -39,12 +42,15 @@ class IndexedDbStorage implements Storage {
     return (await result((await this.records("readonly")).getAllKeys())).filter(Array.isArray) as [string, string][];
   }
 
-  async read(url: string): Promise<Map<string, Uint8Array>> {
+  async read(url: string, only?: string): Promise<Map<string, Uint8Array>> {
     await this.writeRescued();
     const records = await this.records("readonly");
+    if (typeof only === "string") {
+      const value = await result<Uint8Array | undefined>(records.get([url, only]));
+      return new Map(value && [[only, value]]);
+    }
     const range = IDBKeyRange.bound([url], [url, []]); // arrays sort after all strings
-    const [keys, values] = await Promise.all([result(records.getAllKeys(range)), result(records.getAll(range))]);
-    return new Map(keys.map((key, at) => [(key as [string, string])[1], values[at]]));
+    return new Map((await entriesIn<[string, string], Uint8Array>(records, range)).map(([[, key], value]) => [key, value]));
   }
 
   async write(changes: RecordChange[]): Promise<void> {
@@ -65,18 +71,20 @@ class IndexedDbStorage implements Storage {
       throw error;
     }
     transaction.commit(); // at once, since the page may be closing
-    await new Promise((resolve, reject) => {
-      transaction.oncomplete = resolve;
-      transaction.onabort = () => reject(transaction.error ?? new Error("the transaction was aborted"));
-    });
-    (this.sender ??= unref(this.channel()))?.postMessage(changes.map(({ url, key }) => ({ url, key })));
+    await completion(transaction);
+    const names = changes.map(({ url, key }) => ({ url, key }));
+    this.channel()?.postMessage(names);
+    this.notify(names);
   }
 
-  watch(listener: (records: Pick<RecordChange, "url" | "key">[]) => void): () => void {
-    const channel = this.channel();
-    if (channel) channel.onmessage = ({ data }) => listener(data);
-    unref(channel);
-    return () => channel?.close();
+  watch(listener: (records: RecordName[]) => void): () => void {
+    const guarded = (records: RecordName[]): void => undisturbed(() => listener(records));
+    this.listeners.add(guarded);
+    this.channel();
+    return () => {
+      this.listeners.delete(guarded);
+      this.closeUnwatchedChannel();
+    };
   }
 
   rescue(changes: RecordChange[]): void {
@@ -85,7 +93,7 @@ class IndexedDbStorage implements Storage {
 
   lock(url: string): Promise<() => void> {
     const locks = globalThis.navigator?.locks;
-    if (!locks) return acquireLease(this.leaseOf(url), LOCK_WAIT_MAX);
+    if (!locks) return this.leases.acquire(`lock ${url}`, LOCK_WAIT_MAX);
     return new Promise((resolve) => {
       const hold = (): Promise<void> => new Promise((release) => resolve(release));
       locks.request(`syncline ${this.name} ${url}`, { signal: AbortSignal.timeout(LOCK_WAIT_MAX) }, hold).catch(() => resolve(() => {}));
@@ -93,23 +101,24 @@ class IndexedDbStorage implements Storage {
   }
 
   async close(): Promise<void> {
+    // A release that is still to be written would open the database again.
+    if (this.leases.updating) await this.leases.updating;
     const { database } = this;
-    this.sender?.close();
-    this.sender = null;
+    this.closeUnwatchedChannel();
     this.database = this.opened = null;
     this.isLost = false;
     (await database?.catch(() => null))?.close();
   }
 
   /** A lease has a string as its key, and a record an array. */
-  private leaseOf(url: string): LeaseUpdate {
-    return async (change) => {
-      const records = await this.records("readwrite", "relaxed");
-      const old = await result(records.get(`lock ${url}`));
-      const lease = change(old);
-      if (lease !== old) await (lease ? result(records.put(lease, `lock ${url}`)) : result(records.delete(`lock ${url}`)));
-      return lease;
-    };
+  private async updateLeases(change: (leases: Map<string, Lease>) => void): Promise<void> {
+    const records = await this.records("readwrite", "relaxed");
+    const old = new Map(await entriesIn<string, Lease>(records, IDBKeyRange.bound("", [])));
+    const leases = new Map(old);
+    change(leases);
+    for (const name of old.keys()) if (!leases.has(name)) records.delete(name);
+    for (const [name, lease] of leases) if (lease !== old.get(name)) records.put(lease, name);
+    await completion(records.transaction);
   }
 
   private writeRescued(): Promise<void> | null {
@@ -118,8 +127,23 @@ class IndexedDbStorage implements Storage {
     return this.recovering;
   }
 
+  private notify(records: RecordName[]): void {
+    for (const listener of this.listeners) listener(records);
+  }
+
   private channel(): BroadcastChannel | null {
-    return globalThis.BroadcastChannel ? new BroadcastChannel(`syncline ${this.name}`) : null;
+    if (this.broadcast || !globalThis.BroadcastChannel) return this.broadcast;
+    const channel = new BroadcastChannel(`syncline ${this.name}`);
+    channel.onmessage = ({ data }) => this.notify(data);
+    // In Node, an open channel would keep the process alive.
+    (channel as { unref?(): void }).unref?.();
+    return (this.broadcast = channel);
+  }
+
+  private closeUnwatchedChannel(): void {
+    if (this.listeners.size > 0) return;
+    this.broadcast?.close();
+    this.broadcast = null;
   }
 
   private async records(mode: IDBTransactionMode, durability: IDBTransactionDurability = "strict"): Promise<IDBObjectStore> {
@@ -151,6 +175,7 @@ class IndexedDbStorage implements Storage {
   }
 
   private async open(): Promise<IDBDatabase> {
+    if (this.unavailable) throw new SynclineError(400, "malformed", this.unavailable);
     const request = indexedDB.open(this.name, 1);
     request.onupgradeneeded = () => request.result.createObjectStore(RECORDS);
     const database = await result(request);
@@ -159,10 +184,16 @@ class IndexedDbStorage implements Storage {
   }
 }
 
-/** In Node, an open channel would keep the process alive. */
-function unref(channel: BroadcastChannel | null): BroadcastChannel | null {
-  (channel as { unref?(): void } | null)?.unref?.();
-  return channel;
+async function entriesIn<K, V>(records: IDBObjectStore, range: IDBKeyRange): Promise<[K, V][]> {
+  const [keys, values] = await Promise.all([result(records.getAllKeys(range)), result(records.getAll(range))]);
+  return keys.map((key, at) => [key as K, values[at]]);
+}
+
+function completion(transaction: IDBTransaction): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    transaction.oncomplete = resolve;
+    transaction.onabort = () => reject(transaction.error ?? new Error("the transaction was aborted"));
+  });
 }
 
 function result<T>(request: IDBRequest<T>): Promise<T> {

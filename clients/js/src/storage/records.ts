@@ -4,9 +4,12 @@ import * as encoding from "lib0/encoding";
 import { SynclineError } from "../error.js";
 
 const FORMAT = 1;
+/** Most records fit in here. An encoder would otherwise allocate several buffers for each. */
+const scratch = new Uint8Array(4096);
 
 export function encodeRecord<T>(value: T): Uint8Array {
   const encoder = encoding.createEncoder();
+  encoder.cbuf = scratch;
   encoding.writeVarUint(encoder, FORMAT);
   encoding.writeAny(encoder, value as never);
   return encoding.toUint8Array(encoder);

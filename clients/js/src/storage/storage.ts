@@ -11,10 +11,12 @@ export interface RecordChange {
 
 /** The `storage` option of a Syncer. `indexedDbStorage()` and `fileStorage()` implement it. */
 export interface Storage {
+  /** Optional. Why the storage cannot work in this environment. Its syncer then never connects, and fails each request with this text. */
+  readonly unavailable?: string | undefined;
   /** Lists the URL and key of every record. */
   keys(): Promise<[url: string, key: string][]>;
-  /** Reads the records of one object, by key. */
-  read(url: string): Promise<Map<string, Uint8Array>>;
+  /** Reads the records of one object, by key. If the key `only` is given, it may leave out the others. */
+  read(url: string, only?: string): Promise<Map<string, Uint8Array>>;
   /** Makes all of the changes or none, and resolves when they are durable. */
   write(changes: RecordChange[]): Promise<void>;
   /** Waits until no other user of the storage holds the lock for `url`. Resolves to its release. */

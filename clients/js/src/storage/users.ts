@@ -145,7 +145,7 @@ export class UserStorage implements Storage {
   private async verify(part: Part): Promise<void> {
     if (part.failure?.cause instanceof Cleared) throw part.failure.cause;
     if (part.failure) return;
-    const record = (await this.storage.read(part.list)).get(part.id);
+    const record = (await this.storage.read(part.list, part.id)).get(part.id);
     if (record && decodeRecord<User>(record).mark === part.user.mark) return;
     if (!part.failure) {
       part.failure = { cause: new Cleared() };
