@@ -159,8 +159,8 @@ export function jobsFor({ hub, records }: Options): Record<string, Job> {
   return {
     open: { title: `open ${shown(records)} records`, against: "Yjs", sides: openings(false) },
     stored: { title: "open them from IndexedDB", against: "Yjs", sides: openings(true) },
-    field: { title: "edit 500 fields", ...besideYjs(hub, { tasks: records }, local(500, (edits) => edits.field())) },
-    offline: { title: "the same offline, with IndexedDB", target: 3, ...besideYjs(hub, { tasks: records }, offline(500, { awaitsEach: false }), { stores: true }) },
+    field: { title: "edit 2,000 fields", ...besideYjs(hub, { tasks: records }, local(2000, (edits) => edits.field())) },
+    offline: { title: "the same offline, with IndexedDB", target: 3, ...besideYjs(hub, { tasks: records }, offline(2000, { awaitsEach: false }), { stores: true }) },
     saved: { title: "200 offline, awaiting each write", target: 3, ...besideYjs(hub, { tasks: records }, offline(200, { awaitsEach: true }), { stores: true }) },
     "catch-up": { title: `catch up on ${shown(backlog)} appends`, target: 3, ...besideYjs(hub, { tasks: records }, reconnecting(0, backlog, (edits) => edits.push())) },
     keystroke: { title: "type 1,000 characters", target: 3, ...besideYjs(hub, { notes: records }, local(1000, (edits) => edits.keystroke())) },

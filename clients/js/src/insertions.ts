@@ -20,7 +20,7 @@ export interface Deletion extends Place {
 }
 
 /** The insertions of `update`, each after those that it depends on. `doc` has what the update builds on. */
-export function insertionsOf(update: Uint8Array, doc: Y.Doc): Insertion[] {
+export function insertionsOf(update: Uint8Array, doc: Y.Doc, { structs }: ReturnType<typeof Y.decodeUpdate> = Y.decodeUpdate(update)): Insertion[] {
   const insertions: Insertion[] = [];
   const clients = new Map<number, { clock: number; len: number; at: number }[]>();
   // Yjs forgets the place of everything inside a deleted type, but the update still names a neighbour.
@@ -30,7 +30,7 @@ export function insertionsOf(update: Uint8Array, doc: Y.Doc): Insertion[] {
     const range = ranges[firstEndingAfter(ranges, id.clock)];
     return range && range.clock <= id.clock ? insertions[range.at]! : placeOf(item);
   };
-  for (const struct of inOrder(Y.decodeUpdate(update).structs)) {
+  for (const struct of inOrder(structs)) {
     if (!(struct instanceof Y.Item)) continue;
     const neighbour = struct.origin ?? struct.rightOrigin;
     const { parent, key } = neighbour ? placeAt(neighbour) : { parent: struct.parent as Y.ID | string, key: struct.parentSub };

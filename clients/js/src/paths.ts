@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import type { Path } from "./changes.js";
 import { hasContent, idKey, insertionsOf, placeKey, placeOf } from "./insertions.js";
 import type { Place } from "./insertions.js";
-import { liveItems } from "./live_items.js";
+import { indexerOf } from "./sequences.js";
 import { deletionsFrom, itemAt, outside, rangeOf, structsIn, unitsIn } from "./updates.js";
 import type { Units } from "./updates.js";
 
@@ -12,9 +12,6 @@ export interface Location {
   root: string;
   path: Path;
 }
-
-/** A list is searched this many times. Then all of its indexes are computed at once. */
-const SEARCHES_MAX = 8;
 
 /** Finding an index in a longer list would take most of the time of an edit. A recorded path is only a last resort. */
 const RECORDED_LENGTH_MAX = 2000;
@@ -30,7 +27,8 @@ export function placesOf(update: Uint8Array, doc: Y.Doc, earlier?: Places): Plac
   const paths = new Paths(doc, RECORDED_LENGTH_MAX);
   const containers = new Set<string>();
   const places: Places = new Map();
-  for (const { struct, parent, key } of insertionsOf(update, doc).filter(hasContent)) {
+  const decoded = Y.decodeUpdate(update);
+  for (const { struct, parent, key } of insertionsOf(update, doc, decoded).filter(hasContent)) {
     const id = idKey(struct.id);
     if (struct.content instanceof Y.ContentType) containers.add(id);
     if (parent instanceof Y.ID && containers.has(idKey(parent))) continue;
@@ -38,18 +36,20 @@ export function placesOf(update: Uint8Array, doc: Y.Doc, earlier?: Places): Plac
     const place = location.root === "" ? earlier?.get(id) : { parent, key, ...location };
     if (place) places.set(id, place);
   }
-  addRemovals(places, update, doc, paths, earlier);
+  addRemovals(places, deletedIn(decoded), doc, paths, earlier);
   return places;
 }
 
 /** A move of a list element undoes a concurrent deletion inside it, and Yjs then forgets where that was. */
-function addRemovals(places: Places, update: Uint8Array, doc: Y.Doc, paths: Paths, earlier?: Places): void {
+function addRemovals(places: Places, deleted: Units[], doc: Y.Doc, paths: Paths, earlier?: Places): void {
   let written: Set<string> | undefined;
-  for (const units of deletedBy(update)) {
+  for (const units of deleted) {
     for (const struct of structsIn(doc, units)) {
       const id = Y.createID(units.client, Math.max(units.clock, struct.id.clock));
       const len = Math.min(units.clock + units.len, struct.id.clock + struct.length) - id.clock;
       if (struct instanceof Y.Item && isInLiveElement(struct)) {
+        // The usual overwrite needs no search.
+        if (struct.parentSub !== null && struct.right && places.has(idKey(struct.right.id)) && !struct.right.deleted) continue;
         const place = placeOf(struct);
         const isOverwritten = place.key !== null && (written ??= new Set(Array.from(places.values(), placeKey))).has(placeKey(place));
         if (!isOverwritten) places.set(idKey(id), { ...place, ...paths.locate(place), removal: [place.key === null ? paths.indexOf(id) : 0, len] });
@@ -62,7 +62,10 @@ function addRemovals(places: Places, update: Uint8Array, doc: Y.Doc, paths: Path
 
 /** The units that `update` deletes, apart from its own. */
 export function deletedBy(update: Uint8Array): Units[] {
-  const { structs, ds } = Y.decodeUpdate(update);
+  return deletedIn(Y.decodeUpdate(update));
+}
+
+function deletedIn({ structs, ds }: ReturnType<typeof Y.decodeUpdate>): Units[] {
   return outside(unitsIn(ds), deletionsFrom(structs.map(rangeOf)));
 }
 
@@ -82,8 +85,7 @@ export function* removalsIn({ client, clock, len }: Units, places?: Places): Gen
 }
 
 export class Paths {
-  private readonly searches = new Map<unknown, number>();
-  private readonly indexes = new Map<Y.Item, number>();
+  private readonly indexers = new Map<unknown, (item: Y.Item) => number>();
 
   /** Lists that are longer than `lengthMax` are not searched. Their elements get the index -1. */
   constructor(
@@ -105,26 +107,9 @@ export class Paths {
   indexOf(id: Y.ID): number {
     const item = itemAt(this.doc, id);
     if (!item) return 0;
-    if ((item.parent as Y.AbstractType<unknown>)._length > this.lengthMax) return -1;
-    return (this.indexes.get(item) ?? this.search(item)) + (item.deleted ? 0 : id.clock - item.id.clock);
-  }
-
-  private search(wanted: Y.Item): number {
-    const list = wanted.parent as Y.AbstractType<unknown>;
-    const searches = (this.searches.get(list) ?? 0) + 1;
-    this.searches.set(list, searches);
-    let index = 0;
-    if (searches <= SEARCHES_MAX) {
-      for (const item of liveItems(list, new Set(wanted.deleted ? [wanted] : []))) {
-        if (item === wanted) return index;
-        if (!item.deleted) index += item.length;
-      }
-      index = 0;
-    }
-    for (let item = list._start; item; item = item.right) {
-      this.indexes.set(item, index);
-      if (!item.deleted && item.countable) index += item.length;
-    }
-    return this.indexes.get(wanted) ?? 0;
+    const list = item.parent as Y.AbstractType<unknown>;
+    if (list._length > this.lengthMax) return -1;
+    const indexer = this.indexers.get(list) ?? this.indexers.set(list, indexerOf(list)).get(list)!;
+    return indexer(item) + (item.deleted ? 0 : id.clock - item.id.clock);
   }
 }

@@ -15,6 +15,8 @@ const MERGE_BYTES = 1024 * 1024;
 const BACKLOG_MERGE_BYTES = 4 * MERGE_BYTES;
 /** The bytes that are queued offline before they are merged. */
 const BACKLOG_BYTES = 4 * 1024;
+/** The same after a merge that found nothing overwritten. Each merge reads and stores the whole batch again. */
+const BACKLOG_BYTES_WITHOUT_GAIN = 64 * 1024;
 /** The same under a schema, where a merge costs precision if the hub rejects a write. */
 const BACKLOG_BYTES_WITH_SCHEMA = 256 * 1024;
 
@@ -30,8 +32,8 @@ export class Outbox {
   private queue: Queued[] = [];
   private index: QueueIndex | null = null;
   private sequence = 0;
-  /** The bytes that were queued offline since the last merge, and those that it left. */
-  private backlog = { added: 0, merged: 0 };
+  /** The bytes that were queued offline since the last merge, and how many cause the next. */
+  private backlog = { added: 0, due: BACKLOG_BYTES };
 
   /** `transmit` sends an update under a sequence number. It returns false if there is no channel. */
   constructor(private readonly transmit: (edit: Edit, sequence: number) => boolean) {}
@@ -180,19 +182,23 @@ export class Outbox {
   mergeBacklog(doc: Y.Doc, bytesMax: number, schema: boolean, report: (item: Queued) => void): void {
     const { backlog } = this;
     backlog.added += this.queue.at(-1)!.update.length;
-    if (backlog.added < Math.max(schema ? BACKLOG_BYTES_WITH_SCHEMA : BACKLOG_BYTES, backlog.merged / 4)) return;
+    if (backlog.added < Math.max(schema ? BACKLOG_BYTES_WITH_SCHEMA : 0, backlog.due)) return;
+    const countEdits = (): number => this.queue.reduce((sum, { members }) => sum + (members?.length ?? 1), 0);
+    const edits = countEdits();
     const runs = runsOf(this.queue, Math.min(bytesMax, BACKLOG_MERGE_BYTES), ({ writer }) => !writer);
     this.queue = runs.map((run) => {
       const item = batchOf(run, doc);
       if (run.length > 1) report(item);
       return item;
     });
-    this.backlog = { added: 0, merged: this.queue.reduce((sum, { update }) => sum + update.length, 0) };
+    const bytes = this.queue.reduce((sum, { update }) => sum + update.length, 0);
+    this.backlog = { added: 0, due: Math.max(countEdits() < edits ? BACKLOG_BYTES : BACKLOG_BYTES_WITHOUT_GAIN, bytes / 4) };
   }
 
   /** Sends `edit` for `item`. Returns false if there is no channel; the next one sends everything again. */
   send(item: Queued, edit: Edit = item): boolean {
     if (!this.transmit(edit, this.sequence + 1)) return false;
+    this.backlog = { added: 0, due: BACKLOG_BYTES };
     item.sequence = ++this.sequence;
     item.fixed = item.wasSent = true;
     return true;
@@ -224,7 +230,6 @@ export class Outbox {
   /** Marks everything as unsent, for the next channel. */
   rewind(): void {
     this.sequence = 0;
-    this.backlog = { added: 0, merged: 0 };
     for (const item of this.queue) item.sequence = 0;
   }
 }
