@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 import { compile } from "svelte/compiler";
 import { build, preview } from "vite";
 import { compileScript, parse } from "vue/compiler-sfc";
+import { Tree } from "@syncline/client";
 import { launchChromium } from "./browser.mjs";
 import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
 
@@ -78,6 +79,21 @@ for (const framework of ["vue", "svelte"]) {
       await eventually(async () => (await page.locator("input").inputValue()) === "Plan B", "Bob's title");
     }));
 
+  test(`${framework}: a bound input keeps its caret while another user edits`, () =>
+    withPage(framework, "Field", async (page) => {
+      const retitle = (title) => {
+        board.value.title = title;
+        return eventually(async () => (await page.locator("input").inputValue()) === title, "Bob's title");
+      };
+      await retitle("plan");
+      await page.locator("input").press("Home");
+      await page.keyboard.type("go");
+      await holds(board, ({ title }) => title === "goplan", "the typing");
+      await retitle("a goplan");
+      await page.keyboard.type("od ");
+      await holds(board, ({ title }) => title === "a good plan", "the typing at the moved caret");
+    }));
+
   test(`${framework}: the copy follows the component's selection`, () =>
     withPage(framework, "Steps", async (page) => {
       const { url } = await bob.create(unique(), { steps: [], a: 1, b: 2 }, { access: "open" });
@@ -86,6 +102,38 @@ for (const framework of ["vue", "svelte"]) {
         await page.getByLabel(label).blur();
         await eventually(async () => (await page.locator("h1").textContent()) === keys, `the members "${keys}"`);
       }
+    }));
+
+  test(`${framework}: an upload and a debounced write arrive after the unmount`, () =>
+    withPage(framework, "Steps", async (page) => {
+      const theirs = await bob.create(unique(), { steps: [] }, { access: "open" });
+      await page.getByLabel("URL").fill(theirs.url);
+      await page.getByLabel("URL").blur();
+      await page.getByText("0 done").waitFor();
+      await page.evaluate(async () => {
+        const object = window.currentObject();
+        window.unmount();
+        await new Promise((resolve) => setTimeout(resolve, 50));
+        object.value.title = "late";
+        object.value.plan = await object.upload(new Uint8Array(600_000));
+      });
+      await holds(theirs, ({ title, plan }) => title === "late" && plan?.size === 600_000, "the late writes");
+    }));
+
+  test(`${framework}: useChildren follows the tree and the component's parent`, () =>
+    withPage(framework, "Steps", async (page) => {
+      const { url, value } = await bob.create(unique(), { steps: [] }, { access: "open" });
+      const lists = (text) => eventually(async () => (await page.locator("h2").textContent()) === text, `the children "${text}"`);
+      await page.getByLabel("URL").fill(url);
+      await page.getByLabel("URL").blur();
+      await page.getByText("0 done").waitFor();
+      const tree = new Tree(value, "nodes");
+      for (const [parent, id] of [[null, "Ann"], ["Ann", "b"], ["Ann", "a"]]) tree.insert(parent, 0, {}, id);
+      await lists("a,b");
+      tree.move("a", "b", 0);
+      await lists("b");
+      await page.getByLabel("Name").fill("b");
+      await lists("a");
     }));
 
   test(`${framework}: useList follows the objects and the component's glob`, () =>

@@ -1,6 +1,9 @@
 // @syncline/client/react: hooks for React 18 and later.
 import { equalityDeep } from "lib0/function";
-import { useEffect, useMemo, useRef, useSyncExternalStore } from "react";
+import { createContext, createElement, useCallback, useContext, useEffect, useInsertionEffect, useMemo, useRef, useSyncExternalStore, version } from "react";
+import type { ReactElement, ReactNode } from "react";
+import { childrenKey, childrenSource } from "./bindings/children.js";
+import type { MaybeTree } from "./bindings/children.js";
 import { fileUrlKey, fileUrlSource, NO_FILE_URL } from "./bindings/file_urls.js";
 import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
 import { NO_HISTORY } from "./bindings/history.js";
@@ -10,25 +13,55 @@ import type { ObjectState } from "./bindings/leases.js";
 import { listKey, listSource, LOADING } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
-import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
-import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js";
+import { ProvidedSyncer, syncerKey } from "./bindings/provided_syncer.js";
+import { assessorOf, Selected, shallowEqual } from "./bindings/selected.js";
+import type { Verdict } from "./bindings/selected.js";
+import { connectionSource, nodeSource, objectKey, objectSource, peersSource, pendingSource, undoSource } from "./bindings/sources.js";
+import type { MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
+import { logError } from "./error.js";
 import type { FileUrlOptions } from "./files.js";
-import { isContainer, isPlain } from "./json.js";
+import { bindInput, viewOfRecord } from "./input/binding.js";
+import type { InputOptions, StringKey } from "./input/binding.js";
+import type { TextElement } from "./input/field.js";
 import type { WatchListOptions } from "./live_list.js";
-import type { OpenOptions, Syncer } from "./syncer.js";
-import { revisionOf } from "./view/tree.js";
+import type { Syncer, SyncerOptions } from "./syncer.js";
+import { nodeOf } from "./view/node.js";
+import { occupant } from "./view/place.js";
 
-export type { FileUrlState, ListState, ObjectState, Peer, Snapshot, UndoState };
+export type { FileUrlState, ListState, ObjectState, Peer, Snapshot, UndoState, UseObjectOptions };
+
+/** `<Activity>` came with React 19.2. Earlier versions skip the cleanup of insertion effects in a suspended tree. */
+const HAS_ACTIVITY = !/^(18|19\.[01])\./.test(version);
+
+const SyncerContext = createContext<ProvidedSyncer | null>(null);
+
+/**
+ * Gives `children` a syncer with these options, which exists only in the browser. Another `url`, `identity`, token
+ * string or `key` replaces it. After that or an unmount, it closes once its grace periods, requests and edits are done.
+ */
+export function SyncerProvider({ children, ...options }: SyncerOptions & { children?: ReactNode }): ReactElement {
+  const provided = useMemo(() => new ProvidedSyncer(options), [syncerKey(options)]);
+  useInsertionEffect(() => void (provided.options = options));
+  useSource(() => provided, [provided], null);
+  return createElement(SyncerContext.Provider, { value: provided }, children);
+}
+
+/** The syncer of the nearest `SyncerProvider`. It is null on a server and in the first render; the hooks then return their loading state. */
+export function useSyncer(): Syncer | null {
+  const provided = useContext(SyncerContext);
+  if (!provided) throw new Error("useSyncer() needs a <SyncerProvider> above its component");
+  return useSource(() => provided, [provided], null);
+}
 
 /**
  * Opens an object while the component is mounted: with `options` as `syncer.open` does; without, or with nothing
- * but `only`, as `syncer.subscribe`. The copy has the paths that all mounted components select. It is unsubscribed
- * when the last one unmounts. Changes of the content cause no render; read it with `useValue`. A null `url` opens nothing.
+ * but `only` and `gracePeriod`, as `syncer.subscribe`. The copy has the paths that all mounted components select. It stays open
+ * in a hidden `<Activity>`. Changes of the content cause no render; read it with `useValue`. A null `url` opens nothing.
  */
-export function useObject<T extends object = Content>(syncer: Syncer, url: string | null | undefined, options?: OpenOptions<T>): ObjectState<T> {
+export function useObject<T extends object = Content>(syncer: Syncer | null, url: string | null | undefined, options?: UseObjectOptions<T>): ObjectState<T> {
   return useSource(() => objectSource(syncer, url, options), [syncer, objectKey(url, options)], OPENING);
 }
 
@@ -38,27 +71,59 @@ export function useFileUrl(object: MaybeObject, file: MaybeFile, options?: FileU
 }
 
 /** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */
-export function useList<T extends object = Content>(syncer: Syncer, glob: string | null | undefined, options?: WatchListOptions): ListState<T> {
+export function useList<T extends object = Content>(syncer: Syncer | null, glob: string | null | undefined, options?: WatchListOptions): ListState<T> {
   return useSource(() => listSource<T>(syncer, glob, options), [syncer, listKey(glob, options)], LOADING);
 }
 
 /**
  * Returns an immutable snapshot of a view, or of any object or array in it, and renders again when
  * that part changes. With `select`, it renders only when the selected value changes; arrays and plain
- * objects are compared one level deep. Write to the view, not to the snapshot.
+ * objects are compared one level deep. Write with `useWrite`.
  */
 export function useValue<T extends object | null | undefined>(view: T): Snapshot<T>;
 export function useValue<T extends object | null | undefined, R>(view: T, select: (snapshot: Snapshot<T>) => R): R;
-export function useValue(view: object | null | undefined, select = (snapshot: unknown): unknown => snapshot): unknown {
-  const source = useMemo(() => viewSource(view, "useValue"), [view]);
+export function useValue(view: object | null | undefined, select?: (snapshot: unknown) => unknown): unknown {
+  const source = useMemo(() => nodeSource(view, "useValue"), [view]);
   // React reads several times per render and expects the same result, also from a selector that builds objects.
   let last: { snapshot: unknown; selected: unknown } | undefined;
   const read = (): unknown => {
-    const snapshot = source.read();
-    if (!last || last.snapshot !== snapshot) last = { snapshot, selected: select(snapshot) };
+    const snapshot = source.read()?.snapshot() ?? view;
+    if (!last || last.snapshot !== snapshot) last = { snapshot, selected: select ? select(snapshot) : snapshot };
     return last.selected;
   };
-  return useStore(source.subscribe, read, shallowEqual);
+  return useStore(source, read, shallowEqual, select && assessorOf(source, select));
+}
+
+/**
+ * Returns a function that calls `change` with the view, as one `object.transact`, and returns its result. `change` must
+ * be synchronous. If the view was replaced, it gets the one that `useValue` shows. The function changes only with `view`.
+ */
+export function useWrite<T extends object>(view: T | null | undefined): <R>(change: (view: T) => R) => R {
+  const node = nodeOf(view);
+  if (!node && view !== null && view !== undefined) throw new TypeError("useWrite() expects a view: pass object.value or an object or array in it, not a snapshot or a copy");
+  return useCallback(
+    (change) => {
+      if (!node) throw new TypeError("cannot write without a view: wait until useObject() returns the object");
+      const { tree, object } = occupant(node);
+      return tree.writer.object.transact(() => change(object as T));
+    },
+    [node],
+  );
+}
+
+/** Returns a `ref` that binds an `<input>` or `<textarea>` as `bindInput` does. Give the element no `value`. */
+export function useInput<T extends object>(record: T | null | undefined, key: StringKey<T>, options: InputOptions = {}): (element: TextElement | null) => void {
+  const view = record && viewOfRecord(record);
+  const latest = useRef(options);
+  useInsertionEffect(() => void (latest.current = options));
+  return useMemo(() => {
+    let unbind: (() => void) | undefined;
+    const onError = (error: Error): void => (latest.current.onError ?? logError)(error);
+    return (element) => {
+      unbind?.();
+      unbind = element && view ? bindInput(element, view, key, { ...options, onError }) : undefined;
+    };
+  }, [view, key, options.undo]);
 }
 
 /**
@@ -66,8 +131,23 @@ export function useValue(view: object | null | undefined, select = (snapshot: un
  * removed, replaced or moved. Pass each to a memoised component that calls `useValue`.
  */
 export function useItems<T>(list: readonly T[] | null | undefined): readonly T[] {
-  const source = useMemo(() => viewSource(list, "useItems", ({ target }) => (Array.isArray(target) ? [...target] : [])), [list]);
-  return useStore(source.subscribe, () => (source.read() ?? []) as T[], shallowEqual);
+  const source = useMemo(() => nodeSource(list, "useItems"), [list]);
+  let last: { node: unknown; revision: unknown } | undefined;
+  const read = (): T[] => {
+    const node = source.read();
+    last = { node, revision: node?.revision };
+    return Array.isArray(node?.target) ? [...node.target] : [];
+  };
+  return useStore(source, read, shallowEqual, () => (source.read() === last?.node && source.read()?.revision === last?.revision ? "keep" : "compare"));
+}
+
+/**
+ * Returns the IDs of the children of `parent` in a Tree that wraps a view, and renders again only when those
+ * change. An unknown parent has none. Read a node with `useValue(tree.at(id))`.
+ */
+export function useChildren(tree: MaybeTree, parent: string | null = null): readonly string[] {
+  const source = useMemo(() => childrenSource(tree, parent), [childrenKey(tree, parent)]);
+  return useStore(source, source.read, Object.is);
 }
 
 /**
@@ -80,11 +160,11 @@ export function usePresence<P extends object = Record<string, Json>>(object: May
   useEffect(() => presence.set(object, members), [presence, object, members]);
   useEffect(() => () => presence.set(null), [presence]);
   const source = useMemo(() => peersSource<P>(object), [object]);
-  return useStore(source.subscribe, source.read, equalityDeep);
+  return useStore(source, source.read, equalityDeep);
 }
 
 /** Returns the state of the syncer's connection. */
-export function useConnectionState(syncer: Syncer): ConnectionState {
+export function useConnectionState(syncer: Syncer | null): ConnectionState {
   return useSource(() => connectionSource(syncer), [syncer], "connecting");
 }
 
@@ -100,32 +180,17 @@ export function useUndo(object: MaybeObject): UndoState {
 
 /** `onServer` is the result during server rendering. */
 function useSource<T>(create: () => Source<T>, dependencies: unknown[], onServer: T): T {
-  const { subscribe, read } = useMemo(create, dependencies);
-  return useSyncExternalStore(subscribe, read, () => onServer);
+  const { subscribe, read, keep } = useMemo(create, dependencies);
+  // A hidden <Activity> ends all effects but those of this kind.
+  useInsertionEffect(() => (HAS_ACTIVITY ? keep?.() : undefined), [keep]);
+  // With a stable `read`, React 19.2 misses a change that was made while the component was hidden.
+  return useSyncExternalStore(subscribe, () => read(), () => onServer);
 }
 
 /** As useSyncExternalStore, but keeps the previous result while `read` returns an equal one. */
-function useStore<T>(subscribe: Source<T>["subscribe"], read: () => T, equal: (a: T, b: T) => boolean): T {
-  const previous = useRef<{ value: T; revision: number } | null>(null);
-  const stable = (): { value: T } => {
-    const value = read();
-    const revision = revisionsIn(value);
-    if (previous.current?.revision !== revision || !equal(previous.current.value, value)) previous.current = { value, revision };
-    return previous.current;
-  };
+function useStore<T>(source: Source<unknown>, read: () => T, equal: (a: T, b: T) => boolean, assess?: (value: T) => Verdict): T {
+  const selected = (useRef<Selected<T> | null>(null).current ??= new Selected());
+  const subscribe = useMemo(() => selected.subscriber(source), [selected, source]);
+  const stable = (): { value: T } => selected.get(read, equal, assess);
   return useSyncExternalStore(subscribe, stable, stable).value;
-}
-
-/** XML keeps its identity when it changes, so `shallowEqual` would miss that. */
-function revisionsIn(value: unknown): number {
-  const parts: unknown[] = isContainer(value) ? Object.values(value) : [value];
-  return parts.reduce((sum: number, part) => sum + revisionOf(part), 0);
-}
-
-function shallowEqual(a: unknown, b: unknown): boolean {
-  if (Object.is(a, b)) return true;
-  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, at) => Object.is(item, b[at]));
-  if (!isPlain(a) || !isPlain(b)) return false;
-  const entries = Object.entries(a);
-  return entries.length === Object.keys(b).length && entries.every(([key, item]) => key in b && Object.is(item, Reflect.get(b, key)));
 }

@@ -90,6 +90,11 @@ export class Requests {
     return types.some((type) => this.counts.has(`${type} ${url}`));
   }
 
+  /** The requests that have no answer yet. */
+  get unanswered(): Message[] {
+    return Array.from(this.waiting.values(), ({ message }) => message);
+  }
+
   connected(): void {
     this.refusal = null;
     for (const id of [...this.waiting.keys()]) this.dispatch(id);

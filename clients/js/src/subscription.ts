@@ -37,6 +37,8 @@ export class Subscription {
   closing: Promise<void> | null = null;
   /** Creates the object if the hub does not have it. */
   fallback: Creation | null;
+  /** Set during a grace period (bindings/leases.ts). Called when the program opens the URL, with whether it can use this copy. */
+  onOpen: ((isReused: boolean) => void) | null = null;
   /** Null without a storage. */
   readonly tabs: Tabs | null;
 

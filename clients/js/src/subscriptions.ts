@@ -35,7 +35,9 @@ export class Subscriptions {
     const known = this.all.get(url);
     if (!known) return this.add(url, intent, doc).select(intent.only);
     const creates = intent.creation?.orOpen === false;
-    if (!creates && (!doc || doc === known.object.doc)) {
+    const isReused = !creates && (!doc || doc === known.object.doc);
+    known.onOpen?.(isReused);
+    if (isReused) {
       known.keepOpen();
       known.fallback ??= intent.creation;
       return known.select(intent.only);

@@ -3,6 +3,8 @@
 import { onMount } from "svelte";
 import { createSubscriber } from "svelte/reactivity";
 import { toStore } from "svelte/store";
+import { childrenKey, childrenSource } from "./bindings/children.js";
+import type { MaybeTree } from "./bindings/children.js";
 import { fileUrlKey, fileUrlSource } from "./bindings/file_urls.js";
 import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
 import type { UndoState } from "./bindings/history.js";
@@ -12,15 +14,15 @@ import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
 import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
-import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js";
+import type { MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
 import type { FileUrlOptions } from "./files.js";
 import type { WatchListOptions } from "./live_list.js";
-import type { OpenOptions, Syncer } from "./syncer.js";
+import type { Syncer } from "./syncer.js";
 
-export type { FileUrlState, ListState, Peer, Snapshot, UndoState };
+export type { FileUrlState, ListState, Peer, Snapshot, UndoState, UseObjectOptions };
 
 export type MaybeGetter<T> = T | (() => T);
 
@@ -51,9 +53,9 @@ export const reactiveView: <T>(view: T) => T = wrapperFor({
 
 /**
  * Opens an object while the component is mounted: with `options` as `syncer.open` does; without, or with nothing
- * but `only`, as `syncer.subscribe`. The copy has the paths that all mounted components select.
+ * but `only` and `gracePeriod`, as `syncer.subscribe`. The copy has the paths that all mounted components select.
  */
-export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeGetter<string | null | undefined>, options?: MaybeGetter<OpenOptions<T> | undefined>): ReactiveObject<T> {
+export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeGetter<string | null | undefined>, options?: MaybeGetter<UseObjectOptions<T> | undefined>): ReactiveObject<T> {
   const state = useSource(() => objectKey(valueOf(url), valueOf(options)), () => objectSource(syncer, valueOf(url), valueOf(options)));
   return {
     get object() {
@@ -84,6 +86,12 @@ export function useValue<T extends object | null | undefined>(view: MaybeGetter<
   return useSource(view, (current) => viewSource(current, "useValue") as Source<Snapshot<T>>);
 }
 
+/** The IDs of the children of `parent` in a Tree that wraps a view. Unlike `tree.children`, it does not depend on the other nodes. */
+export function useChildren(tree: MaybeGetter<MaybeTree>, parent: MaybeGetter<string | null> = null): Current<readonly string[]> {
+  const given = () => [valueOf(tree), valueOf(parent) ?? null] as const;
+  return useSource(() => childrenKey(...given()), () => childrenSource(...given()));
+}
+
 /** The other clients that are present. The members of `own` are this client's presence while the component is mounted. */
 export function usePresence<P extends object = Record<string, Json>>(object: MaybeGetter<MaybeObject>, own?: MaybeGetter<P>): Current<Peer<P>[]> {
   const presence = new OwnPresence();
@@ -93,7 +101,8 @@ export function usePresence<P extends object = Record<string, Json>>(object: May
 }
 
 export function useConnectionState(syncer: Syncer): Current<ConnectionState> {
-  return useSource(syncer, connectionSource);
+  // A server renders the state with which the browser begins.
+  return useSource(typeof document === "undefined" ? null : syncer, connectionSource);
 }
 
 /** The number of local updates that the hub has not acknowledged. */

@@ -1,6 +1,8 @@
 // @syncline/client/vue: composables for Vue 3. Each argument but `syncer` may be a ref or a getter.
-import { computed, getCurrentScope, onScopeDispose, shallowRef, toRaw, toValue, triggerRef, watch } from "vue";
+import { computed, getCurrentInstance, getCurrentScope, inject, onMounted, onScopeDispose, shallowRef, ssrContextKey, toRaw, toValue, triggerRef, watch } from "vue";
 import type { MaybeRefOrGetter, Ref } from "vue";
+import { childrenKey, childrenSource } from "./bindings/children.js";
+import type { MaybeTree } from "./bindings/children.js";
 import { fileUrlKey, fileUrlSource } from "./bindings/file_urls.js";
 import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
 import type { UndoState } from "./bindings/history.js";
@@ -9,16 +11,16 @@ import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
 import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
-import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js";
+import type { MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content, DataObject } from "./data_object.js";
 import type { SynclineError } from "./error.js";
 import type { FileUrlOptions } from "./files.js";
 import type { WatchListOptions } from "./live_list.js";
-import type { OpenOptions, Syncer } from "./syncer.js";
+import type { Syncer } from "./syncer.js";
 
-export type { FileUrlState, ListState, Peer, Snapshot, UndoState };
+export type { FileUrlState, ListState, Peer, Snapshot, UndoState, UseObjectOptions };
 
 /** The result of `useObject`. All three hold null while the object is opening. */
 export interface ObjectRefs<T extends object> {
@@ -41,10 +43,11 @@ export const reactiveView: <T>(view: T) => T = wrapperFor({
 
 /**
  * Opens an object while the component is mounted: with `options` as `syncer.open` does; without, or with nothing
- * but `only`, as `syncer.subscribe`. The copy has the paths that all mounted components select.
+ * but `only` and `gracePeriod`, as `syncer.subscribe`. The copy has the paths that all mounted components select.
  */
-export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeRefOrGetter<string | null | undefined>, options?: MaybeRefOrGetter<OpenOptions<T> | undefined>): ObjectRefs<T> {
-  const state = useSource(() => objectKey(toValue(url), toValue(options)), () => objectSource(toRaw(syncer), toValue(url), toRaw(toValue(options))));
+export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeRefOrGetter<string | null | undefined>, options?: MaybeRefOrGetter<UseObjectOptions<T> | undefined>): ObjectRefs<T> {
+  const live = useLive(syncer);
+  const state = useSource(() => live.value && objectKey(toValue(url), toValue(options)), () => objectSource(live.value, toValue(url), toRaw(toValue(options))));
   const object = computed(() => state.value.object);
   return { object, value: computed(() => reactiveView(object.value?.value ?? null)), error: computed(() => state.value.error) };
 }
@@ -57,12 +60,19 @@ export function useFileUrl(object: MaybeRefOrGetter<MaybeObject>, file: MaybeRef
 
 /** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */
 export function useList<T extends object = Content>(syncer: Syncer, glob: MaybeRefOrGetter<string | null | undefined>, options?: MaybeRefOrGetter<WatchListOptions | undefined>): Readonly<Ref<ListState<T>>> {
-  return useSource(() => listKey(toValue(glob), toValue(options)), () => listSource<T>(toRaw(syncer), toValue(glob), toRaw(toValue(options))));
+  const live = useLive(syncer);
+  return useSource(() => live.value && listKey(toValue(glob), toValue(options)), () => listSource<T>(live.value, toValue(glob), toRaw(toValue(options))));
 }
 
 /** An immutable snapshot of a view. Watch it to learn of changes at any depth. */
 export function useValue<T extends object | null | undefined>(view: MaybeRefOrGetter<T>): Readonly<Ref<Snapshot<T>>> {
   return useSource(view, (current) => viewSource(current, "useValue") as Source<Snapshot<T>>);
+}
+
+/** The IDs of the children of `parent` in a Tree that wraps a view. Unlike `tree.children`, it does not depend on the other nodes. */
+export function useChildren(tree: MaybeRefOrGetter<MaybeTree>, parent: MaybeRefOrGetter<string | null> = null): Readonly<Ref<readonly string[]>> {
+  const given = () => [toRaw(toValue(tree)), toValue(parent) ?? null] as const;
+  return useSource(() => childrenKey(...given()), () => childrenSource(...given()));
 }
 
 /** The other clients that are present. The members of `own` are this client's presence while the component is mounted. */
@@ -74,7 +84,7 @@ export function usePresence<P extends object = Record<string, Json>>(object: May
 }
 
 export function useConnectionState(syncer: Syncer): Readonly<Ref<ConnectionState>> {
-  return useSource(syncer, connectionSource);
+  return useSource(useLive(syncer), connectionSource);
 }
 
 /** The number of local updates that the hub has not acknowledged. */
@@ -85,6 +95,16 @@ export function usePending(object: MaybeRefOrGetter<MaybeObject>): Readonly<Ref<
 /** Undo and redo of this client's edits, from the first use. A rebuild clears the history. */
 export function useUndo(object: MaybeRefOrGetter<MaybeObject>): Readonly<Ref<UndoState>> {
   return useSource(object, undoSource);
+}
+
+/** Holds null during server rendering, which never unmounts, and during hydration, which must give the same markup. */
+function useLive(syncer: Syncer): Readonly<Ref<Syncer | null>> {
+  const instance = getCurrentInstance();
+  // Only a component that is being hydrated has its element this early.
+  const waits = instance && (instance.vnode.el || inject(ssrContextKey, null));
+  const live = shallowRef(waits ? null : toRaw(syncer));
+  if (waits) onMounted(() => (live.value = toRaw(syncer)));
+  return live;
 }
 
 function useSource<A, T>(argument: MaybeRefOrGetter<A>, sourceOf: (argument: A) => Source<T>): Readonly<Ref<T>> {

@@ -1,10 +1,13 @@
-// Tracks the components that use each object. It stays open until the last one unmounts, with the paths that they all select.
+// Tracks the components that use each object. It stays open, with the paths that they all select, until their
+// grace periods have ended (docs/internals/decisions/0117-components-and-servers.md).
 import type { DataObject } from "../data_object.js";
-import { logError } from "../error.js";
+import { logError, undisturbed } from "../error.js";
 import type { SynclineError } from "../error.js";
 import { isTransient, RETRY_PAUSE } from "../requests.js";
+import { PATHS_MAX } from "../selection.js";
 import type { Only } from "../selection.js";
 import type { OpenOptions, Syncer } from "../syncer.js";
+import { afterGrace, isInUse } from "./grace.js";
 
 /** The result of `useObject`. Both fields are null while the object is opening. */
 export interface ObjectState<T extends object> {
@@ -21,6 +24,11 @@ export interface User {
   /** How to create the object, or undefined if it must exist. */
   readonly creation: OpenOptions<object> | undefined;
   readonly only: Only;
+  readonly gracePeriod: number;
+  /** Whether the component's effects are running. */
+  isShown: boolean;
+  /** Whether it is known to be mounted, even if it is hidden. */
+  isKept: boolean;
   state: ObjectState<object>;
   changed(): void;
 }
@@ -35,9 +43,13 @@ export class Lease {
   /** The last call of the syncer, unless it has failed. */
   private request: { only: Only; creates: boolean } | null = null;
   private readonly users = new Set<User>();
+  /** The grace periods of users that have left. Those with equal options share one. */
+  private readonly leaving = new Map<string, { only: Only; cancel(): void }>();
   private retry: ReturnType<typeof setTimeout> | undefined;
   private unwatch = (): void => {};
   private isDue = false;
+  /** Whether a user was shown since this client's presence last ended. */
+  private isPresent = false;
 
   private constructor(
     private readonly syncer: Syncer,
@@ -50,17 +62,58 @@ export class Lease {
     return lease?.object && !lease.object.ended && covers(lease.held, only) ? { object: lease.object, error: null } : OPENING;
   }
 
+  /** Whether a component or a grace period holds an object of `syncer`. */
+  static holdsAny(syncer: Syncer): boolean {
+    return Boolean(leases.get(syncer)?.size);
+  }
+
   /** Adds a user, and returns the function that removes it. */
   static acquire(syncer: Syncer, url: string, user: User): () => void {
     const lease = leases.get(syncer)?.get(url) ?? new Lease(syncer, url);
     leases.set(syncer, (leases.get(syncer) ?? new Map<string, Lease>()).set(url, lease));
-    lease.users.add(user);
-    update(user, Lease.stateFor(syncer, url, user.only));
-    lease.settleSoon();
+    const isCurrent = lease.users.has(user) && user.state.object;
+    user.isShown = lease.isPresent = true;
+    lease.add(user);
+    if (!isCurrent) update(user, Lease.stateFor(syncer, url, user.only));
     return () => {
-      lease.users.delete(user);
-      lease.settleSoon();
+      user.isShown = false;
+      lease.remove(user);
     };
+  }
+
+  /** Lets a user keep its object while it is hidden, until the returned function is called. This opens nothing. */
+  static keep(syncer: Syncer, url: string, user: User): () => void {
+    const { object } = Lease.stateFor(syncer, url, user.only);
+    user.isKept = true;
+    if (object && object === user.state.object) leases.get(syncer)!.get(url)!.add(user);
+    return () => {
+      user.isKept = false;
+      leases.get(syncer)?.get(url)?.remove(user);
+    };
+  }
+
+  private add(user: User): void {
+    const subscription = this.syncer.subscriptions.get(this.url);
+    if (subscription?.onOpen) {
+      subscription.onOpen = null;
+      subscription.keepOpen();
+    }
+    this.users.add(user);
+    this.settleSoon();
+  }
+
+  private remove(user: User): void {
+    const { only, gracePeriod } = user;
+    const { object } = user.state;
+    this.settleSoon();
+    if (user.isShown || user.isKept || !this.users.delete(user) || !object || object.ended) return;
+    const key = JSON.stringify([only, gracePeriod]);
+    const expired = (): void => {
+      this.leaving.delete(key);
+      this.settleSoon();
+    };
+    this.leaving.get(key)?.cancel();
+    this.leaving.set(key, { only, cancel: afterGrace(gracePeriod, () => isInUse(this.syncer, object), expired) });
   }
 
   /** StrictMode and route changes mount the next user in the same turn. */
@@ -69,17 +122,36 @@ export class Lease {
     this.isDue = true;
     queueMicrotask(() => {
       this.isDue = false;
-      const { request, users } = this;
-      if (users.size === 0) return this.release();
-      const waiting = [...users].filter(({ state }) => state === OPENING);
-      const isAsked = request && JSON.stringify(request.only) === JSON.stringify(this.selection) && (request.creates || !waiting.some(({ creation }) => creation));
-      if (request ? !isAsked : waiting.length > 0) void this.open();
+      if (leases.get(this.syncer)!.get(this.url) === this) this.settle();
     });
   }
 
+  private settle(): void {
+    const { object, request } = this;
+    const users = [...this.users];
+    if (object && this.isPresent && !users.some(({ isShown }) => isShown)) {
+      this.isPresent = false;
+      endPresence(object);
+    }
+    if (users.length === 0) return this.leaving.size > 0 ? this.linger() : void this.unsubscribe();
+    const waiting = users.filter(({ state }) => state === OPENING);
+    const isAsked = request && JSON.stringify(request.only) === JSON.stringify(this.selection) && (request.creates || !waiting.some(({ creation }) => creation));
+    if (request ? !isAsked : waiting.length > 0) void this.open();
+  }
+
+  /** A program that opens the object during the grace period takes it over. */
+  private linger(): void {
+    const subscription = this.syncer.subscriptions.get(this.url);
+    if (!subscription) return;
+    subscription.onOpen = (isReused) => {
+      this.release();
+      if (!isReused) subscription.close().catch(logFailure);
+    };
+  }
+
   private get selection(): Only {
-    const all = [...this.users].map(({ only }) => only);
-    return all.includes(null) ? null : [...new Set(all.flat() as string[])].sort();
+    const all = union([...this.users, ...this.leaving.values()]);
+    return all && all.length > PATHS_MAX ? union([...this.users]) : all;
   }
 
   private async open(): Promise<void> {
@@ -101,34 +173,60 @@ export class Lease {
     } catch (thrown) {
       if (this.request !== request) return;
       const error = thrown as SynclineError;
-      if (isTransient(error) && syncer.state !== "closed") this.retry = setTimeout(() => void this.open(), RETRY_PAUSE);
+      if (isTransient(error) && syncer.state !== "closed") this.retry = setTimeout(() => this.users.size > 0 && void this.open(), RETRY_PAUSE);
       this.failed(error);
     }
   }
 
   private failed(error: SynclineError): void {
     this.request = null;
+    if (this.object?.ended) this.endGracePeriods();
+    if (this.users.size === 0) this.settleSoon();
     for (const user of [...this.users]) {
       const { object } = user.state;
       update(user, { object, error: object ? object.ended : error });
     }
   }
 
+  private endGracePeriods(): void {
+    for (const { cancel } of this.leaving.values()) cancel();
+    this.leaving.clear();
+  }
+
   private release(): void {
+    const subscription = this.syncer.subscriptions.get(this.url);
+    if (subscription) subscription.onOpen = null;
     leases.get(this.syncer)!.delete(this.url);
     this.request = null;
     clearTimeout(this.retry);
     this.unwatch();
-    void this.unsubscribe();
+    this.endGracePeriods();
   }
 
   /** Waits for the hub without a timeout, because an unmount must not drop offline edits. */
   private async unsubscribe(): Promise<void> {
     const { syncer, url, object } = this;
+    this.release();
     while (object && !object.ended && object.pending > 0) await object.flush().catch(() => {});
     if (leases.get(syncer)!.has(url) || object?.ended) return;
-    await syncer.unsubscribe(url).catch((error: SynclineError) => error.reason === "unavailable" || logError(error));
+    await syncer.unsubscribe(url).catch(logFailure);
   }
+}
+
+function logFailure(error: SynclineError): void {
+  if (error.reason !== "unavailable") logError(error);
+}
+
+/** Other clients see this one leave. The local state becomes that of a new copy, since y-protocols sets no field in a null state. */
+function endPresence({ awareness, ended }: DataObject<object>): void {
+  if (ended) return;
+  undisturbed(() => awareness.setLocalState(null));
+  awareness.states.set(awareness.clientID, {});
+}
+
+function union(users: Pick<User, "only">[]): Only {
+  const all = users.map(({ only }) => only);
+  return all.includes(null) ? null : [...new Set(all.flat() as string[])].sort();
 }
 
 function covers(held: Only, wanted: Only): boolean {

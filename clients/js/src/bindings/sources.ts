@@ -1,12 +1,14 @@
 // The changing values that the React, Vue and Svelte bindings show, in a form that suits all three.
+import type { AbstractType } from "yjs";
 import type { ConnectionState } from "../connection.js";
-import type { DataObject } from "../data_object.js";
+import type { Content, DataObject } from "../data_object.js";
 import type { OpenOptions, Syncer } from "../syncer.js";
 import { objectUrl } from "../address.js";
 import { selectionOf } from "../selection.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import { occupant, watchPlace } from "../view/place.js";
+import { gracePeriodOf } from "./grace.js";
 import { History, NO_HISTORY } from "./history.js";
 import type { UndoState } from "./history.js";
 import { Lease, OPENING } from "./leases.js";
@@ -16,10 +18,20 @@ export interface Source<T> {
   /** Calls `changed` whenever `read` may give another result. Returns the function that ends this. */
   subscribe(changed: () => void): () => void;
   read(): T;
+  /** Keeps what a subscription has opened, until the returned function is called. It notifies no subscriber. */
+  keep?(): () => void;
 }
 
-/** An immutable copy of a view's content. */
-export type Snapshot<T> = T extends Uint8Array ? T : T extends object ? { readonly [K in keyof T]: Snapshot<T[K]> } : T;
+/** The options of `useObject`. With none but `only` and `gracePeriod`, the object must exist. */
+export interface UseObjectOptions<T extends object = Content> extends OpenOptions<T> {
+  /** Milliseconds that the object stays open after the component has unmounted and the object's requests have ended. 5,000 by default. */
+  gracePeriod?: number | undefined;
+}
+
+/** An immutable copy of a view's content. Its arrays are frozen too, but not typed `readonly`, which no view would accept. */
+export type Snapshot<T> = T extends Uint8Array | AbstractType<any> ? T
+  : T extends (infer E)[] ? (E[] extends T ? Snapshot<E>[] : { [K in keyof T]: Snapshot<T[K]> })
+  : T extends object ? { readonly [K in keyof T]: Snapshot<T[K]> } : T;
 
 /** Another client that is present in an object. */
 export interface Peer<P> {
@@ -39,32 +51,49 @@ export function objectKey(url: string | null | undefined, options?: Pick<OpenOpt
   return JSON.stringify([url, options?.only]);
 }
 
-/** A subscription keeps the object open. Without a URL, nothing is opened. */
-export function objectSource<T extends object>(syncer: Syncer, url: string | null | undefined, options?: OpenOptions<T>): Source<ObjectState<T>> {
-  if (url === null || url === undefined) return constant(OPENING);
+/** A subscription keeps the object open. Without a syncer or a URL, nothing is opened. */
+export function objectSource<T extends object>(syncer: Syncer | null, url: string | null | undefined, options?: UseObjectOptions<T>): Source<ObjectState<T>> {
+  if (syncer === null || url === null || url === undefined) return constant(OPENING);
   const canonical = objectUrl(url);
   const only = selectionOf(options?.only ?? null);
-  const onlySelects = Object.keys(options ?? {}).join() === "only";
-  const creation = onlySelects ? undefined : (options as OpenOptions<object> | undefined);
-  const user: User = { creation, only, state: Lease.stateFor(syncer, canonical, only), changed: () => {} };
+  const { gracePeriod, ...opening } = options ?? {};
+  const names = Object.keys(options ?? {});
+  const creates = options && (names.length === 0 || names.some((name) => name !== "only" && name !== "gracePeriod"));
+  const user: User = {
+    creation: creates ? (opening as OpenOptions<object>) : undefined,
+    only,
+    gracePeriod: gracePeriodOf(gracePeriod),
+    isShown: false,
+    isKept: false,
+    state: Lease.stateFor(syncer, canonical, only),
+    changed: () => {},
+  };
   return {
     subscribe(changed) {
       user.changed = changed;
       return Lease.acquire(syncer, canonical, user);
     },
     read: () => user.state as ObjectState<T>,
+    keep: () => Lease.keep(syncer, canonical, user),
   };
 }
 
-/** What `read` makes of the node in the place of `view`. A missing view is passed through. */
-export function viewSource(view: unknown, hook: string, read: (node: ViewNode) => unknown = (node) => node.snapshot()): Source<unknown> {
+/** The snapshot of the node in the place of `view`. A missing view is passed through. */
+export function viewSource(view: unknown, hook: string): Source<unknown> {
+  const { subscribe, read } = nodeSource(view, hook);
+  return { subscribe, read: () => read()?.snapshot() ?? view };
+}
+
+/** The node in the place of `view`. It reports the changes at and below that node. */
+export function nodeSource(view: unknown, hook: string): Source<ViewNode | null | undefined> {
   if (view === null || view === undefined) return constant(view);
   const node = nodeOf(view);
   if (!node) throw new TypeError(`${hook}() expects a view: pass object.value or an object or array in it, not a snapshot or a copy`);
-  return { subscribe: (changed) => watchPlace(node, changed), read: () => read(occupant(node)) };
+  return { subscribe: (changed) => watchPlace(node, changed), read: () => occupant(node) };
 }
 
-export function connectionSource(syncer: Syncer): Source<ConnectionState> {
+export function connectionSource(syncer: Syncer | null): Source<ConnectionState> {
+  if (syncer === null) return constant("connecting");
   return { subscribe: (changed) => syncer.on("state", changed), read: () => syncer.state };
 }
 

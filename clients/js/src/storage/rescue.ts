@@ -6,15 +6,16 @@ import type { RecordChange } from "./storage.js";
 
 export class Rescued {
   private readonly prefix: string;
-  private readonly own: string;
+  /** Drawn at its first use, because Next.js rejects random numbers while it prerenders a page. */
+  private own: string | undefined;
 
   constructor(database: string) {
     this.prefix = `syncline ${JSON.stringify(database)} `;
-    this.own = this.prefix + randomId();
   }
 
   /** Replaces what this page has left. */
   put(changes: RecordChange[]): void {
+    this.own ??= this.prefix + randomId();
     try {
       localStorage.removeItem(this.own);
       if (changes.length > 0) localStorage.setItem(this.own, JSON.stringify(changes.map(({ url, key, value }) => [url, key, value && toBase64(value)])));
