@@ -4,6 +4,7 @@
 import { readFileSync } from "node:fs";
 import js from "@eslint/js";
 import { defineConfig, globalIgnores } from "eslint/config";
+import reactHooks from "eslint-plugin-react-hooks";
 import globals from "globals";
 import typescript from "typescript-eslint";
 
@@ -12,9 +13,10 @@ const exempt = readFileSync(new URL("tools/lint/exempt.txt", import.meta.url), "
   .filter((line) => line && !line.startsWith("#"));
 
 export default defineConfig(
-  globalIgnores(["**/build/", "**/dist/", ".cache/", "tests/release/*/stored.mjs", ...exempt]),
+  globalIgnores(["**/build/", "**/dist/", "**/.next/", ".cache/", "tests/release/*/stored.mjs", ...exempt]),
   js.configs.recommended,
   typescript.configs.recommended,
+  { files: ["examples/**/*.{ts,tsx}"], extends: [reactHooks.configs.flat.recommended] },
   {
     // Tests run in Node, and pass functions to a browser.
     languageOptions: { globals: { ...globals.nodeBuiltin, ...globals.browser } },

@@ -7,6 +7,7 @@ endfunction()
 
 syncline_docs_test(links links)
 syncline_docs_test(manual manual)
+syncline_docs_test(react react)
 syncline_docs_test(steps steps)
 syncline_docs_test(types types)
 syncline_docs_test(readme page ${SYNCLINE_RELEASE_TREE}/syncline README.md)

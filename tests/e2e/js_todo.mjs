@@ -1,4 +1,4 @@
-// examples/todo in Chromium, as a development build under StrictMode: two tabs that share IndexedDB,
+// examples/todo in Chromium, as a development build under StrictMode and the React Compiler: two tabs that share IndexedDB,
 // a hub that comes late, and reloads.
 import assert from "node:assert/strict";
 import process from "node:process";

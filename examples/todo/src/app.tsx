@@ -1,5 +1,5 @@
-import type { DataObject, Syncer } from "@syncline/client";
-import { useConnectionState, useItems, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/react";
+import type { DataObject } from "@syncline/client";
+import { useConnectionState, useItems, useObject, usePending, usePresence, useSyncer, useUndo, useValue, useWrite } from "@syncline/client/react";
 import { memo, useState } from "react";
 import type { FormEvent } from "react";
 
@@ -13,7 +13,8 @@ interface TodoList {
   todos: Todo[];
 }
 
-export function App({ syncer }: { syncer: Syncer }) {
+export function App() {
+  const syncer = useSyncer();
   const { object, error } = useObject<TodoList>(syncer, "todos", { initial: { todos: [] }, access: "open" });
   if (error) return <p role="alert">{error.message}</p>;
   if (!object) return <p>Loading…</p>;
@@ -23,16 +24,17 @@ export function App({ syncer }: { syncer: Syncer }) {
       <NewTodo list={object.value} />
       <Todos list={object.value} />
       <Footer object={object} />
-      <Status syncer={syncer} object={object} />
+      <Status object={object} />
     </>
   );
 }
 
 function NewTodo({ list }: { list: TodoList }) {
   const [title, setTitle] = useState("");
+  const write = useWrite(list);
   const add = (event: FormEvent) => {
     event.preventDefault();
-    list.todos.push({ id: Math.random().toString(36).slice(2), title, done: false });
+    write(({ todos }) => todos.push({ id: Math.random().toString(36).slice(2), title, done: false }));
     setTitle("");
   };
   return (
@@ -51,11 +53,13 @@ function Todos({ list }: { list: TodoList }) {
 // A row renders again only when its own todo changes.
 const Row = memo(function Row({ list, todo }: { list: TodoList; todo: Todo }) {
   const { title, done } = useValue(todo);
+  const write = useWrite(todo);
+  const writeList = useWrite(list);
   return (
     <li>
-      <input type="checkbox" aria-label={`Done: ${title}`} checked={done} onChange={() => (todo.done = !done)} />
-      <input type="text" aria-label="Title" value={title} onChange={(event) => (todo.title = event.target.value)} />
-      <button aria-label={`Remove: ${title}`} onClick={() => list.todos.splice(list.todos.indexOf(todo), 1)}>×</button>
+      <input type="checkbox" aria-label={`Done: ${title}`} checked={done} onChange={() => write((view) => (view.done = !done))} />
+      <input type="text" aria-label="Title" value={title} onChange={(event) => write((view) => (view.title = event.target.value))} />
+      <button aria-label={`Remove: ${title}`} onClick={() => writeList(({ todos }) => todos.splice(todos.indexOf(todo), 1))}>×</button>
     </li>
   );
 });
@@ -72,10 +76,11 @@ function Footer({ object }: { object: DataObject<TodoList> }) {
   );
 }
 
-function Status({ syncer, object }: { syncer: Syncer; object: DataObject<TodoList> }) {
+function Status({ object }: { object: DataObject<TodoList> }) {
+  const syncer = useSyncer();
   const online = useConnectionState(syncer) === "connected";
   const pending = usePending(object);
-  const others = usePresence(object, { name: syncer.identity });
+  const others = usePresence(object, { name: syncer?.identity });
   const text = online ? `Online, ${others.length + 1} here` : "Offline";
   return <p role="status">{pending > 0 ? `${text}, changes not synced yet` : text}</p>;
 }

@@ -1,16 +1,15 @@
-import { indexedDbStorage, Syncer } from "@syncline/client";
+import { indexedDbStorage } from "@syncline/client";
+import { SyncerProvider } from "@syncline/client/react";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { App } from "./app";
 
-const syncer = new Syncer({
-  url: import.meta.env.VITE_HUB ?? "ws://127.0.0.1:4455",
-  identity: "hyperty://example.org/alice",
-  storage: indexedDbStorage("todos"),
-});
+const hub = import.meta.env.VITE_HUB ?? "ws://127.0.0.1:4455";
 
 createRoot(document.getElementById("root")!).render(
   <StrictMode>
-    <App syncer={syncer} />
+    <SyncerProvider url={hub} identity="hyperty://example.org/alice" storage={indexedDbStorage("todos")}>
+      <App />
+    </SyncerProvider>
   </StrictMode>,
 );
