@@ -75,7 +75,10 @@ printf 'ThreadSanitizer env SYNCLINE_LOAD_ROUNDS=%d node tests/e2e/threads.mjs b
 printf 'Shutdown env SYNCLINE_SEEDS=%d build/tsan/tests/unit/syncline/unit_syncline --gtest_filter=*Shutdown*:*References.*:Rejected*:UndoSteps.*:Descriptors.*:Withdrawing.*:HostClock.*\n' $((minutes * 200)) >>"$plan"
 printf 'repeated_threads tools/repeat_threaded.sh build/release\n' >>"$plan"
 printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/inspector_scale.mjs build/release/syncline\n' >>"$plan"
+printf 'browsers node tests/e2e/js_browsers.mjs build/release/syncline\n' >>"$plan"
 printf 'release_tests node tests/release/own_tests.mjs build/release/syncline\n' >>"$plan"
+printf 'install_jest node tests/install/client_jest.mjs build/release/syncline\n' >>"$plan"
+printf 'nextjs node tests/e2e/js_nextjs.mjs build/release/syncline\n' >>"$plan"
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
 printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Partial*\n' $((minutes * 500)) >>"$plan"
@@ -87,6 +90,7 @@ if [ ${#names[@]} -gt 0 ]; then
   grep -E "^[^ ]*($(IFS='|'; echo "${names[*]}"))" "$plan" >"$plan.chosen" || { printf 'soak: nothing has such a name\n' >&2; exit 2; }
   mv "$plan.chosen" "$plan"
 fi
+if grep -q '^browsers ' "$plan"; then tools/setup.sh browsers; fi
 
 printf 'seeds from %s; the same again: --from %s\n' "$from" "$from"
 export SYNCLINE_FIRST_SEED=$from

@@ -1,0 +1,5 @@
+import { Notes } from "../notes";
+
+export default function Kitchen() {
+  return <Notes url="kitchen" />;
+}
