@@ -156,7 +156,7 @@ class Matcher {
 }
 
 /** Whether the lists are like a board's cells, of which only the position tells one from another. */
-function areCells(before: unknown[], after: unknown[]): boolean {
+export function areCells(before: readonly unknown[], after: readonly unknown[]): boolean {
   if (before.length !== after.length || !before.every(isScalar) || !after.every(isScalar)) return false;
   const old = new Set(before);
   const kept = after.filter((value) => old.has(value)).length;

@@ -276,10 +276,12 @@ function targetOf(value: unknown): unknown {
   return nodeOf(value)?.target ?? value;
 }
 
-/** Whether `given` takes the place of the list `shown` as one value. An array that was made from the list's elements does not. */
+/** Whether `given` takes the place of the list `shown` as one value. An array that was made from the view's elements does not. */
 function isOtherTuple(shown: unknown, given: unknown): boolean {
   const [node, old, now] = [nodeOf(shown) as ListNode, open(shown), open(given)];
   if (!isTuple(old) || !isTuple(now) || old.length !== now.length) return false;
   const different = now.filter((item, at) => !Object.is(item, old[at])).length;
-  return different > (node.tree.writer.hasHub ? now.length / 2 : 0) && !readings.baseOf(now, node) && !readings.partIn(now, node);
+  if (different <= (node.tree.writer.hasHub ? now.length / 2 : 0) || readings.partIn(now, node)) return false;
+  const base = readings.baseOf(now, node);
+  return !base || (base.series !== undefined && base.values !== now && base.values.length === now.length);
 }

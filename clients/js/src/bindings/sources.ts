@@ -29,7 +29,7 @@ export interface UseObjectOptions<T extends object = Content> extends OpenOption
 }
 
 /** An immutable copy of a view's content. Its arrays are frozen too, but not typed `readonly`, which no view would accept. */
-export type Snapshot<T> = T extends Uint8Array | AbstractType<any> ? T
+export type Snapshot<T> = T extends Uint8Array | Pick<AbstractType<unknown>, "_item"> ? T
   : T extends (infer E)[] ? (E[] extends T ? Snapshot<E>[] : { [K in keyof T]: Snapshot<T[K]> })
   : T extends object ? { readonly [K in keyof T]: Snapshot<T[K]> } : T;
 

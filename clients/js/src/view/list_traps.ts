@@ -4,7 +4,7 @@ import { SPLICES } from "../observe/splices.js";
 import type { ListNode } from "./list_node.js";
 import { nodeOf, TRAPS } from "./node.js";
 import type { Traps } from "./node.js";
-import { readings } from "./readings.js";
+import { DERIVING_METHODS, readings } from "./readings.js";
 import { reads } from "./reordering.js";
 
 type Method = (this: unknown[], ...args: unknown[]) => unknown;
@@ -39,7 +39,7 @@ for (const name of ["sort", "reverse", "fill", "copyWithin"]) {
   });
 }
 
-for (const name of ["filter", "map", "flatMap", "concat", "slice", "toSpliced", "toSorted", "toReversed", "with"]) {
+for (const name of DERIVING_METHODS) {
   defineMethod(name, (node, args, native) => {
     const sources = name === "filter" && typeof args[0] === "function" ? [] : null;
     const result = native.apply(node.object, sources ? [noting(args[0] as Method, sources), ...args.slice(1)] : args) as unknown[];
