@@ -7,8 +7,8 @@ import { launchChromium } from "./browser.mjs";
 
 const ENTRY = 'import * as syncline from "@syncline/client"; import * as Y from "yjs"; Object.assign(globalThis, { syncline, Y });';
 
-/** Resolves to `{ tab, stop }`. The pages that `tab()` opens share their IndexedDB. */
-export async function startBrowser() {
+/** Resolves to the page's HTTP server. */
+export async function servePage() {
   const input = fileURLToPath(new URL("entry.js", import.meta.url));
   const plugins = [{ name: "entry", resolveId: (id) => (id === input ? id : null), load: (id) => (id === input ? ENTRY : null) }];
   const { output } = await build({ configFile: false, logLevel: "error", plugins, build: { write: false, minify: false, rollupOptions: { input } } });
@@ -18,6 +18,12 @@ export async function startBrowser() {
     response.end(isScript ? output[0].code : '<!doctype html><script type="module" src="/client.js"></script>');
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
+  return server;
+}
+
+/** Resolves to `{ tab, stop }`. The pages that `tab()` opens share their IndexedDB. */
+export async function startBrowser() {
+  const server = await servePage();
   const browser = await launchChromium();
   const context = await browser.newContext();
   return {

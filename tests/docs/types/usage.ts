@@ -1,5 +1,5 @@
 // Typed uses of @syncline/client that the guide mentions without a code block. This file is only compiled.
-import { liveText, replace, toShared } from "@syncline/client";
+import { bindInput, liveText, replace, toShared, writeBack } from "@syncline/client";
 import type { Json, Syncer } from "@syncline/client";
 import * as react from "@syncline/client/react";
 import * as svelte from "@syncline/client/svelte";
@@ -51,3 +51,20 @@ export const bodies: (string | undefined)[] = [
 export function editWithoutResult(client: Syncer): Promise<void> {
   return client.edit("board", [{ op: "delete", pointer: "/draft" }]);
 }
+
+// A snapshot can be written back.
+declare const plan: { title: string; cards: { tags: string[]; at: [number, number]; body: Y.XmlFragment; extra: Json }[] };
+const cards = react.useValue(plan.cards);
+plan.cards = cards;
+plan.cards = cards.map((card) => ({ ...card, tags: card.tags.concat("new") }));
+plan.cards.push(cards[0]);
+writeBack(cards, [...cards, plan.cards[0]]);
+// @ts-expect-error The members of a snapshot are read-only.
+cards[0].tags = [];
+// @ts-expect-error The copy has the snapshot's type.
+writeBack(cards, [1]);
+
+bindInput(document.createElement("textarea"), plan, "title");
+bindInput(document.createElement("input"), (await syncer.subscribe(url)).value, "any");
+// @ts-expect-error Only a string can be bound.
+react.useInput(plan, "cards");

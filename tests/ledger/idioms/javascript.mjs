@@ -1,9 +1,9 @@
 // The ways to write through a JavaScript view. `view` is the node's view, which is `parent[key]`.
-import { Counter, OrderedList, replace, SharedSet, Tree } from "@syncline/client";
+import { bindInput, Counter, OrderedList, replace, SharedSet, Tree, writeBack } from "@syncline/client";
 import { Immer, produce } from "immer";
 import _ from "lodash";
 import * as Y from "yjs";
-import { byIndex, copying, dependent, only, transaction, valueAfter } from "./idiom.mjs";
+import { byIndex, copying, dependent, fromCopy, only, transaction, valueAfter } from "./idiom.mjs";
 
 const unfrozen = new Immer({ autoFreeze: false }); // a view cannot be frozen
 const isNested = ({ path }) => path.length > 1;
@@ -21,8 +21,19 @@ function editAsText({ object, parent, key, next }) {
   parent[key] = next;
 }
 
+/** Types in a stand-in for a bound <input>. */
+const typeInField = dependent(({ parent, key, next }) => {
+  const field = Object.assign(new EventTarget(), { value: "", selectionStart: 0, selectionEnd: 0, ownerDocument: new EventTarget(), setSelectionRange() {} });
+  let failure;
+  const unbind = bindInput(field, parent, key, { onError: (error) => (failure = error) });
+  Object.assign(field, { value: next, selectionEnd: next.length }).dispatchEvent(new Event("input"));
+  unbind();
+  if (failure) throw failure;
+});
+
 export const IDIOMS = {
   any: {
+    writeBack: fromCopy(dependent(({ snapshot, after }) => writeBack(snapshot, after))),
     "assign the value": assigning(({ next }) => next),
     "assign the top member": only(isNested, (edit) => (edit.board[edit.path[0]] = valueAfter(edit, 1))),
     "Object.assign the board": ({ board, after }) => Object.assign(board, after),
@@ -108,8 +119,8 @@ export const IDIOMS = {
     delete: ({ view, name }) => delete view[name],
     "_.omit": assigning(({ view, name }) => _.omit(view, name)),
   },
-  "type in string": { "new Y.Text": editAsText },
-  "erase in string": { "new Y.Text": editAsText },
+  "type in string": { "new Y.Text": editAsText, bindInput: typeInField },
+  "erase in string": { "new Y.Text": editAsText, bindInput: typeInField },
   "create list": {
     "??= and push": ({ parent, key, element }) => (parent[key] ??= []).push(element),
     "?? and spread": assigning(({ view, element }) => [...(view ?? []), element]),
@@ -118,7 +129,7 @@ export const IDIOMS = {
     "??= and assign": ({ parent, key, name }) => ((parent[key] ??= {})[name] = name),
     "_.set": ({ board, path, name }) => _.set(board, [...path, name], name),
   },
-  "create text": { "new Y.Text": assigning(({ next }) => new Y.Text(next)) },
+  "create text": { "new Y.Text": assigning(({ next }) => new Y.Text(next)), bindInput: typeInField },
   drop: { delete: ({ parent, key }) => delete parent[key] },
   overwrite: { replace: ({ parent, key, next }) => replace(parent, key, next) },
   enqueue: { OrderedList: ({ view, element }) => new OrderedList(view).push(element) },

@@ -2,6 +2,7 @@
 import { createRequire } from "node:module";
 import { Syncer } from "@syncline/client";
 import { useUndo } from "@syncline/client/react";
+import { nodeOf } from "../../../clients/js/dist/view/node.js";
 import { IDIOMS } from "../idioms/javascript.mjs";
 import { AwarenessWatcher } from "../presence.mjs";
 import { clock, turn } from "../world/clock.mjs";
@@ -26,6 +27,7 @@ export class JavaScriptWriter {
   #flush = null;
   #reports = [];
   #others;
+  #snapshot;
 
   constructor(name, hub, disk) {
     Object.assign(this, { name, hub, disk, link: new Link(hub) });
@@ -78,6 +80,12 @@ export class JavaScriptWriter {
     return this.object.toJSON();
   }
 
+  /** Takes a snapshot, as `useValue` does, for a later write. */
+  copy() {
+    this.#snapshot = nodeOf(this.object.value).snapshot();
+    return this.read();
+  }
+
   /** With `keepsTurn`, the next write belongs to the same turn. */
   async write(idiom, edit, { keepsTurn }) {
     clock.keepTurn(() => this.#perform(idiom, edit));
@@ -85,6 +93,7 @@ export class JavaScriptWriter {
   }
 
   #perform(idiom, edit) {
+    if (idiom.fromCopy) return idiom({ ...edit, snapshot: this.#snapshot });
     const board = this.object.value;
     const parent = edit.path.slice(0, -1).reduce((view, step) => view[step], board);
     const key = edit.path.at(-1);
