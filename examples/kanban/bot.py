@@ -5,7 +5,10 @@ import queue
 import signal
 import sys
 
-import syncline
+try:
+    import syncline
+except ImportError as error:
+    sys.exit(f"The bot needs the Python client ({error}): pip install ./clients/python")
 
 
 def join(syncer: syncline.Syncer, url: str) -> None:

@@ -32,7 +32,7 @@ const address = await new Promise<string>((resolve) => {
 process.env.VITE_HUB = address;
 
 const bot = start(python, ["bot.py", address], { PYTHONPATH: `${BUILD}/python/site` });
-bot.on("close", (status) => status && console.error("The bot has stopped; the boards work without it. It needs: pip install ./clients/python"));
+bot.on("close", (status) => status && console.error("The bot has stopped; the boards work without it."));
 
 const server = await (await createServer({ server: { host: "127.0.0.1", port: Number(port) } })).listen();
 const [page] = server.resolvedUrls!.local;

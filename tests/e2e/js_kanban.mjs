@@ -1,7 +1,7 @@
 // examples/kanban as its start command runs it, with Alice and Bob in a browser context each.
 // The tests build on each other. The second argument is a Python that can import syncline.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
@@ -41,8 +41,8 @@ const complaints = [];
 const callSyncer = (page, method) => page.evaluate(async (name) => (await import("/src/model.ts")).syncer[name](), method);
 
 /** Opens the address that the command has printed for `name`. `page.setOnline` cuts or restores its way to the hub. */
-async function visit(name) {
-  const context = await browser.newContext();
+async function visit(name, device = {}) {
+  const context = await browser.newContext(device);
   context.setDefaultTimeout(DEADLINE);
   context.on("weberror", (failure) => complaints.push(failure.error().stack));
   context.on("console", (message) => ["error", "warning"].includes(message.type()) && complaints.push(message.text()));
@@ -60,7 +60,7 @@ async function visit(name) {
     if (online) await callSyncer(page, "reconnect"); // instead of a pause of up to 15 s
     else await Promise.all(sockets.splice(0).map((socket) => socket.close()));
   };
-  await page.goto(new RegExp(`http\\S+name=${name}`).exec(output)[0]);
+  await page.goto(new RegExp(`http\\S+name=${name}`).exec(output)[0], { timeout: 4 * DEADLINE }); // the first visit compiles the page
   return page;
 }
 const [alice, bob] = [await visit("alice"), await visit("bob")];
@@ -100,7 +100,7 @@ async function append(page, text) {
 }
 
 test("the sidebar follows new and renamed boards, and the bot joins them", async () => {
-  await both((page) => says(page, "Choose a board on the left, or add one."));
+  await both((page) => says(page, "Choose a board, or add one."));
   await enter(alice, "Add a board", "Garden");
   await alice.getByLabel("Board title").fill("Fence");
   await lists(bob, "Fence 0/0 done");
@@ -161,6 +161,67 @@ test("two users see each other on a card, and share its description and photo", 
   const buffer = await card(bob, "Saw").screenshot();
   await bob.locator("input[type=file]").setInputFiles({ name: "saw.png", mimeType: "image/png", buffer });
   await both(showsPhoto);
+});
+
+test("the titles of a board and a card merge what two users type at once", async () => {
+  for (const [label, title] of [["Board title", "Fence"], ["Card title", "Saw"]]) {
+    await bob.setOnline(false);
+    await alice.getByLabel(label).press("Home");
+    await alice.keyboard.type("A ");
+    await bob.getByLabel(label).press("End");
+    await bob.keyboard.type(" B");
+    await bob.setOnline(true);
+    await both((page) => becomes(() => page.getByLabel(label).inputValue(), `A ${title} B`));
+    for (const page of [alice, bob, alice, bob]) await page.keyboard.press("Backspace");
+    await both((page) => becomes(() => page.getByLabel(label).inputValue(), title));
+  }
+});
+
+test("at 390 px everything fits, a swipe scrolls, and a finger drags cards and columns", async (t) => {
+  const phone = await visit("alice", { viewport: { width: 390, height: 664 }, isMobile: true, hasTouch: true });
+  t.after(() => phone.context().close());
+  await phone.getByRole("link", { name: "Fence" }).tap();
+  await showsPhoto(phone);
+  const overflowing = () => phone.locator("#root *").evaluateAll((all) => all.filter((each) => each.getBoundingClientRect().right > 390).map((each) => each.outerHTML));
+  assert.deepEqual(await overflowing(), []);
+  await button(phone, "Saw").tap();
+  await describes(phone, "<p>Use <strong>oak</strong> beams</p>");
+  assert.deepEqual(await overflowing(), []);
+  await button(phone, "Close").tap();
+
+  const session = await phone.context().newCDPSession(phone);
+  const touch = (type, ...touchPoints) => session.send("Input.dispatchTouchEvent", { type, touchPoints });
+  const centre = (locator) => locator.boundingBox().then(({ x, y, width, height }) => ({ x: x + width / 2, y: y + height / 2 }));
+  const heading = (title) => column(phone, title).getByRole("heading");
+  const lift = async (locator) => {
+    await touch("touchStart", await centre(locator));
+    await phone.locator(".dragged").waitFor();
+  };
+  const dropOn = async (locator, expected) => {
+    await touch("touchMove", await centre(locator));
+    await touch("touchEnd");
+    await Promise.all([phone, bob].map((page) => shows(page, expected)));
+  };
+  await lift(button(phone, "Saw"));
+  await touch("touchMove", { x: 200, y: 660 });
+  await phone.waitForFunction(() => window.scrollY + window.innerHeight >= document.documentElement.scrollHeight - 1);
+  await dropOn(heading("Done"), "To do: | Doing: Paint | Done: Dig Saw");
+  await phone.setViewportSize({ width: 390, height: 1400 });
+  await lift(button(phone, "Saw"));
+  await dropOn(heading("To do"), "To do: Saw | Doing: Paint | Done: Dig");
+  for (const expected of ["To do: Saw | Done: Dig | Doing: Paint", "To do: Saw | Doing: Paint | Done: Dig"]) {
+    await lift(heading("Done"));
+    await dropOn(heading("Doing"), expected);
+  }
+
+  await phone.setViewportSize({ width: 390, height: 664 });
+  // Without timers, a slow machine cannot turn the swipe into a hold.
+  await phone.evaluate(() => void (window.setTimeout = () => -1));
+  const { x, y } = await centre(button(phone, "Saw"));
+  await touch("touchStart", { x, y });
+  for (const up of [50, 100, 150]) await touch("touchMove", { x, y: y - up });
+  await phone.waitForFunction(() => window.scrollY > 0);
+  assert.equal(await phone.locator(".dragged").count(), 0);
 });
 
 test("after a reload, the photo comes from the browser's cache", async (t) => {
@@ -256,6 +317,13 @@ test("a board that was added offline reaches the others, and a deleted one leave
   await both((page) => lists(page, "Fence 2/5 done"));
   assert.deepEqual(complaints, []);
   assert.doesNotMatch(output, /Traceback|The bot has stopped/);
+});
+
+test("without the Python client, the bot ends with one line that names the remedy", () => {
+  // These flags hide PYTHONPATH and the installed packages.
+  const { status, stderr } = spawnSync(process.argv[3] ?? "python3", ["-I", "-S", "examples/kanban/bot.py"], { cwd: root, encoding: "utf8" });
+  assert.equal(status, 1);
+  assert.match(stderr, /^The bot needs the Python client .*pip install \S+\n$/);
 });
 
 test("Ctrl-C stops the hub, the bot and the page's server", async () => {

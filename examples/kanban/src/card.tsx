@@ -1,19 +1,30 @@
 // The parts of a card: votes, a photo, and the panel that edits it.
-import { SharedSet } from "@syncline/client";
+import { SharedSet, Tree } from "@syncline/client";
 import type { DataObject, FileReference } from "@syncline/client";
-import { useFileUrl } from "@syncline/client/react";
+import { useFileUrl, useInput, useWrite } from "@syncline/client/react";
 import { Editor } from "@tiptap/core";
 import { Collaboration } from "@tiptap/extension-collaboration";
 import { StarterKit } from "@tiptap/starter-kit";
 import { useEffect, useRef } from "react";
 import type { ChangeEvent } from "react";
 import type * as Y from "yjs";
-import { me, useOnline } from "./model";
+import { cardIn, me, useOnline } from "./model";
 import type { Board, Card } from "./model";
 
-export function Votes({ card }: { card: Card }) {
+interface CardProps {
+  board: DataObject<Board>;
+  id: string;
+  /** A snapshot. */
+  card: Card;
+}
+
+export function Votes({ board, id, card }: CardProps) {
+  const write = useWrite(board.value);
   const votes = new SharedSet(card.votes);
-  const toggle = () => votes.delete(me) || votes.add(me);
+  const toggle = () => write((view) => {
+    const live = new SharedSet(cardIn(view, id).votes);
+    if (!live.delete(me)) live.add(me);
+  });
   return <button aria-label={`Votes: ${votes.size}`} aria-pressed={votes.has(me)} title={votes.values().join(", ")} onClick={toggle}>▲ {votes.size}</button>;
 }
 
@@ -24,28 +35,27 @@ export function Photo({ board, photo }: { board: DataObject<Board>; photo: FileR
   return url ? <img className="photo" src={url} alt="Photo" draggable={false} /> : <small className="photo">{online ? "Photo" : "The photo needs a connection"}</small>;
 }
 
-interface DetailsProps {
-  board: DataObject<Board>;
-  card: Card;
+interface DetailsProps extends CardProps {
   onError: (error: Error) => void;
   onClose: () => void;
-  onDelete: () => void;
 }
 
-export function Details({ board, card, onError, onClose, onDelete }: DetailsProps) {
+export function Details({ board, id, card, onError, onClose }: DetailsProps) {
+  const write = useWrite(board.value);
+  const titleRef = useInput(card, "title", { onError });
   const online = useOnline();
   const upload = ({ target }: ChangeEvent<HTMLInputElement>) => {
     const file = target.files?.[0];
-    if (file) board.upload(file).then((photo) => (card.photo = photo)).catch(onError);
+    if (file) board.upload(file).then((photo) => write((view) => (cardIn(view, id).photo = photo))).catch(onError);
     target.value = "";
   };
   return (
     <aside aria-label="Card" onKeyDown={(event) => event.key === "Escape" && onClose()}>
-      <input autoFocus className="title" aria-label="Card title" value={card.title} onChange={(event) => (card.title = event.target.value)} />
+      <input autoFocus className="title" aria-label="Card title" ref={titleRef} />
       <Description fragment={card.description} />
       <label><small>Photo</small> <input type="file" accept="image/*" disabled={!online} onChange={upload} /></label>
       <footer>
-        <button onClick={onDelete}>Delete card</button>
+        <button onClick={() => write(({ nodes }) => new Tree(nodes).delete(id))}>Delete card</button>
         <button onClick={onClose}>Close</button>
       </footer>
     </aside>

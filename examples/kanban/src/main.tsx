@@ -27,7 +27,7 @@ function App() {
         {failure && <p role="alert">{failure.message} <button onClick={() => setFailure(null)}>Dismiss</button></p>}
         {object && !error
           ? <BoardView key={id} board={object} onError={setFailure} />
-          : <p className="empty">{id ? (problem ?? waiting) : "Choose a board on the left, or add one."}</p>}
+          : <p className="empty">{id ? (problem ?? waiting) : "Choose a board, or add one."}</p>}
       </main>
     </>
   );
@@ -44,7 +44,7 @@ function Sidebar({ current, onError }: { current: string; onError: (error: Error
           {title || "Untitled"} {progress && <small>{progress.done}/{progress.total} done</small>}
         </a>
       ))}
-      <AddField label="Add a board" onEnter={(title) => createBoard(title).then((id) => (location.hash = id), onError)} />
+      <AddField label="Add a board" onEnter={(title) => createBoard(title).then((id) => location.assign(`#${id}`), onError)} />
       <footer><Avatar name={me} /> {me}</footer>
     </nav>
   );

@@ -1,5 +1,5 @@
 // The content of a board, and the page's connection to the hub.
-import { indexedDbStorage, Syncer, Tree } from "@syncline/client";
+import { indexedDbStorage, liveText, Syncer, Tree } from "@syncline/client";
 import type { FileReference, OrderedEntries, SetElements } from "@syncline/client";
 import { useConnectionState } from "@syncline/client/react";
 import * as Y from "yjs";
@@ -47,10 +47,23 @@ export const useOnline = () => useConnectionState(syncer) === "connected";
 /** Returns the new board's ID. IDs sort by age, and so does the list of boards. */
 export async function createBoard(title: string): Promise<string> {
   const id = Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
-  const board = await syncer.create<Board>(BOARDS + id, { title, nodes: {}, numbers: {} }, { access: "open" });
+  const board = await syncer.create<Board>(BOARDS + id, { title: liveText(title), nodes: {}, numbers: {} }, { access: "open" });
   const tree = new Tree(board.value.nodes);
   for (const title of ["To do", "Doing", "Done"]) tree.push(null, { title });
   return id;
 }
 
-export const newCard = (title: string): Card => ({ title, description: new Y.XmlFragment(), votes: {} });
+export const newCard = (title: string): Card => ({ title: liveText(title), description: new Y.XmlFragment(), votes: {} });
+
+/** Finds a card in a view or a snapshot of the board. */
+export const cardIn = ({ nodes }: Board, id: string) => new Tree(nodes).at(id) as Card;
+
+/** A node takes the place of the one that it is dropped on. A card on a column goes to its end. */
+export function dropNode({ nodes }: Board, id: string, target: string) {
+  const tree = new Tree(nodes);
+  if (!tree.has(id) || !tree.has(target)) return; // another user has deleted it during the drag
+  const [from, to] = [tree.parent(id), tree.parent(target)];
+  if (!from) tree.move(id, null, tree.indexOf(to ?? target));
+  else if (to) tree.move(id, to, tree.indexOf(target));
+  else tree.move(id, target, tree.children(target).filter((other) => other !== id).length);
+}
