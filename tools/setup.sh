@@ -2,6 +2,7 @@
 # Provides what a target of the Makefile needs. It does nothing, and needs no network, if all is there.
 #
 #   tools/setup.sh build|package|docs|test|check|sanitize|bench
+#   tools/setup.sh browsers       Firefox and WebKit, for one job of `make soak`
 #   tools/setup.sh ports-TARGET   the system's part of one target of `make ports` (tools/ports/setup.sh)
 set -euo pipefail
 cd "$(dirname "$0")/.."

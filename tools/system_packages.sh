@@ -98,6 +98,10 @@ target() {
       python_development
       browser
       programs want redis-server ;;
+    browsers)
+      programs want firefox-esr
+      want WebKitWebDriver webkit2gtk-driver program WebKitWebDriver
+      want Xvfb xvfb program Xvfb ;;
     ports-windows)
       mingw
       programs need lld-19
