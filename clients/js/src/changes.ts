@@ -2,8 +2,9 @@
 import * as Y from "yjs";
 import { isText, spliceOf, units } from "./difference.js";
 import { plain } from "./json.js";
-import { liveItems, removedItems } from "./live_items.js";
-import { Assigned, slotOf } from "./view/assigned.js";
+import { indexerOf, stepsOf } from "./sequences.js";
+import { itemAt } from "./updates.js";
+import { Assigned, idOfSlot } from "./view/assigned.js";
 
 export type Path = (string | number)[];
 
@@ -51,6 +52,31 @@ function former(value: unknown, event: Y.YEvent<any>, embed = ""): unknown {
   return `<${name}${attributes.map(([key, is]) => ` ${key}="${is}"`).join("")}>${inside}</${name}>`;
 }
 
+/** As Yjs's `event.path`, which walks each list from its start. */
+function pathOf(event: Y.YEvent<any>): Path {
+  if (event._path) return event._path;
+  const path = [];
+  for (let type = event.target; type._item && type !== event.currentTarget; type = type.parent) path.push(type._item.parentSub ?? indexerOf(type.parent)(type._item));
+  return (event._path = path.reverse());
+}
+
+const PATH: PropertyDescriptor & ThisType<Y.YEvent<any>> = {
+  configurable: true,
+  get() {
+    return pathOf(this);
+  },
+};
+
+/** Yjs sorts the events for a deep observer by their paths. Makes it use `pathOf`; call it before the observers run. */
+export function shortenPathSearches({ changed, changedParentTypes: events, doc }: Y.Transaction): void {
+  if (changed.size < 2) return;
+  events.forEach = (visit, self) => {
+    Reflect.deleteProperty(events, "forEach");
+    for (const event of events.get(doc.getMap("data") as never) ?? []) Object.defineProperty(event, "path", PATH);
+    events.forEach(visit, self);
+  };
+}
+
 /** The records of one transaction, parents first. `by` is null where nobody can tell. */
 export function changesOf(
   events: Y.YEvent<Y.AbstractType<unknown>>[],
@@ -65,7 +91,7 @@ export function changesOf(
     if (event.target instanceof Y.Map) keyChanges(event, by, local, changes, slots);
     else if (!slots) splices(event, by, local, changes);
     else {
-      const at = { path: event.path, by, local };
+      const at = { path: pathOf(event), by, local };
       for (const splice of assigned!.script ?? assignedSplices(event, slots)) changes.push({ type: "splice", ...at, ...splice });
     }
   }
@@ -83,20 +109,19 @@ function assignedSplices(event: Y.YEvent<any>, slots: Set<string>): ChangeSplice
     const before = former(target, event, "\ufffc") as string;
     runs.push(spliceOf(before, units(target)));
   } else {
-    let index = 0;
-    for (let item: Y.Item | null = target._start; item; item = item.right) {
-      const wasThere = !event.adds(item) && (!item.deleted || event.deletes(item));
-      for (let at = 0; at < item.length && (wasThere || !item.deleted); ++at) {
-        if (wasThere && !item.deleted && !slots.has(slotOf(Y.createID(item.id.client, item.id.clock + at)))) {
-          ++index;
-          continue;
-        }
-        const last = runs.at(-1);
-        if (!last || last.index + last.inserted.length < index) runs.push({ index, removed: 0, inserted: [] });
-        const run = runs.at(-1)!;
-        if (wasThere) ++run.removed;
-        if (!item.deleted) index = run.index + (run.inserted as unknown[]).push(plain(item.content.getContent()[at]));
-      }
+    const steps: ChangeSplice[] = [...stepsOf(target, event.transaction)];
+    const indexOf = indexerOf(target);
+    for (const id of Array.from(slots, idOfSlot)) {
+      const item = itemAt(target.doc, id);
+      if (!item || item.parent !== target || item.deleted || event.adds(item)) continue;
+      const offset = id.clock - item.id.clock;
+      steps.push({ index: indexOf(item) + offset, removed: 1, inserted: [item.content.getContent()[offset]] });
+    }
+    for (const { index, removed, inserted } of steps.sort((a, b) => a.index - b.index)) {
+      let run = runs.at(-1);
+      if (!run || run.index + run.inserted.length < index) runs.push((run = { index, removed: 0, inserted: [] }));
+      run.removed += removed;
+      for (const value of inserted) (run.inserted as unknown[]).push(plain(value));
     }
   }
   return runs.flatMap(removalAndInsertion);
@@ -119,7 +144,7 @@ function keyChanges(
     const inPlace = assigned?.has(key) && target.has(key) ? { action: "update", oldValue: target.get(key) } : undefined;
     const { action, oldValue } = event.keys.get(key) ?? inPlace ?? {};
     if (!action) continue;
-    const at = { path: [...event.path, key], by, local };
+    const at = { path: [...pathOf(event), key], by, local };
     if (action === "delete") into.push({ type: "delete", ...at, old: former(oldValue, event) });
     else if (action === "add") into.push({ type: "add", ...at, new: plain(target.get(key)) });
     else into.push({ type: "update", ...at, old: former(oldValue, event), new: plain(target.get(key)) });
@@ -132,9 +157,9 @@ function splices(
   local: boolean,
   into: Change[],
 ): void {
-  const at = { path: [...event.path], by, local };
+  const at = { path: [...pathOf(event)], by, local };
   let index = 0;
-  for (const step of event.target instanceof Y.Array ? listDelta(event) : event.changes.delta) {
+  for (const step of deltaOf(event)) {
     if (step.retain !== undefined) index += step.retain;
     const removed = step.delete ?? 0;
     const { insert } = step as { insert?: unknown };
@@ -151,15 +176,21 @@ function splices(
   }
 }
 
-/** As `event.changes.delta`, which passes every item that the list has ever had. */
-function listDelta(event: Y.YEvent<Y.AbstractType<unknown>>): { retain?: number; delete?: number; insert?: unknown[] }[] {
-  const steps: ReturnType<typeof listDelta> = [];
-  for (const item of liveItems(event.target, removedItems(event))) {
-    const kind = item.deleted ? "delete" : event.adds(item) ? "insert" : "retain";
-    if (!(kind in (steps.at(-1) ?? {}))) steps.push(kind === "insert" ? { insert: [] } : { [kind]: 0 });
-    const step = steps.at(-1)!;
-    if (kind === "insert") for (const value of item.content.getContent()) step.insert!.push(value);
-    else step[kind]! += item.length;
+/** As `event.changes.delta`, which passes every item that the type has ever had. Formats, embeds and XML are left to that. */
+function deltaOf(event: Y.YEvent<any>): { retain?: number; delete?: number; insert?: unknown[] | string }[] {
+  const { target, transaction } = event;
+  const isList = target instanceof Y.Array;
+  if (!isList && !(isText(target) && target._hasFormatting === false)) return event.changes.delta;
+  const delta: ReturnType<typeof deltaOf> = [];
+  let end = 0;
+  for (const { index, removed, inserted } of stepsOf(target, transaction)) {
+    let last = delta.at(-1);
+    if (!last || index > end || !(removed > 0 ? last.delete : last.insert)) delta.push((last = { retain: index - end }));
+    if (removed > 0) last.delete = (last.delete ?? 0) + removed;
+    else if (isList) for (const value of inserted) ((last.insert ??= []) as unknown[]).push(value);
+    else if (typeof inserted === "string") last.insert = (last.insert ?? "") + inserted;
+    else return event.changes.delta;
+    end = index + inserted.length;
   }
-  return steps;
+  return delta;
 }

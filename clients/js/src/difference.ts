@@ -5,6 +5,9 @@ import * as Y from "yjs";
 import type { Cause, Change, Path } from "./changes.js";
 import { SynclineError } from "./error.js";
 import { plain } from "./json.js";
+import { isText, units } from "./sequences.js";
+
+export { isText, units };
 
 /**
  * What leads from one tree to the other, parents first: members one by one, a list or text by one
@@ -64,23 +67,22 @@ export function spliceOf<T extends unknown[] | string>(
   indexMax = Infinity,
 ): { index: number; removed: number; inserted: T } {
   const shorter = Math.min(before.length, after.length);
-  let index = 0;
-  while (index < Math.min(shorter, indexMax) && equalityDeep(before[index], after[index])) ++index;
+  let index = commonLength(before, after, Math.min(shorter, indexMax), false);
   if (isHalf(before[index - 1], 0xd800)) --index;
-  let end = 0;
-  while (end < shorter - index && equalityDeep(before.at(-end - 1), after.at(-end - 1))) ++end;
+  let end = commonLength(before, after, shorter - index, true);
   if (end > 0 && isHalf(before.at(-end), 0xdc00)) --end;
   return { index, removed: before.length - end - index, inserted: after.slice(index, after.length - end) as T };
 }
 
-/** Whether a view shows `value` as a string. */
-export function isText(value: unknown): value is Y.Text {
-  return value instanceof Y.Text && !(value instanceof Y.XmlText);
-}
-
-/** A text as its splices count it: an embed is one unit, U+FFFC. */
-export function units(text: Y.Text): string {
-  return text.toDelta().map(({ insert }: { insert: unknown }) => (typeof insert === "string" ? insert : "\ufffc")).join("");
+/** How many units, up to `max`, are equal at one end. It bisects, since engines compare whole strings far faster than characters. */
+function commonLength(a: unknown[] | string, b: unknown[] | string, max: number, atEnd: boolean): number {
+  let equal = 0;
+  for (let next = max; equal < max; next = (equal + max + 1) >> 1) {
+    const part = (all: unknown[] | string): unknown => (atEnd ? all.slice(-next, all.length - equal) : all.slice(equal, next));
+    if (equalityDeep(part(a), part(b))) equal = next;
+    else max = next - 1;
+  }
+  return equal;
 }
 
 /** Whether a splice next to it would cut a character: `first` is 0xd800 for its first half, 0xdc00 for its second. */

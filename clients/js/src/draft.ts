@@ -3,6 +3,7 @@
 // (docs/internals/decisions/0019-javascript-checks-whole-transactions.md).
 import * as Y from "yjs";
 import { MoveLog } from "./moves/move_log.js";
+import { cutsCharacter } from "./sequences.js";
 import { clientsOf } from "./single_writes.js";
 import { Marks } from "./tentative/marks.js";
 
@@ -25,8 +26,7 @@ export class Draft {
 
   /** Not where it may have cut a character in two: Yjs has overwritten both halves. */
   get reversible(): boolean {
-    const cuts = this.transaction._mergeStructs as Y.Item[];
-    return !cuts.some(({ content }) => content instanceof Y.ContentString && content.str.startsWith("\ufffd"));
+    return !cutsCharacter(this.transaction);
   }
 
   /** Leaves the document as it was, and the transaction with nothing to tell. */
@@ -71,7 +71,7 @@ export class Draft {
   }
 }
 
-function unlink(item: Y.Item): void {
+export function unlink(item: Y.Item): void {
   const { left, right, parentSub: key } = item;
   const parent = parentOf(item);
   if (left) left.right = right;
@@ -85,7 +85,7 @@ function unlink(item: Y.Item): void {
 }
 
 /** Of the list that an item stands in, which also forgets the indexes that it remembers. */
-function resize(item: Y.Item, by: number): void {
+export function resize(item: Y.Item, by: number): void {
   const parent = parentOf(item);
   if (item.parentSub === null && item.countable) parent._length += by;
   parent._searchMarker?.splice(0);

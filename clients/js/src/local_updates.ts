@@ -5,6 +5,7 @@
 import * as Y from "yjs";
 import { logError } from "./error.js";
 import { HotKeys } from "./hot_keys.js";
+import { followSequences } from "./sequences.js";
 import { clientsOf, SingleWrites } from "./single_writes.js";
 import { idsOfTail, tailsSince, updateOfTails } from "./updates.js";
 import type { Deletions, Ids, Tail } from "./updates.js";
@@ -22,7 +23,7 @@ const EVENTS = [
   "afterAllTransactions",
 ] as const;
 /** How many listeners of those events this package adds. */
-const OWN_LISTENERS = 3 + SingleWrites.LISTENERS;
+const OWN_LISTENERS = 4 + SingleWrites.LISTENERS;
 
 export interface UpdateSink {
   /** Called before the view writes of a turn are handed over, so that the view can complete them. */
@@ -57,6 +58,7 @@ export class LocalUpdates {
   ) {
     this.hot = HotKeys.of(doc);
     isolateListeners(doc);
+    followSequences(doc);
     doc.on("beforeAllTransactions", this.onFirstTransaction);
     doc.on("beforeObserverCalls", this.onTransaction);
     doc.on("afterTransactionCleanup", this.onCleanup);

@@ -10,6 +10,10 @@ export function slotOf({ client, clock }: Y.ID): string {
   return `${client}:${clock}`;
 }
 
+export function idOfSlot(slot: string): Y.ID {
+  return Y.createID(...(slot.split(":").map(Number) as [number, number]));
+}
+
 export class Assigned {
   /** The records of a transaction that only completes the index writes to one list. */
   script: ChangeSplice[] | null = null;

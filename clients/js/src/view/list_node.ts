@@ -11,6 +11,7 @@ import { arrayIndex } from "../observe/records.js";
 import type { Splice } from "../observe/splices.js";
 import { slotOf } from "./assigned.js";
 import { elementIds, listChanges } from "./list_changes.js";
+import type { ListChanges } from "./list_changes.js";
 import { LIST_TRAPS } from "./list_traps.js";
 import { nodeOf, unsupported, ViewNode } from "./node.js";
 import { readings } from "./readings.js";
@@ -119,14 +120,18 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     const planned = live ? this.tree.plan?.lists.get(source) : undefined;
     this.ids = planned?.ids ?? (live ? elementIds(source) : []);
     this.texts = this.reading = null;
-    const values = this.mirrorAll(planned?.shared ?? (live ? source.toArray() : (source as unknown[])), planned?.given ?? given);
+    const values = this.mirrorAll(0, planned?.shared ?? (live ? source.toArray() : (source as unknown[])), planned?.given ?? given);
     this.target.length = 0;
     this.target.length = values.length;
     values.forEach((value, at) => (this.target[at] = value));
   }
 
   refresh(): void {
-    const { splices, texts } = listChanges(this.type!, this.ids);
+    this.show(listChanges(this.type!, this.ids));
+  }
+
+  /** Makes changes of the shared list in the target, with records. */
+  show({ splices, texts }: ListChanges): void {
     for (const { index, count, items, ids } of splices) {
       for (const value of this.target.slice(index, index + count)) this.release(value);
       if (this.tree.remote) {
@@ -134,15 +139,15 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
         for (const id of ids) readings.addedByOthers.add(id);
       }
       spliceSilently(this.ids, index, count, ids);
-      const values = this.mirrorAll(items);
+      const values = this.mirrorAll(index, items);
       // Yjs has no assignment to an index: it arrives as a replacement.
-      if (count === values.length) this.update(index, values);
+      if (count === values.length) this.overwrite(index, values);
       else this.splice(index, count, values);
     }
-    if (splices.length > 0) this.changed();
-    for (const [index, text] of texts) {
-      if (!this.tree.mirrors(this.target[index], text)) this.update(index, [this.tree.mirror(text, this)]);
-    }
+    const edited = texts.filter(([index, text]) => !this.tree.mirrors(this.target[index], text));
+    for (const [index, text] of edited) this.overwrite(index, [this.tree.mirror(text, this)]);
+    // Only now, since a watcher may read or write the list.
+    if (splices.length + edited.length > 0) this.changed();
   }
 
   member(index: number): unknown {
@@ -245,13 +250,17 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
   }
 
   private update(index: number, values: unknown[]): void {
+    this.overwrite(index, values);
+    this.changed();
+  }
+
+  private overwrite(index: number, values: unknown[]): void {
     for (let at = 0; at < values.length; ++at) {
       const former = nodeOf(this.target[index + at])?.former;
       if (former?.parent === this) former.successor = nodeOf(values[at]);
       if (at in values) this.put(String(index + at), values[at]);
       else this.remove(String(index + at));
     }
-    this.changed();
   }
 
   /**
@@ -263,7 +272,7 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     const [old, given] = [splices.flatMap(({ index, count }) => this.target.slice(index, index + count)), splices.flatMap(({ items }) => items)];
     const commit = (shared: unknown[][] | null): void => {
       if (shared) for (const value of old) this.release(value);
-      splices.forEach((splice, n) => record(splice, shared ? this.mirrorAll(shared[n]!, splice.items) : splice.items));
+      splices.forEach((splice, n) => record(splice, shared ? this.mirrorAll(splice.index, shared[n]!, splice.items) : splice.items));
       this.changed();
     };
     if (!this.attached) return commit(null);
@@ -293,11 +302,11 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
   }
 
   /** Holes and `undefined`, which are shared as null, stay what they are for the writer. */
-  private mirrorAll(shared: unknown[], given?: readonly unknown[]): unknown[] {
-    if (given?.length !== shared.length) return shared.map((value) => this.tree.mirror(value, this));
+  private mirrorAll(index: number, shared: unknown[], given?: readonly unknown[]): unknown[] {
+    if (given?.length !== shared.length) return shared.map((value, at) => this.tree.mirror(value, this, undefined, index + at));
     const values = new Array<unknown>(shared.length);
     shared.forEach((value, at) => {
-      if (value !== null || given[at] !== undefined) values[at] = this.tree.mirror(value, this, given[at]);
+      if (value !== null || given[at] !== undefined) values[at] = this.tree.mirror(value, this, given[at], index + at);
       else if (at in given) values[at] = undefined;
     });
     return values;

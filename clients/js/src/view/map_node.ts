@@ -89,7 +89,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     this.onMember?.(null);
     const { target } = this;
     const add = (shared: unknown, key: string): void => {
-      const value = this.tree.mirror(shared, this, given?.[key]);
+      const value = this.tree.mirror(shared, this, given?.[key], key);
       if (key !== "__proto__") target[key] = value;
       else Object.defineProperty(target, key, { value, writable: true, enumerable: true, configurable: true });
     };
@@ -97,7 +97,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     else for (const [key, shared] of Object.entries(source)) add(shared, key);
   }
 
-  refresh(keys: Iterable<string | null> = new Set([...Object.keys(this.target), ...this.type!.keys()])): void {
+  refresh(keys: Iterable<string | null> = this.allKeys()): void {
     const type = this.type!;
     for (const key of keys) {
       if (key === null) continue;
@@ -131,6 +131,13 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     this.type?.forEach((live, key) => isText(live) && (this.texts ??= new Map()).set(key, live.toDelta()));
   }
 
+  /** The keys of the target, and then the other ones that the shared map has ever had. */
+  private allKeys(): string[] {
+    const keys = Object.keys(this.target);
+    this.type!._map.forEach((_, key) => Object.hasOwn(this.target, key) || keys.push(key));
+    return keys;
+  }
+
   private overwrite(key: string, value: unknown, whole: boolean): void {
     this.tree.assign(this, {
       given: [value],
@@ -150,7 +157,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
   /** Shows `shared` under `key`, in a new view unless `given` has one for it. */
   private exchange(key: string, shared: unknown, given?: unknown): void {
     this.release(this.target[key], key);
-    this.store(key, this.tree.mirror(shared, this, given));
+    this.store(key, this.tree.mirror(shared, this, given, key));
   }
 
   private store(key: string, value: unknown): void {

@@ -4,7 +4,7 @@
 // transaction. A node whose value was removed is detached: it keeps its content and acts as a plain
 // value until it is inserted again.
 import * as Y from "yjs";
-import { SynclineError } from "../error.js";
+import { SynclineError, undisturbed } from "../error.js";
 import type { Shareable } from "../json.js";
 import { Recorder } from "../observe/recorder.js";
 import { subjects } from "../observe/subject.js";
@@ -57,8 +57,16 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   /** Called after each change of this node's own members or elements. */
   listeners: Set<() => void> | null = null;
 
+  /** Where the parent last held this node. */
+  lastKey: string | number = 0;
+  /** Grows with each change of this node's own members or elements. */
+  revision = 0;
+  /** The snapshot, while it is current. */
+  frozen: object | undefined;
+  /** How many values the last snapshot had, at any depth. */
+  weight = 0;
+
   readonly traps: ProxyHandler<T>;
-  private frozen: object | undefined;
 
   constructor(
     public tree: ViewTree,
@@ -153,8 +161,15 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   }
 
   override keyOf(child: ViewNode): string | number | undefined {
-    if (Array.isArray(this.target)) return super.keyOf(child);
-    return Object.keys(this.target).find((key) => Reflect.get(this.target, key) === child.object);
+    const target = this.target as Record<string | number, unknown>;
+    const { lastKey, object } = child;
+    // Otherwise it may have two places, of which the first counts.
+    const isUnique = this.attached && !this.tree.reordering;
+    let key;
+    if (Array.isArray(target)) key = indexNear(target, object, isUnique && typeof lastKey === "number" ? lastKey : 0);
+    else key = isUnique && target[lastKey] === object ? String(lastKey) : Object.keys(target).find((each) => target[each] === object);
+    child.lastKey = key ?? lastKey;
+    return key;
   }
 
   /** Makes this node's proxy act as that of `successor`, which has taken its place. */
@@ -179,12 +194,16 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   snapshot(): unknown {
     if (this.frozen) return this.frozen;
     const { target } = this;
-    const copy = (value: unknown): unknown => nodeOf(value)?.snapshot() ?? value;
-    this.frozen = Object.freeze(
-      Array.isArray(target) ? target.map(copy) : Object.fromEntries(Object.entries(target).map(([key, value]) => [key, copy(value)])),
-    );
+    this.weight = 0;
+    const copy = (value: unknown): unknown => {
+      const child = nodeOf(value);
+      const part = child?.snapshot() ?? value;
+      this.weight += 1 + (child?.weight ?? 0);
+      return part;
+    };
+    this.frozen = Array.isArray(target) ? target.map(copy) : Object.fromEntries(Object.entries(target).map(([key, value]) => [key, copy(value)]));
     readings.snapshotTaken(this, this.frozen);
-    return this.frozen;
+    return Object.freeze(this.frozen);
   }
 
   /** The JSON pointer of this node, for messages. */
@@ -208,19 +227,28 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
     child.detach();
   }
 
-  /** Calls the listeners and watchers. */
+  /** Calls the listeners and watchers. One that throws must not keep the rest of a change from the view. */
   changed(): void {
+    ++this.revision;
     this.changedWithin();
-    this.listeners?.forEach((listener) => listener());
+    this.listeners?.forEach(undisturbed);
   }
 
   /** Drops the snapshots that contain this node, and calls their watchers. */
   private changedWithin(): void {
     this.frozen = undefined;
     if (this.parent) this.parent.changedWithin();
-    else if (displaced.size > 0) for (const watcher of [...displaced]) if (displaced.delete(watcher)) watcher();
-    this.watchers?.forEach((watcher) => watcher());
+    else if (displaced.size > 0) for (const watcher of [...displaced]) if (displaced.delete(watcher)) undisturbed(watcher);
+    this.watchers?.forEach(undisturbed);
   }
+}
+
+function indexNear(values: unknown[], value: unknown, start: number): number | undefined {
+  for (let up = start, down = start - 1; up < values.length || down >= 0; ++up, --down) {
+    if (up < values.length && values[up] === value) return up;
+    if (down >= 0 && values[down] === value) return down;
+  }
+  return undefined;
 }
 
 export interface Traps<N extends ViewNode> {

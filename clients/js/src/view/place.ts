@@ -24,7 +24,7 @@ export function watchPlace(node: ViewNode, changed: () => void): () => void {
   };
   const watcher = (): void => {
     if (watched.length === 0) return;
-    update();
+    if (!node.attached || watched.length > 1 || watched[0] !== node) update();
     changed();
   };
   update();

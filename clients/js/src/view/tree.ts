@@ -6,6 +6,7 @@ import { isXml, Kinds } from "../assign/kinds.js";
 import { editText, Plan } from "../assign/plan.js";
 import type { Swaps } from "../assign/swaps.js";
 import { isTyped, withTypedForms } from "../assign/typed.js";
+import type { DataObject } from "../data_object.js";
 import { isText, units } from "../difference.js";
 import type { Draft } from "../draft.js";
 import { logError, SynclineError } from "../error.js";
@@ -21,6 +22,7 @@ import { Remote } from "../wire.js";
 import { Assigned } from "./assigned.js";
 import { Edits } from "./edits.js";
 import { FormerViews } from "./former_views.js";
+import { listChangesIn } from "./list_changes.js";
 import { ListNode } from "./list_node.js";
 import { Literals } from "./literals.js";
 import { MapNode } from "./map_node.js";
@@ -31,6 +33,7 @@ import type { Reordering } from "./reordering.js";
 
 /** How a view changes its document. The writing methods throw if the write is not allowed. */
 export interface Writer {
+  readonly object: DataObject<object>;
   readonly foresight: Foresight;
   readonly swaps: Swaps;
   /** Whether typed forms in assigned values name kinds. */
@@ -102,6 +105,10 @@ export class ViewTree {
   private late = false;
   /** The last transaction that held nothing but a write of this view. */
   private own: Y.Transaction | null = null;
+  /** The last transaction of which the view may have shown a part before its end. */
+  private previewed: Y.Transaction | null = null;
+  /** The last other transaction that was brought in at its end. */
+  private shown: Y.Transaction | null = null;
   /** How far another transaction had come at the last write of this view inside it. */
   private caughtUp: Progress | null = null;
   /** The nodes that were created inside another transaction. Yjs does not list their further changes in it. */
@@ -119,7 +126,10 @@ export class ViewTree {
   /** Makes a write: `change` in the document, then `commit` in the view. */
   write(change: () => void, commit: () => void, extent: Extent): void {
     const alone = this.doc._transaction === null;
-    if (!alone) this.formerViews ??= new FormerViews();
+    if (!alone) {
+      this.formerViews ??= new FormerViews();
+      this.previewed = this.doc._transactionCleanups[0]!;
+    }
     const finish = (transaction: Y.Transaction): void => {
       if (alone) this.own = transaction;
       this.finish(alone && extent !== "scalar" ? () => this.edits.record(unitsOf(transaction), extent === "value", commit) : commit);
@@ -246,7 +256,8 @@ export class ViewTree {
     if (transaction === this.own) return;
     if (this.reordering) this.settle();
     if (!transaction.local || !this.hasCaughtUp(transaction)) this.refresh(transaction);
-    this.young.clear();
+    if (this.young.size > 0) this.young.clear();
+    this.shown = transaction;
   }
 
   /** Makes the view and the document equal, before a write. */
@@ -262,11 +273,14 @@ export class ViewTree {
     const open = this.doc._transaction;
     if (open && this.hasCaughtUp(open)) return;
     if (this.reordering) this.settle();
+    if (transactions.every((each) => each === this.own || each === this.shown || each.changed.size === 0)) return;
+    this.previewed = transactions[0]!;
     for (const transaction of transactions) if (transaction !== this.own) this.refresh(transaction);
   }
 
   /** Shows the document as it is after the open transaction was taken back. */
-  takenBack(): void {
+  takenBack(transaction: Y.Transaction): void {
+    if (transaction !== this.previewed) return;
     const { formerViews } = this;
     this.reload(this.doc);
     formerViews?.restore(this.root);
@@ -283,7 +297,7 @@ export class ViewTree {
         rebind(child, item && item.parent === type && !item.deleted ? item.content.getContent()[0] : undefined);
       }
       bind(node, type as Container);
-      if (node instanceof ListNode) for (const id of node.ids) Object.assign(id, translate(id));
+      if (node instanceof ListNode) for (const id of node.ids) ({ client: id.client, clock: id.clock } = translate(id));
       bound.push(node);
     };
     this.remote = doc !== this.doc;
@@ -294,8 +308,8 @@ export class ViewTree {
     for (const node of bound.reverse()) if (node.type) node.refresh();
   }
 
-  /** The value that a view shows for `shared`. `given`: what a local write converted to `shared`. */
-  mirror(shared: unknown, parent: ViewNode | null, given?: unknown): unknown {
+  /** The value that a view shows for `shared`. `given`: what a local write converted to `shared`. `key`: its place in `parent`. */
+  mirror(shared: unknown, parent: ViewNode | null, given?: unknown, key: string | number = 0): unknown {
     if (typeof shared !== "object" || shared === null) return shared;
     if (isText(shared)) return units(shared);
     const live = shared instanceof Y.Map || shared instanceof Y.Array;
@@ -316,12 +330,14 @@ export class ViewTree {
       if (copies.size === 0) queueMicrotask(() => copies.clear());
       copies.set(original, node);
     }
+    node.lastKey = key;
     this.attach(node, shared, parent, guide);
     return node.object;
   }
 
   /** Makes a new or detached node show `shared`. `guide` is as `given` in `mirror`. */
   attach(node: ViewNode, shared: object, parent: ViewNode | null, guide?: object): void {
+    ++node.revision;
     node.tree = this;
     node.parent = parent;
     node.former = node.lastType = null;
@@ -391,15 +407,26 @@ export class ViewTree {
 
   private refresh(transaction: Y.Transaction): void {
     this.remote = transaction.origin instanceof Remote;
+    let lists;
     for (const [type, keys] of transaction.changed) {
       if (type._item?.deleted) continue; // its view keeps the content that it had
       const text = isText(type);
       const holder = text ? type.parent : type;
       const node = holder && nodes.get(holder);
-      if (node && node.type === (holder as unknown)) node.refresh(text ? [type._item!.parentSub] : keys);
-      else noteInnerChange(type);
+      if (!node || node.type !== (holder as unknown)) noteInnerChange(type);
+      else if (!(node instanceof ListNode)) node.refresh(text ? [type._item!.parentSub] : keys);
+      else {
+        const texts = (lists ??= textsByList(transaction)).get(holder);
+        if (lists.delete(holder)) this.refreshList(node, transaction, texts!);
+      }
     }
     for (const node of [...this.young]) if (node.type && !node.type._item?.deleted) node.refresh();
+  }
+
+  private refreshList(node: ListNode, transaction: Y.Transaction, texts: Y.Text[]): void {
+    const isNext = transaction !== this.previewed && this.doc._transactionCleanups.length === 1;
+    if (isNext) node.show(listChangesIn(node.type!, transaction, texts));
+    else node.refresh();
   }
 
   private completeMoves(): void {
@@ -416,6 +443,17 @@ export class ViewTree {
       copy.forwardTo(original);
     }
   }
+}
+
+/** The lists that `transaction` has changed, or changed texts in, each with those texts. */
+function textsByList({ changed }: Y.Transaction): Map<unknown, Y.Text[]> {
+  const lists = new Map<unknown, Y.Text[]>();
+  for (const type of changed.keys()) {
+    const list = isText(type) ? type.parent : type;
+    if (list instanceof Y.Array && !lists.has(list)) lists.set(list, []);
+    if (isText(type) && !type._item?.deleted) lists.get(list)?.push(type);
+  }
+  return lists;
 }
 
 /** How often each XML type that a view shows has changed. */
