@@ -1,6 +1,6 @@
 // Changes the target of a proxy and reports each change with the records that ES7 specifies.
 // Views and observables make all of their changes through this class.
-import { arrayIndex, propertyChange, spliceChange } from "./records.js";
+import { arrayIndex, propertyChange, spliceChange, valueChange } from "./records.js";
 import { Subject } from "./subject.js";
 
 /** Elements per native call, far below the engines' limits on arguments. */
@@ -29,9 +29,13 @@ export abstract class Recorder<T extends object = object> extends Subject {
 
   /** Writes an ordinary data property. */
   protected put(key: string, value: unknown): void {
+    const { observed } = this;
+    const target = this.target as Record<string, unknown>;
     // Assignment is several times faster than definition, but "__proto__" would reach a setter.
-    if (!this.observed && key !== "__proto__") (this.target as Record<string, unknown>)[key] = value;
-    else this.define(key, { value, writable: true, enumerable: true, configurable: true });
+    if (key === "__proto__" || (observed && !Object.hasOwn(target, key))) return void this.define(key, { value, writable: true, enumerable: true, configurable: true });
+    const change = observed && valueChange(key, target[key], value);
+    target[key] = value;
+    if (change) this.notify(change);
   }
 
   /** As Reflect.deleteProperty. */

@@ -30,24 +30,25 @@ export type ObserverCallback = (records: ChangeRecord[]) => void;
 export interface Fields {
   type: string;
   [field: string]: unknown;
+  /** The `added` of a splice, or else the `newValue`. It stays out of enumeration, so that a record equals its ES7 form. */
+  [WRITTEN]?: { value: unknown };
 }
+
+const WRITTEN = Symbol("written");
 
 /** Builds the frozen record. */
 export function recordOf(object: object, fields: Fields, path?: Path): ChangeRecord {
-  const record = { object, ...fields, ...(path && { path }) };
-  return Object.freeze(Object.defineProperties(record, extensionsOf(fields)));
+  const record: Record<string, unknown> = { object };
+  for (const name of Object.keys(fields)) record[name] = fields[name];
+  if (path) record.path = path;
+  const written = fields[WRITTEN];
+  if (written) Object.defineProperty(record, fields.type === "splice" ? "added" : "newValue", written);
+  return Object.freeze(record) as ChangeRecord;
 }
 
-const EXTENSIONS = Symbol("extensions");
-
-/** Adds fields that stay out of enumeration, so that a record still equals its ES7 form. */
-export function extended(fields: Fields, extensions: { newValue: unknown } | { added: unknown[] }): Fields {
-  const descriptors = Object.fromEntries(Object.entries(extensions).map(([name, value]) => [name, { value }]));
-  return Object.defineProperty(fields, EXTENSIONS, { value: descriptors });
-}
-
-function extensionsOf(fields: object): PropertyDescriptorMap {
-  return (fields as { [EXTENSIONS]?: PropertyDescriptorMap })[EXTENSIONS] ?? {};
+/** Describes a new value of a data property, or returns null if it is the same. */
+export function valueChange(name: string | symbol, oldValue: unknown, value: unknown): Fields | null {
+  return Object.is(oldValue, value) ? null : { type: "update", name, oldValue, [WRITTEN]: { value } };
 }
 
 /** Describes the change of one property, or returns null if there is none. */
@@ -56,21 +57,21 @@ export function propertyChange(
   before: PropertyDescriptor | undefined,
   after: PropertyDescriptor | undefined,
 ): Fields | null {
-  if (!before) return after ? extended({ type: "add", name }, { newValue: after.value }) : null;
+  if (!before) return after ? { type: "add", name, [WRITTEN]: { value: after.value } } : null;
   const old = "value" in before ? { oldValue: before.value } : {};
   if (!after) return { type: "delete", name, ...old };
   const sameValue = "value" in after && Object.is(before.value, after.value);
   if (ATTRIBUTES.some((attribute) => before[attribute] !== after[attribute])) {
     return { type: "reconfigure", name, ...(sameValue ? {} : old) };
   }
-  return sameValue || !("value" in after) ? null : extended({ type: "update", name, ...old }, { newValue: after.value });
+  return "value" in after ? valueChange(name, before.value, after.value) : null;
 }
 
 const ATTRIBUTES = ["configurable", "enumerable", "writable", "get", "set"] as const;
 
 /** Describes a splice. */
 export function spliceChange(index: number, removed: unknown[], added: unknown[]): Fields {
-  return extended({ type: "splice", index, removed, addedCount: added.length }, { added });
+  return { type: "splice", index, removed, addedCount: added.length, [WRITTEN]: { value: added } };
 }
 
 /** Returns the array index that a property key names, or -1. */

@@ -2,7 +2,7 @@
 import type { Path } from "../changes.js";
 import type { Observer } from "./delivery.js";
 import { recordOf } from "./records.js";
-import type { Fields } from "./records.js";
+import type { ChangeRecord, Fields } from "./records.js";
 
 export interface Observation {
   accept: ReadonlySet<string>;
@@ -34,13 +34,13 @@ export abstract class Subject {
 
   /** Queues a record for every observer that accepts it. */
   notify(fields: Fields): void {
-    let shallow;
-    for (const [observer, observation, holder] of this.audience()) {
-      if (!this.accepts(observation, fields.type)) continue;
+    let shallow: ChangeRecord | undefined;
+    this.forAudience((observation, observer, holder) => {
+      if (!this.accepts(observation, fields.type)) return;
       const path = observation.deep ? this.pathFrom(holder) : undefined;
       if (path) observer.enqueue(recordOf(this.object, fields, path));
       else if (path === undefined) observer.enqueue((shallow ??= recordOf(this.object, fields)));
-    }
+    });
   }
 
   /** Runs `change`. Observers that accept `type` receive none of the records that it causes. */
@@ -60,7 +60,9 @@ export abstract class Subject {
 
   /** Whether any observer would receive a record of one of these types now. */
   protected wants(...types: string[]): boolean {
-    return [...this.audience()].some(([, observation]) => types.some((type) => this.accepts(observation, type)));
+    let wanted = false;
+    this.forAudience((observation) => (wanted ||= types.some((type) => this.accepts(observation, type))));
+    return wanted;
   }
 
   /** The key under which this object holds `child`, or undefined if it no longer does. */
@@ -70,17 +72,16 @@ export abstract class Subject {
     return accept.has(type) && !this.performing?.some((outer) => accept.has(outer));
   }
 
-  private *audience(deepOnly = false): Iterable<[Observer, Observation, Subject]> {
-    for (const [observer, observation] of this.observations ?? []) {
-      if (observation.deep || !deepOnly) yield [observer, observation, this];
-    }
-    if (this.parent) yield* this.parent.audience(true);
+  private forAudience(visit: (observation: Observation, observer: Observer, holder: Subject) => void, deepOnly = false): void {
+    this.observations?.forEach((observation, observer) => (observation.deep || !deepOnly) && visit(observation, observer, this));
+    this.parent?.forAudience(visit, true);
   }
 
   private pathFrom(ancestor: Subject): Path | null {
     if (ancestor === this) return [];
     const key = this.parent?.keyOf(this);
     const above = key === undefined ? null : this.parent!.pathFrom(ancestor);
-    return above && [...above, key!];
+    above?.push(key!);
+    return above;
   }
 }
