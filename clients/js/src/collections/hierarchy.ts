@@ -43,10 +43,13 @@ export function isWithin(entry: Entry | null, ancestor: Entry): boolean {
 
 export class Hierarchy {
   readonly entries = new Map<string, Entry>();
+  /** Each set receives the IDs whose children change, and null for the top level. */
+  readonly journals = new Set<Set<string | null>>();
   private readonly top: Entry[] = [];
   /** The entries at the top level that name a parent. */
   private readonly displaced = new Set<Entry>();
   private walks = 0;
+  private hadCycle = false;
 
   /** In a list, a position that names a parent is invalid. */
   constructor(readonly isList: boolean) {}
@@ -58,6 +61,7 @@ export class Hierarchy {
   /** Reads `ids` again. `positionOf` returns the valid position, "" for none, or null if the ID is no entry. */
   update(ids: Set<string>, positionOf: (id: string) => string | null): void {
     const { entries } = this;
+    const { size } = entries;
     const unfiled: Entry[] = [];
     const removed: Entry[] = [];
     const refile = (entry: Entry): void => {
@@ -77,13 +81,14 @@ export class Hierarchy {
       entry.namedParent = slash < 0 ? null : position.slice(0, slash);
       entry.fraction = position.slice(slash + 1);
     }
+    const hasGrown = entries.size > size;
     for (const entry of removed.reverse()) this.unfile(entry);
     for (const { id, children } of removed) {
       while (children.length > 0) refile(children.at(-1)!);
       entries.delete(id);
     }
     // A missing parent may be back, or a cycle may be open.
-    for (const entry of this.displaced) if (entries.has(entry.namedParent!)) refile(entry);
+    if (hasGrown || this.hadCycle) for (const entry of this.displaced) if (entries.has(entry.namedParent!)) refile(entry);
     this.file(unfiled);
   }
 
@@ -121,10 +126,15 @@ export class Hierarchy {
     return namedParent === null ? null : (this.entries.get(namedParent) ?? null);
   }
 
+  private changingSiblings({ parent }: Entry): Entry[] {
+    for (const journal of this.journals) journal.add(parent?.id ?? null);
+    return this.children(parent);
+  }
+
   private unfile(entry: Entry): void {
     if (!entry.isFiled) return;
     entry.isFiled = false;
-    this.children(entry.parent).splice(this.indexOf(entry), 1);
+    this.changingSiblings(entry).splice(this.indexOf(entry), 1);
     this.displaced.delete(entry);
   }
 
@@ -136,7 +146,7 @@ export class Hierarchy {
     if (unfiled.length > 1 || (first && (first.children.length > 0 || first.parent === first))) this.breakCycles(unfiled);
     const unsorted = unfiled.length > FILED_SINGLY_MAX ? new Set<Entry[]>() : null;
     for (const entry of unfiled) {
-      const siblings = this.children(entry.parent);
+      const siblings = this.changingSiblings(entry);
       entry.isFiled = true;
       if (entry.namedParent !== null && !entry.parent) this.displaced.add(entry);
       siblings.splice(unsorted ? siblings.length : this.indexOf(entry), 0, entry);
@@ -152,6 +162,7 @@ export class Hierarchy {
       let at: Entry | null = start;
       for (++this.walks; at && at.walk < firstWalk; at = at.parent) at.walk = this.walks;
       if (at?.walk !== this.walks) continue;
+      this.hadCycle = true;
       let least = at;
       for (let other = at.parent!; other !== at; other = other.parent!) if (byCodePoints(other.id, least.id) < 0) least = other;
       if (least.isFiled) unfiled.push(least);

@@ -1,6 +1,6 @@
 // The map of an OrderedList or a Tree, with its hierarchy. For a view, that follows the changes of the entries.
 import type { Members } from "../assign/content.js";
-import { SynclineError } from "../error.js";
+import { SynclineError, undisturbed } from "../error.js";
 import { isPlain } from "../json.js";
 import { randomId } from "../random.js";
 import { sharedRecords } from "../undo/shared_records.js";
@@ -42,7 +42,7 @@ function markStale(node: MapNode, id: string | null): void {
 }
 
 export class PositionedMap<T> {
-  private readonly stored: StoredMap<OrderedEntries<T>[string]>;
+  readonly stored: StoredMap<OrderedEntries<T>[string]>;
   private readonly name: string;
   private idPrefix = "";
   private insertions = 0;
@@ -50,7 +50,7 @@ export class PositionedMap<T> {
   constructor(
     given: object,
     key: string | undefined,
-    private readonly isList: boolean,
+    readonly isList: boolean,
   ) {
     this.stored = new StoredMap(given, key, isList ? "an ordered list" : "a tree");
     this.name = isList ? "the ordered list" : "the tree";
@@ -147,7 +147,7 @@ function watchedEntry(node: MapNode, id: string): unknown {
   entry.onMember = (key) => {
     if (key !== null && key !== "position" && key !== "value") return;
     markStale(node, id);
-    node.listeners?.forEach((listener) => listener());
+    node.listeners?.forEach(undisturbed);
   };
   return entry.target;
 }

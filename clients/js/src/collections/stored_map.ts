@@ -9,12 +9,12 @@ export const collectionMaps = new WeakSet<object>();
 const EMPTY = Object.freeze({});
 
 export class StoredMap<V> {
-  private readonly given: Record<string, unknown>;
+  readonly given: Record<string, unknown>;
 
   /** `given` is the map, or its parent if there is a `key`. `what` names the collection for errors. */
   constructor(
     given: object,
-    private readonly key: string | undefined,
+    readonly key: string | undefined,
     private readonly what: string,
   ) {
     this.given = this.checked(given);

@@ -14,7 +14,8 @@ import type { OrderedEntries } from "./positioned_map.js";
  * range, and 422 if the member is not an object.
  */
 export class Tree<T = unknown> {
-  private readonly map: PositionedMap<T>;
+  /** @internal */
+  readonly map: PositionedMap<T>;
 
   /** Wraps the member `key` of `parent`. If that is missing or null, the first write creates it. */
   constructor(parent: object, key: string);

@@ -1,0 +1,96 @@
+// The children of one node of a Tree, for `useChildren`. All hooks of a tree share one watcher, which
+// notifies only those whose children have changed.
+import type { Hierarchy } from "../collections/hierarchy.js";
+import { PositionedMap } from "../collections/positioned_map.js";
+import type { Tree } from "../collections/tree.js";
+import { nodeOf } from "../view/node.js";
+import type { ViewNode } from "../view/node.js";
+import { shallowEqual } from "./selected.js";
+import { constant } from "./sources.js";
+import type { Source } from "./sources.js";
+
+export type MaybeTree = Tree | null | undefined;
+
+const NONE: readonly string[] = Object.freeze([]);
+
+/** By the view and the key that a Tree wraps. */
+const watches = new WeakMap<ViewNode, Map<string | undefined, TreeWatch>>();
+let watchCount = 0;
+
+/** Is equal for two Tree objects that wrap the same member. */
+export function childrenKey(tree: MaybeTree, parent: string | null): string {
+  return JSON.stringify([tree && watchOf(tree).number, parent]);
+}
+
+export function childrenSource(tree: MaybeTree, parent: string | null): Source<readonly string[]> {
+  if (!tree) return constant(NONE);
+  const watch = watchOf(tree);
+  let last = NONE;
+  return {
+    subscribe: (changed) => watch.subscribe(parent, changed),
+    read() {
+      const { hierarchy } = watch.map;
+      // The component of a removed node may read before its parent unmounts it.
+      const entry = parent === null ? null : hierarchy.entries.get(parent);
+      const ids = entry === undefined ? NONE : hierarchy.children(entry).map(({ id }) => id);
+      return shallowEqual(last, ids) ? last : (last = Object.freeze(ids));
+    },
+  };
+}
+
+function watchOf({ map }: Tree): TreeWatch {
+  const node = nodeOf(map?.stored?.given);
+  if (!node || map.isList) throw new TypeError("useChildren() expects a Tree that wraps a view, not a snapshot or a copy");
+  const { key } = map.stored;
+  const byKey = watches.get(node) ?? watches.set(node, new Map()).get(node)!;
+  return byKey.get(key) ?? byKey.set(key, new TreeWatch(node, key)).get(key)!;
+}
+
+class TreeWatch {
+  readonly number = ++watchCount;
+  /** Reads the view itself. Through a reactive view, each hook would depend on all nodes. */
+  readonly map: PositionedMap<unknown>;
+  private readonly listeners = new Map<string | null, Set<() => void>>();
+  private readonly changedParents = new Set<string | null>();
+  private hierarchy: Hierarchy | null = null;
+
+  constructor(
+    private readonly node: ViewNode,
+    key: string | undefined,
+  ) {
+    this.map = new PositionedMap(node.object, key, false);
+  }
+
+  subscribe(parent: string | null, changed: () => void): () => void {
+    const { listeners, node, check } = this;
+    if (listeners.size === 0) check();
+    (node.watchers ??= new Set()).add(check);
+    const own = listeners.get(parent) ?? new Set();
+    listeners.set(parent, own.add(changed));
+    return () => {
+      if (own.delete(changed) && own.size === 0) listeners.delete(parent);
+      if (listeners.size > 0) return;
+      node.watchers!.delete(check);
+      this.follow(null);
+    };
+  }
+
+  private follow(hierarchy: Hierarchy | null): void {
+    if (hierarchy === this.hierarchy) return;
+    this.hierarchy?.journals.delete(this.changedParents);
+    (this.hierarchy = hierarchy)?.journals.add(this.changedParents);
+    for (const parent of this.listeners.keys()) this.changedParents.add(parent);
+  }
+
+  private readonly check = (): void => {
+    try {
+      this.follow(this.map.hierarchy);
+    } catch {
+      this.follow(null); // the member is no object, which each hook reports when it reads
+    }
+    for (const parent of this.changedParents) {
+      this.changedParents.delete(parent);
+      this.listeners.get(parent)?.forEach((listener) => listener());
+    }
+  };
+}
