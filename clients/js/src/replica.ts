@@ -27,6 +27,7 @@ import { reactionTo } from "./recovery/reaction.js";
 import type { Reaction } from "./recovery/reaction.js";
 import type { Rebased, Trial } from "./recovery/rebase.js";
 import { Recovery } from "./recovery/recovery.js";
+import type { RebuildOptions } from "./recovery/recovery.js";
 import { hasUndoneEdit, meetsUnsentTombstone } from "./recovery/undone_edits.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
 import { ReportedUnits } from "./recovery/reported.js";
@@ -139,6 +140,7 @@ export class Replica {
   restore(copy: StoredCopy, all: boolean): void {
     const { host, inbox, outbox, pending } = this;
     host.seal();
+    this.recovery.dropPaused();
     if (all) this.stored = copy.confirmed;
     this.compactions.stored = { incarnation: copy.incarnation, maps: copy.maps, crossings: copy.crossings };
     if (copy.creation) this.propose(copy.creation);
@@ -166,7 +168,7 @@ export class Replica {
     const { doc, recovery, incarnation, creation } = this;
     const rebuilt = recovery.rebaseOffline(doc, incarnation, creation ? { ...copy, confirmed: () => [creation.state] } : copy);
     if (!rebuilt) return;
-    this.stored = () => [rebuilt.state];
+    this.stored = () => rebuilt.state;
     this.install(rebuilt, incarnation, null);
   }
 
@@ -221,7 +223,7 @@ export class Replica {
 
     if (isKnown && !compaction) this.addLost(message);
     const isNew = this.position === null && !this.journal;
-    const result = this.recovery.start({ doc, creation: isKnown ? null : creation, compaction, mayWrite: this.mayWrite, bytesMax: this.channel.bytesMax, isNew }, message);
+    const result = this.recovery.start({ doc, creation: isKnown ? null : creation, compaction, mayWrite: this.mayWrite, bytesMax: this.channel.bytesMax, hasStorage: this.journal !== null, isNew }, message);
     if (!result) return this.reopen();
     this.position = position;
     this.channel.cancelRetry();
@@ -237,6 +239,7 @@ export class Replica {
   disconnected(): void {
     this.closeChannel();
     this.whole = false;
+    this.recovery.dropPaused();
     this.recovery.confirmed.disconnected(this.position);
   }
 
@@ -515,7 +518,7 @@ export class Replica {
 
   /** Whether the hub, at `to`, has compacted the document or a stored edit, and a map is still to be requested. */
   private needsIdMaps(from: string, to: string): boolean {
-    const all = this.notices.replacing ? [] : [from, ...this.outbox.items.flatMap((item) => [item.incarnation ?? to, incarnationOf(item) ?? to])];
+    const all = this.notices.replacing ? [] : [from, ...this.outbox.items.filter(incarnationOf).flatMap((item) => [item.incarnation ?? to, incarnationOf(item) ?? to])];
     const missing = all.filter((each) => each !== to && baseOf(each) === baseOf(to) && !this.compactions.get(each, to));
     for (const each of missing) this.compactions.want(each);
     return missing.length > 0;
@@ -555,7 +558,7 @@ export class Replica {
     const isResent = reaction === "rebuild" || (reaction === "divide" && this.outbox.split(item, this.doc));
     if (!isResent) this.recovery.settle(item, { kind: "rejected", error, paths, partly });
     if (reason !== "created_meanwhile") undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
-    this.rebuild({ wait: reason !== "created_meanwhile" });
+    this.rebuild({ wait: reason !== "created_meanwhile", isRejection: true });
   }
 
   /** Starts a rebuild if the document of a session that may only read was changed. Returns whether it did. */
@@ -587,7 +590,7 @@ export class Replica {
   // ---- Rebuilding ----
 
   /** Asks for the hub's state. The hub drops the updates that wait for a rejected one when their channel ends. */
-  private rebuild(options: { wait: boolean }): void {
+  private rebuild(options: RebuildOptions): void {
     this.recovery.begin(options);
     if (!this.channel.isOpen) return;
     this.channel.unsubscribe();
@@ -620,7 +623,7 @@ export class Replica {
     const cause = this.recovery.finish(rebuilt, position);
     if (incarnation) this.markIncarnation(doc, incarnation);
     journal?.keepPast(merged, crossings);
-    journal?.replace(this.creation ?? { metadata: this.rights.metadata, incarnation, state, maps: compactions.keep(incarnation) }, this.outbox.items, doc);
+    journal?.replace(this.creation ?? { metadata: this.rights.metadata, incarnation, state: state[0]!, maps: compactions.keep(incarnation) }, this.outbox.items, doc);
     compactions.clear();
     this.host.replaceDocument(rebuilt, cause);
   }

@@ -49,14 +49,25 @@ export function structsIn(doc: Y.Doc, { client, clock, len }: Units): (Y.Item | 
 /** A delete set of these units, sorted and merged. */
 export function deletionsFrom(units: Units[]): Deletions {
   const clients: Deletions["clients"] = new Map();
+  let isSorted = true;
   for (const { client, clock, len } of units) {
-    if (len > 0) (clients.get(client) ?? clients.set(client, []).get(client)!).push({ clock, len });
+    if (len <= 0) continue;
+    const ranges = clients.get(client) ?? clients.set(client, []).get(client)!;
+    const last = ranges.at(-1);
+    if (last && clock >= last.clock && clock <= last.clock + last.len) last.len = Math.max(last.len, clock + len - last.clock);
+    else ranges.push({ clock, len });
+    isSorted &&= !last || clock >= last.clock;
   }
-  return Y.mergeDeleteSets([{ clients }]);
+  return isSorted ? { clients } : Y.mergeDeleteSets([{ clients }]);
 }
 
+/** For an update of this client, which writes no empty range. It then ends with a zero only if it deletes nothing. */
+export const deleteSetOf = (update: Uint8Array): Deletions => (update.at(-1) === 0 ? { clients: new Map() } : Y.decodeUpdate(update).ds);
+
 export function unitsIn({ clients }: Deletions): Units[] {
-  return [...clients].flatMap(([client, ranges]) => ranges.map(({ clock, len }) => ({ client, clock, len })));
+  const units: Units[] = [];
+  clients.forEach((ranges, client) => ranges.forEach(({ clock, len }) => units.push({ client, clock, len })));
+  return units;
 }
 
 /** Deletes units that the transaction's document has. */
@@ -118,7 +129,8 @@ export function emptied(ids: Ids[]): Uint8Array {
   return encoding.toUint8Array(encoder);
 }
 
-export type Struct = ReturnType<typeof Y.decodeUpdate>["structs"][number];
+export type Decoded = ReturnType<typeof Y.decodeUpdate>;
+export type Struct = Decoded["structs"][number];
 /** By client. */
 export type Deletions = { clients: Map<number, { clock: number; len: number }[]> };
 
@@ -174,7 +186,9 @@ export function pieces(update: Uint8Array, bytesMax: number): Uint8Array[] {
  * The structs of an update, each after what it needs of them. A new type is followed by its content,
  * also where it is the value of a hot key and so has another client ID.
  */
-export function* inOrder(structs: Struct[]): Generator<Struct> {
+export function inOrder(structs: Struct[]): Struct[] {
+  if (structs.every(({ id }) => id.client === structs[0]!.id.client)) return structs;
+  const ordered: Struct[] = [];
   const left = new Map<number, Struct[]>();
   const fillers = new Set<number>();
   for (const struct of structs) {
@@ -201,10 +215,11 @@ export function* inOrder(structs: Struct[]): Generator<Struct> {
       }
       const own = left.get(id.client)!;
       const missing = needs(own.at(-1)!).find(isMissing);
-      if (!missing) yield own.pop()!;
+      if (!missing) ordered.push(own.pop()!);
       else if (wanted.push(missing) > left.size) break; // a cycle
     }
   }
+  return ordered;
 }
 
 /** An update of these; each client's structs follow one another. */
@@ -248,8 +263,11 @@ export function outside(units: Units[], set: Deletions): Units[] {
 
 /** The parts of `units` that are in `set`. */
 export function inside(units: Units[], set: Deletions): Units[] {
-  return outside(units, deletionsFrom(outside(units, set)));
+  return set.clients.size === 0 ? [] : outside(units, deletionsFrom(outside(units, set)));
 }
+
+/** As `{ ...id, len: 1 }`, which takes many times as long. */
+export const unitAt = ({ client, clock }: Y.ID): Units => ({ client, clock, len: 1 });
 
 export const rangeOf = ({ id: { client, clock }, length }: Struct): Units => ({ client, clock, len: length });
 

@@ -9,8 +9,8 @@ import type { Element, Type, Version } from "../resume/version.js";
 /** The name and the value of a record's key member. */
 export function keyMemberOf(record: unknown, version: Version): [string, string | number] | undefined {
   for (const name of record instanceof Y.Map || isPlain(record) ? KEY_NAMES : []) {
-    const key = keyOf(record instanceof Y.Map ? { [name]: valueOf(version.member(record, name)) } : record, name);
-    if (key !== undefined) return [name, key];
+    const key = record instanceof Y.Map ? valueOf(version.member(record, name)) : keyOf(record, name);
+    if (typeof key === "string" || typeof key === "number") return [name, key];
   }
   return undefined;
 }
@@ -27,13 +27,19 @@ export function memberNamesOf(value: unknown, version: Version): string[] {
   return value instanceof Y.Map ? version.members(value).map(([name]) => name) : Object.keys(value as object);
 }
 
+/** A note such as `{id: 7}` is no copy of the record 7. */
+export function hasMembers(record: unknown, names: string[], version: Version): boolean {
+  const own = new Set(memberNamesOf(record, version));
+  return names.every((name) => own.has(name));
+}
+
 /** The elements of all lists in a type, at any depth. It does not follow later changes. */
 export class ElementIndex {
   readonly all = new Map<string, Element[]>();
 
   constructor(
     top: Type,
-    private readonly version: Version,
+    readonly version: Version,
   ) {
     this.add(top);
   }
@@ -42,16 +48,10 @@ export class ElementIndex {
     return this.all.get(identity) ?? [];
   }
 
-  /** A note such as `{id: 7}` is no copy of the record 7. */
-  hasMembers({ value }: Element, names: string[]): boolean {
-    const own = new Set(memberNamesOf(value, this.version));
-    return names.every((name) => own.has(name));
-  }
-
   private add(type: unknown): void {
     if (!(type instanceof Y.AbstractType)) return;
     const kind = kindOf(type);
-    if (kind === "map") for (const [, member] of this.version.members(type)) this.add(member);
+    if (kind === "map") for (const key of type._map.keys()) this.add(valueOf(this.version.member(type, key)));
     for (const element of kind === "array" ? this.version.elements(type) : []) {
       const identity = identityOf(element.value, this.version);
       (this.all.get(identity) ?? this.all.set(identity, []).get(identity)!).push(element);

@@ -7,7 +7,7 @@ import type { Edit } from "../queue/queue.js";
 import type { QueueIndex } from "../queue/queue_index.js";
 import { origins, writesOf } from "../recovery/writes.js";
 import type { Write } from "../recovery/writes.js";
-import type { History } from "../resume/describe.js";
+import type { History } from "../resume/timeline.js";
 import { deletionsFrom, idsOf, inside, itemAt, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import { RecordGroups } from "./overtaken_groups.js";

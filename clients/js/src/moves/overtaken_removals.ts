@@ -6,16 +6,16 @@ import { placeIn } from "../insertions.js";
 import { Paths } from "../paths.js";
 import type { Edit } from "../queue/queue.js";
 import type { Write } from "../recovery/writes.js";
-import { updatesOf } from "../resume/describe.js";
-import type { Described, History } from "../resume/describe.js";
+import type { Described } from "../resume/describe.js";
 import { PatchBuilder, rootOf, surroundingsOf } from "../resume/patch_builder.js";
 import { Timeline } from "../resume/timeline.js";
+import type { History } from "../resume/timeline.js";
 import { CURRENT, valueOf } from "../resume/version.js";
 import type { Element, Type } from "../resume/version.js";
 import { noteOvertaken } from "../undo/restorations.js";
-import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
+import { deleteSetOf, deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Units } from "../updates.js";
-import { identityOf, keyMemberOf, memberNamesOf } from "./element_index.js";
+import { hasMembers, identityOf, keyMemberOf, memberNamesOf } from "./element_index.js";
 import type { ElementIndex } from "./element_index.js";
 import { groupBy, RecordGroups } from "./overtaken_groups.js";
 
@@ -25,7 +25,7 @@ export const isRemovedElement = (struct: unknown): struct is Y.Item => struct in
 /** The elements that `edits`, which `doc` has applied, remove without moving them. */
 export function removedElements(edits: readonly Edit[], doc: Y.Doc): Units[] {
   return edits.filter(({ relayed }) => !relayed).flatMap(({ update, declared }) => {
-    const deleted = outside(unitsIn(Y.decodeUpdate(update).ds), deletionsFrom(declared?.moves.map(({ from }) => ({ ...from, len: 1 })) ?? []));
+    const deleted = outside(unitsIn(deleteSetOf(update)), deletionsFrom(declared?.moves.map(({ from }) => ({ ...from, len: 1 })) ?? []));
     return inside(deleted, deletionsFrom(deleted.flatMap((units) => structsIn(doc, units)).filter(isRemovedElement).map(rangeOf)));
   });
 }
@@ -43,7 +43,7 @@ export class ContestedRemovals {
   ) {
     const decoded = unsent.filter(({ relayed }) => !relayed).map(({ update }) => Y.decodeUpdate(update));
     const effect = { inserted: decoded.flatMap(({ structs }) => structs.map(rangeOf)), deleted: decoded.flatMap(({ ds }) => unitsIn(ds)) };
-    this.timeline = new Timeline(local, updatesOf(history), [effect]);
+    this.timeline = new Timeline(local, history, [effect]);
   }
 
   /** The removals of those that are back in `merged`, which has the changes of both. `translate` leads to its IDs. */
@@ -65,7 +65,7 @@ export class ContestedRemovals {
         // An equal number or boolean is no sign of a move.
         if (!Y.isDeleted(contested, id) || (isScalar(value) && typeof value !== "string")) return false;
         const [identity, names] = [identityOf(value, before), memberNamesOf(value, before)];
-        const count = (index: ElementIndex, own: unknown): number => index.find(identity).filter((each) => (each.list === own || index.hasMembers(each, names)) && !isUndeleted(each)).length;
+        const count = (index: ElementIndex, own: unknown): number => index.find(identity).filter((each) => (each.list === own || hasMembers(each.value, names, index.version)) && !isUndeleted(each)).length;
         const left = count(ours.indexOf(root), list);
         return left < count(old.indexOf(root), list) && left < count(both.indexOf(mergedRoot), valueOf(holder) ?? mergedRoot);
       };

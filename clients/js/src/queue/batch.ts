@@ -8,6 +8,7 @@ import type { Mark } from "../tentative/marks.js";
 import { deletionsFrom, inside, mergeUpdates, outside, rangeOf, unitsIn, updateOf } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import { partsOf } from "./parts.js";
+import { queued } from "./queue.js";
 import type { Member, Queued } from "./queue.js";
 import { squash } from "./squash.js";
 import { editsOf, hasSeveralUnits, mergeWholes, overwritesIn } from "./wholes.js";
@@ -64,7 +65,8 @@ const declaredBy = (edits: Member[]): Member["declared"] => (edits.every(({ decl
 export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
   const items = (edits: (Partial<Queued> & Pick<Queued, "update">)[], arrived: Units[]): Queued[] => {
     const index = new MarkIndex(item.marks);
-    return edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: index.marksIn(edit.update), ...edit }));
+    // A spread would give each item a hidden class of its own in V8, which slows every pass over the queue.
+    return edits.map((edit, at) => Object.assign(queued(item, 0), item, { members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: index.marksIn(edit.update) }, edit));
   };
   if (item.members) return items(item.members, item.arrived ?? []);
   if (!item.viaView && !item.relayed) return null;
@@ -77,13 +79,13 @@ export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
   if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return null;
   // The elements of one struct have one recorded place.
   const places = item.places && new Map(item.places);
-  for (const { id, origin } of parts.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item))) {
+  for (const { id, origin } of places ? parts.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item)) : []) {
     const place = origin && places?.get(idKey(origin));
     if (place && !places!.has(idKey(id))) places!.set(idKey(id), place);
   }
   const edits = parts.map(({ structs, deletes, hollow }) => ({
     update: updateOf(structs, deletionsFrom(deletes)),
-    wholes: [[...structs.filter((struct) => struct instanceof Y.Item).map(rangeOf), ...deletes]],
+    wholes: [unitsIn(deletionsFrom([...structs.filter((struct) => struct instanceof Y.Item).map(rangeOf), ...deletes]))],
     declared: declared && { ...declared, moves: movesIn(deletes) },
     hollow: hollow && !item.restores,
     places,

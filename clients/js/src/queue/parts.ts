@@ -3,13 +3,14 @@ import * as Y from "yjs";
 import { idKey, insertionsOf, placeKey, placeOf } from "../insertions.js";
 import type { Place } from "../insertions.js";
 import { deletionsFrom, inOrder, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
-import type { Struct, Units } from "../updates.js";
+import type { Decoded, Struct, Units } from "../updates.js";
 import { squash } from "./squash.js";
 
 /** One write: a value with its content and with the deletion of what it replaces, or only a deletion. */
 export interface Part {
   /** The value, or null for a deletion. */
   head: Y.Item | null;
+  place?: Place | undefined;
   /** Also the tombstones that precede the value, so that the parts leave no gap in the clocks. */
   structs: Struct[];
   deletes: Units[];
@@ -22,17 +23,17 @@ export interface Part {
  * replaces, so with `viaView` a deletion belongs to the first of several new elements, not the last.
  * With null, each deletion in a list or text is a part of its own.
  */
-export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean | null): Part[] {
-  const squashed = squash([update]);
-  const { structs, ds } = Y.decodeUpdate(squashed);
-  const places = new Map(insertionsOf(squashed, doc).map((insertion) => [idKey(insertion.struct.id), insertion]));
+export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean | null, decoded: Decoded = Y.decodeUpdate(update)): Part[] {
+  if (decoded.ds.clients.size > 0) decoded = Y.decodeUpdate((update = squash([update])));
+  const { structs, ds } = decoded;
+  const places = new Map<Struct, Place>(insertionsOf(update, doc, decoded).map((insertion) => [insertion.struct, insertion]));
   const writes = valuesOf(structs, places);
   const parts = writes.flat();
   for (const part of parts) part.deletes = inside(part.structs.map(rangeOf), ds);
   const members = new Map<string, Part>();
   const elements = new Map<Y.Item, Part>();
   for (const run of writes) {
-    const place = run[0]!.head && places.get(idKey(run[0]!.head.id))!;
+    const { place } = run[0]!;
     if (place && place.key !== null) members.set(placeKey(place), run[0]!);
     const item = viaView !== null && place?.key === null && itemAt(doc, run[0]!.head!.id);
     if (item) elements.set(item, run.at(viaView ? 0 : -1)!);
@@ -54,20 +55,20 @@ export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean | null)
 }
 
 /** A part for each value. The elements of one struct are one run of parts. */
-function valuesOf(structs: Struct[], places: Map<string, Place>): Part[][] {
+function valuesOf(structs: Struct[], places: Map<Struct, Place>): Part[][] {
   const runs: Part[][] = [];
   let containers = new Set<string>();
   let tombstones: Struct[] = [];
-  const begin = (head: Y.Item | null): Part => {
-    const hollow = tombstones.some(({ id }) => (places.get(idKey(id))?.key ?? null) !== null);
-    const part = { head, structs: head ? [...tombstones, head] : tombstones, deletes: [], hollow };
+  const begin = (head: Y.Item | null, place?: Place): Part => {
+    const hollow = tombstones.some((struct) => (places.get(struct)?.key ?? null) !== null);
+    const part = { head, place, structs: head ? [...tombstones, head] : tombstones, deletes: [], hollow };
     tombstones = [];
     return part;
   };
   for (const struct of inOrder(structs)) {
     const value = struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted) ? struct : null;
     if (!value) tombstones.push(struct);
-    const place = places.get(idKey(struct.id));
+    const place = places.get(struct);
     // A tombstone stays with its container: if that merges into a rival, it deletes the rival's unit.
     if (place?.parent instanceof Y.ID && containers.has(idKey(place.parent))) {
       const [last, inner] = [runs.at(-1)![0]!, begin(value)];
@@ -75,7 +76,7 @@ function valuesOf(structs: Struct[], places: Map<string, Place>): Part[][] {
       last.hollow ||= inner.hollow;
     } else if (value) {
       containers = new Set();
-      runs.push((place!.key === null ? elementsOf(value) : [value]).map(begin));
+      runs.push((place!.key === null ? elementsOf(value) : [value]).map((head) => begin(head, place)));
     }
     if (value?.content instanceof Y.ContentType) containers.add(idKey(value.id));
   }

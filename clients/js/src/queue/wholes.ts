@@ -2,7 +2,7 @@
 // would be half assigned, or a moved record would be removed but not inserted.
 import * as Y from "yjs";
 import { hasContent, insertionsOf } from "../insertions.js";
-import { deletionsFrom, inside, outside, rangeOf, unitsIn } from "../updates.js";
+import { deletionsFrom, inside, outside, rangeOf, unitAt, unitsIn } from "../updates.js";
 import type { Deletions, Struct, Units } from "../updates.js";
 import { partsOf } from "./parts.js";
 import type { Part } from "./parts.js";
@@ -14,15 +14,16 @@ export const hasSeveralUnits = (whole: Whole): boolean => whole.length > 1 || (w
 
 /** The edits of `update`, which `doc` has applied. `marked`: its tentative units. `sources`: the elements that it moves. */
 export function editsOf(update: Uint8Array, recorded: Whole[], marked: Deletions, sources: Deletions, doc: Y.Doc): Part[] {
-  const { structs, ds } = Y.decodeUpdate(update);
+  const decoded = Y.decodeUpdate(update);
+  const { structs, ds } = decoded;
   const own = deletionsFrom(structs.map(rangeOf));
-  const parts = partsOf(update, doc, null);
+  const parts = partsOf(update, doc, null, decoded);
   const values = parts.filter((part) => part.structs.length > 0);
   const removals = parts.flatMap((part) => (part.structs.length > 0 ? [] : part.deletes));
   // A value cannot be cut, so it joins all wholes that it has units of.
-  const wholeOf = ({ head, structs, deletes }: Part): Whole => (head ? [{ ...head.id, len: 1 }, ...outside(structs.map(rangeOf), ds), ...outside(deletes, own)] : []);
-  const contents = insertionsOf(update, doc).flatMap(({ parent, struct }) => (parent instanceof Y.ID && Y.isDeleted(own, parent) ? [[{ ...parent, len: 1 }, ...outside([rangeOf(struct)], ds)]] : []));
-  const wholes = [...values.map(wholeOf), ...recorded, ...contents, ...overwritesIn(update, marked, doc)];
+  const wholeOf = ({ head, structs, deletes }: Part): Whole => (head ? [unitAt(head.id), ...outside(structs.map(rangeOf), ds), ...outside(deletes, own)] : []);
+  const contents = values.flatMap(({ head, place }) => (place?.parent instanceof Y.ID && Y.isDeleted(own, place.parent) ? [[unitAt(place.parent), ...outside([rangeOf(head!)], ds)]] : []));
+  const wholes = [...values.map(wholeOf), ...recorded, ...contents, ...(ds.clients.size > 0 ? overwritesIn(update, marked, doc) : [])];
   const [removed, dropped] = [deletionsFrom(removals), deletionsFrom(inside(unitsIn(ds), own))];
   const unclaimed = deletionsFrom(outside(unitsIn(ds), deletionsFrom(values.flatMap(({ deletes }) => deletes))));
   const edits = overlapping([...wholes.keys()], (at) => wholes[at]!).map((indexes) => {
@@ -42,10 +43,10 @@ export function overwritesIn(update: Uint8Array, marked: Deletions, doc: Y.Doc):
   return insertionsOf(update, doc).flatMap((insertion) => {
     const { id, origin, length } = insertion.struct;
     if (insertion.key === null && !Y.isDeleted(marked, id)) return [];
-    const value = { ...id, len: hasContent(insertion) ? 1 : length };
+    const value = hasContent(insertion) ? unitAt(id) : rangeOf(insertion.struct);
     // A hot element's struct keeps the content of its overwritten values.
     while (value.len < length && Y.isDeleted(ds, Y.createID(id.client, id.clock + value.len - 1))) ++value.len;
-    return [origin && Y.isDeleted(ds, origin) ? [{ ...origin, len: 1 }, value] : [value]];
+    return [origin && Y.isDeleted(ds, origin) ? [unitAt(origin), value] : [value]];
   });
 }
 
@@ -94,7 +95,7 @@ function overlapping<T>(things: T[], unitsOf: (thing: T) => Units[]): T[][] {
     while (parents[at] !== at) at = parents[at] = parents[parents[at]!]!;
     return at;
   };
-  const ranges = things.flatMap((thing, at) => unitsOf(thing).map((units) => ({ ...units, at })));
+  const ranges = things.flatMap((thing, at) => unitsOf(thing).map(({ client, clock, len }) => ({ client, clock, len, at })));
   let furthest: (typeof ranges)[number] | undefined;
   for (const range of ranges.sort((a, b) => a.client - b.client || a.clock - b.clock)) {
     const end = furthest?.client === range.client ? furthest.clock + furthest.len : 0;

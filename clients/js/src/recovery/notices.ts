@@ -5,7 +5,8 @@ import type { Refusal } from "../events.js";
 import { stateOf } from "../incarnation.js";
 import { movedMeanwhile } from "../moves/overtaken.js";
 import { describe } from "../resume/describe.js";
-import type { Described, History } from "../resume/describe.js";
+import type { Described } from "../resume/describe.js";
+import type { History } from "../resume/timeline.js";
 import type { RejectedEdits } from "./rejected.js";
 import { origins, writesOf } from "./writes.js";
 import type { Write } from "./writes.js";
@@ -40,10 +41,10 @@ export class Notices {
     this.addAll([{ error, paths, writes }]);
   }
 
-  /** As `add`, for the edits of one document in their order. */
-  addAll(all: { error: SynclineError; paths: string[]; writes: Write[] }[]): void {
+  /** As `add`, for the edits of one document in their order. `rebuilt` is as in `History`. */
+  addAll(all: { error: SynclineError; paths: string[]; writes: Write[] }[], rebuilt?: Y.Doc): void {
     const reports = all.map((report) => ({ ...report, writes: this.admit(report.writes) }));
-    const parts = describe(reports, this.history);
+    const parts = describe(reports, () => ({ ...this.history(), rebuilt }));
     reports.forEach(({ error, paths, writes }, at) => {
       if (writes.length === 0 && all[at]!.writes.some((write) => origins.get(write)?.source.gone)) return this.addFromOtherTabs();
       // A report must not keep the old document alive.

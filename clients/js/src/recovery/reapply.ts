@@ -14,16 +14,16 @@ import type { Edit, Queued } from "../queue/queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
 import { meetsRemovedRival, memberOf, sameKind } from "../tentative/rivals.js";
-import { deleteUnits, deletionsFrom, idsOf, inOrder, inside, itemAt, needs, outside, rangeOf, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
-import type { Deletions, Struct, Units } from "../updates.js";
+import { deleteUnits, deletionsFrom, inOrder, inside, itemAt, needs, outside, rangeOf, standsOn, structsIn, tailsSince, unitAt, unitsIn, updateSince } from "../updates.js";
+import type { Decoded, Deletions, Struct, Units } from "../updates.js";
 import type { Views } from "../view_mark.js";
 import type { IdMap } from "./id_map.js";
 import { RejectedAmounts } from "./rejected_amounts.js";
 import { RivalValues, UNPLACED } from "./rival_values.js";
 import { Targets } from "./targets.js";
 import type { Target, Type } from "./targets.js";
-import { Translation } from "./translation.js";
-import { writesOf } from "./writes.js";
+import { entriesIn, Translation } from "./translation.js";
+import { isRemoval, writesOf } from "./writes.js";
 import type { Write, WriteFilter } from "./writes.js";
 
 export interface Reapplied {
@@ -52,8 +52,9 @@ export class Made {
     if (!this.from.has(client)) this.from.set(client, clock);
   }
 
-  addEdit({ update, marks }: Edit): void {
-    for (const { client, from } of idsOf(update)) this.add(Y.createID(client, from));
+  /** `transaction` has made an edit with these marks. */
+  addEdit({ doc, beforeState }: Y.Transaction, marks: Mark[]): void {
+    for (const tail of tailsSince(doc, beforeState)) this.add(tail);
     for (const { client, clock, len } of marks) this.tentative.add(idKey(Y.createID(client, clock + len - 1)));
   }
 
@@ -96,8 +97,12 @@ export class Reapplier {
   readonly mergedEdits = new Set<Edit>();
   /** The edits whose creation does not merge into its rival: it is another record, has lost a claim, or was replaced since. */
   private readonly overwriting = new Set<Edit>();
-  /** The edits that were made over a value which their author had not seen. */
-  private readonly blind = new Set<Edit>();
+  /** For each undone edit that has lost a removal: describes it again if that is outdated. */
+  private readonly removals = new Map<Edit, () => unknown>();
+  /** The edit that is being made has overwritten a value which its author had not seen. */
+  private isBlind = false;
+  /** Grows with each edit that leaves more than its changes of the new document, such as a rival or an absent value. */
+  notes = 0;
   /** The units that the old document has deleted, and for whose restored copies they stand. */
   surviving: Deletions = deletionsFrom([]);
 
@@ -113,11 +118,11 @@ export class Reapplier {
     this.rivals = new RivalValues(before, this.ids, this.targets, context);
   }
 
-  /** Makes the writes of `edit` that the new document lacks. */
-  reapply(edit: Queued): Reapplied {
-    if (!edit.unaware) return this.make(edit);
+  /** Makes the writes of `edit` that the new document lacks. That uses `decoded` up. */
+  reapply(edit: Queued, decoded: Decoded = Y.decodeUpdate(edit.update)): Reapplied {
+    if (!edit.unaware) return this.make(edit, decoded);
     const inVain = this.unplacedRemovals(edit);
-    const result = this.make(edit);
+    const result = this.make(edit, decoded);
     // Stored edits that its author could not see may have taken its values away.
     const vanished = this.describe(edit, { inserted: (id) => !Y.isDeleted(this.context.queue.deleted, id) && this.targets.item(id)?.deleted !== false, deleted: () => false });
     return { ...result, lost: [...result.lost, ...[...vanished, ...inVain].filter((write) => !result.lost.some((each) => equalityDeep(each, write)))] };
@@ -131,8 +136,8 @@ export class Reapplier {
       .map(([, { key, root, path, removal: [index, removed] }]) => (key === null ? { type: "splice", root, path, index, removed, inserted: [] } : { type: "delete", root, path }));
   }
 
-  private make(edit: Queued): Reapplied {
-    const { structs, ds } = this.read(edit);
+  private make(edit: Queued, decoded: Decoded): Reapplied {
+    const { structs, ds } = this.read(edit, decoded);
     // The original has made its own deletions. The copy's may name values that won against it.
     if (this.hasOriginal(structs)) return { edit: null, lost: [] };
     const remade = (changes: Partial<Edit>): Edit => {
@@ -158,19 +163,21 @@ export class Reapplier {
     if (edit.restores) return { edit: null, lost: this.lostOf(edit, structs) };
     if (!edit.relayed && structs.some((struct) => this.overwritesUndone(struct, edit))) return this.undo(edit, { invalid: true });
     // In a turn without wholes, each write is an edit.
-    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit)) return { ...this.undo(edit, { invalid: false }), gaveWay: true };
+    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, decoded)) return { ...this.undo(edit, { invalid: false }), gaveWay: true };
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
+    this.isBlind = false;
     let gaveWay = structs.some((struct) => this.ids.yieldsAny(rangeOf(struct))) || this.removesInVain(edit, structs, ds);
     const { transaction, masked, madeIn } = transact((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
+      if (!complete) ++this.notes;
       gaveWay ||= !complete && structs.some((struct) => this.isUnsent(struct) && !this.targetOf(struct, struct.id, edit));
       this.delete(complete ? unitsIn(ds) : this.standingDeletions(edit, structs, ds), edit, transaction);
     });
     // The hub takes a named deletion as one that its author has seen.
     const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
-    const made = update && remade({ update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn });
-    if (made) this.context.made.addEdit(made);
+    const made = update && remade({ update, marks, relayed: false, blind: edit.blind || this.isBlind, madeIn });
+    if (made) this.context.made.addEdit(transaction, marks);
     return { edit: made, lost: [...this.lostOf(edit, structs), ...unmade], gaveWay };
   }
 
@@ -195,10 +202,9 @@ export class Reapplier {
   }
 
   /** Whether an edit that the hub never had writes into a rejected container, or moves an element of a rejected move on. */
-  lacksPlace(edit: Queued): boolean {
+  lacksPlace(edit: Queued, { structs, ds }: Decoded): boolean {
     // Another tab's turn cannot be divided without its document.
     if (edit.relayed || (edit.unapplied && edit.viaView)) return false;
-    const { structs, ds } = Y.decodeUpdate(edit.update);
     const isRemovedAlone = (element: Struct): boolean => element instanceof Y.Item && !isInside(element, ds);
     if (structs.length > 0 && inside(unitsIn(ds), this.moved).some((units) => structsIn(this.before, units).some(isRemovedAlone))) return true;
     const own = deletionsFrom(structs.map(rangeOf));
@@ -235,19 +241,18 @@ export class Reapplier {
     return null;
   }
 
-  /** Passes over an edit that was dealt with. `result`: what an earlier rebase on the same state has done with it. */
-  skip(edit: Edit, result: Partial<Reapplied> = {}): void {
-    if (this.pass(edit, result)) this.returnToSources(edit);
+  /** Passes over an edit that was dealt with. */
+  skip(edit: Edit): void {
+    if (this.pass(edit, false)) this.returnToSources(edit);
   }
 
   /** Returns whether the new document lacks a part of `edit`. */
-  private pass(edit: Edit, result: Partial<Reapplied>): boolean {
+  private pass(edit: Edit, invalid: boolean): boolean {
     const { structs, ds, totals } = this.read(edit);
-    if (result.edit) Y.applyUpdate(this.doc, result.edit.update);
-    if (result.edit && result.edit.update !== edit.update) this.context.made.addEdit(result.edit);
     const absent = structs.filter((struct) => this.isAbsent(struct));
-    if (result.invalid) for (const struct of absent) if (!totals.includes(struct)) this.undone.add(idKey(struct.lastId));
+    if (invalid) for (const struct of absent) if (!totals.includes(struct)) this.undone.add(idKey(struct.lastId));
     if (absent.length === 0) return false;
+    ++this.notes;
     const containers = this.sourcesOf(edit) ? [] : absent.filter(({ content }) => content instanceof Y.ContentType);
     for (const { id } of containers) this.unmade.add(idKey(id));
     if (containers.length > 0) this.unmadeEdits.add(edit);
@@ -272,7 +277,7 @@ export class Reapplier {
       this.undone.delete(idKey(copy));
       if (!copies.has(idKey(copy))) continue;
       this.targets.returned.add(idKey(copy));
-      returned.push({ ...copy, len: 1 });
+      returned.push(unitAt(copy));
     }
     if (returned.length > 0) this.moved = deletionsFrom(outside(unitsIn(this.moved), deletionsFrom(returned)));
   }
@@ -294,16 +299,34 @@ export class Reapplier {
 
   /** Passes over a rejected edit. Its writes are lost, except those that the hub has accepted. */
   undo(edit: Edit, { invalid }: { invalid: boolean }): Reapplied {
-    const isAbsent = this.pass(edit, { invalid });
+    const isAbsent = this.pass(edit, invalid);
     const isThere = (id: Y.ID): boolean => this.targets.item(id)?.deleted === false;
-    const writes = this.describe(edit, { inserted: (id) => !isThere(id) && (isLive(this.before, id) || !this.ids.find(id)), deleted: (id) => isThere(id) || this.mayBeMasked(id) });
-    const lost = writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true });
+    const isBack = (id: Y.ID): boolean => isThere(id) || this.mayBeMasked(id);
+    // A later description must not see the sources that stand for the copies by then.
+    const missing = new Map<string, boolean>();
+    const inserted = (id: Y.ID): boolean => missing.get(idKey(id)) ?? missing.set(idKey(id), !isThere(id) && (isLive(this.before, id) || !this.ids.find(id))).get(idKey(id))!;
+    const lost: Write[] = [];
+    const describe = (): void => {
+      const back: Y.ID[] = [];
+      const writes = this.describe(edit, { inserted, deleted: (id) => isBack(id) && back.push(id) > 0 });
+      lost.length = 0;
+      for (const write of writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true })) lost.push(write);
+      if (writes.some(isRemoval)) this.removals.set(edit, () => back.every(isBack) || describe());
+      else this.removals.delete(edit);
+    };
+    describe();
     if (isAbsent) this.returnToSources(edit);
     return { edit: null, invalid, lost };
   }
 
+  /** Takes the removals that later edits have made after all out of the `lost` writes that `undo` has returned. */
+  reviseRemovals(): void {
+    for (const revise of this.removals.values()) revise();
+  }
+
   /** The new ID for a unit that a view shows. A plain value that yielded to a different one has none, and keeps its old ID. */
   readonly shownAt = (old: Y.ID): Y.ID => {
+    if (this.ids.keeps(unitAt(old))) return old;
     const id = this.targets.returned.has(idKey(old)) ? null : this.ids.find(old);
     if (!id || !this.ids.yields(old.client, old.clock)) return id ?? old;
     const [ours, theirs] = [valueAt(this.before, old), valueAt(this.doc, id)];
@@ -312,9 +335,10 @@ export class Reapplier {
 
   /** Whether the new document already lacks something that `edit` removes. Overwriting a member has its effect in any case. */
   private removesInVain(edit: Edit, structs: Y.Item[], deleted: Deletions): boolean {
+    if (deleted.clients.size === 0) return false;
     // The hub has made the deletions of an edit that it has accepted.
     if (structs.length > 0 && !structs.some((struct) => this.isUnsent(struct))) return false;
-    const overwritten = structs.flatMap((struct) => (struct.origin && typeof this.targetOf(struct, struct.id, edit)?.key === "string" ? [{ ...struct.origin, len: 1 }] : []));
+    const overwritten = structs.flatMap((struct) => (struct.origin && typeof this.targetOf(struct, struct.id, edit)?.key === "string" ? [unitAt(struct.origin)] : []));
     const isThere = (units: Units): boolean => this.ids.isLive(units) || (units.len === 1 && this.originalsOf(units).some((each) => this.ids.isLive(each)));
     return !outside(unitsIn(deleted), deletionsFrom([...structs.map(rangeOf), ...overwritten])).every(isThere);
   }
@@ -343,7 +367,7 @@ export class Reapplier {
 
   /** The new IDs of those old units that the new document has. */
   private translated(units: Units[]): Units[] {
-    return units.flatMap((each) => this.ids.runsIn(each)).map(({ to, len }) => ({ ...to, len }));
+    return units.flatMap((each) => this.ids.runsIn(each)).map(({ to, len }) => ({ client: to.client, clock: to.clock, len }));
   }
 
   /** Whether the hub may have a unit, although the new document has it as deleted. */
@@ -354,26 +378,28 @@ export class Reapplier {
   };
 
   /** Decodes an edit, and makes its tentative units yield to their rivals. */
-  private read(edit: Edit): { structs: Y.Item[]; ds: Deletions; totals: Y.Item[] } {
-    const decoded = Y.decodeUpdate(edit.update);
-    const structs = [...inOrder(decoded.structs)].filter((struct) => struct instanceof Y.Item);
+  private read(edit: Edit, decoded = Y.decodeUpdate(edit.update)): { structs: Y.Item[]; ds: Deletions; totals: Y.Item[] } {
+    const structs = inOrder(decoded.structs).filter((struct) => struct instanceof Y.Item);
     const creations = new Map(edit.marks.flatMap((mark) => (mark.kind === "creation" ? [[idKey(mark), mark] as const] : [])));
     const replacements = deletionsFrom(edit.marks.filter(({ kind }) => kind === "replacement"));
     const tombstones = new Map(structs.filter(({ lastId }) => Y.isDeleted(decoded.ds, lastId)).map((struct) => [idKey(struct.lastId), struct]));
     for (const struct of structs) {
       const { id, content } = struct;
       // The target of a struct that the old document lacks leads to those of later ones.
-      if (!itemAt(this.before, id)) this.targetOf(struct, id, edit);
+      if (!itemAt(this.before, id) && this.targetOf(struct, id, edit)) ++this.notes;
       if (edit.marks.length === 0 || !this.isAbsent(struct)) continue;
       const creation = creations.get(idKey(id));
       const target = creation || Y.isDeleted(replacements, id) ? this.targetOf(struct, id, edit) : null;
       if (!target) continue;
       const rival = target.key === null ? this.rivals.ofElement(struct, target.parent, tombstones) : this.rivals.ofMember(target, unitsIn(decoded.ds).flatMap((each) => [each, ...this.originalsOf(each)]));
+      if (rival !== undefined) ++this.notes;
       if (rival === UNPLACED) this.undone.add(idKey(id));
       else if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
       else if (target.key === null && rival !== undefined) this.ids.give(id, null);
     }
-    return { structs, ds: decoded.ds, totals: this.amounts.correct(edit, structs, (struct) => this.targetOf(struct, struct.id, edit)) };
+    const totals = this.amounts.correct(edit, structs, (struct) => this.targetOf(struct, struct.id, edit));
+    this.notes += totals.length;
+    return { structs, ds: decoded.ds, totals };
   }
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
@@ -415,7 +441,7 @@ export class Reapplier {
     // The hub has GC structs in the place of what it rejected in part.
     // A partial copy also has them for what it does not get, where the hub may accept the edit.
     const isIntact = (each: Units): boolean => (this.context.views.now !== "" && edit.setbacks === 0) || structsIn(doc, each).every((struct) => struct instanceof Y.Item);
-    const needed = structs.flatMap(needs).flatMap((id) => (id ? [{ ...id, len: 1 }] : []));
+    const needed = structs.flatMap(needs).flatMap((id) => (id ? [unitAt(id)] : []));
     const deleted = unitsIn(ds);
     return [...units, ...needed].every(isIntact) && [...needed, ...deleted].every(isUnmoved) && deleted.every((each) => this.originalsOf(each).length === 0);
   }
@@ -442,7 +468,7 @@ export class Reapplier {
     recreateDerived(struct, () => (this.isAbsent(struct) ? this.targetOf(struct, struct.id, edit) : null));
     const { ids, doc } = this;
     let [rest, restClock, complete] = [struct.content, struct.id.clock, true];
-    for (const gap of ids.absent({ ...struct.id, len: struct.length })) {
+    for (const gap of ids.absent(rangeOf(struct))) {
       const end = gap.clock + gap.len;
       let { clock } = gap;
       while (clock < end && ids.isDropped(Y.createID(gap.client, clock))) ++clock;
@@ -459,7 +485,7 @@ export class Reapplier {
       if (id.clock > state) new Y.GC(Y.createID(id.client, state), id.clock - state).integrate(transaction, 0);
       const { parent, key, left } = target;
       const right = key !== null ? null : left ? this.targets.beside(left, "right") : (parent._start?.id ?? null);
-      if (key !== null && left && !Y.compareIDs(left, struct.origin && ids.find(struct.origin))) this.blind.add(edit);
+      if (key !== null && left && !Y.compareIDs(left, struct.origin && ids.find(struct.origin))) this.isBlind = true;
       this.context.made.add(id);
       const item = new Y.Item(id, null, left, null, right, parent, key, content);
       item.getMissing(transaction, doc.store); // finds the neighbours by their IDs
@@ -514,7 +540,7 @@ export class Reapplier {
   /** The former value of the member that `struct` sets, if an earlier edit has deleted it. That edit may be rejected. */
   private deletedUnder({ id, origin }: Y.Item): Units[] {
     const isMember = typeof itemAt(this.before, id)?.parentSub === "string";
-    return isMember && origin && Y.isDeleted(this.context.queue.deleted, origin) ? [{ ...origin, len: 1 }] : [];
+    return isMember && origin && Y.isDeleted(this.context.queue.deleted, origin) ? [unitAt(origin)] : [];
   }
 
   /** The deletions of an edit that lacks some values: all, except of what those would have replaced, and of its content. */
@@ -522,7 +548,7 @@ export class Reapplier {
     const own = deletionsFrom(structs.map(rangeOf));
     const absent = structs.filter((struct) => this.isAbsent(struct)).map((struct) => ({ origin: struct.origin, target: this.targetOf(struct, struct.id, edit) }));
     // The old document may lack what another tab's edit replaces.
-    const foreign = absent.flatMap(({ origin }) => (origin && !itemAt(this.before, origin) ? [{ ...origin, len: 1 }] : []));
+    const foreign = absent.flatMap(({ origin }) => (origin && !itemAt(this.before, origin) ? [unitAt(origin)] : []));
     const replaced = outside([...this.noteAbsent(edit), ...foreign], own);
     const holders = deletionsFrom(this.translated(replaced.flatMap((each) => [each, ...this.originalsOf(each)])));
     const stays = (item: Y.Item | null): boolean =>
@@ -534,11 +560,12 @@ export class Reapplier {
     return outside(unitsIn(deleted), deletionsFrom([...replaced, ...outside(kept, own)]));
   }
 
-  private originalsOf({ client, clock, len }: Units): Units[] {
-    return [...(this.replaced.get(client) ?? [])].flatMap(([at, originals]) => (at >= clock && at < clock + len ? originals : []));
+  private originalsOf(units: Units): Units[] {
+    return entriesIn(this.replaced, units).flatMap(([, originals]) => originals);
   }
 
   private delete(deletes: Units[], { unapplied }: Queued, transaction: Y.Transaction): void {
+    if (deletes.length === 0) return;
     const all = deletes.flatMap((each) => [each, ...this.originalsOf(each)]);
     const deleted = deletionsFrom(all);
     // Deleting a container deletes this client's content, but not the rival that it was merged into.
@@ -549,7 +576,7 @@ export class Reapplier {
       return !unapplied && to.client !== old.client && isLive(this.before, to) && itemAt(this.before, old)?.deleted === true;
     };
     const runs = all.flatMap((each) => this.ids.runsIn(each).filter(({ clock, to }) => !stays(Y.createID(each.client, clock), to)));
-    deleteUnits(transaction, runs.map(({ to, len }) => ({ ...to, len })));
+    deleteUnits(transaction, runs.map(({ to, len }) => ({ client: to.client, clock: to.clock, len })));
   }
 
   /** The marks for those units of `mark` that were made after `clocks`. */
@@ -575,8 +602,8 @@ export class Reapplier {
     return struct instanceof Y.Item && struct.id.clock >= this.ids.end(struct.id.client) && !this.ids.isDropped(struct.id) && this.isAbsent(struct);
   }
 
-  private isAbsent({ id, length, content }: Y.Item): boolean {
-    return !(content instanceof Y.ContentDeleted) && this.ids.absent({ ...id, len: length }).length > 0;
+  private isAbsent(struct: Y.Item): boolean {
+    return !(struct.content instanceof Y.ContentDeleted) && this.ids.absent(rangeOf(struct)).length > 0;
   }
 
   private lostOf(edit: Edit, structs: Y.Item[]): Write[] {
@@ -589,7 +616,7 @@ export class Reapplier {
     const isShown = (units: Units): boolean =>
       units.clock >= Y.getState(before.store, units.client) || structsIn(before, units).some(({ deleted }) => !deleted) || mayBeRejected(units);
     // A member that was undone is reported even if a later edit overwrote it, since that edit may be rejected too.
-    const isLost = (id: Y.ID, len: number): boolean => this.undone.has(idKey(id)) || this.ids.absent({ ...id, len }).some(isShown);
+    const isLost = (id: Y.ID, len: number): boolean => this.undone.has(idKey(id)) || this.ids.absent({ client: id.client, clock: id.clock, len }).some(isShown);
     // Describing writes is costly, and usually none is lost.
     const any = structs.some(({ id, length, content }) => !(content instanceof Y.ContentDeleted) && isLost(id, length));
     const writes = any ? this.describe(edit, { inserted: isLost, deleted: () => false }) : [];

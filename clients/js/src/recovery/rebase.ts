@@ -3,7 +3,7 @@
 // docs/internals/decisions/0031-edits-after-a-rejection.md has the reasons.
 import * as Y from "yjs";
 import { SynclineError } from "../error.js";
-import { isMark } from "../incarnation.js";
+import { clocksOf, isMark } from "../incarnation.js";
 import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../moves/overtaken.js";
 import { OvertakenMoves } from "../moves/overtaken_moves.js";
 import { removedElements } from "../moves/overtaken_removals.js";
@@ -13,11 +13,12 @@ import { deletionOf, queued } from "../queue/queue.js";
 import type { Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
 import { deleteUnits, deletionsFrom, idsOf, outside, rangeOf, unitsIn } from "../updates.js";
-import type { Units } from "../updates.js";
+import type { Deletions, Units } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import { Made, Reapplier } from "./reapply.js";
 import type { Context, Reapplied } from "./reapply.js";
+import { Savepoint } from "./savepoint.js";
 import type { Succession } from "./succession.js";
 import { UndoneEdits } from "./undone_edits.js";
 import { keptAgainst } from "./unnoticed.js";
@@ -28,12 +29,10 @@ import type { Write } from "./writes.js";
 export interface HubState extends Pick<Context, "url" | "rules"> {
   incarnation: string;
   updates: readonly Uint8Array[];
-  /** The clocks that `updates` must lead to, if that is in doubt. */
-  clocks?: Map<number, number> | undefined;
   /** It comes from the storage, so the hub may have more of the queue. */
   isStored?: boolean;
-  /** Other clients' updates that have arrived since. */
-  later: readonly Uint8Array[];
+  /** The storage will keep it, so the result must have it as one update. */
+  hasStorage?: boolean;
 }
 
 /** How the old document's IDs relate to the hub's. */
@@ -57,35 +56,30 @@ export type Outcome = { sent?: Reapplied | undefined } & (
   | { kind: "taken"; into?: string }
 );
 
-/** What a rebase has done with one edit, when the new document had the first `seen` of the later updates. */
+/** What a rebase has done with one edit. */
 export interface Step extends Reapplied {
   item: Queued;
-  seen: number;
 }
 
 export interface Queue {
+  /** They begin with those of the last trial. */
   items: readonly Queued[];
-  outcomes: ReadonlyMap<Queued, Outcome>;
-  /** The steps for the first items, from a trial on the same state. The hub has accepted their edits. */
-  done: readonly Step[];
-  /** The hub must answer the edits up to this number before there is a result. A trial has at most `trialMax` of them. */
+  /** The hub must answer the edits up to this number before there is a result. */
   awaited: number;
-  trialMax: number;
   /** The confirmed state on which the items were made. */
   base: Uint8Array[];
 }
 
-/** The edits of the steps after `done` are to be sent. `items` and `outcomes` replace those of the queue. */
+/** The edits of `steps` are to be sent. `items` replace those of the queue. */
 export interface Trial {
   items: Queued[];
-  outcomes: Map<Queued, Outcome>;
   steps: Step[];
 }
 
 export interface Rebased {
   doc: Y.Doc;
   /** The hub's state, which `doc` has with the edits of `queue`. */
-  state: Uint8Array;
+  state: Uint8Array[];
   queue: Queued[];
   rejected: { error: SynclineError; paths: string[]; writes: Write[] }[];
   /** The edits that the hub lacked, and the list elements that they remove although it no longer had those. */
@@ -100,32 +94,32 @@ export interface Rebased {
   crossings: Crossing[];
 }
 
-/**
- * Returns the new document, or a trial if the hub must first answer some edits, or null if the hub's
- * updates do not lead to its clocks. It changes none of its arguments, and has no other effect.
- */
-export function rebase(before: Y.Doc, hub: HubState, queue: Queue, origin: Origin): Rebased | Trial | null {
-  const run = new Run(before, hub, queue, origin);
-  const { store } = run.doc;
-  const { clocks } = hub;
-  if (clocks && ![...clocks.keys(), ...store.clients.keys()].every((client) => isMark(client) || Y.getState(store, client) === (clocks.get(client) ?? 0))) return null;
-  run.begin(queue);
-  return run.reapplyAwaited(queue) ?? run.finish(queue);
-}
+/** The edits of the first trial. Each one that the hub accepts doubles the next. */
+const TRIAL_FIRST = 16;
 
 /** The tab and incarnation of an edit. An undo cancels only their own removal, although another tab may have made the same. */
 const authorOf = ({ writer = "", incarnation = "" }: Pick<Queued, "writer" | "incarnation">): string => `${writer} ${incarnation}`;
 
-/** The working state of one call of `rebase`. */
-class Run {
-  readonly doc: Y.Doc;
+/** One new document, from the hub's state to the result. It changes none of its arguments. */
+export class Rebase {
+  /** The caller adds the hub's answers to a trial. */
+  readonly outcomes: Map<Queued, Outcome>;
+  /** The hub's state, and what was received since. */
+  readonly updates: Uint8Array[];
+  private readonly doc: Y.Doc;
   private readonly context: Context;
   private readonly reappliers = new Map<string, Reapplier>();
-  private readonly outcomes: Map<Queued, Outcome>;
   private readonly steps: Step[] = [];
   /** The items that have no step yet, last first. */
   private rest: Queued[] = [];
-  private seen = 0;
+  /** The items that `context.queue` covers. */
+  private readonly covered = new Set<Queued>();
+  /** The last steps, whose edits the hub may still reject. */
+  private trial: { step: Step; savepoint: Savepoint }[] = [];
+  private trialMax = TRIAL_FIRST;
+  private rewinds = 0;
+  /** How many of `updates` the document has. */
+  private applied = 0;
   /** Each denial by the hub costs an attempt, so after the first one the client applies the rules itself. */
   private foresees = false;
   private readonly unseen: UnseenParts | undefined;
@@ -133,39 +127,87 @@ class Run {
   private readonly undone = new Map<string, UndoneEdits>();
 
   constructor(
-    private readonly before: Y.Doc,
+    readonly before: Y.Doc,
     private readonly hub: HubState,
-    { items, outcomes }: Queue,
+    items: readonly Queued[],
+    outcomes: ReadonlyMap<Queued, Outcome>,
     private readonly origin: Origin,
   ) {
     const { gc, gcFilter, guid, meta } = before;
     const doc = (this.doc = new Y.Doc({ gc, gcFilter, guid, meta }));
-    this.apply(hub.updates);
+    this.updates = [...hub.updates];
+    this.catchUp();
     this.outcomes = new Map(outcomes);
-    const decoded = items.map(({ update }) => Y.decodeUpdate(update));
-    const queue = {
-      written: deletionsFrom(decoded.flatMap(({ structs }) => structs.map(rangeOf))),
-      values: deletionsFrom(decoded.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted)).map(rangeOf))),
-      deleted: Y.mergeDeleteSets(decoded.map(({ ds }) => ds)),
-      tentative: deletionsFrom(items.flatMap(({ marks }) => marks)),
-      arrived: items.flatMap(({ arrived }) => arrived ?? []),
-    };
+    const none = deletionsFrom([]);
+    const queue = { written: none, values: none, deleted: none, tentative: none, arrived: [] };
     this.context = { doc, queue, made: new Made(), views: { before: viewOfDocument(before), now: viewOfDocument(doc) }, rules: hub.rules, url: hub.url };
     this.unseen = origin.former && items.length > 0 ? new UnseenParts(origin.former, items) : undefined;
     if (origin.initial) mergeContent(origin.initial.getMap("data"), doc.getMap("data"), this.reapplier().ids.give);
+    if (!origin.maps.has("")) for (const item of items) if (!item.incarnation) this.revise(item);
   }
 
-  /** Repeats the steps that are done. Each meets the document that it was made on, and so the same rivals. */
-  begin({ items, done }: Queue): void {
-    if (done.length === 0 && !this.origin.maps.has("")) for (const item of items) if (!item.incarnation) this.revise(item);
-    for (const step of done) {
-      this.apply(this.hub.later.slice(this.seen, (this.seen = step.seen)));
-      this.reapplier(step.item).skip(step.item, step);
-      this.add(step);
-    }
-    this.apply(this.hub.later.slice(this.seen, (this.seen = this.hub.later.length)));
-    this.rest = items.slice(done.length).reverse();
-    if (!this.hub.isStored) this.findUndone(items.slice(done.length));
+  /** Whether the hub's units have the same IDs and content in both documents. */
+  get keepsIds(): boolean {
+    const { origin, context: { views } } = this;
+    return !origin.maps.has("") && !origin.initial && views.before === views.now;
+  }
+
+  /** Whether the hub has yet to answer an edit of the trial. */
+  get isWaiting(): boolean {
+    return this.trial.some(({ step }) => step.edit && !this.outcomes.has(step.item));
+  }
+
+  /** Whether the new document is at the hub's `clocks`. */
+  isAt(clocks: Map<number, number>): boolean {
+    const { store } = this.doc;
+    return [...clocks.keys(), ...store.clients.keys()].every((client) => isMark(client) || Y.getState(store, client) === (clocks.get(client) ?? 0));
+  }
+
+  /** Returns the result, or a trial if the hub must first answer some edits. Call it again when the hub has accepted those. */
+  proceed({ items, awaited, base }: Queue): Rebased | Trial {
+    this.catchUp();
+    const rest = items.slice(this.steps.length);
+    this.cover(rest.filter((item) => !this.covered.has(item)));
+    this.undone.clear();
+    if (!this.hub.isStored && rest.some(({ restored }) => restored)) this.findUndone(rest);
+    this.rest = rest.reverse();
+    return this.reapplyAwaited(awaited) ?? this.finish(base);
+  }
+
+  /**
+   * After a rejection: takes the trial back from its first edit that was not accepted, and adds the `missing`
+   * rest of the hub's log. Returns false if that is not possible. The rebase is then of no further use.
+   */
+  rewind(missing: Uint8Array[]): boolean {
+    const { trial, context } = this;
+    const first = trial.findIndex(({ step }) => step.edit && this.outcomes.get(step.item)?.kind !== "accepted");
+    const failed = trial.splice(first).reverse();
+    if (first < 0 || !this.keepsIds || !failed.every(({ savepoint }) => savepoint.isReversible)) return false;
+    for (const { savepoint } of failed) savepoint.takeBack();
+    this.steps.length -= failed.length;
+    this.reapplier().ids.forgetClients();
+    context.made = new Made();
+    // A rejection wastes the edits behind it, so a trial is at first as long as the mean distance between two.
+    this.trialMax = Math.min(TRIAL_FIRST, Math.ceil((this.steps.length + 1) / ++this.rewinds));
+    for (const update of missing) this.updates.push(update);
+    this.catchUp();
+    for (const { step } of failed) this.revise(step.item);
+    this.reapplier().reviseRemovals();
+    return true;
+  }
+
+  private cover(items: Queued[]): void {
+    if (items.length === 0) return;
+    const { queue } = this.context;
+    const decoded = items.map(({ update }) => Y.decodeUpdate(update));
+    const structs = decoded.flatMap((each) => each.structs);
+    const union = (set: Deletions, more: Units[]): Deletions => deletionsFrom([...unitsIn(set), ...more]);
+    queue.written = union(queue.written, structs.map(rangeOf));
+    queue.values = union(queue.values, structs.filter((struct) => struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted)).map(rangeOf));
+    queue.deleted = union(queue.deleted, decoded.flatMap(({ ds }) => unitsIn(ds)));
+    queue.tentative = union(queue.tentative, items.flatMap(({ marks }) => marks));
+    queue.arrived = queue.arrived.concat(items.flatMap(({ arrived }) => arrived ?? []));
+    for (const item of items) this.covered.add(item);
   }
 
   private findUndone(items: Queued[]): void {
@@ -182,18 +224,28 @@ class Run {
     }
   }
 
-  reapplyAwaited({ awaited, trialMax }: Queue): Trial | null {
+  private reapplyAwaited(awaited: number): Trial | null {
+    const { rest } = this;
     // After a trial, the hub's state would no longer show which removals it lacks.
-    if (this.rest.some((item) => this.isUndone(item))) return null;
-    let count = 0;
-    while (count < trialMax && (this.rest.at(-1)?.number ?? Infinity) <= awaited) if (this.next().edit) ++count;
-    const { steps, outcomes, rest } = this;
-    return count > 0 ? { items: [...steps.map(({ item }) => item), ...rest.reverse()], outcomes, steps } : null;
+    if (this.undone.size > 0 && rest.some((item) => this.isUndone(item))) return null;
+    const reapplier = this.reapplier();
+    const steps: Step[] = [];
+    while (steps.length < this.trialMax && (rest.at(-1)?.number ?? Infinity) <= awaited) {
+      const [savepoint, { notes }] = [new Savepoint(this.doc), reapplier];
+      const step = savepoint.record(() => this.next());
+      savepoint.isReversible &&= reapplier.notes === notes;
+      this.trial.push({ step, savepoint });
+      if (step.edit) steps.push(step);
+    }
+    this.trialMax *= 2;
+    return steps.length > 0 ? { items: this.steps.map(({ item }) => item).concat(rest.reverse()), steps } : null;
   }
 
-  finish({ base }: Queue): Rebased {
+  private finish(base: Uint8Array[]): Rebased {
+    this.catchUp();
     const { doc, outcomes } = this;
-    const state = Y.encodeStateAsUpdate(doc);
+    const state = this.hub.hasStorage || this.steps.some(({ edit }) => edit) ? [Y.encodeStateAsUpdate(doc)] : this.updates;
+    const clocks = this.origin.maps.get("")?.clocks ?? clocksOf(doc);
     const queue = this.reapplyRest();
     const items = this.steps.map(({ item }) => item);
     const doubled = items.flatMap((item) => idsOf(item.update).flatMap(({ client, from, to }) => this.reapplier(item).ids.doubled({ client, clock: from, len: to - from })));
@@ -207,12 +259,12 @@ class Run {
       const clients = new Set(edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)));
       return clients.size > 0 ? [map.crossingOf(clients)] : [];
     });
-    return { doc, state, queue, rejected: this.rejected(state, base), contested: this.contested(state), translate: this.reapplier().shownAt, succession: () => this.succession(), merged, crossings };
+    return { doc, state, queue, rejected: this.rejected(clocks, base), contested: this.contested(clocks), translate: this.reapplier().shownAt, succession: () => this.succession(), merged, crossings };
   }
 
   private succession(): Succession | null {
-    const { before, doc, origin, context: { views } } = this;
-    if (origin.maps.has("") || origin.initial || views.before !== views.now) return null;
+    const { before, doc } = this;
+    if (!this.keepsIds) return null;
     const { ids } = this.reapplier();
     const isWhollyRejected = ({ item, invalid }: Step): boolean => {
       const outcome = this.outcomes.get(item);
@@ -275,7 +327,7 @@ class Run {
       }
       if (!step.edit) continue;
       // A later edit may delete the places.
-      queue.push({ ...queued(step.edit, number), places: placesOf(step.edit.update, this.doc, item.places), setbacks, fixed, writer, rebased: true });
+      queue.push(Object.assign(queued(step.edit, number), { places: placesOf(step.edit.update, this.doc, item.places), setbacks, fixed, writer, rebased: true }));
       if (!item.relayed) writers.add(writer);
     }
     return queue;
@@ -289,13 +341,14 @@ class Run {
     if (!item.members && this.isUndone(item)) {
       const rest = this.undone.get(authorOf(item))!.leaveOut(item);
       reapplier.mergedEdits.add(item);
-      if (!outcomes.has(item)) return this.add({ ...reapplier.reapply(rest), gaveWay: false, item, seen: this.seen });
+      if (!outcomes.has(item)) return this.add({ ...reapplier.reapply(rest), gaveWay: false, item });
     }
-    if (!outcomes.has(item)) {
+    const decoded = outcomes.has(item) ? undefined : Y.decodeUpdate(item.update);
+    if (decoded) {
       const dropsParts = !item.relayed && !item.incarnation && this.unseen?.areDroppedBy(item, this.doc, (old) => reapplier.ids.find(old));
       const isOutdated = dropsParts || reapplier.hasOutdatedMove(item);
       const rejection = isOutdated ? { error: this.whyOutdated(), paths: [] } : this.foresees && !item.members && reapplier.foresee(item);
-      const edits = (item.members || (rejection && !(isOutdated && item.unapplied)) || (item.wholes?.length && reapplier.lacksPlace(item))) && divide(item, this.before);
+      const edits = (item.members || (rejection && !(isOutdated && item.unapplied)) || (item.wholes?.length && reapplier.lacksPlace(item, decoded))) && divide(item, this.before);
       if (edits) {
         for (const units of edits[0]!.arrived!) this.context.queue.arrived.push(units);
         for (const edit of edits.reverse()) this.rest.push(edit);
@@ -305,8 +358,8 @@ class Run {
       if (rejection) outcomes.set(item, { kind: "rejected", ...rejection, partly: false });
     }
     const outcome = outcomes.get(item);
-    const add = (result: Reapplied): Step => this.add({ ...result, item, seen: this.seen });
-    if (!outcome) return add(reapplier.reapply(item));
+    const add = (result: Reapplied): Step => this.add({ item, ...result });
+    if (!outcome) return add(reapplier.reapply(item, decoded));
     // Some values of an edit that was denied whole may be allowed. Those beside an outdated move are not at fault either.
     if (outcome.kind === "rejected") return add(reapplier.undo(item, { invalid: outcome.partly || (outcome.error.code !== 403 && outcome.error.reason !== "moved_meanwhile") }));
     reapplier.skip(item);
@@ -328,10 +381,10 @@ class Run {
   }
 
   /** The edits of one batch or turn that the same rule denies are one rejected edit. So are all writes that have lost their place. */
-  private rejected(state: Uint8Array, base: Uint8Array[]): Rebased["rejected"] {
+  private rejected(clocks: Map<number, number>, base: Uint8Array[]): Rebased["rejected"] {
     const moves = this.overtakenMoves();
     const inCopies = new Set(this.standing().filter((item) => moves.writesOnlyInCopies(item)));
-    const aroundMoves = moves.isEmpty ? [] : [moves.writesInSources(this.unsent(state), base), moves.writesInCopies([...inCopies])];
+    const aroundMoves = moves.isEmpty ? [] : [moves.writesInSources(this.unsent(clocks), base), moves.writesInCopies([...inCopies])];
     const groups: { error: SynclineError; steps: Step[]; paths: Set<string> }[] = [];
     const [unplaced, unrestored]: [Step[], Step[]] = [[], []];
     for (const step of this.steps) {
@@ -363,9 +416,8 @@ class Run {
     return this.steps.map(({ item }) => item).filter((item) => !item.unapplied && !this.isUndone(item) && (this.outcomes.get(item)?.kind ?? "accepted") === "accepted");
   }
 
-  /** Those of them that the hub lacked before this rebuild. */
-  private unsent(state: Uint8Array): Queued[] {
-    const clocks = this.origin.maps.get("")?.clocks ?? Y.parseUpdateMeta(state).to;
+  /** Those of them that the hub, now at `clocks`, lacked before this rebuild. */
+  private unsent(clocks: Map<number, number>): Queued[] {
     return this.standing().filter((item) => this.outcomes.has(item) || !hasReached(item, clocks));
   }
 
@@ -380,12 +432,12 @@ class Run {
     return new OvertakenMoves(this.before, items, new Set(items.filter(isOutdated)), isGone);
   }
 
-  private contested(state: Uint8Array): Rebased["contested"] {
+  private contested(clocks: Map<number, number>): Rebased["contested"] {
     const { ids } = this.reapplier();
     const standing = this.origin.initial ? [] : this.standing();
     if (removedElements(standing, this.before).length === 0) return { unsent: [], elements: [] };
-    const deleted = Y.mergeDeleteSets([...this.hub.updates, ...this.hub.later].map((update) => Y.decodeUpdate(update).ds));
-    const unsent = this.unsent(state);
+    const deleted = Y.mergeDeleteSets(this.updates.map((update) => Y.decodeUpdate(update).ds));
+    const unsent = this.unsent(clocks);
     const elements = removedElements(unsent, this.before).flatMap(({ client, clock, len }) => Array.from({ length: len }, (_, at) => ({ client, clock: clock + at, len: 1 })));
     return { unsent, elements: elements.filter((id) => (ids.find(id) ? Y.isDeleted(deleted, ids.find(id)!) : ids.isDropped(id))) };
   }
@@ -397,7 +449,10 @@ class Run {
     return reappliers.get(incarnation)!;
   }
 
-  private apply(updates: readonly Uint8Array[]): void {
+  /** Makes the trial final, and applies the updates that have arrived since. */
+  private catchUp(): void {
+    for (const { savepoint } of this.trial.splice(0)) savepoint.release();
+    const updates = this.updates.slice(this.applied, (this.applied = this.updates.length));
     if (updates.length > 0) this.doc.transact(() => updates.forEach((update) => Y.applyUpdate(this.doc, update)));
   }
 }

@@ -1,7 +1,7 @@
-// Collects the causes of a rebuild, passes them to `rebase`, and applies its result to the queue.
+// Collects the causes of a rebuild, passes them to a `Rebase`, and applies its result to the queue.
 //
 // Until the rebuild ends, the program keeps its document and the queue keeps the edits as they were
-// made. An attempt starts from the hub's state and sends the awaited edits. A further rejection ends it.
+// made. An attempt starts from the hub's state and sends the awaited edits. A further rejection pauses it.
 import * as Y from "yjs";
 import type { Cause } from "../changes.js";
 import type { MessageOf, Position } from "../codec.js";
@@ -13,7 +13,7 @@ import { ContestedRemovals } from "../moves/overtaken_removals.js";
 import type { Outbox } from "../queue/outbox.js";
 import { beyond, clocksAfter, hasMore, incarnationOf } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
-import type { History } from "../resume/describe.js";
+import type { History } from "../resume/timeline.js";
 import type { StoredCopy } from "../storage/journal.js";
 import { documentOf, standsOn } from "../updates.js";
 import { viewOf, viewOfDocument } from "../view_mark.js";
@@ -22,15 +22,10 @@ import type { Compaction } from "./compaction.js";
 import { ConfirmedState } from "./confirmed.js";
 import type { IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
-import { rebase } from "./rebase.js";
+import { Rebase } from "./rebase.js";
 import type { HubState, Origin, Outcome, Rebased, Step, Trial } from "./rebase.js";
 import { writesOf } from "./writes.js";
 import type { Write } from "./writes.js";
-
-/** The edits that an attempt sends before it first waits for the answers. A rejection wastes those that follow it. */
-const TRIAL_FIRST = 16;
-/** Each further trial is this many times as long, since each one builds the document. */
-const TRIAL_GROWTH = 16;
 
 /** What a replica knows about its document and the hub's object, besides the hub's message. */
 export interface Copy {
@@ -41,17 +36,15 @@ export interface Copy {
   compaction: Compaction | null;
   mayWrite: boolean;
   bytesMax: number;
+  hasStorage: boolean;
   /** The program persists the document itself, and this session has not subscribed before. */
   isNew: boolean;
 }
 
-interface Attempt {
-  before: Y.Doc;
-  hub: HubState & { later: Uint8Array[] };
-  origin: Origin;
-  /** The steps whose edits were sent. */
-  done: Step[];
-  trialMax: number;
+export interface RebuildOptions {
+  wait: boolean;
+  cause?: Cause;
+  isRejection?: boolean;
 }
 
 const conflict = (reason: string, message: string): SynclineError => new SynclineError(409, reason, message);
@@ -67,7 +60,9 @@ export class Recovery {
   private cause: Cause = "refused";
   /** The rebuild waits until the hub has answered the edits up to this number. */
   private awaited = -1;
-  private attempt: Attempt | null = null;
+  private attempt: Rebase | null = null;
+  /** The attempt whose trial the hub has rejected, until the next subscription. */
+  private paused: Rebase | null = null;
   /** The confirmed state before the view changed, until the rebuild ends. */
   private former: Uint8Array[] | null = null;
   /** The confirmed state of the old document, until the rebuild ends. */
@@ -87,12 +82,19 @@ export class Recovery {
   /**
    * Makes a rebuild due, and ends the current attempt. With `wait`, the document is replaced only when
    * the hub has answered what is queued now, so that several rejections cost the program one rebuild.
+   * `isRejection`: nothing else has happened, so the next subscription may continue the attempt.
    */
-  begin({ wait, cause }: { wait: boolean; cause?: Cause }): void {
+  begin({ wait, cause, isRejection }: RebuildOptions): void {
     if (wait && this.awaited < 0) this.awaited = this.outbox.last;
     if (cause && !this.active) this.cause = cause;
     this.active = true;
+    this.paused = isRejection ? (this.attempt ?? this.paused) : null;
     this.attempt = null;
+  }
+
+  /** Makes the next attempt start from the hub's state, since the hub may have lost edits or the queue may have changed. */
+  dropPaused(): void {
+    this.paused = null;
   }
 
   /** Call it before the confirmed state gets updates that the program's document will not get. */
@@ -103,7 +105,7 @@ export class Recovery {
   /** What led to the program's document. */
   readonly history = (): History => {
     const { attempt } = this;
-    const hub = attempt && this.cause !== "recreated" && this.cause !== "compacted" ? attempt.hub.updates : [];
+    const hub = attempt && this.cause !== "recreated" && this.cause !== "compacted" ? attempt.updates : [];
     return { confirmed: [...(this.former ?? this.earlier ?? this.confirmed.updates), ...hub], queue: this.outbox.items.filter(({ incarnation }) => !incarnation) };
   };
 
@@ -112,11 +114,12 @@ export class Recovery {
   }
 
   settle(item: Queued, outcome: Outcome): void {
-    this.outcomes.set(item, { ...outcome, sent: this.sent.get(item) });
+    this.outcomes.set(item, { sent: this.sent.get(item), ...outcome });
   }
 
   /** Removes edits from the queue. Returns the writes of those that neither the hub nor another tab has taken. */
   abandon(doc: Y.Doc, matches: (item: Queued) => boolean = () => true): Write[] {
+    this.dropPaused();
     const open = this.outbox.take(matches).filter((item) => (this.outcomes.get(item)?.kind ?? "rejected") === "rejected");
     return open.map((item) => item.original ?? item).flatMap(({ update, places }) => writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))));
   }
@@ -136,23 +139,29 @@ export class Recovery {
 
   /** Notes another client's update, which arrives during the rebuild. */
   received(update: Uint8Array): void {
-    this.attempt?.hub.later.push(update);
+    this.attempt?.updates.push(update);
   }
 
   /** Starts an attempt on the hub's state. Returns null if the confirmed state does not lead to that, so it must be downloaded. */
   start(copy: Copy, message: MessageOf<"subscribed">): Rebased | Trial | null {
-    const { confirmed } = this;
+    const { confirmed, paused } = this;
     const { position, complete } = message;
+    const [missing, clocks] = [message.missing.map(({ update }) => unmarked(update)), Y.decodeStateVector(message.state_vector)];
+    this.dropPaused();
+    if (complete && !copy.compaction && paused?.rewind(missing) && paused.isAt(clocks)) {
+      confirmed.extend(missing, position);
+      this.attempt = paused;
+      return this.resume();
+    }
     this.keepBase();
     const origin = this.originOf(copy, message);
-    const [missing, clocks] = [message.missing.map(({ update }) => unmarked(update)), Y.decodeStateVector(message.state_vector)];
     const view = viewOfDocument(copy.doc);
     if (view !== "" && view !== viewOf(clocks) && !origin.initial) origin.former = this.former ??= confirmed.updates;
     if (complete) confirmed.extend(missing, position);
     else confirmed.reset(missing, position);
-    const hub = { incarnation: position.incarnation, updates: confirmed.updates, clocks: complete ? clocks : undefined };
+    const hub = { incarnation: position.incarnation, updates: confirmed.updates, hasStorage: copy.hasStorage };
     this.active = true;
-    const result = complete && confirmed.hasLostDeletions() ? null : this.attemptOn(copy.doc, hub, viewOf(clocks), origin);
+    const result = complete && confirmed.hasLostDeletions() ? null : this.attemptOn(copy.doc, hub, viewOf(clocks), origin, complete ? clocks : undefined);
     // The next attempt may get another view, which cannot continue this one.
     if (!result || viewOf(clocks) !== view) confirmed.drop();
     return result;
@@ -175,26 +184,20 @@ export class Recovery {
     this.confirmed.drop();
     // Nothing is awaited, so there is no trial.
     this.awaited = -1;
-    return this.attemptOn(doc, { incarnation, updates: stored.confirmed(), isStored: true }, stored.view, this.originOfEdits(compactions, incarnation)) as Rebased;
+    return this.attemptOn(doc, { incarnation, updates: stored.confirmed(), isStored: true, hasStorage: true }, stored.view, this.originOfEdits(compactions, incarnation)) as Rebased;
   }
 
-  /** Rebases again if the hub has accepted all edits of the last trial. */
+  /** Continues the attempt if the hub has accepted all edits of its last trial. */
   resume(): Rebased | Trial | null {
-    const { attempt, outbox, outcomes, awaited } = this;
-    if (!attempt || attempt.done.some(({ item, edit }) => edit && !outcomes.has(item))) return null;
-    const { before, hub, origin, done, trialMax } = attempt;
-    return rebase(before, hub, { items: outbox.items, outcomes, done, awaited, trialMax, base: this.earlier ?? [] }, origin);
+    const { attempt, outbox, awaited } = this;
+    return attempt && !attempt.isWaiting ? attempt.proceed({ items: outbox.items, awaited, base: this.earlier ?? [] }) : null;
   }
 
-  /** Sends the new edits of a trial. */
-  send({ items, outcomes, steps }: Trial): void {
-    const attempt = this.attempt!;
-    const unsent = steps.slice(attempt.done.length).filter(({ edit }) => edit);
+  /** Sends the edits of a trial. */
+  send({ items, steps }: Trial): void {
     this.outbox.replace(items);
-    this.outcomes = outcomes;
-    attempt.done = steps;
-    attempt.trialMax *= TRIAL_GROWTH;
-    for (const step of unsent) {
+    this.outcomes = this.attempt!.outcomes;
+    for (const step of steps) {
       this.sent.set(step.item, step);
       if (!this.post(step.item, step.edit!)) return;
     }
@@ -203,9 +206,9 @@ export class Recovery {
   /** Ends the rebuild at `position`: replaces the queue, and reports what was undone. Returns the cause. */
   finish({ doc, state, queue, rejected, contested, translate }: Rebased, position: Position | null): Cause {
     const { notices, cause } = this;
-    this.confirmed.reset([state], position);
+    this.confirmed.reset(state, position);
     if (this.outbox.items.some((item) => this.outcomes.get(item)?.kind === "taken")) notices.addFromOtherTabs();
-    notices.addAll(rejected);
+    notices.addAll(rejected, cause === "refused" && this.attempt!.keepsIds ? doc : undefined);
     if (contested.elements.length > 0) notices.addRemovals(new ContestedRemovals(contested.elements, this.attempt!.before, contested.unsent, this.history()).returnedIn(doc, translate));
     this.outbox.replace(queue);
     this.active = this.hidesEdits = false;
@@ -217,13 +220,15 @@ export class Recovery {
     return cause;
   }
 
-  private attemptOn(before: Y.Doc, hub: Pick<HubState, "incarnation" | "updates" | "clocks" | "isStored">, view: string, origin: Origin): Rebased | Trial | null {
+  /** Returns null if the hub's updates do not lead to its `clocks`. */
+  private attemptOn(before: Y.Doc, hub: Omit<HubState, "rules" | "url">, view: string, origin: Origin, clocks?: Map<number, number>): Rebased | Trial | null {
     const { outbox } = this;
     for (const past of outbox.restoreOriginals((item) => !this.outcomes.has(item))) this.settle(past, { kind: "taken" });
     outbox.leaveOtherViews({ before: viewOfDocument(before), now: view });
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
-    this.attempt = { before, hub: { ...hub, later: [], rules: this.rules, url: this.notices.url }, origin, done: [], trialMax: TRIAL_FIRST };
+    this.attempt = new Rebase(before, { ...hub, rules: this.rules, url: this.notices.url }, outbox.items, this.outcomes, origin);
+    if (clocks && !this.attempt.isAt(clocks)) this.interrupt();
     return this.resume();
   }
 

@@ -4,7 +4,7 @@ import * as Y from "yjs";
 import type { Effect } from "../resume/timeline.js";
 import { deletionsFrom, outside, rangeOf, structsIn } from "../updates.js";
 import type { Units } from "../updates.js";
-import { origins } from "./writes.js";
+import { isRemoval, origins } from "./writes.js";
 import type { Write } from "./writes.js";
 
 /** The ranges of earlier reports that are kept. A tab that is further behind reports the older ones again. */
@@ -30,8 +30,7 @@ export class ReportedUnits {
     const [inserted, deleted] = [deletionsFrom(known.inserted), deletionsFrom(known.deleted)];
     const fresh = writes.filter((write) => {
       const origin = origins.get(write);
-      const removes = write.type === "delete" || (write.type === "splice" && write.removed > 0);
-      return !origin || !Y.isDeleted(removes ? deleted : inserted, origin.id);
+      return !origin || !Y.isDeleted(isRemoval(write) ? deleted : inserted, origin.id);
     });
     const source = fresh.map((write) => origins.get(write)?.source).find((each) => each?.gone);
     if (!source) return fresh;

@@ -17,13 +17,25 @@ interface Lane {
   from: number;
 }
 
+/** Where the units of one old client may be. */
+interface Clients {
+  /** In the hub's map. */
+  sources: Lane[];
+  /** In the new document, if the map lacks them. */
+  lanes: Lane[];
+  /** As the originals of reapplied units. */
+  predecessors: number[];
+}
+
+const byClock = (a: { clock: number }, b: { clock: number }): number => a.clock - b.clock;
+
 export class Translation {
   /** By old client and clock: the units that yield to a rival, and what stands for them. */
   private readonly yielded = new Map<number, Map<number, Y.ID | null>>();
   /** The IDs of those that do so because an undo has cancelled them. They have no rival. */
   readonly cancelled = new Set<string>();
   /** By old client. It holds while the new document has this many `clients`. */
-  private readonly known = new Map<number, { clients: number; sources: Lane[]; lanes: Lane[] }>();
+  private readonly known = new Map<number, Clients & { clients: number }>();
 
   /** `map` leads to the IDs of `doc` if the hub has compacted the object. */
   constructor(
@@ -42,7 +54,7 @@ export class Translation {
   }
 
   yieldsAny(units: Units): boolean {
-    return this.yieldedIn(units).length > 0;
+    return entriesIn(this.yielded, units).length > 0;
   }
 
   /** Whether the new document has all of these old units, and has deleted none. */
@@ -51,8 +63,8 @@ export class Translation {
   }
 
   /** The new ID of a unit, or null if the new document has no item for it. */
-  find(id: Y.ID): Y.ID | null {
-    const runs = this.runsIn({ ...id, len: 1 });
+  find({ client, clock }: Y.ID): Y.ID | null {
+    const runs = this.runsIn({ client, clock, len: 1 });
     // Of a doubled unit, only the copy stays.
     const live = runs.length > 1 ? runs.find(({ to }) => !itemAt(this.doc, to)!.deleted) : undefined;
     return (live ?? runs[0])?.to ?? null;
@@ -61,25 +73,29 @@ export class Translation {
   /** The parts of old units for which the new document has items, in order. */
   runsIn(units: Units): Run[] {
     const { client, clock, len } = units;
-    const candidates = this.clientsFor(client).sources.flatMap(({ client: source, from }) =>
-      this.map!.runsIn(source, Math.max(0, clock - from), clock + len - from).map((run) => ({ ...run, clock: run.clock + from })),
-    );
-    for (const lane of this.clientsFor(client).lanes) {
-      const first = Math.max(clock, lane.from);
-      if (first < clock + len) candidates.push({ clock: first, len: clock + len - first, to: Y.createID(lane.client, first - lane.from) });
+    const { sources, lanes } = this.clientsFor(client);
+    const runs: Run[] = [];
+    for (const { client: source, from } of sources) {
+      for (const run of this.map!.runsIn(source, Math.max(0, clock - from), clock + len - from)) this.addItems({ ...run, clock: run.clock + from }, runs);
     }
-    const runs = [...candidates.flatMap((run) => this.itemsOf(run)), ...this.originalsOf(units)];
-    for (const [at, to] of this.yieldedIn(units)) if (to) runs.push({ clock: at, len: 1, to });
-    return runs.sort((a, b) => a.clock - b.clock);
+    for (const lane of lanes) {
+      const first = Math.max(clock, lane.from);
+      this.addItems({ clock: first, len: clock + len - first, to: Y.createID(lane.client, first - lane.from) }, runs);
+    }
+    for (const run of this.originalsOf(units)) runs.push(run);
+    for (const [at, to] of entriesIn(this.yielded, units)) if (to) runs.push({ clock: at, len: 1, to });
+    return runs.length > 1 ? runs.sort(byClock) : runs;
   }
 
   /** The parts of old units that the new document lacks, and that do not yield. */
   absent(units: Units): Units[] {
-    const end = units.clock + units.len;
-    const settled = [...this.runsIn(units), ...this.yieldedIn(units).map(([clock]) => ({ clock, len: 1 }))].sort((a, b) => a.clock - b.clock);
+    const settled: Omit<Run, "to">[] = this.runsIn(units);
+    for (const [clock] of entriesIn(this.yielded, units)) settled.push({ clock, len: 1 });
+    if (settled.length > 1) settled.sort(byClock);
+    settled.push({ clock: units.clock + units.len, len: 0 });
     const gaps = [];
     let { clock } = units;
-    for (const run of [...settled, { clock: end, len: 0 }]) {
+    for (const run of settled) {
       if (run.clock > clock) gaps.push({ client: units.client, clock, len: run.clock - clock });
       clock = Math.max(clock, run.clock + run.len);
     }
@@ -93,11 +109,11 @@ export class Translation {
 
   /** The parts of reapplied units that the new document has under an earlier ID. */
   originalsOf({ client, clock, len }: Units): Run[] {
-    const { map } = this;
-    const runs = predecessorsOf(client, map ? (each) => map.end(each) > 0 : this.isUsed).flatMap((each) =>
-      map ? map.runsIn(each, clock, clock + len) : [{ clock, len, to: Y.createID(each, clock) }],
-    );
-    return runs.flatMap((run) => this.itemsOf(run));
+    const runs: Run[] = [];
+    for (const each of this.clientsFor(client).predecessors) {
+      for (const run of this.map?.runsIn(each, clock, clock + len) ?? [{ clock, len, to: Y.createID(each, clock) }]) this.addItems(run, runs);
+    }
+    return runs;
   }
 
   /**
@@ -159,17 +175,21 @@ export class Translation {
     return Y.createID(target, clock - from);
   }
 
+  /** Call it when the new document may have lost a client. */
+  forgetClients(): void {
+    this.known.clear();
+  }
+
   private readonly isUsed = (client: number): boolean => this.doc.store.clients.has(client);
 
-  /** `sources`: the clients under which the hub's map may have the units of `client`. `lanes`: those under which the new document may have the others. */
-  private clientsFor(client: number): { sources: Lane[]; lanes: Lane[] } {
+  private clientsFor(client: number): Clients {
     const { map } = this;
     const clients = this.doc.store.clients.size;
     if (this.known.get(client)?.clients !== clients) {
       const sources = map ? this.sourcesOf(client, map) : [];
       const firsts = map ? sources.map((source) => ({ client: map.shifted(source.client), from: source.from + map.end(source.client) })) : [{ client, from: 0 }];
       const lanes = firsts.flatMap((first) => [first, ...successorsOf(first.client, this.isUsed).map((each) => ({ ...first, client: each }))]);
-      this.known.set(client, { clients, sources, lanes });
+      this.known.set(client, { clients, sources, lanes, predecessors: predecessorsOf(client, map ? (each) => map.end(each) > 0 : this.isUsed) });
     }
     return this.known.get(client)!;
   }
@@ -188,18 +208,20 @@ export class Translation {
     return [...olds.map((old) => ({ client: old, from: 0 })), ...between];
   }
 
-  private itemsOf({ clock, len, to }: Run): Run[] {
-    return structsIn(this.doc, { ...to, len }).flatMap((struct) => {
+  /** Adds the parts of a run for which the new document has items to `runs`. */
+  private addItems({ clock, len, to }: Run, runs: Run[]): void {
+    for (const struct of structsIn(this.doc, { client: to.client, clock: to.clock, len })) {
       const first = Math.max(struct.id.clock, to.clock);
       const end = Math.min(struct.id.clock + struct.length, to.clock + len);
-      return struct instanceof Y.Item ? [{ clock: clock + first - to.clock, len: end - first, to: Y.createID(to.client, first) }] : [];
-    });
+      if (struct instanceof Y.Item) runs.push({ clock: clock + first - to.clock, len: end - first, to: Y.createID(to.client, first) });
+    }
   }
+}
 
-  private yieldedIn({ client, clock, len }: Units): [number, Y.ID | null][] {
-    const all = this.yielded.get(client);
-    if (!all) return [];
-    const clocks = len < all.size ? Array.from({ length: len }, (_, at) => clock + at) : [...all.keys()];
-    return clocks.filter((at) => at >= clock && at < clock + len && all.has(at)).map((at) => [at, all.get(at)!]);
-  }
+/** The entries for some units, in a table by client and clock. */
+export function entriesIn<T>(table: Map<number, Map<number, T>>, { client, clock, len }: Units): [clock: number, value: T][] {
+  const all = table.get(client);
+  if (!all) return [];
+  const clocks = len < all.size ? Array.from({ length: len }, (_, at) => clock + at) : [...all.keys()];
+  return clocks.filter((at) => at >= clock && at < clock + len && all.has(at)).map((at) => [at, all.get(at)!]);
 }

@@ -31,6 +31,9 @@ export type Write = { root: string; path: Path; record?: RecordPath } & (
   | { type: "splice"; index: number; removed: number; inserted: unknown[] | string }
 );
 
+/** @internal */
+export const isRemoval = (write: Write): boolean => write.type === "delete" || (write.type === "splice" && write.removed > 0);
+
 /** @internal The part of some updates, which `doc` has applied, that a report describes. */
 export interface WriteSource extends Effect {
   doc: Y.Doc;
@@ -58,7 +61,8 @@ export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere
   // Only some of the elements that were appended together may be selected.
   const isMixed = ({ struct, key }: Insertion): boolean =>
     key === null && filter !== ALL && struct.content instanceof Y.ContentAny && new Set(unitsOf(struct).map((id) => filter.inserted(id, 1))).size > 1;
-  const insertions = insertionsOf(update, doc).filter(hasContent).flatMap((each) => (isMixed(each) ? elementsOf(each.struct).map((struct) => ({ ...each, struct })) : [each]));
+  const decoded = Y.decodeUpdate(update);
+  const insertions = insertionsOf(update, doc, decoded).filter(hasContent).flatMap((each) => (isMixed(each) ? elementsOf(each.struct).map((struct) => ({ ...each, struct })) : [each]));
   const selected = new Set(insertions.filter(({ struct }) => filter.inserted(struct.id, struct.length)).map(({ struct }) => idKey(struct.id)));
   const children = new Map<string, Insertion[]>();
   const outermost: Insertion[] = [];
@@ -70,7 +74,7 @@ export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere
   }
 
   const paths = new Paths(doc);
-  const { structs, ds } = Y.decodeUpdate(update);
+  const { structs, ds } = decoded;
   const chosen = insertions.filter(({ struct, parent }) => selected.has(idKey(struct.id)) || (parent instanceof Y.ID && selected.has(idKey(parent))));
   const source: WriteSource = { doc, updates: [update], inserted: [...chosen.map(({ struct }) => rangeOf(struct)), ...inside(structs.map(rangeOf), ds)], deleted: unitsIn(ds) };
   const writes: Write[] = [];

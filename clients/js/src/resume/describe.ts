@@ -1,22 +1,13 @@
 // Leads from the writes of reports to their patches.
-import * as Y from "yjs";
 import type { SynclineError } from "../error.js";
 import { groupBy } from "../moves/overtaken_groups.js";
-import type { Edit } from "../queue/queue.js";
 import { origins } from "../recovery/writes.js";
 import type { Write, WriteSource } from "../recovery/writes.js";
-import { itemAt, unitsIn } from "../updates.js";
+import { deleteSetOf, itemAt, unitsIn } from "../updates.js";
 import type { Patch } from "./patch.js";
 import { PatchBuilder, surroundingsOf } from "./patch_builder.js";
 import { Timeline } from "./timeline.js";
-
-/** What led to a document. It has the content that the document has deleted. */
-export interface History {
-  confirmed: Uint8Array[];
-  queue: readonly Edit[];
-}
-
-export const updatesOf = ({ confirmed, queue }: History): Uint8Array[] => [...confirmed, ...queue.map(({ update }) => update)];
+import type { History } from "./timeline.js";
 
 type Report = { error: SynclineError; writes: Write[] };
 
@@ -52,9 +43,9 @@ function describeInOneDocument(reports: Report[], history: () => History): Descr
   const local = sources.flat()[0]?.doc;
   if (!local) return reports.map(({ writes }) => [{ writes, patch: null }]);
   const past = history();
-  const updates = new Set([...updatesOf(past), ...sources.flat().flatMap((source) => source.updates)]);
   const effects = sources.map((all) => ({ inserted: all.flatMap(({ inserted }) => inserted), deleted: all.flatMap(({ deleted }) => deleted) }));
-  const timeline = new Timeline(local, [...updates], effects, past.queue.flatMap(({ update }) => unitsIn(Y.decodeUpdate(update).ds)));
+  const withdrawn = past.queue.flatMap(({ update }) => unitsIn(deleteSetOf(update)));
+  const timeline = new Timeline(local, past, effects, withdrawn, sources.flat().flatMap((source) => source.updates));
   const surroundings = surroundingsOf(timeline.after(0), past.queue.flatMap(({ declared }) => declared?.moves ?? []));
   // Another client may bring back what the hub has lost, and then it would be there twice.
   const resent = new Set(past.queue.filter(({ restores }) => restores).map(({ update }) => update));

@@ -29,8 +29,8 @@ export function surroundingsOf(first: Version, moves: Move[] = []): Surroundings
 export const rootOf = (type: Type): Type => (type.parent ? rootOf(type.parent) : type);
 const stored = ({ client, clock }: Y.ID): StoredId => [client, clock];
 
-/** The indexes of the elements of each list. The patches of one version share them. */
-const positions = new WeakMap<Version, Map<Type, Map<unknown, number>>>();
+/** The indexes of the elements of each list, from its second search on. The patches of one version share them. */
+const positions = new WeakMap<Version, Map<Type, Map<unknown, number> | null>>();
 
 export class PatchBuilder {
   private readonly roots: PatchNode[] = [];
@@ -121,14 +121,21 @@ export class PatchBuilder {
   private indexOf(element: Type): number {
     const list = element.parent!;
     const lists = positions.get(this.after) ?? positions.set(this.after, new Map()).get(this.after)!;
-    if (!lists.has(list)) lists.set(list, new Map(this.after.elements(list).map(({ value, index }) => [value, index])));
+    if (!lists.has(list)) {
+      // Most versions have one patch, in one record.
+      lists.set(list, null);
+      let index = 0;
+      for (let item = element._item!.left; item; item = item.left) if (item.countable && this.after.shows(item)) index += item.length;
+      return this.after.shows(element._item!) ? index : 0;
+    }
+    if (!lists.get(list)) lists.set(list, new Map(this.after.elements(list).map(({ value, index }) => [value, index])));
     return lists.get(list)!.get(element) ?? 0;
   }
 
   private lookupOf(value: unknown, list: Type): Lookup | undefined {
     const identity = identityOf(value, this.before);
     // An earlier edit may have moved the element, and then the index has its source.
-    const namesakes = this.surroundings.indexOf(rootOf(list)).find(identity).filter(({ id }) => this.before.shows(itemAt(list.doc!, id)!));
+    const namesakes = this.surroundings.indexOf(rootOf(list)).find(identity).filter((each) => this.before.shows(itemAt(each.list.doc!, each.id)!));
     const own = namesakes.findIndex((each) => each.list === list && each.value === value);
     const others = namesakes.filter((_, at) => at !== own);
     return others.some((each) => each.list === list) ? undefined : { identity, names: memberNamesOf(value, this.before), others: others.length };
@@ -163,8 +170,13 @@ export class PatchBuilder {
     const splices: Splice[] = [];
     let [index, left, open]: [number, Y.Item | null, Splice | null] = [0, null, null];
     for (let item = list._start; item; item = item.right) {
-      const [wasShown, isShown] = [this.before.shows(item), this.after.shows(item)];
-      if (wasShown && isShown) [index, left, open] = [index + item.length, item, null];
+      const wasShown = this.before.shows(item);
+      const isShown = this.after.shows(item);
+      if (wasShown && isShown) {
+        index += item.length;
+        left = item;
+        open = null;
+      }
       if (wasShown === isShown) continue;
       if (!open) splices.push((open = { index, left: left && stored(left.lastId), removed: [], inserted: [] }));
       this.isComplete &&= isShown || item.countable;

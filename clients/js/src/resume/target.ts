@@ -3,10 +3,12 @@ import * as Y from "yjs";
 import { fromTyped } from "../assign/typed.js";
 import { SynclineError } from "../error.js";
 import { isLive } from "../insertions.js";
-import { ElementIndex, identityOf } from "../moves/element_index.js";
+import { ElementIndex, hasMembers } from "../moves/element_index.js";
 import { sharedRecords } from "../undo/shared_records.js";
 import { itemAt } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
+import { isKeyed, keyedRecords } from "./keyed_records.js";
+import type { Found } from "./keyed_records.js";
 import type { Lookup, PatchNode } from "./patch.js";
 import { CURRENT, hashOf, kindOf, KINDS, valueOf } from "./version.js";
 import type { Element, Type } from "./version.js";
@@ -23,10 +25,8 @@ export class Target {
   readonly isCopy: boolean;
   private readonly root: Target;
   private type: Type | null;
-  /** Its elements at any depth, as the first search found them. */
+  /** Its elements at any depth, as the first search for one without a key found them. */
   private index: ElementIndex | undefined;
-  /** The same for its own elements, which cost much less to list. */
-  private own: [identity: string, element: Element][] | undefined;
 
   constructor(
     private readonly doc: Y.Doc,
@@ -62,20 +62,20 @@ export class Target {
     return (this.type = type);
   }
 
-  /** Finds an element that was in this list: here, or else in any other. Its index may be outdated. Throws 409. */
-  findElement({ identity, names, others }: Lookup): Element | undefined {
-    if (this.type) this.own ??= CURRENT.elements(this.type).map((element) => [identityOf(element.value, CURRENT), element]);
-    let found = (this.own ?? []).filter((each) => each[0] === identity && isLive(this.doc, each[1].id)).map(([, element]) => element);
+  /** Finds an element that was in this list: here, or else in any other. Throws 409. */
+  findElement({ identity, names, others }: Lookup): Found | undefined {
+    let found = this.search(identity).filter(({ list }) => list === this.type);
     if (found.length === 0) {
       const namesakes = this.root.search(identity);
       if (namesakes.length <= others) return undefined;
-      found = namesakes.filter((element) => this.root.index!.hasMembers(element, names));
+      found = namesakes.filter((element) => hasMembers(element.value, names, CURRENT));
     }
     if (found.length !== 1) throw ambiguous(identity);
     return found[0];
   }
 
-  private search(identity: string): Element[] {
+  private search(identity: string): Found[] {
+    if (this.type && isKeyed(identity)) return keyedRecords(this.type, identity);
     return this.type ? (this.index ??= new ElementIndex(this.type, CURRENT)).find(identity).filter(({ id }) => isLive(this.doc, id)) : [];
   }
 

@@ -1,7 +1,9 @@
 // The versions of a document between its rejected edits. Yjs forgets deleted content, so this joins the
 // document with the updates that still have that. It is built only when an edit is reported.
 import * as Y from "yjs";
-import { deletionsFrom, inside, outside, rangeOf, unitsIn, updateOf } from "../updates.js";
+import { itemsIn, placeOf } from "../insertions.js";
+import type { Edit } from "../queue/queue.js";
+import { deletionsFrom, inOrder, inside, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Struct, Units } from "../updates.js";
 import { Version } from "./version.js";
 import type { Type } from "./version.js";
@@ -12,22 +14,52 @@ export interface Effect {
   deleted: Units[];
 }
 
+/** What led to a document. It has the content that the document has deleted. */
+export interface History {
+  confirmed: Uint8Array[];
+  queue: readonly Pick<Edit, "update" | "declared" | "restores">[];
+  /** The document that takes its place, if equal IDs have equal content in both. */
+  rebuilt?: Y.Doc | undefined;
+}
+
 export class Timeline {
-  /** Has every unit. Its own deletion flags mean nothing. */
+  /**
+   * Has every unit of the types that the edits change, and of those around them. Other types may be the local document's.
+   * Its own deletion flags mean nothing. An item without the flag `keep` is in all versions.
+   */
   readonly doc = new Y.Doc({ gc: false });
   /** The edit that has inserted an item, and the one that has deleted it. */
   private readonly insertedBy = new Map<unknown, number>();
   private readonly deletedBy = new Map<unknown, number>();
-  private readonly live = new Set<unknown>();
+  /** The items that the local document has deleted, or lacks. */
+  private readonly dead = new Set<unknown>();
   private readonly withdrawn = new Set<unknown>();
 
-  /** `local` has made the `edits`. `updates` have its IDs. `withdrawn` has what their author has deleted in any edit. */
-  constructor(local: Y.Doc, updates: Uint8Array[], edits: Effect[], withdrawn: Units[] = []) {
-    const own = Y.decodeUpdate(Y.encodeStateAsUpdate(local));
-    const structs = fullest([own.structs, ...updates.map((update) => Y.decodeUpdate(update).structs)].flat());
-    Y.applyUpdate(this.doc, updateOf(structs, deletionsFrom([])));
+  /** `local` has made the `edits`, whose updates are in the history or among `more`. `withdrawn` has what their author has deleted in any edit. */
+  constructor(local: Y.Doc, { confirmed, queue, rebuilt }: History, edits: Effect[], withdrawn: Units[] = [], more: Uint8Array[] = []) {
+    const { doc } = this;
+    const deleted = Y.createDeleteSetFromStructStore(local.store);
+    const live = deletionsFrom(outside(allUnits(local), deleted));
+    const types = rebuilt && typesAround(edits, withdrawn, local, rebuilt);
+    const own = types ? [...types].flatMap((type) => [...itemsIn(type)]) : [...local.store.clients.values()].flat();
+    const borrowed = new Map<Y.Item, Y.Item["content"]>();
+    const structs = own.map((struct) => {
+      const { content } = struct as Y.Item;
+      if (!types || struct.deleted || !(content instanceof Y.ContentType) || types.has(content.type)) return copyOf(struct);
+      // Integrating the type itself would take it from its document.
+      const copy = copyOf(struct, new Y.ContentEmbed({})) as Y.Item;
+      borrowed.set(copy, content);
+      return copy;
+    });
+    if (types) for (const units of unitsIn(deleted)) for (const struct of structsIn(rebuilt, units)) structs.push(copyOf(struct));
+    const hasAll = types && edits.every(({ inserted }) => outside(inserted, live).length === 0);
+    for (const update of new Set(hasAll ? [] : [...(types ? [] : confirmed), ...queue.map((edit) => edit.update), ...more])) {
+      for (const struct of Y.decodeUpdate(update).structs) if (outside([rangeOf(struct)], live).length > 0) structs.push(struct);
+    }
+    integrate(fullest(structs), doc);
+    borrowed.forEach((content, item) => (item.content = content));
 
-    const labels: [Units[], (item: unknown) => unknown][] = [[outside(allUnits(local), own.ds), (item) => this.live.add(item)]];
+    const labels: [Units[], (item: unknown) => unknown][] = [[outside(allUnits(doc), live), (item) => this.dead.add(item)]];
     labels.push([withdrawn, (item) => this.withdrawn.add(item)]);
     edits.forEach(({ inserted, deleted }, at) => labels.push([inserted, (item) => this.insertedBy.set(item, at)], [deleted, (item) => this.deletedBy.set(item, at)]));
     // The first pass splits the items. The transaction never ends, so Yjs does not merge them again.
@@ -35,18 +67,20 @@ export class Timeline {
     const known = deletionsFrom(allUnits(this.doc));
     const sets = labels.map(([units]) => deletionsFrom(inside(unitsIn(deletionsFrom(units)), known)));
     for (const set of sets) Y.iterateDeletedStructs(transaction, set, () => {});
-    sets.forEach((set, at) => Y.iterateDeletedStructs(transaction, set, labels[at]![1]));
+    sets.forEach((set, at) => Y.iterateDeletedStructs(transaction, set, (item) => labels[at]![1](Object.assign(item, { keep: true }))));
   }
 
   /** The document with the first `count` edits. */
   after(count: number): Version {
     return new Version((item) => {
+      if ((item.parent as Type).doc !== this.doc) return !item.deleted;
+      if (!item.keep) return true;
       const inserted = this.insertedBy.get(item);
       const deleted = this.deletedBy.get(item);
       if (inserted !== undefined && inserted >= count) return false;
       // Reports are grouped by reason, so an overwrite may come before the value that it deletes.
       if (deleted !== undefined && deleted >= (inserted ?? 0)) return deleted >= count;
-      return inserted === undefined ? this.live.has(item) : !this.isTakenOut(item);
+      return inserted === undefined ? !this.dead.has(item) : !this.isTakenOut(item);
     });
   }
 
@@ -58,6 +92,38 @@ export class Timeline {
 
 const allUnits = ({ store }: Y.Doc): Units[] => Array.from(store.clients.keys(), (client) => ({ client, clock: 0, len: Y.getState(store, client) }));
 const byId = (a: Struct, b: Struct): number => a.id.client - b.id.client || a.id.clock - b.id.clock;
+
+/** The types of `local` around the units of `edits`. Null if only the confirmed state may have the content or place of one of those. */
+function typesAround(edits: Effect[], withdrawn: Units[], local: Y.Doc, rebuilt: Y.Doc): Set<Type> | null {
+  const has = (doc: Y.Doc, all: Units[], test: (item: Y.Item) => boolean): boolean =>
+    all.every((units) => units.clock + units.len <= Y.getState(doc.store, units.client) && structsIn(doc, units).every((struct) => struct instanceof Y.Item && test(struct)));
+  const inserted = edits.flatMap((edit) => edit.inserted);
+  const deleted = outside(edits.flatMap((edit) => edit.deleted), deletionsFrom(inserted));
+  if (!has(local, inserted, ({ parent }) => !(parent as Type)._item?.deleted) || !has(rebuilt, deleted, (item) => !item.deleted)) return null;
+  if (outside(deleted, deletionsFrom(allUnits(local))).length > 0) return null;
+  const types = new Set<Type>();
+  for (const struct of [...inserted, ...deleted, ...withdrawn].flatMap((units) => structsIn(local, units))) {
+    for (let type = (struct as Y.Item).parent as Type | null; type && !types.has(type); type = type.parent) types.add(type);
+  }
+  return types;
+}
+
+/** A struct of a document, as an update would have it. */
+function copyOf(struct: Struct, content?: Y.Item["content"]): Struct {
+  if (!(struct instanceof Y.Item)) return struct;
+  const { id, origin, rightOrigin, parentSub } = struct;
+  return new Y.Item(id, null, origin, null, rightOrigin, (origin || rightOrigin ? null : placeOf(struct).parent) as Y.ID, parentSub, content ?? struct.content.copy());
+}
+
+/** As `Y.applyUpdate`, without the detour through bytes. It leaves out the structs that need a missing one. */
+function integrate(structs: Struct[], doc: Y.Doc): void {
+  doc.transact((transaction) => {
+    for (const struct of inOrder(structs)) {
+      if (struct instanceof Y.Item && typeof struct.parent === "string") struct.parent = doc.get(struct.parent);
+      if (struct.id.clock === Y.getState(doc.store, struct.id.client) && struct.getMissing(transaction, doc.store) === null) struct.integrate(transaction, 0);
+    }
+  });
+}
 
 /** Each unit once and without gaps: with its content if some struct has that, or else with its place. */
 function fullest(structs: Struct[]): Struct[] {

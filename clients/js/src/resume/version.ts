@@ -23,6 +23,7 @@ const KIND_NAMES = Object.keys(KINDS) as Kind[];
 
 /** The kind of a root that was never opened follows from its content. */
 export function kindOf(type: Type): Kind {
+  if (type.constructor === Y.Map) return "map";
   const known = KIND_NAMES.find((kind) => type instanceof KINDS[kind]);
   if (known) return known;
   for (let item = type._start; item; item = item.right) {

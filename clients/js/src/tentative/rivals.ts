@@ -2,7 +2,7 @@
 import * as Y from "yjs";
 import { hasContent, idKey, insertionsOf, placeKey, placeOf } from "../insertions.js";
 import type { Insertion, Place } from "../insertions.js";
-import { deletionsFrom, firstEndingAfter, inside, itemAt, structsIn, unitsIn } from "../updates.js";
+import { deletionsFrom, firstEndingAfter, inside, itemAt, structsIn, unitAt, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import type { Mark } from "./marks.js";
 
@@ -36,7 +36,7 @@ export class Rivals {
       for (const item of structsIn(doc, mark)) {
         if (!(item instanceof Y.Item)) continue;
         const origin = item.id.clock < mark.clock ? Y.createID(mark.client, mark.clock - 1) : item.origin;
-        if (origin && item.parentSub === null) origins.push({ client: origin.client, clock: origin.clock, len: 1 });
+        if (origin && item.parentSub === null) origins.push(unitAt(origin));
         if (mark.kind !== "creation") continue;
         const slot = slotOf(placeOf(item), item);
         (this.creations.get(slot) ?? this.creations.set(slot, []).get(slot)!).unshift(mark);
