@@ -509,6 +509,8 @@ paths:
     get:
       operationId: readRules
       summary: Read the rules, with a preset expanded
+      parameters:
+        - {name: scope, in: query, schema: {type: string, enum: [object, hub], default: object}}
       responses:
         "200":
           description: The rules

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "encoding/json.hpp"
+#include "hub/responses.hpp"
 
 namespace syncline::hub {
 namespace {
@@ -26,7 +27,10 @@ Result<void> get_subscribers(RestCall& call, const RestRequest& request) {
 }
 
 Result<void> get_rules(RestCall& call, const RestRequest& request) {
-  return send_inspect(call, request, "rules", Value::object());
+  const std::string scope = request.query("scope", "object");
+  if (scope != "object" && scope != "hub")
+    return Error(Code::kMalformed, "invalid ?scope= " + quote(scope) + ": expected object or hub");
+  return send_inspect(call, request, scope == "hub" ? "hub_rules" : "rules", Value::object());
 }
 
 Result<void> post_check(RestCall& call, const RestRequest& request) {

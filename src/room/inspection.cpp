@@ -86,7 +86,8 @@ Value creator_of(const access::Target& target, const access::Authors& authors) {
 Result<Inspection> Inspection::parse(const bus::Inspect& request) {
   if (request.op == "subscribers") return Inspection{.topic = Topic::kSubscribers};
   if (request.op == "rules") return Inspection{.topic = Topic::kRules};
-  if (request.op != "check") return invalid_argument("op", "subscribers, rules or check");
+  if (request.op != "check")
+    return invalid_argument("op", "subscribers, rules, hub_rules or check");
   const Value& arguments = request.arguments;
   if (!arguments.is_object()) return invalid_argument("arguments", "an object");
   SYNCLINE_TRY_ASSIGN(action_name, text_argument(arguments, "action", ""));

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "access/mask.hpp"
+#include "access/policy.hpp"
 #include "access/warnings.hpp"
 #include "content/budget.hpp"
 #include "crdt/rewrite.hpp"
@@ -23,6 +24,15 @@ struct Extent {
   Value roots;
   access::Warnings data_warnings = {};
 };
+
+/// The hub-wide rules are the operator's configuration, so owning an object does not reveal them.
+Result<Value> hub_rules_for(const bus::Message& message, const std::string& url,
+                            const access::Policy* policy) {
+  if (message.token && access::role_on(message.token.get(), url) != access::Role::kAdmin)
+    return Error(Code::kDenied, "denied",
+                 message.identity + " may not list the hub-wide rules: that needs the grant admin");
+  return policy != nullptr ? policy->rules().expand() : access::Policy().rules().expand();
+}
 
 /// Describes the object as `identity` sees it.
 Value description_of(const RoomServices& room, const std::string& identity, Extent extent,
@@ -149,6 +159,8 @@ void Reads::id_map(const bus::Message& message, const bus::IdMapRequest& request
 void Reads::inspect(const bus::Message& message, const bus::Inspect& request,
                     const Presence& presence) {
   if (request.op == kListEntryOp) return answer_list_entry(room_, message, request.arguments);
+  if (request.op == "hub_rules")
+    return reply(message, hub_rules_for(message, room_.url(), room_.gate.circumstances().hub));
   const Result<Inspection> asked = Inspection::parse(request);
   if (!asked.ok()) return reply(message, asked.error());
   if (asked->topic == Inspection::Topic::kRules)

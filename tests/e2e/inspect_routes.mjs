@@ -55,6 +55,18 @@ test("a preset is expanded into rules that have the names of its decisions", asy
   await alice.ok("PUT", "preset", "access", { combine, rules });
 });
 
+test("with tokens, only an admin lists the hub-wide rules", async () => {
+  const { rules } = await as("carol", "admin").ok("GET", "chat", "rules?scope=hub");
+  assert.deepEqual(rules.map(({ name }) => name), ["interns keep objects"]);
+  for (const caller of [alice, bob, as("carol", "owner")]) {
+    const response = await caller.send("GET", "chat", "rules?scope=hub");
+    assert.equal(response.status, 403);
+    assert.match((await response.json()).error.message, /needs the grant admin/);
+  }
+  assert.equal((await rest(hub).send("GET", "chat", "rules?scope=hub")).status, 401);
+  assert.equal((await alice.send("GET", "chat", "rules?scope=all")).status, 400);
+});
+
 test("a check finds the node and its creator, and agrees with the write itself", async () => {
   const own = await bob.ok("POST", "chat", "check", { action: "change", path: "/messages/1" });
   assert.deepEqual([own.node, own.exists, own.creator], ["/messages/*", true, who("bob")]);

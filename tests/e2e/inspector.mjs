@@ -17,7 +17,8 @@ import { command, startHub, temporaryDirectory } from "./support.mjs";
 
 const { keyFile, tokenOf } = tokenIssuer();
 const config = join(temporaryDirectory(), "hub.json");
-writeFileSync(config, JSON.stringify({ history: ["yjs://local/docs/**"] }));
+const access = { rules: [{ name: "<b>interns</b> keep objects", effect: "deny", actions: "delete", who: who("ida") }] };
+writeFileSync(config, JSON.stringify({ history: ["yjs://local/docs/**"], access }));
 const hub = await startHub({ more: ["--auth", keyFile, "--config", config, "--threads", "2"] });
 test.after(async () => assert.equal((await hub.stop()).status, 0, hub.stderr));
 const open = await startBrowser();
@@ -289,6 +290,17 @@ test("a denied edit shows its reason, and the rules explain it", async (t) => {
   await view.page.getByLabel("Identity").fill("example.org/alice");
   await view.press("Enter");
   await view.sees("may check only its own rights");
+});
+
+test("the hub-wide rules are listed for an admin and on a hub without tokens, but not for an owner", async (t) => {
+  const tokenless = await startHub({ more: ["--config", config] });
+  t.after(() => tokenless.stop());
+  for (const caller of [alice, rest(tokenless, { identity: who("alice") })]) await caller.create("ruled", {});
+  const link = { object: "ruled", tab: "access" };
+  for (const view of [await open(t, hub, { ...link, token: tokenOf("carol", "admin") }), await open(t, tokenless, link)]) {
+    await view.page.getByLabel("Hub-wide rules").getByRole("row", { name: "<b>interns</b> keep objects deny delete" }).waitFor();
+  }
+  await (await openAs(t, "alice", link)).sees("Listing them needs the grant admin");
 });
 
 test("the history slider shows, names and restores versions", async (t) => {

@@ -1,4 +1,5 @@
-// The tab "Access": an object's rules, and what they decide for an identity at a path.
+// The tab "Access": an object's rules and the hub's, and what they decide for an identity at a path.
+import { SynclineError } from "@syncline/client";
 import { h } from "../../dom";
 import { remember, route } from "../route";
 import { serialized } from "../schedule";
@@ -50,7 +51,7 @@ const effect = (allow: boolean): HTMLElement =>
   h("span", { class: allow ? "effect allow" : "effect deny" }, allow ? "allow" : "deny");
 const code = (text: string): HTMLElement => h("code", {}, text);
 
-function rulesTable({ version, combine, rules }: RuleSet): HTMLElement {
+function rulesTable({ version, combine, rules }: RuleSet, title: string, meaning: string): HTMLElement {
   const rows = rules.map((rule) => [
     rule.name + (rule.priority ? ` (priority ${rule.priority})` : ""),
     effect(rule.effect === "allow"),
@@ -62,10 +63,35 @@ function rulesTable({ version, combine, rules }: RuleSet): HTMLElement {
   return h(
     "div",
     {},
-    h("p", { class: "soft" }, `${COMBINE[combine]} An action that no rule allows is denied.`),
+    h("p", { class: "soft" }, `${COMBINE[combine]} ${meaning}`),
     version === 2 && h("p", { class: "soft" }, "Version 2: the rules also apply to the members of added values."),
-    table("Rules", ["Rule", "Effect", "Actions", "Who", "Where", "When"], rows),
+    table(title, ["Rule", "Effect", "Actions", "Who", "Where", "When"], rows),
   );
+}
+
+const SCOPES = {
+  object: { title: "Rules", meaning: "An action that no rule allows is denied." },
+  hub: { title: "Hub-wide rules", meaning: "They are evaluated before the object's rules, and can only restrict." },
+};
+
+function rulesSection({ hub, about, signal }: PanelContext, scope: keyof typeof SCOPES, warnings: string[] = []): HTMLElement {
+  const { title, meaning } = SCOPES[scope];
+  const note = (text: string): HTMLElement => h("p", { class: "soft" }, text);
+  const content = h("div", {}, loading("Loading the rules…"));
+  const loaded = (set: RuleSet): HTMLElement =>
+    scope === "hub" && set.rules.length === 0 ? note("This hub has none.") : rulesTable(set, title, meaning);
+  const failed = (error: unknown): HTMLElement =>
+    scope === "hub" && error instanceof SynclineError && error.code === 403
+      ? note("Listing them needs the grant admin. The check below applies them.")
+      : failure("Cannot load the rules", error, load);
+  const load = (): void => {
+    void hub
+      .json<RuleSet>(about.url, "rules", { query: { scope }, signal })
+      .then(loaded, failed)
+      .then((element) => content.replaceChildren(element));
+  };
+  load();
+  return h("section", {}, h("h2", {}, title), ...warnings.map((text) => h("p", { class: "warning" }, text)), content);
 }
 
 function reason(rule: string, { grant }: Check): string {
@@ -195,22 +221,12 @@ function details({ invited, schema }: Description): (HTMLElement | false)[] {
   ];
 }
 
-export const accessPanel: Panel = (context) => {
-  const { hub, about, signal } = context;
-  const rules = h("div", {}, loading("Loading the rules…"));
-  const load = (): void => {
-    void hub
-      .json<RuleSet>(about.url, "rules", { signal })
-      .then(rulesTable, (error) => failure("Cannot load the rules", error, load))
-      .then((content) => rules.replaceChildren(content));
-  };
-  load();
-  const warnings = (about.warnings ?? []).map((warning) => h("p", { class: "warning" }, warning));
-  return h(
+export const accessPanel: Panel = (context) =>
+  h(
     "div",
     { class: "page" },
-    h("section", {}, h("h2", {}, "Rules"), ...warnings, rules),
+    rulesSection(context, "object", context.about.warnings),
+    rulesSection(context, "hub"),
     checkForm(context),
-    ...details(about),
+    ...details(context.about),
   );
-};
