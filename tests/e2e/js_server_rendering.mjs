@@ -13,6 +13,7 @@ test.after(() => Promise.all([alice.close(), hub.stop()]));
 delete globalThis.WebSocket;
 
 const guideSyncer = (more) => new Syncer({ url: hub.url, identity: alice.identity, storage: indexedDbStorage("my-app"), ...more });
+const onServer = guideSyncer();
 const LOADING = "Loading true connecting 0";
 
 test("without IndexedDB or WebSocket, a syncer loads, never connects, and names the cause at each request", async (t) => {
@@ -29,10 +30,16 @@ test("without IndexedDB or WebSocket, a syncer loads, never connects, and names 
   assert.deepEqual([Counted.mock.callCount(), logged.mock.callCount()], [0, 0]);
 });
 
+test("a page without IndexedDB gets the error at once, and can choose another storage", (t) => {
+  globalThis.window = globalThis;
+  t.after(() => delete globalThis.window);
+  assert.throws(() => indexedDbStorage(), { code: 400 });
+});
+
 /** Checks that `render` gives the loading state and opens nothing, also with a syncer that is connected. */
 async function rendersLoading(t, render) {
   const calls = ["open", "watchList"].map((name) => t.mock.method(alice, name));
-  for (const client of [guideSyncer(), alice]) assert.equal((await render(client)).replace(/<.*?>/g, ""), LOADING);
+  for (const client of [onServer, alice]) assert.equal((await render(client)).replace(/<.*?>/g, ""), LOADING);
   await alice.ping();
   assert.deepEqual(calls.map(({ mock }) => mock.callCount()), [0, 0]);
 }

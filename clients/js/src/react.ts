@@ -17,7 +17,7 @@ import { ProvidedSyncer, syncerKey } from "./bindings/provided_syncer.js";
 import { assessorOf, Selected, shallowEqual } from "./bindings/selected.js";
 import type { Verdict } from "./bindings/selected.js";
 import { connectionSource, nodeSource, objectKey, objectSource, peersSource, pendingSource, undoSource } from "./bindings/sources.js";
-import type { MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
+import type { AssignableSnapshot, MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
@@ -31,7 +31,7 @@ import type { Syncer, SyncerOptions } from "./syncer.js";
 import { nodeOf } from "./view/node.js";
 import { occupant } from "./view/place.js";
 
-export type { FileUrlState, ListState, ObjectState, Peer, Snapshot, UndoState, UseObjectOptions };
+export type { AssignableSnapshot, FileUrlState, ListState, ObjectState, Peer, Snapshot, UndoState, UseObjectOptions };
 
 /** `<Activity>` came with React 19.2. Earlier versions skip the cleanup of insertion effects in a suspended tree. */
 const HAS_ACTIVITY = !/^(18|19\.[01])\./.test(version);
@@ -80,8 +80,8 @@ export function useList<T extends object = Content>(syncer: Syncer | null, glob:
  * that part changes. With `select`, it renders only when the selected value changes; arrays and plain
  * objects are compared one level deep. Write with `useWrite`.
  */
-export function useValue<T extends object | null | undefined>(view: T): Snapshot<T>;
-export function useValue<T extends object | null | undefined, R>(view: T, select: (snapshot: Snapshot<T>) => R): R;
+export function useValue<T extends object | null | undefined>(view: T): AssignableSnapshot<T>;
+export function useValue<T extends object | null | undefined, R>(view: T, select: (snapshot: AssignableSnapshot<T>) => R): R;
 export function useValue(view: object | null | undefined, select?: (snapshot: unknown) => unknown): unknown {
   const source = useMemo(() => nodeSource(view, "useValue"), [view]);
   // React reads several times per render and expects the same result, also from a selector that builds objects.

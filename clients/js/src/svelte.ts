@@ -14,7 +14,7 @@ import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
 import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
-import type { MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
+import type { AssignableSnapshot, MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
@@ -22,7 +22,7 @@ import type { FileUrlOptions } from "./files.js";
 import type { WatchListOptions } from "./live_list.js";
 import type { Syncer } from "./syncer.js";
 
-export type { FileUrlState, ListState, Peer, Snapshot, UndoState, UseObjectOptions };
+export type { AssignableSnapshot, FileUrlState, ListState, Peer, Snapshot, UndoState, UseObjectOptions };
 
 export type MaybeGetter<T> = T | (() => T);
 
@@ -82,8 +82,8 @@ export function useList<T extends object = Content>(syncer: Syncer, glob: MaybeG
 }
 
 /** An immutable snapshot of a view. Use it in place of `$state.snapshot`. */
-export function useValue<T extends object | null | undefined>(view: MaybeGetter<T>): Current<Snapshot<T>> {
-  return useSource(view, (current) => viewSource(current, "useValue") as Source<Snapshot<T>>);
+export function useValue<T extends object | null | undefined>(view: MaybeGetter<T>): Current<AssignableSnapshot<T>> {
+  return useSource(view, (current) => viewSource(current, "useValue") as Source<AssignableSnapshot<T>>);
 }
 
 /** The IDs of the children of `parent` in a Tree that wraps a view. Unlike `tree.children`, it does not depend on the other nodes. */

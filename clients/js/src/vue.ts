@@ -11,7 +11,7 @@ import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
 import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
-import type { MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
+import type { AssignableSnapshot, MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content, DataObject } from "./data_object.js";
@@ -20,7 +20,7 @@ import type { FileUrlOptions } from "./files.js";
 import type { WatchListOptions } from "./live_list.js";
 import type { Syncer } from "./syncer.js";
 
-export type { FileUrlState, ListState, Peer, Snapshot, UndoState, UseObjectOptions };
+export type { AssignableSnapshot, FileUrlState, ListState, Peer, Snapshot, UndoState, UseObjectOptions };
 
 /** The result of `useObject`. All three hold null while the object is opening. */
 export interface ObjectRefs<T extends object> {
@@ -65,8 +65,8 @@ export function useList<T extends object = Content>(syncer: Syncer, glob: MaybeR
 }
 
 /** An immutable snapshot of a view. Watch it to learn of changes at any depth. */
-export function useValue<T extends object | null | undefined>(view: MaybeRefOrGetter<T>): Readonly<Ref<Snapshot<T>>> {
-  return useSource(view, (current) => viewSource(current, "useValue") as Source<Snapshot<T>>);
+export function useValue<T extends object | null | undefined>(view: MaybeRefOrGetter<T>): Readonly<Ref<AssignableSnapshot<T>>> {
+  return useSource(view, (current) => viewSource(current, "useValue") as Source<AssignableSnapshot<T>>);
 }
 
 /** The IDs of the children of `parent` in a Tree that wraps a view. Unlike `tree.children`, it does not depend on the other nodes. */

@@ -64,6 +64,16 @@ cards[0].tags = [];
 // @ts-expect-error The copy has the snapshot's type.
 writeBack(cards, [1]);
 
+const optional = react.useValue(plan as typeof plan | undefined);
+if (optional) plan.cards = optional.cards.filter(({ tags }) => tags.length > 0).concat(plan.cards[0]);
+if (optional) writeBack(optional, { ...optional, cards: [...optional.cards, { ...optional.cards[0], tags: [] }] });
+plan.cards = react.useValue(plan, (all) => all.cards);
+
+// The type Snapshot takes read-only arrays, and any result of useValue.
+export const noTags: react.Snapshot<string[]> = Object.freeze(["none"]);
+export const useCopy = <T extends object>(view: T): react.Snapshot<T> => react.useValue(view);
+react.useValue(plan, (all: react.Snapshot<typeof plan>) => all.title);
+
 bindInput(document.createElement("textarea"), plan, "title");
 bindInput(document.createElement("input"), (await syncer.subscribe(url)).value, "any");
 // @ts-expect-error Only a string can be bound.

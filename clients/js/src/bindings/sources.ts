@@ -28,10 +28,17 @@ export interface UseObjectOptions<T extends object = Content> extends OpenOption
   gracePeriod?: number | undefined;
 }
 
-/** An immutable copy of a view's content. Its arrays are frozen too, but not typed `readonly`, which no view would accept. */
-export type Snapshot<T> = T extends Uint8Array | Pick<AbstractType<unknown>, "_item"> ? T
-  : T extends (infer E)[] ? (E[] extends T ? Snapshot<E>[] : { [K in keyof T]: Snapshot<T[K]> })
+/** An immutable copy of a view's content. */
+export type Snapshot<T> = T extends Uint8Array ? T
+  : T extends (infer E)[] ? (E[] extends T ? readonly Snapshot<E>[] : { readonly [K in keyof T]: Snapshot<T[K]> })
   : T extends object ? { readonly [K in keyof T]: Snapshot<T[K]> } : T;
+
+/** The result of `useValue`: a Snapshot that a view accepts. Its arrays are frozen, but not typed `readonly`. */
+export type AssignableSnapshot<T> = WithPlainArrays<T> & Snapshot<T>;
+
+type WithPlainArrays<T> = T extends Uint8Array | Pick<AbstractType<unknown>, "_item"> ? T
+  : T extends (infer E)[] ? (E[] extends T ? WithPlainArrays<E>[] : { [K in keyof T]: WithPlainArrays<T[K]> })
+  : T extends object ? { readonly [K in keyof T]: WithPlainArrays<T[K]> } : T;
 
 /** Another client that is present in an object. */
 export interface Peer<P> {

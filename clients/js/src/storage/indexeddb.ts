@@ -14,10 +14,12 @@ const LOCK_WAIT_MAX = 15_000;
 
 /**
  * Returns a storage in the IndexedDB database `name`. Each identity and hub has its own part of it.
- * Where there is no IndexedDB, as in server rendering, its syncer never connects and fails each request with 400.
+ * Throws 400 in a page or worker without IndexedDB. On a server, its syncer never connects and fails each request with 400.
  */
 export function indexedDbStorage(name = "syncline"): Storage {
-  return new IndexedDbStorage(name);
+  const storage = new IndexedDbStorage(name);
+  if (storage.unavailable && ("window" in globalThis || "importScripts" in globalThis)) throw new SynclineError(400, "malformed", storage.unavailable);
+  return storage;
 }
 
 class IndexedDbStorage implements Storage {
