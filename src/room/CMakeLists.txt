@@ -1,6 +1,6 @@
 syncline_layer(room SOURCES
   room.cpp room_compaction.cpp room_lifecycle.cpp room_rights.cpp members/calls.cpp members/people.cpp
-  members/presence_relay.cpp reads.cpp request_copy.cpp write/revert.cpp services.cpp write/write.cpp write/writes.cpp write/capacity.cpp creation.cpp
+  members/presence_relay.cpp reads.cpp request_copy.cpp list_excerpt.cpp write/revert.cpp services.cpp write/write.cpp write/writes.cpp write/capacity.cpp creation.cpp
   write/deletions.cpp write/edits.cpp write/equal_moves.cpp write/judgement.cpp write/placement.cpp write/precondition.cpp
   write/declared.cpp write/partition.cpp write/operations.cpp write/pending_updates.cpp write/read_rights.cpp
   write/successors.cpp state/compaction_history.cpp state/credits.cpp state/encoded_state.cpp state/event_outbox.cpp gate.cpp

@@ -23,13 +23,15 @@ auto read_visible(const ObjectState& state, const access::Sight* sight, Read rea
 }
 
 /// A document with the values at some pointers and the containers above them, under their own IDs.
-/// Each of those has only the members or the element on the way. A list is copied whole if the
-/// pointers name several of its elements, or if a write may shift the one that they name.
+/// Each of those has only the members or the element on the way. If the pointers name several
+/// elements of a list, it also has the neighbours that writes may shift there or use as models.
 class PathCopy {
  public:
   struct Visit {
     std::string_view pointer;
     bool writes = false;
+    /// What it writes. Null if that is unknown.
+    const Value* value = nullptr;
   };
 
   /// Returns nullopt unless all `visits` are inside the JSON of the root "data". They are in the
@@ -46,7 +48,9 @@ class PathCopy {
   /// The pointer of a visit in doc().
   const std::string& pointer(std::size_t visit = 0) const { return pointers_[visit]; }
   /// Whether an error about those pointers also holds for the object. List indexes differ.
-  bool has_same_errors() const { return slots_.empty(); }
+  bool has_same_errors() const { return !has_shortened_list_; }
+  /// Whether each new value gets the kinds that it would get in a whole copy.
+  bool has_all_models() const { return has_all_models_; }
   /// Whether the sight has removed anything.
   bool is_masked() const { return is_masked_; }
   /// Gives the elements that `update` adds to the shortened lists their neighbours in the object.
@@ -66,6 +70,8 @@ class PathCopy {
   std::vector<std::string> pointers_;
   std::vector<Slot> slots_;
   bool is_masked_ = false;
+  bool has_shortened_list_ = false;
+  bool has_all_models_ = true;
 };
 
 }  // namespace syncline::room

@@ -132,9 +132,10 @@ std::optional<Result<Rehearsal>> rehearse_on_paths(const bus::Edit& edit,
                                                    const ObjectState& state) {
   if (edit.ops.size() > kEditOps) return std::nullopt;
   std::vector<PathCopy::Visit> visits;
+  const Value removal;
   for (const bus::EditOp& op : edit.ops) {
-    if (bus::has_source(op)) visits.push_back({op.from, true});
-    visits.push_back({op.pointer, bus::may_write(op)});
+    if (bus::has_source(op)) visits.push_back({op.from, true, &removal});
+    visits.push_back({op.pointer, bus::may_write(op), bus::has_source(op) ? nullptr : &op.value});
   }
   const auto copy = PathCopy::of(state, writer.sight, {edit.root, edit.kind, ""}, visits);
   if (!copy) return std::nullopt;
@@ -150,8 +151,9 @@ std::optional<Result<Rehearsal>> rehearse_on_paths(const bus::Edit& edit,
     const bool holds = copy->has_same_errors() || made.error().reason() == bus::kTestFailed;
     return holds ? std::optional(std::move(made)) : std::nullopt;
   }
-  // A new container takes the kinds of its neighbours, which the copy lacks.
-  if (copy->is_masked() && creates_type(made->update)) return std::nullopt;
+  // A new container takes the kinds of its neighbours.
+  if (copy->is_masked() && !copy->has_all_models() && creates_type(made->update))
+    return std::nullopt;
   copy->restore_neighbours(made->update);
   made->is_masked = copy->is_masked();
   return made;

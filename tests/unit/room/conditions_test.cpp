@@ -1,5 +1,8 @@
 // Edits with tests, increments and moves, for an owner and for a writer with hidden paths.
 #include "bus/edit_operations.hpp"
+#include "content/tree.hpp"
+#include "crdt/inspect.hpp"
+#include "room/request_copy.hpp"
 #include "support/seeds.hpp"
 #include "unit/room/support.hpp"
 
@@ -185,13 +188,16 @@ class ConditionsRun : ConditionsTest {
  public:
   explicit ConditionsRun(std::uint64_t seed) : dice_(seed) {}
   void TestBody() override {
-    Value half = Value::parse(R"({"l": [{"n": 1, "l": [1, 2]}, {"n": 2, "l": []}, 3], "n": 0})");
+    Value half =
+        Value::parse(R"({"l": [{"n": 1, "l": [1, 2]}, {"n": 2, "l": []}, 3], "n": 0, "long": []})");
     if (dice_.below(2) == 0)
       half["l"][1] = Value::object({{"$type", "value"}, {"value", half["l"][1]}});
+    for (int n = 0; n < 100; ++n) half["long"].items().push_back(half["l"][n % 3]);
     begin(Value::object(
         {{"alice", half}, {"bob", half}, {"staff", Value::parse(R"([{"n": 0, "pay": 1}])")}}));
-    for (int step = 0; step < 30 && !HasFailure(); ++step) {
+    for (int step = 0; step < 60 && !HasFailure(); ++step) {
       std::vector<bus::EditOp> ops(1 + dice_.below(3));
+      is_in_long_list_ = step >= 30;
       for (bus::EditOp& op : ops) op = draw();
       // With hidden content in the copy, the room applies the update that it has made there.
       const bool is_masked = dice_.below(2) == 0;
@@ -223,6 +229,9 @@ class ConditionsRun : ConditionsTest {
       return all.begin()[dice_.below(all.size())];
     };
     const auto pointer = [&] {
+      if (is_in_long_list_)
+        return pick({"/long/0", "/long/1/n", "/long/48/n", "/long/48/l/-", "/long/49", "/long/50",
+                     "/long/99", "/long/100", "/long/-"});
       return pick({"/n", "/l/0", "/l/1", "/l/1", "/l/2", "/l/-", "/l/0/n", "/l/1/n", "/l/1/n",
                    "/l/0/l/0", "/l/1/l/-", "/x"});
     };
@@ -237,10 +246,29 @@ class ConditionsRun : ConditionsTest {
 
   simulation::SeededRandom dice_;
   int values_ = 10;
+  bool is_in_long_list_ = false;
 };
 
 TEST(Conditions, ACopyOfThePathsGivesWhatTheObjectGives) {
   test::for_each_seed(2, [](std::uint64_t seed) { ConditionsRun(seed).TestBody(); });
+}
+
+TEST(Conditions, ACopyForTwoRecordsDoesNotGrowWithTheirList) {
+  const Value record = Value::object({{"n", 1}});
+  const auto items_copied = [&](std::size_t records, const char* first, const Value& value) {
+    simulation::SeededRandom random(1);
+    const ObjectState state = make_state({}, random);
+    content::Tree(*state.doc->root("data", crdt::TypeKind::kMap).value())
+        .set({"l"}, Value::Array(records, record))
+        .or_throw();
+    const std::vector<PathCopy::Visit> visits{{first, true, &value}, {"/l/100/n", true, &value}};
+    const PathCopy copy = PathCopy::of(state, nullptr, {"data", "", ""}, visits).value();
+    EXPECT_TRUE(copy.has_all_models());
+    return crdt::items_in(copy.doc());
+  };
+  for (const char* const first : {"/l/0/n", "/l/50", "/l/-"})
+    for (const Value& value : {Value(2), record})
+      EXPECT_EQ(items_copied(2000, first, value), items_copied(200, first, value)) << first;
 }
 
 }  // namespace
