@@ -17,8 +17,9 @@ using crdt::SharedType;
 
 /// Whether the rule turns on what only the room knows.
 bool turns_on_the_room(const Rule& rule) {
-  return rule.when || rule.reads_data() || rule.asks(Who::Kind::kInvited) ||
-         rule.asks(Who::Kind::kGroup) || rule.asks(Who::Kind::kRole);
+  return (rule.when && (rule.when->depends_on_time() || rule.when->asks_schema())) ||
+         rule.asks(Who::Kind::kInvited) || rule.asks(Who::Kind::kGroup) ||
+         rule.asks(Who::Kind::kRole);
 }
 
 Place place_of(SharedType& type) {
@@ -115,25 +116,34 @@ bool tells_change_from_removal(const Value& rules) {
 
 std::optional<Foresight> Foresight::of(const Value& rules, const std::string& identity,
                                        bool owner) {
+  std::optional<Foresight> made = with_values(rules, identity, owner);
+  if (made && (made->has_conditions_ || !made->pointers_.empty())) made.reset();
+  return made;
+}
+
+std::optional<Foresight> Foresight::with_values(const Value& rules, const std::string& identity,
+                                                bool owner) {
   const Result<Rules> parsed = Rules::parse(rules);
   if (!parsed.ok() || !parsed->needs_paths()) return std::nullopt;
-  bool asks_subscribers = false;
-  bool by_the_room = false;
-  for (const Rule& rule : parsed->rules()) {
-    if ((rule.actions & kWrite).empty()) continue;
-    by_the_room = by_the_room || turns_on_the_room(rule);
-    asks_subscribers = asks_subscribers || rule.asks(Who::Kind::kSubscriber);
-  }
-  for (const Rule& rule : parsed->rules())
-    if (asks_subscribers && rule.actions.contains(Action::kSubscribe))
-      by_the_room = by_the_room || turns_on_the_room(rule);
-  if (by_the_room) return std::nullopt;
   Subject subject;
   subject.identity = identity;
   subject.owner = owner && !is_anonymous(identity);
   PathVerdict verdict(*parsed, subject, {});
   if (verdict.verdict() != Verdict::kByPath) return std::nullopt;
-  return Foresight(std::move(verdict), identity);
+  Foresight made(std::move(verdict), identity);
+  const auto is_about_writes = [](const Rule& rule) { return !(rule.actions & kWrite).empty(); };
+  const bool asks_subscribers = std::ranges::any_of(parsed->rules(), [&](const Rule& rule) {
+    return is_about_writes(rule) && rule.asks(Who::Kind::kSubscriber);
+  });
+  for (const Rule& rule : parsed->rules()) {
+    if (!is_about_writes(rule) && !(asks_subscribers && rule.actions.contains(Action::kSubscribe)))
+      continue;
+    if (turns_on_the_room(rule)) return std::nullopt;
+    made.has_conditions_ |= rule.when.has_value();
+    for (const DataPointer& at : rule.pointers())
+      made.pointers_.push_back(parse_pointer(at.text().substr(kDataPrefix.size())));
+  }
+  return made;
 }
 
 Result<void> Foresight::judge(const content::TreeTouch& touch, ID since, const Authors& known,
@@ -168,6 +178,30 @@ bool Foresight::denies(const std::string& rule, const crdt::Update& update, cons
   return std::ranges::any_of(find_denials({update, doc, authors, verdict_, {}}, touches),
                              is_denied) &&
          !authors.has_met_unknown();
+}
+
+std::optional<Foresight::Denied> Foresight::denial_of(const crdt::Update& update,
+                                                      const Touches& touches, const crdt::Doc& doc,
+                                                      const Authors& known,
+                                                      const std::string& url) const {
+  const Consulted authors(known);
+  for (const auto& denial : find_denials({update, doc, authors, verdict_, {}}, touches)) {
+    if (!denial || authors.has_met_unknown()) continue;
+    const Error error = error_of(denial->ruling, denial->place, denial->action, url);
+    return Denied{{Code::kDenied, "denied", error.message()}, verdict_.name_of(denial->ruling)};
+  }
+  return std::nullopt;
+}
+
+bool Foresight::reads(const Place& place) const {
+  const auto meets = [&](const std::vector<std::string>& tokens) {
+    for (std::size_t i = 0; i < tokens.size() && i < place.steps.size(); ++i)
+      if (tokens[i] != "*" && tokens[i] != place.steps[i].key) return false;
+    // A pointer leads into an element only for the writes in that element.
+    return place.steps.empty() || place.steps.size() >= tokens.size() ||
+           !place.steps.back().element;
+  };
+  return place.root == "data" && std::ranges::any_of(pointers_, meets);
 }
 
 std::optional<PathVerdict::Ruling> Foresight::refusal(const Place& place,

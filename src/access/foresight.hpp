@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "access/verdict.hpp"
+#include "access/touches.hpp"
 #include "content/tree.hpp"
 
 namespace syncline::access {
@@ -17,6 +17,9 @@ class Foresight {
   /// nullopt where no edit can be judged beforehand: the rules are no rules, or decide the same
   /// everywhere, or turn on what only the room knows.
   static std::optional<Foresight> of(const Value& rules, const std::string& identity, bool owner);
+  /// The same, but also for rules that read values. judge() cannot be used with those.
+  static std::optional<Foresight> with_values(const Value& rules, const std::string& identity,
+                                              bool owner);
 
   /// kDenied, in the room's words, for an edit that the rules forbid whatever the author cannot
   /// know. `since`: what the transaction made up to now; edits inside of that are part of what made
@@ -27,6 +30,17 @@ class Foresight {
   /// REQUIRES: `doc` has all that the update depends on.
   bool denies(const std::string& rule, const crdt::Update& update, const crdt::Doc& doc,
               const Authors& known) const;
+
+  struct Denied {
+    Error error;
+    std::string rule;
+  };
+  /// Returns the room's answer to the `touches` of `update`, if that is certain to be a denial.
+  std::optional<Denied> denial_of(const crdt::Update& update, const Touches& touches,
+                                  const crdt::Doc& doc, const Authors& known,
+                                  const std::string& url) const;
+  /// Whether a write at `place` may change a value that the rules read with `at:`.
+  bool reads(const Place& place) const;
 
  private:
   Foresight(PathVerdict verdict, std::string identity)
@@ -48,6 +62,9 @@ class Foresight {
 
   PathVerdict verdict_;
   std::string identity_;
+  bool has_conditions_ = false;
+  /// The tokens of each `at:` pointer.
+  std::vector<std::vector<std::string>> pointers_;
 };
 
 /// Whether a rule treats changing a value and removing it differently, so that it may forbid

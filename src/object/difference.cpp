@@ -117,10 +117,19 @@ std::vector<std::pair<std::size_t, std::size_t>> common_types(
   return common;
 }
 
+Value::Array json_of_all(std::span<const crdt::Element> elements) {
+  Value::Array items;
+  for (const crdt::Element& element : elements) items.push_back(to_json(element));
+  return items;
+}
+
 class Comparison {
  public:
-  Comparison(Detail detail, std::string_view root, IsGone is_gone = {})
-      : detail_(detail), root_(root), is_gone_(std::move(is_gone)) {}
+  Comparison(Detail detail, std::string_view root, IsGone is_gone = {}, MayDiffer may_differ = {})
+      : detail_(detail),
+        root_(root),
+        is_gone_(std::move(is_gone)),
+        may_differ_(std::move(may_differ)) {}
 
   /// REQUIRES: both have one kind.
   Changes compare(SharedType& from, SharedType& to) && {
@@ -148,7 +157,12 @@ class Comparison {
     if (content::is_text(kind)) texts(crdt::Text(from), crdt::Text(to));
   }
 
+  bool is_compared(const crdt::Element& type) const {
+    return !may_differ_ || may_differ_(type_in(type)->id());
+  }
+
   void descend(Step step, const crdt::Element& from, const crdt::Element& to) {
+    if (!is_compared(from)) return;
     const std::size_t first = changes_.size();
     path_.push_back(std::move(step));
     types(*type_in(from), *type_in(to));
@@ -221,8 +235,6 @@ class Comparison {
   /// Matches list elements by their IDs. Reapplying an edit of one must not replace the record,
   /// which would drop other clients' edits in it.
   void records(crdt::Array from, crdt::Array to) {
-    const Value::Array before = from.type().to_json().items();
-    const Value::Array after = to.type().to_json().items();
     const std::vector<crdt::Element> old_elements = from.elements();
     const std::vector<crdt::Element> elements = to.elements();
     auto common = common_types(old_elements, elements);
@@ -233,12 +245,13 @@ class Comparison {
     std::size_t i = 0;
     std::size_t j = 0;
     for (const auto& [next_i, next_j] : common) {
-      trimmed_splices<ListRun>(std::span(before).subspan(i, next_i - i),
-                               std::span(after).subspan(j, next_j - j), j);
+      trimmed_splices<ListRun, Value>(json_of_all(std::span(old_elements).subspan(i, next_i - i)),
+                                      json_of_all(std::span(elements).subspan(j, next_j - j)), j);
       i = next_i + 1;
       j = next_j + 1;
     }
-    trimmed_splices<ListRun>(std::span(before).subspan(i), std::span(after).subspan(j), j);
+    trimmed_splices<ListRun, Value>(json_of_all(std::span(old_elements).subspan(i)),
+                                    json_of_all(std::span(elements).subspan(j)), j);
     if (changes_.size() > first && holds_text(&to.type())) {
       for (Change& splice : std::span(changes_).subspan(first)) {
         Value::Array typed;
@@ -248,8 +261,10 @@ class Comparison {
       }
     }
     for (const auto& [old_index, index] : common) {
-      if (before[old_index] == after[index] && !holds_text(elements[index])) continue;
-      descend(index, old_elements[old_index], elements[index]);
+      const crdt::Element& before = old_elements[old_index];
+      const crdt::Element& after = elements[index];
+      if (is_compared(before) && (to_json(before) != to_json(after) || holds_text(after)))
+        descend(index, before, after);
     }
   }
 
@@ -425,6 +440,7 @@ class Comparison {
   const Detail detail_;
   const std::string root_;
   const IsGone is_gone_;
+  const MayDiffer may_differ_;
   std::optional<RecordMarker> marker_;
   Path path_;
   Changes changes_;
@@ -437,7 +453,7 @@ Changes difference(SharedType& from, SharedType& to) {
 }
 
 Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail,
-                   const IsGone& is_gone) {
+                   const IsGone& is_gone, const MayDiffer& may_differ) {
   const auto kind_in = [&](const crdt::Doc& doc) {
     return root == kDataRoot ? TypeKind::kMap : crdt::kind_of_root(doc, root);
   };
@@ -448,19 +464,20 @@ Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail
       from.root(root, kind_in(from) != TypeKind::kUntyped ? kind_in(from) : kind);
   if (!before.ok() || !after.ok()) return {};
   if ((*before)->kind() == kind)
-    return Comparison(detail, root, is_gone).compare(**before, **after);
+    return Comparison(detail, root, is_gone, may_differ).compare(**before, **after);
   Change replaced{.old_value = (*before)->to_json(), .new_value = (*after)->to_json()};
   replaced.root = root;
   return {std::move(replaced)};
 }
 
-Changes restorable_difference(crdt::Doc& from, crdt::Doc& to, const IsGone& is_gone) {
+Changes restorable_difference(crdt::Doc& from, crdt::Doc& to, const IsGone& is_gone,
+                              const MayDiffer& may_differ) {
   std::set<std::string> roots;
   for (const crdt::Doc* doc : {&from, &to})
     for (auto& [name, kind] : doc->roots()) roots.insert(std::move(name));
   Changes changes;
   for (const std::string& root : roots)
-    std::ranges::move(difference(from, to, root, Detail::kRestorable, is_gone),
+    std::ranges::move(difference(from, to, root, Detail::kRestorable, is_gone, may_differ),
                       std::back_inserter(changes));
   return changes;
 }

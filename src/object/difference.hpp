@@ -21,12 +21,15 @@ Changes difference(crdt::SharedType& from, crdt::SharedType& to);
 
 /// Tells whether another client has moved or removed a record. Its changes then carry its content.
 using IsGone = std::function<bool(crdt::ID record)>;
+/// Tells whether a type has to be compared, if the caller knows where the documents differ.
+using MayDiffer = std::function<bool(crdt::ID type)>;
 
 /// Returns the changes of one root.
 Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail,
-                   const IsGone& is_gone = {});
+                   const IsGone& is_gone = {}, const MayDiffer& may_differ = {});
 
 /// Returns the changes of all roots, with Detail::kRestorable.
-Changes restorable_difference(crdt::Doc& from, crdt::Doc& to, const IsGone& is_gone = {});
+Changes restorable_difference(crdt::Doc& from, crdt::Doc& to, const IsGone& is_gone = {},
+                              const MayDiffer& may_differ = {});
 
 }  // namespace syncline::object

@@ -8,6 +8,7 @@ syncline_layer(sync SOURCES
   queue/outbox.cpp
   queue/pending_edits.cpp
   pending_creation.cpp
+  recovery/foreseen_denials.cpp
   recovery/overtaken_groups.cpp
   recovery/overtaken_moves.cpp
   recovery/overtaken_removals.cpp

@@ -313,7 +313,8 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
                             .is_joining = creation_.is_joining(),
                             .was_missing = missing_,
                             .rights = rights_,
-                            .only = selection_.asked};
+                            .only = selection_.asked,
+                            .has_hook = resolver_.has_hook()};
   using enum Recovery::Step;
   const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_, is_whole);
   if (step != kMerge && step != kRebase) {

@@ -40,6 +40,20 @@ inline bool overlap(const crdt::IdSet& units, const crdt::IdSet& others) {
   return false;
 }
 
+inline bool is_among(const std::optional<crdt::ID>& id, const crdt::IdSet& units) {
+  return id && units.contains(*id);
+}
+
+/// Whether an item of `update` has one of `units` as its neighbour or container.
+inline bool stands_on(const crdt::Update& update, const crdt::IdSet& units) {
+  return std::ranges::any_of(update.structs, [&](const auto& of) {
+    return std::ranges::any_of(of.second, [&](const crdt::Struct& one) {
+      return is_among(one.origin, units) || is_among(one.right_origin, units) ||
+             is_among(one.holder, units);
+    });
+  });
+}
+
 /// Whether a hub with these clocks has `update`. Clocks cannot tell that of a mere deletion.
 inline bool has_reached(const crdt::Update& update, const crdt::StateVector& clocks) {
   return !update.structs.empty() && std::ranges::all_of(update.structs, [&](const auto& of) {

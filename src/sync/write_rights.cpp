@@ -1,6 +1,7 @@
 #include "sync/write_rights.hpp"
 
 #include "access/sight.hpp"
+#include "sync/recovery/foreseen_denials.hpp"
 
 namespace syncline::sync {
 namespace {
@@ -50,7 +51,8 @@ void WriteRights::learn(const Value& access, const std::string& may_write, const
   // As Head::subject has it: without tokens, what nobody owns is everybody's.
   owns_ = identity_ == owner || role == access::Role::kOwner ||
           (role == access::Role::kNone && access::is_anonymous(owner));
-  if (may_write != "paths" || role == access::Role::kAdmin) return;
+  is_judged_by_path_ = may_write == "paths" && role != access::Role::kAdmin;
+  if (!is_judged_by_path_) return;
   foresight_ = access::Foresight::of(access, identity_, owns_);
   forbids_fine_edits_ = !foresight_ && access::tells_change_from_removal(access);
 }
@@ -80,6 +82,14 @@ Result<void> WriteRights::check(const content::TreeTouch& touch, crdt::ID since,
 bool WriteRights::denies(const std::string& rule, const crdt::Update& update, const crdt::Doc& doc,
                          const crdt::Doc& own) const {
   return foresight_->denies(rule, update, doc, KnownAuthors(authors_, own, identity_));
+}
+
+void WriteRights::foresee_denials(Queue& queue, const crdt::Doc& hub,
+                                  const std::string& url) const {
+  if (!is_judged_by_path_ || foresight_) return;
+  // Under such rules no authors are recorded, so a verdict that needs one is left to the hub.
+  if (const auto rules = access::Foresight::with_values(access_, identity_, owns_))
+    mark_foreseen_denials(queue, hub, *rules, access::Authorship(), url);
 }
 
 std::function<bool(const crdt::Doc&, const crdt::UnitView&)> WriteRights::shown_in(

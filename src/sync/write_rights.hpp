@@ -12,6 +12,7 @@
 #include "access/view_mark.hpp"
 #include "bus/message.hpp"
 #include "crdt/inspect.hpp"
+#include "sync/queue/outbox.hpp"
 
 namespace syncline::sync {
 
@@ -38,6 +39,8 @@ class WriteRights {
   /// As Foresight::denies(). REQUIRES: has_path_rules().
   bool denies(const std::string& rule, const crdt::Update& update, const crdt::Doc& doc,
               const crdt::Doc& own) const;
+  /// As mark_foreseen_denials(), for the rules that check() and denies() cannot apply.
+  void foresee_denials(Queue& queue, const crdt::Doc& hub, const std::string& url) const;
   /// Returns a test of whether the partial `view` certainly shows a unit of a document. A masked
   /// unit looks like a deleted one, so only the rules and the selection `only` can tell.
   std::function<bool(const crdt::Doc&, const crdt::UnitView&)> shown_in(access::ViewMark view,
@@ -47,6 +50,7 @@ class WriteRights {
   const std::string identity_;
   Value access_;
   bool owns_ = false;
+  bool is_judged_by_path_ = false;
   bool is_read_only_ = false;
   bool forbids_fine_edits_ = false;
   std::optional<access::Foresight> foresight_;

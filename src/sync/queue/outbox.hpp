@@ -21,6 +21,8 @@ struct Rejection {
   Error error;
   /// The access rule that has denied it, if any.
   std::string rule = {};
+  /// It is from mark_foreseen_denials(), and shares its report with no other.
+  bool is_foreseen = false;
 };
 using SharedRejection = std::shared_ptr<const Rejection>;
 

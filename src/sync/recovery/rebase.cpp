@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <utility>
 
 #include "access/same_units.hpp"
@@ -23,20 +24,6 @@
 
 namespace syncline::sync {
 namespace {
-
-bool is_among(const std::optional<crdt::ID>& id, const crdt::IdSet& units) {
-  return id && units.contains(*id);
-}
-
-/// Whether an item of `update` has one of `units` as its neighbour or container.
-bool stands_on(const crdt::Update& update, const crdt::IdSet& units) {
-  return std::ranges::any_of(update.structs, [&](const auto& of) {
-    return std::ranges::any_of(of.second, [&](const crdt::Struct& one) {
-      return is_among(one.origin, units) || is_among(one.right_origin, units) ||
-             is_among(one.holder, units);
-    });
-  });
-}
 
 /// Whether the `hub` shows a unit in another place under an ID of `update`, which `local` has
 /// applied. Contents prove nothing, since the hub may mask them.
@@ -78,6 +65,35 @@ void mark_denied(Queue& queue, const crdt::Doc& hub, const RebaseOptions& option
       entry.refused = true;
     doc->apply(std::move(update));
   }
+}
+
+/// Returns one description for each group. It changes the marks in `queue`.
+std::vector<RejectedEdits> describe_groups(const std::vector<RejectionGroup>& groups, Queue& queue,
+                                           crdt::Doc* hub, const RebaseOptions& options) {
+  const auto describe = [&](const std::vector<std::size_t>& entries, RejectedDetail detail) {
+    for (Outbox::Entry& entry : queue) entry.refused = false;
+    for (const std::size_t index : entries) queue[index].refused = true;
+    return describe_rejected(options.confirmed, queue, hub, options.reported, detail);
+  };
+  std::vector<RejectedEdits> all(groups.size());
+  // Each description reads the object and the queue, so the foreseen edits share one.
+  std::vector<std::size_t> foreseen;
+  std::map<std::size_t, RejectedEdits*> by_entry;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const std::vector<std::size_t>& entries = groups[i].entries;
+    if (entries.size() == 1 && groups[i].is_foreseen()) {
+      foreseen.push_back(entries.front());
+      by_entry.emplace(entries.front(), &all[i]);
+      all[i].count = queue[entries.front()].changes;
+    } else {
+      all[i] = describe(entries, options.has_hook ? RejectedDetail::kTrees : RejectedDetail::kNone);
+    }
+  }
+  if (foreseen.empty()) return all;
+  RejectedEdits joint = describe(foreseen, RejectedDetail::kEntries);
+  for (std::size_t i = 0; i < joint.changes.size(); ++i)
+    by_entry.at(joint.entries[i])->changes.push_back(std::move(joint.changes[i]));
+  return all;
 }
 
 /// One run of rebase(). It lives as long as the translation of IDs.
@@ -498,6 +514,7 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
         has_taken_id(decoded(*entry.update), before, *out.doc))
       entry.needs_new_ids = true;
   if (options.has_same_ids && options.is_denied) mark_denied(queue, *out.doc, options);
+  if (options.has_same_ids && options.foresee) options.foresee(queue, *out.doc);
   if (const access::ViewMark view = access::view_of_copy(before.state_vector());
       view != access::kWholeView && view != access::view_of_copy(out.doc->state_vector()) &&
       (options.has_same_ids || options.ids != nullptr))
@@ -513,12 +530,12 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
   }
   out.succession = rebaser->succession();
   rebaser->describe_losses(queue, out);
-  for (const RejectionGroup& group : group_rejected(queue, before, options.rejection)) {
-    for (Outbox::Entry& entry : queue) entry.refused = false;
-    for (const std::size_t index : group.entries) queue[index].refused = true;
-    RejectedEdits& edits = out.rejected.emplace_back(
-        describe_rejected(options.confirmed, queue, options.has_same_ids ? out.doc.get() : nullptr,
-                          options.reported));
+  const std::vector<RejectionGroup> groups = group_rejected(queue, before, options.rejection);
+  out.rejected =
+      describe_groups(groups, queue, options.has_same_ids ? out.doc.get() : nullptr, options);
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const RejectionGroup& group = groups[i];
+    RejectedEdits& edits = out.rejected[i];
     edits.why = group.why;
     out.has_lost_source |= group.has_lost_source;
     if (group.has_lost_source) object::mark_outdated_move(edits.changes);

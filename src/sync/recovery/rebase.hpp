@@ -35,6 +35,10 @@ struct RebaseOptions {
   content::Tree::Gate may_edit = {};
   /// If set, tells whether the hub would deny an update of a document.
   std::function<bool(const crdt::Update&, const crdt::Doc&)> is_denied = {};
+  /// If set, calls mark_foreseen_denials().
+  std::function<void(Queue&, const crdt::Doc& hub)> foresee = {};
+  /// Whether a conflict hook needs the trees of the rejected edits.
+  bool has_hook = false;
   /// Tells whether a changed view certainly shows a unit of the old document.
   std::function<bool(const crdt::Doc&, const crdt::UnitView&)> is_shown = {};
   /// The reason for a move whose source is gone or has changed, and for an edit of a plain value

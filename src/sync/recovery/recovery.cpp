@@ -145,11 +145,19 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
           [&copy](const content::TreeTouch& touch) {
             return copy.rights.check(touch, {touch.type->doc().client(), 0}, copy.doc, copy.url);
           },
+      .has_hook = copy.has_hook,
       .is_shown = copy.rights.shown_in(access::view_of_copy(hub->state_vector()), copy.only)};
   // Each denial by the hub costs a rebuild, so the client applies that rule to the other edits.
-  if (refused_ && refused_->reason() == "denied" && copy.rights.has_path_rules())
+  const bool is_denied = refused_ && refused_->reason() == "denied";
+  if (is_denied && copy.rights.has_path_rules())
     options.is_denied = [&](const crdt::Update& update, const crdt::Doc& doc) {
       return copy.rights.denies(options.rejection->rule, update, doc, copy.doc);
+    };
+  // A hook's decision or an undo may change what the hub gets, and a partial copy may lack values.
+  if (is_denied && !copy.has_hook && !has_undone_edit_ && !view_changed_ && !options.is_read_only &&
+      access::view_of_copy(hub->state_vector()) == access::kWholeView)
+    options.foresee = [&copy](Queue& edits, const crdt::Doc& state) {
+      copy.rights.foresee_denials(edits, state, copy.url);
     };
   const bool is_id_taken = refused_ && refused_->reason() == kIdTaken;
   // Whoever has taken a client ID could derive the next one too. The new document's ID is random.

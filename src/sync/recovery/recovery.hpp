@@ -29,6 +29,7 @@ class Recovery {
     const WriteRights& rights;
     /// The selected paths of this subscription.
     const Value& only;
+    bool has_hook = false;
   };
   /// What to do with the answer to a subscription.
   enum class Step { kMerge, kRebase, kAskAgain, kAskLater, kAskWhole };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -50,6 +51,53 @@ std::optional<crdt::UnitView> value_beside(const crdt::UnitView* unit, const crd
   return crdt::value_at(doc, unit->parent, *unit->key);
 }
 
+/// Returns a test for the types of `doc` that hold one of `units`, at any depth.
+object::MayDiffer types_around(const crdt::IdSet& units, const crdt::Doc& doc) {
+  std::set<crdt::ID> types;
+  crdt::all_parts(doc, units, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
+    std::optional<crdt::ID> holder = unit != nullptr ? unit->parent.holder : std::nullopt;
+    while (holder && types.insert(*holder).second)
+      holder = crdt::unit_at(doc, *holder)->parent.holder;
+    return true;
+  });
+  return [types = std::move(types)](crdt::ID type) { return types.contains(type); };
+}
+
+/// Returns the refused entry of `queue` that has made each of the `changes` of members.
+std::vector<std::size_t> entries_of(const Changes& changes, const Queue& queue, crdt::Doc& room,
+                                    crdt::Doc& here) {
+  // The two documents may have a record at different indexes.
+  std::map<Path, std::size_t> removers;
+  std::map<Path, std::size_t> writers;
+  std::size_t last = 0;
+  const auto note = [&last](const crdt::IdSet& units, const crdt::Doc& doc, auto& by_path) {
+    crdt::all_parts(doc, units, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
+      if (unit == nullptr || !unit->key) return true;
+      const std::optional<crdt::ID>& holder = unit->parent.holder;
+      const crdt::SharedType* const map = holder ? crdt::live_type_at(doc, *holder) : nullptr;
+      if (holder && map == nullptr) return true;
+      Path path = map != nullptr ? map->path() : Path();
+      path.emplace_back(std::string(*unit->key));
+      by_path.emplace(std::move(path), last);
+      return true;
+    });
+  };
+  for (std::size_t index = 0; index < queue.size(); ++index) {
+    if (!queue[index].refused) continue;
+    last = index;
+    const crdt::Update update = decoded(*queue[index].update);
+    note(update.deletes, room, removers);
+    note(units_of(update), here, writers);
+  }
+  std::vector<std::size_t> entries;
+  for (const Change& change : changes) {
+    const auto& by_path = change.type == Change::Type::kDelete ? removers : writers;
+    const auto found = by_path.find(change.path);
+    entries.push_back(found != by_path.end() ? found->second : last);
+  }
+  return entries;
+}
+
 /// What is in `here` and not in `room`, as far as it is `untaken`. What stands in the place of
 /// something is an update.
 Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
@@ -61,8 +109,14 @@ Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
       deletes.add(part.client, part.clock, part.length);
     return true;
   });
-  Changes removed = object::restorable_difference(room, *without(room, deletes));
-  Changes added = object::restorable_difference(*without(here, untaken.units), here);
+  Changes removed;
+  if (!deletes.empty())
+    removed = object::restorable_difference(room, *without(room, deletes), {},
+                                            types_around(deletes, room));
+  Changes added;
+  if (!untaken.units.empty())
+    added = object::restorable_difference(*without(here, untaken.units), here, {},
+                                          types_around(untaken.units, here));
   for (Change& change : added) {
     const auto before = std::ranges::find_if(removed, [&](const Change& removal) {
       return removal.type == Change::Type::kDelete && object::is_same_target(removal, change);
@@ -182,7 +236,7 @@ std::unique_ptr<crdt::Doc> base_before(const Kept& confirmed, const Queue& queue
 }
 
 RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub,
-                                const crdt::IdSet& reported) {
+                                const crdt::IdSet& reported, RejectedDetail detail) {
   const std::unique_ptr<crdt::Doc> base = hub == nullptr ? base_document(confirmed, 0) : nullptr;
   crdt::Doc& room = base ? *base : *hub;
   Untaken untaken;
@@ -203,14 +257,17 @@ RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt:
   const auto here = base_before(confirmed, queue, taken);
   const crdt::DeleteSet undone = deleted_by(queue);
   for (const Outbox::Entry& entry : queue) {
-    if (entry.refused && !rejected.before) rejected.before = value_of(*here);
+    if (detail == RejectedDetail::kTrees && entry.refused && !rejected.before)
+      rejected.before = value_of(*here);
     take_as_written(*here, entry);
     if (!entry.refused) continue;
     rejected.count += entry.changes;
     untaken.units.add(put_on_top(*here, entry, untaken.units, undone));
   }
-  rejected.after = value_of(*here);
+  if (detail == RejectedDetail::kTrees) rejected.after = value_of(*here);
   rejected.changes = changes_of(untaken, room, *here);
+  if (detail == RejectedDetail::kEntries)
+    rejected.entries = entries_of(rejected.changes, queue, room, *here);
   return rejected;
 }
 

@@ -10,6 +10,13 @@
 
 namespace syncline::sync {
 
+/// What a description has beside the changes.
+enum class RejectedDetail {
+  kNone,
+  kTrees,    ///< `before` and `after`
+  kEntries,  ///< `entries`; only for the edits of mark_foreseen_denials()
+};
+
 struct RejectedEdits {
   /// The number of local transactions.
   std::uint64_t count = 0;
@@ -18,6 +25,8 @@ struct RejectedEdits {
   /// The tree before the first of them, and with the whole queue.
   std::optional<Value> before;
   std::optional<Value> after;
+  /// For each change, the index of its edit in the queue.
+  std::vector<std::size_t> entries;
   /// Set by rebase().
   SharedRejection why;
 };
@@ -26,7 +35,8 @@ struct RejectedEdits {
 /// the queue was made. `hub` is the hub's newer state under the same IDs, or null. The
 /// `reported` units are left out.
 RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub,
-                                const crdt::IdSet& reported = {});
+                                const crdt::IdSet& reported = {},
+                                RejectedDetail detail = RejectedDetail::kNone);
 
 /// Returns the state on which `queue` was made. It leaves out the deletions of queued units, and
 /// all that has arrived under the `taken` IDs, which would hide the queued writes.

@@ -26,7 +26,7 @@ crdt::IdSet footing_of(const crdt::Update& update, const crdt::Doc& doc) {
 }
 
 bool have_one_reason(const RejectionGroup& a, const RejectionGroup& b) {
-  if (a.has_lost_source != b.has_lost_source) return false;
+  if (a.has_lost_source != b.has_lost_source || a.is_foreseen()) return false;
   return a.why == b.why ||
          (a.why->error.reason() == b.why->error.reason() && a.why->rule == b.why->rule);
 }
@@ -53,6 +53,11 @@ std::vector<RejectionGroup> group_rejected(const Queue& queue, const crdt::Doc& 
                               .units = units_of(update),
                               .has_lost_source = entry.has_lost_source,
                               .has_totals = !entry.tentative.totals.empty()};
+    // It depends on no earlier rejected edit.
+    if (edit.is_foreseen()) {
+      groups.push_back(edit);
+      continue;
+    }
     // RejectedAmounts knows only the sum of a counter's rejected amounts.
     const auto is_cause = [&](const RejectionGroup& group) {
       return overlap(footing, group.units) || (edit.has_totals && group.has_totals);

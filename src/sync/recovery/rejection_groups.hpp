@@ -17,6 +17,8 @@ struct RejectionGroup {
   /// Whether one of its edits is a move that cannot be made again, or adds to a counter.
   bool has_lost_source = false;
   bool has_totals = false;
+
+  bool is_foreseen() const { return why && why->is_foreseen; }
 };
 
 /// Returns one group for each reason and rule among the refused entries of `queue`, which `doc` has
