@@ -54,6 +54,14 @@ void bind_ordered_list(nb::module_& module) {
   collection<OrderedList>(module, "OrderedList")
       .def("size", reading<OrderedList>(&OrderedList::size))
       .def("ids", reading<OrderedList>(&OrderedList::ids))
+      .def("id_at",
+           [](const List& part, std::size_t index) {
+             return part.read([&](const OrderedList& list) {
+               // The path ends with the ID and "value".
+               const Path path = list.at(index).path();
+               return std::get<std::string>(path[path.size() - 2]);
+             });
+           })
       .def("values", reading<OrderedList>(&OrderedList::values))
       .def(
           "move",

@@ -70,6 +70,18 @@ nb::list all_values(Place& place) {
   return values;
 }
 
+/// Returns plain copies of the elements in [start, stop), as far as the list has them.
+nb::list copy_range(Place& list, std::size_t start, std::size_t stop) {
+  const Session::Entry entry(list.session());
+  nb::list copies;
+  for (std::size_t i = start; i < stop; ++i) {
+    const std::optional<Value> element = list.copy(i);
+    if (!element) break;
+    copies.append(to_python(*element));
+  }
+  return copies;
+}
+
 void delete_item(Place& place, nb::handle key) {
   place.session().write([&] {
     if (place.is_list()) return erase(place, std::get<std::size_t>(step_in(place, key)), 1);
@@ -137,6 +149,7 @@ void bind_places(nb::module_& module) {
       .def("get_or", get_or, kAny, kAny)
       .def("contains", contains, kAny)
       .def("copy", copy_item, kAny)
+      .def("copy_range", copy_range)
       .def("set", editing(set_item), kAny, kAny)
       .def("replace", editing(replace_item), kAny, kAny)
       .def("update", editing(update))

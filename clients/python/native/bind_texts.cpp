@@ -53,10 +53,36 @@ Value cursor_at(const TextPart& part, std::size_t index, bool follows_next) {
   return cursor;
 }
 
+/// Returns the indexes, in characters, of the characters that take two code units.
+Value wide_indexes(const LiveText& text) {
+  const std::string bytes = text.string();
+  Value::Array indexes;
+  if (bytes.size() == text.size()) return indexes;
+  std::size_t index = 0;
+  for (const char one : bytes) {
+    const auto byte = static_cast<unsigned char>(one);
+    if (byte >= 0xf0) indexes.emplace_back(index);
+    index += (byte & 0xc0) != 0x80 ? 1 : 0;
+  }
+  return indexes;
+}
+
+/// Returns a value that changes with the text: a deletion changes its size, and an insertion
+/// anywhere in the object a clock.
+nb::object revision_of(const TextPart& part) {
+  const Session::Entry entry(part.session());
+  const crdt::StateVector state = part.document->live().doc().state_vector();
+  std::uint64_t units = 0;
+  for (const auto& [client, clock] : state.clocks()) units += clock;
+  return nb::make_tuple(part.document->generation(), units, part.handle.size());
+}
+
 void bind_text(nb::module_& module) {
   nb::class_<TextPart>(module, "Text")
       .def("string", reading<LiveText>(&LiveText::string))
       .def("size", reading<LiveText>(&LiveText::size))
+      .def("wide_indexes", reading<LiveText>(wide_indexes))
+      .def("revision", revision_of)
       .def("delta",
            reading<LiveText>([](const LiveText& text) { return delta_to_value(text.delta()); }))
       .def("observe", &TextPart::observe)

@@ -105,7 +105,7 @@ class OrderedList(NoMapping):
 
     def _id_of(self, element: str | SupportsIndex) -> str:
         if not isinstance(element, str):
-            return self.ids()[operator.index(element)]
+            return self._list.id_at(range(len(self))[operator.index(element)])
         if element not in self._parent.get(self._key, ()):
             raise KeyError(element)
         return element

@@ -27,6 +27,8 @@ if TYPE_CHECKING:
 _MISSING: Any = object()
 # In the sources of Place.rearrange: the next new value.
 _NEXT_VALUE = -1
+# The elements that a search copies in one call. It starts with one, and doubles that.
+_SEARCH_STEP_MAX = 64
 
 
 def _plain(value: Any) -> Any:
@@ -279,7 +281,19 @@ class SharedList(Container, MutableSequence[Any]):
         return iter(self._place.values()[::-1])
 
     def __contains__(self, value: object) -> bool:
-        return _plain(value) in self.to_py()
+        return self._find(_plain(value), slice(None)) is not None
+
+    def _find(self, value: object, part: slice) -> int | None:
+        with self._dispatcher.session:
+            start, stop, _ = part.indices(len(self))
+            step = 1
+            while start < stop:
+                copies = self._place.copy_range(start, min(start + step, stop))
+                for index, element in enumerate(copies, start):
+                    if element == value:
+                        return index
+                start, step = start + step, min(2 * step, _SEARCH_STEP_MAX)
+            return None
 
     def to_py(self) -> list[Any]:
         """Returns a copy that consists of plain dicts and lists."""
@@ -294,7 +308,10 @@ class SharedList(Container, MutableSequence[Any]):
 
     def index(self, value: Any, start: SupportsIndex = 0, stop: SupportsIndex = sys.maxsize) -> int:
         with self._dispatcher.session:
-            return self.to_py().index(_plain(value), start, stop)
+            index = self._find(_plain(value), slice(operator.index(start), operator.index(stop)))
+            if index is None:
+                raise ValueError(f"{value!r} is not in list")
+            return index
 
     def count(self, value: Any) -> int:
         with self._dispatcher.session:

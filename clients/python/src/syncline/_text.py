@@ -8,13 +8,10 @@ from . import _native
 from ._no_mapping import NoMapping
 from ._observing import Observable
 from ._records import Delta
+from ._text_offsets import TextOffsets
 
 if TYPE_CHECKING:
     from typing_extensions import Self
-
-
-def _utf16_length(text: str) -> int:
-    return len(text) if text.isascii() else len(text.encode("utf-16-le")) // 2
 
 
 class SharedText(Observable, NoMapping):
@@ -24,12 +21,13 @@ class SharedText(Observable, NoMapping):
     count UTF-16 code units, as editors do; `to_utf16` and `from_utf16` convert.
     """
 
-    __slots__ = ("_text",)
+    __slots__ = ("_offsets", "_text")
 
     def __init__(self, owner: Observable, text: _native.Text) -> None:
         self._dispatcher = owner._dispatcher
         self._place = owner._place
         self._text = text
+        self._offsets = TextOffsets(text)
 
     def _start_observing(self, number: int) -> _native.Registration:
         return self._text.observe(number)
@@ -41,7 +39,8 @@ class SharedText(Observable, NoMapping):
         return f"SharedText({str(self)!r})"
 
     def __len__(self) -> int:
-        return len(str(self))
+        with self._dispatcher.session:
+            return self._offsets.refresh()
 
     def __eq__(self, other: object) -> bool:
         return str(self) == str(other) if isinstance(other, (str, SharedText)) else NotImplemented
@@ -55,23 +54,19 @@ class SharedText(Observable, NoMapping):
     def __getitem__(self, index: SupportsIndex | slice) -> str:
         return str(self)[index]
 
-    def _units_of(self, index: SupportsIndex | slice) -> tuple[int, int]:
-        """Returns the start and the length of a range in UTF-16 code units."""
-        text = str(self)
-        if isinstance(index, slice):
-            start, stop, step = index.indices(len(text))
-            if step != 1:
-                raise ValueError("a text cannot be edited through a slice with a step")
-        else:
-            start = range(len(text))[index]
-            stop = start + 1
-        return _utf16_length(text[:start]), _utf16_length(text[start:stop])
+    def _span_of(self, index: SupportsIndex | slice) -> range:
+        span = range(self._offsets.refresh())[index]
+        if isinstance(span, int):
+            return range(span, span + 1)
+        if span.step != 1:
+            raise ValueError("a text cannot be edited through a slice with a step")
+        return range(span.start, span.start + len(span))
 
     def __setitem__(self, index: SupportsIndex | slice, text: str) -> None:
         if not isinstance(text, str):
             raise TypeError(f"text must be a str, not {type(text).__name__}")
         with self._dispatcher.session:
-            self._text.splice(*self._units_of(index), text)
+            self._offsets.splice(self._span_of(index), text)
 
     def __delitem__(self, index: SupportsIndex | slice) -> None:
         self[index] = ""
@@ -112,7 +107,8 @@ class SharedText(Observable, NoMapping):
     def format(self, start: int, stop: int, attributes: Mapping[str, Any]) -> None:
         """Sets formats on `text[start:stop]`. A value of None removes that format."""
         with self._dispatcher.session:
-            _, length = self._units_of(slice(start, stop))
+            span = self._span_of(slice(start, stop))
+            length = self._offsets.units_before(span.stop) - self._offsets.units_before(span.start)
             self._apply_at(start, {"retain": length, "attributes": attributes})
 
     def _apply_at(self, index: SupportsIndex, operation: dict[str, Any]) -> None:
@@ -143,7 +139,8 @@ class SharedText(Observable, NoMapping):
             return None if units is None else self.from_utf16(units)
 
     def to_utf16(self, index: SupportsIndex) -> int:
-        return _utf16_length(str(self)[: operator.index(index)])
+        with self._dispatcher.session:
+            return self._offsets.units_before(self._span_of(slice(operator.index(index))).stop)
 
     def from_utf16(self, units: int) -> int:
         return len(str(self).encode("utf-16-le")[: 2 * units].decode("utf-16-le", "ignore"))
