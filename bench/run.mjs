@@ -34,11 +34,11 @@ const applicationsJob = 'applications'
 const writesJob = 'writes'
 // Measured by python/run.sh and tree/run.sh.
 const pythonJob = 'python'
-const costJob = 'cost'
+const nativeCostJob = 'cost'
 const treeJob = 'tree'
 // Measured by client/run.sh.
 const costJob = 'client'
-const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, partialJob, conditionsJob, applicationsJob, writesJob, apiJob, pythonJob, costJob, treeJob, costJob]
+const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, partialJob, conditionsJob, applicationsJob, writesJob, apiJob, pythonJob, nativeCostJob, treeJob, costJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -161,7 +161,7 @@ if (given.jobs.includes(gameJob)) {
   given.jobs = given.jobs.filter(job => job !== gameJob)
   if (given.jobs.length === 0) process.exit(0)
 }
-for (const own of [gossipJob, historyJob, partialJob, conditionsJob, applicationsJob, writesJob, apiJob, pythonJob, costJob, treeJob, costJob].filter(job => given.jobs.includes(job))) {
+for (const own of [gossipJob, historyJob, partialJob, conditionsJob, applicationsJob, writesJob, apiJob, pythonJob, nativeCostJob, treeJob, costJob].filter(job => given.jobs.includes(job))) {
   // History costs a few percent, which fewer rounds cannot tell from noise.
   const rounds = given.rounds * (own === historyJob ? 3 : 1)
   const baseline = own === writesJob && given.baseline ? ['--baseline', given.baseline] : []
