@@ -361,8 +361,10 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.adopt(doc, presence);
     this.tree?.reload(doc, translate);
     this.onReplaced?.(cause === "recreated" ? null : succession());
-    const changes = this.reporting ? difference(before, this.data, cause) : [];
+    let changes = this.reporting ? difference(before, this.data, cause) : null;
     this.emit("rebuilt", doc);
+    // A listener of that event may have added the first one for changes.
+    changes ??= this.reporting ? difference(before, this.data, cause) : [];
     // After the event, so that the listeners of the new awareness are notified.
     if (!this.over) undisturbed(() => applyAwarenessUpdate(this.presence, others, "remote"));
     if (changes.length > 0) this.emit("changed", changes);
