@@ -3,6 +3,7 @@
 // It encodes them itself instead of listening to "update", because Yjs would then encode every write
 // of a view, although all writes of a turn leave as one update.
 import * as Y from "yjs";
+import { collectInBulk, collectInBulkAfter } from "./bulk_deletions.js";
 import { logError } from "./error.js";
 import { HotKeys } from "./hot_keys.js";
 import { followSequences } from "./sequences.js";
@@ -109,6 +110,7 @@ export class LocalUpdates {
     if (!batch) return;
     this.batch = this.quiet = null;
     const overwritten = Y.mergeDeleteSets(quiet ? [quiet.deleteSet] : []);
+    collectInBulk(doc, overwritten);
     Y.tryGc(overwritten, doc.store, doc.gcFilter);
     const tails = tailsSince(doc, batch.clocks);
     if (quiet) this.hot.adoptMaps(tails);
@@ -158,6 +160,7 @@ export class LocalUpdates {
   };
 
   private readonly onTransaction = (transaction: Y.Transaction): void => {
+    collectInBulkAfter(transaction);
     if (this.sink.ignores(transaction)) this.skipped.add(transaction);
     this.hot.adoptMaps(tailsOf(transaction));
     this.sink.transacted(transaction);

@@ -118,3 +118,26 @@ for (const seed of [1, 2, 3, 4]) {
     if (isPlain) assert.deepEqual(mirror, alice.toJSON());
   });
 }
+
+const TASKS = records(400).map(({ id }) => ({ id, done: false }));
+
+pair("removing scattered records does not shift the structs for each, and leaves what Yjs does", { list: TASKS }, async ({ alice, bob, mine, shared }) => {
+  const plain = new Y.Doc();
+  Y.applyUpdate(plain, Y.encodeStateAsUpdate(bob.doc));
+  bob.doc.on("update", (update) => Y.applyUpdate(plain, update));
+  let splices = 0;
+  for (const structs of [alice, bob].flatMap(({ doc }) => [...doc.store.clients.values()])) {
+    structs.splice = (...given) => (++splices, Array.prototype.splice.apply(structs, given));
+  }
+  mine.list = mine.list.filter(({ id }) => id % 2);
+  await shared();
+  assert.ok(splices < 10, `${splices} splices`);
+  for (const { doc } of [alice, bob]) assert.deepEqual(Y.encodeStateAsUpdate(doc), Y.encodeStateAsUpdate(plain));
+});
+
+pair("the removal of many scattered records can be undone", { list: TASKS }, ({ alice, mine }) => {
+  const history = new UndoHistory(alice);
+  mine.list = mine.list.filter(({ id }) => id % 2);
+  history.undo();
+  assert.deepEqual(alice.toJSON().list, TASKS);
+});
