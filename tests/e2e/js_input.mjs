@@ -222,7 +222,7 @@ test("line breaks that the element drops stay in the text", async () => {
   }
 });
 
-test("a remote edit keeps the scroll position, and a form's reset keeps the text", async () => {
+test("a remote edit keeps the scroll position, and a form's reset keeps the text and the caret", async () => {
   const lines = "line\n".repeat(50);
   await bind({ title: text(lines) }, { tag: "textarea" });
   await alice.run(() => (field.scrollTop = 100));
@@ -230,7 +230,38 @@ test("a remote edit keeps the scroll position, and a form's reset keeps the text
   await alice.shows(`${lines}|x`);
   assert.equal(await alice.run(() => field.scrollTop), 100);
   await alice.run(() => field.form.reset());
-  await alice.shows(`|${lines}x`);
+  await alice.shows(`${lines}|x`);
+});
+
+test("a composition during a form's reset, and typing right after one, keep the text", async () => {
+  await bind({ title: text("plan") });
+  await alice.select(2);
+  await alice.compose("に");
+  await alice.run(() => field.form.reset());
+  await alice.shows("plに|an");
+  await alice.run(() => {
+    // The typing arrives before the binding's timer.
+    const { setTimeout } = window;
+    window.setTimeout = () => undefined;
+    field.form.reset();
+    window.setTimeout = setTimeout;
+  });
+  await alice.confirm("x");
+  await stores("plにxan");
+});
+
+test("a composition in a record that another user moves is taken back and reported", async () => {
+  await bind({ steps: [{ id: 1, title: "plan" }, { id: 2 }, { id: 3 }] });
+  await alice.run(() => {
+    unbind();
+    window.unbind = syncline.bindInput(field, object.value.card.steps[0], "title", { onError: ({ code }) => errors.push(code) });
+  });
+  await alice.compose("に");
+  await bob.run(() => object.value.card.steps.push(object.value.card.steps.shift()));
+  await alice.until(() => object.value.card.steps[2]?.id === 1);
+  await alice.run(() => unbind());
+  await alice.shows("plan|");
+  assert.deepEqual(await alice.run(() => [errors, object.value.card.steps[2].title]), [[404], "plan"]);
 });
 
 test("a field follows an assigned or plain record, and reports a removed one", async () => {

@@ -30,11 +30,13 @@ export type StringKey<T> = { [K in keyof T]-?: string extends T[K] ? K : never }
  * Keeps `element` equal to `record[key]` until the returned function is called. The caret, the selection and IME
  * input survive other users' edits and rebuilds. `record` is an object of a view or of a snapshot. A string or a
  * missing member becomes a live text with the first edit. Do not set the element's value yourself.
+ * Without a record, the element stays empty, and typing in it is a failed write.
  */
-export function bindInput<T extends object>(element: TextElement, record: T, key: StringKey<T>, options: InputOptions = {}): () => void {
+export function bindInput<T extends object>(element: TextElement, record: T | null | undefined, key: StringKey<T>, options: InputOptions = {}): () => void {
   const { onError = logError, undo = true, ...rest } = options;
   refuseUnknown(rest);
   if (typeof element?.selectionStart !== "number") throw new TypeError('bindInput() expects a <textarea>, or an <input> whose type has a caret, such as "text"');
+  if (record === null || record === undefined) return keepEmpty(element, key, onError);
   const binding = new Binding(element, nodeOf(viewOfRecord(record))!, key, onError, undo);
   return () => binding.end();
 }
@@ -46,11 +48,21 @@ export function viewOfRecord<T extends object>(record: T): T {
   return node.object as T;
 }
 
+function keepEmpty(element: TextElement, key: string, onError: (error: Error) => void): () => void {
+  element.value = "";
+  return listen(element, "input", () => {
+    element.value = "";
+    onError(new SynclineError(404, "not_found", `cannot edit "${key}": the field has no record; disable it until there is one`));
+  });
+}
+
 class Binding {
   private readonly field: Field;
   /** The member as the element last showed it. The user's edits refer to these characters. */
   private shown: TextReading;
   private isComposing = false;
+  /** Is set from a reset of the form until the element shows the member again. */
+  private selectionAtReset: Range | undefined;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private readonly cleanups: (() => void)[];
 
@@ -66,7 +78,8 @@ class Binding {
     this.cleanups = [
       watchPlace(node, this.showSoon),
       this.object.on("rebuilt", this.showSoon),
-      listen(element.ownerDocument, "reset", this.showSoon),
+      listen(element.ownerDocument, "reset", ({ target }) => target === element.form && this.beforeReset()),
+      ...(["keydown", "beforeinput", "compositionstart"] as const).map((name) => listen(element, name, this.revertReset)),
       listen(element, "input", () => this.isComposing || this.commit()),
       listen(element, "compositionstart", () => (this.isComposing = true)),
       listen(element, "compositionend", this.endComposition),
@@ -79,6 +92,7 @@ class Binding {
   }
 
   end(): void {
+    this.revertReset();
     this.endComposition();
     for (const cleanup of this.cleanups.splice(0)) cleanup();
     clearTimeout(this.timer);
@@ -102,8 +116,20 @@ class Binding {
     this.commit();
   };
 
+  private beforeReset(): void {
+    this.endComposition();
+    this.selectionAtReset ??= this.field.selection;
+    this.showSoon();
+  }
+
+  /** Typing in the emptied element would count as replacing the whole text. */
+  private readonly revertReset = (): void => {
+    if (this.selectionAtReset) this.show();
+  };
+
   /** Shows the member. By default the selection stays on its characters. */
-  private show(select: (mapping: Mapping, value: string) => Range = following(this.field.selection)): void {
+  private show(select: (mapping: Mapping, value: string) => Range = following(this.selectionAtReset ?? this.field.selection)): void {
+    this.selectionAtReset = undefined;
     const before = this.shown;
     this.node = occupant(this.node);
     const now = (this.shown = new TextReading(storedIn(this.node, this.key)));

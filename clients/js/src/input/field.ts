@@ -12,6 +12,7 @@ export interface TextElement extends EventTarget {
   scrollTop: number;
   readonly localName: string;
   readonly readOnly: boolean;
+  readonly form: EventTarget | null;
   readonly ownerDocument: EventTarget;
   readonly selectionStart: number | null;
   readonly selectionEnd: number | null;
