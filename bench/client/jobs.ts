@@ -133,7 +133,7 @@ async function renaming(hub: string, size: number): Promise<Side> {
   const rendered = new Map<string, string>();
   const Children = ({ parent }: { parent: string | null }): ReactNode => hooks.useChildren(tree, parent).map((id) => createElement(Node, { id, key: id }));
   const Node = memo(({ id }: { id: string }): ReactNode => {
-    const { name } = hooks.useValue(tree.at(id));
+    const { name } = hooks.useNodeValue(tree, id)!;
     rendered.set(id, name);
     return createElement("li", null, name, id === "n0" && createElement(Children, { parent: id }));
   });

@@ -120,7 +120,7 @@ for (const framework of ["vue", "svelte"]) {
       await holds(theirs, ({ title, plan }) => title === "late" && plan?.size === 600_000, "the late writes");
     }));
 
-  test(`${framework}: useChildren follows the tree and the component's parent`, () =>
+  test(`${framework}: useChildren and useNodeValue follow the tree and the component's parent`, () =>
     withPage(framework, "Steps", async (page) => {
       const { url, value } = await bob.create(unique(), { steps: [] }, { access: "open" });
       const lists = (text) => eventually(async () => (await page.locator("h2").textContent()) === text, `the children "${text}"`);
@@ -128,12 +128,13 @@ for (const framework of ["vue", "svelte"]) {
       await page.getByLabel("URL").blur();
       await page.getByText("0 done").waitFor();
       const tree = new Tree(value, "nodes");
-      for (const [parent, id] of [[null, "Ann"], ["Ann", "b"], ["Ann", "a"]]) tree.insert(parent, 0, {}, id);
-      await lists("a,b");
+      for (const [parent, id] of [[null, "Ann"], ["Ann", "b"], ["Ann", "a"]]) tree.insert(parent, 0, id, id);
+      await lists("Ann:a,b");
       tree.move("a", "b", 0);
-      await lists("b");
+      tree.set("Ann", "Anne");
+      await lists("Anne:b");
       await page.getByLabel("Name").fill("b");
-      await lists("a");
+      await lists("b:a");
     }));
 
   test(`${framework}: useList follows the objects and the component's glob`, () =>

@@ -3,15 +3,16 @@ import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { indexedDbStorage, replace } from "@syncline/client";
+import { indexedDbStorage, replace, Tree } from "@syncline/client";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { denying } from "./js_support.mjs";
 import { startTokenHub, tokenOf } from "./links_support.mjs";
 import { becomes, guideComponent, hooks, mount, React, renderToString } from "./react_support.mjs";
 import { holds, startHub, syncer, unique } from "./support.mjs";
 
 const { Activity, createElement: h, memo, Suspense, useEffect, useState } = React;
-const { SyncerProvider, useConnectionState, useList, useObject, usePresence, useSyncer, useValue, useWrite } = hooks;
+const { SyncerProvider, useChildren, useConnectionState, useInput, useList, useNodeValue, useObject, usePresence, useSyncer, useValue, useWrite } = hooks;
 /** A grace period that outlasts the tests. */
 const LONG = 3_600_000;
 
@@ -293,4 +294,34 @@ test("useWrite makes one transaction, returns its result, and follows a replaced
   write((view) => view.a++);
   await page.shows('{"a":6}');
   assert.equal(write, first);
+});
+
+test("a field without a record is empty and reports typing, until it has one again", async (t) => {
+  const [{ value }, errors] = [await newBoard(), []];
+  const Title = ({ record }) => h("input", { ref: useInput(record, "title", { onError: ({ code }) => errors.push(code) }) });
+  const { container: { firstChild: field }, render } = mount(t, h(Title, { record: value }));
+  const type = (text) => Object.assign(field, { value: field.value + text }).dispatchEvent(new window.Event("input"));
+  assert.equal(field.value, "Plan");
+  render(h(Title));
+  assert.equal(field.value, "");
+  type("x");
+  assert.deepEqual([field.value, value.title, errors], ["", "Plan", [404]]);
+  render(h(Title, { record: value }));
+  type("s");
+  assert.deepEqual([field.value, value.title, errors], ["Plans", "Plans", [404]]);
+});
+
+test("a tree's rows follow a rule that hides and reveals their values", async (t) => {
+  const { url, value } = await newBoard();
+  const [theirs, mine] = [value, (await alice.subscribe(url)).value].map((board) => new Tree(board, "nodes"));
+  const [first] = [{ name: "a" }, "b"].map((each) => theirs.push(null, each));
+  const Row = memo(({ id }) => JSON.stringify(useNodeValue(mine, id)) ?? "?");
+  const { shows } = mount(t, h(() => useChildren(mine).map((id) => h(Row, { id, key: id }))));
+  await shows('{"name":"a"}"b"');
+  await bob.setAccess(url, denying(alice.identity, "read", "/nodes/*/value"));
+  await shows("??");
+  await bob.setAccess(url, "open");
+  await shows('{"name":"a"}"b"');
+  theirs.at(first).name = "c";
+  await shows('{"name":"c"}"b"');
 });

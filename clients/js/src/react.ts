@@ -2,7 +2,7 @@
 import { equalityDeep } from "lib0/function";
 import { createContext, createElement, useCallback, useContext, useEffect, useInsertionEffect, useMemo, useRef, useSyncExternalStore, version } from "react";
 import type { ReactElement, ReactNode } from "react";
-import { childrenKey, childrenSource } from "./bindings/children.js";
+import { childrenSource, nodeValueSource, treeNodeKey } from "./bindings/children.js";
 import type { MaybeTree } from "./bindings/children.js";
 import { fileUrlKey, fileUrlSource, NO_FILE_URL } from "./bindings/file_urls.js";
 import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
@@ -121,7 +121,7 @@ export function useInput<T extends object>(record: T | null | undefined, key: St
     const onError = (error: Error): void => (latest.current.onError ?? logError)(error);
     return (element) => {
       unbind?.();
-      unbind = element && view ? bindInput(element, view, key, { ...options, onError }) : undefined;
+      unbind = element ? bindInput(element, view, key, { ...options, onError }) : undefined;
     };
   }, [view, key, options.undo]);
 }
@@ -143,11 +143,17 @@ export function useItems<T>(list: readonly T[] | null | undefined): readonly T[]
 
 /**
  * Returns the IDs of the children of `parent` in a Tree that wraps a view, and renders again only when those
- * change. An unknown parent has none. Read a node with `useValue(tree.at(id))`.
+ * change. An unknown parent has none. Read a node with `useNodeValue`.
  */
 export function useChildren(tree: MaybeTree, parent: string | null = null): readonly string[] {
-  const source = useMemo(() => childrenSource(tree, parent), [childrenKey(tree, parent)]);
+  const source = useMemo(() => childrenSource(tree, parent), [treeNodeKey(tree, parent)]);
   return useStore(source, source.read, Object.is);
+}
+
+/** An immutable snapshot of the value of one node in a Tree that wraps a view. It is undefined if the node is unknown or its value is hidden. */
+export function useNodeValue<T>(tree: MaybeTree<T>, id: string): AssignableSnapshot<T> | undefined {
+  const source = useMemo(() => nodeValueSource(tree, id), [treeNodeKey(tree, id)]);
+  return useStore(source, source.read, shallowEqual);
 }
 
 /**

@@ -3,7 +3,7 @@
 import { onMount } from "svelte";
 import { createSubscriber } from "svelte/reactivity";
 import { toStore } from "svelte/store";
-import { childrenKey, childrenSource } from "./bindings/children.js";
+import { childrenSource, nodeValueSource, treeNodeKey } from "./bindings/children.js";
 import type { MaybeTree } from "./bindings/children.js";
 import { fileUrlKey, fileUrlSource } from "./bindings/file_urls.js";
 import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
@@ -89,7 +89,13 @@ export function useValue<T extends object | null | undefined>(view: MaybeGetter<
 /** The IDs of the children of `parent` in a Tree that wraps a view. Unlike `tree.children`, it does not depend on the other nodes. */
 export function useChildren(tree: MaybeGetter<MaybeTree>, parent: MaybeGetter<string | null> = null): Current<readonly string[]> {
   const given = () => [valueOf(tree), valueOf(parent) ?? null] as const;
-  return useSource(() => childrenKey(...given()), () => childrenSource(...given()));
+  return useSource(() => treeNodeKey(...given()), () => childrenSource(...given()));
+}
+
+/** An immutable snapshot of the value of one node in a Tree that wraps a view. It is undefined if the node is unknown or its value is hidden. */
+export function useNodeValue<T>(tree: MaybeGetter<MaybeTree<T>>, id: MaybeGetter<string>): Current<AssignableSnapshot<T> | undefined> {
+  const given = () => [valueOf(tree), valueOf(id)] as const;
+  return useSource(() => treeNodeKey(...given()), () => nodeValueSource<T>(...given()));
 }
 
 /** The other clients that are present. The members of `own` are this client's presence while the component is mounted. */

@@ -1,7 +1,7 @@
 // @syncline/client/vue: composables for Vue 3. Each argument but `syncer` may be a ref or a getter.
 import { computed, getCurrentInstance, getCurrentScope, inject, onMounted, onScopeDispose, shallowRef, ssrContextKey, toRaw, toValue, triggerRef, watch } from "vue";
 import type { MaybeRefOrGetter, Ref } from "vue";
-import { childrenKey, childrenSource } from "./bindings/children.js";
+import { childrenSource, nodeValueSource, treeNodeKey } from "./bindings/children.js";
 import type { MaybeTree } from "./bindings/children.js";
 import { fileUrlKey, fileUrlSource } from "./bindings/file_urls.js";
 import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
@@ -72,7 +72,13 @@ export function useValue<T extends object | null | undefined>(view: MaybeRefOrGe
 /** The IDs of the children of `parent` in a Tree that wraps a view. Unlike `tree.children`, it does not depend on the other nodes. */
 export function useChildren(tree: MaybeRefOrGetter<MaybeTree>, parent: MaybeRefOrGetter<string | null> = null): Readonly<Ref<readonly string[]>> {
   const given = () => [toRaw(toValue(tree)), toValue(parent) ?? null] as const;
-  return useSource(() => childrenKey(...given()), () => childrenSource(...given()));
+  return useSource(() => treeNodeKey(...given()), () => childrenSource(...given()));
+}
+
+/** An immutable snapshot of the value of one node in a Tree that wraps a view. It is undefined if the node is unknown or its value is hidden. */
+export function useNodeValue<T>(tree: MaybeRefOrGetter<MaybeTree<T>>, id: MaybeRefOrGetter<string>): Readonly<Ref<AssignableSnapshot<T> | undefined>> {
+  const given = () => [toRaw(toValue(tree)), toValue(id)] as const;
+  return useSource(() => treeNodeKey(...given()), () => nodeValueSource<T>(...given()));
 }
 
 /** The other clients that are present. The members of `own` are this client's presence while the component is mounted. */

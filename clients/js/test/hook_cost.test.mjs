@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { createElement as h, memo } from "react";
 import { act, create } from "react-test-renderer";
 import { ref, watchSyncEffect } from "vue";
-import { childrenSource } from "../dist/bindings/children.js";
+import { childrenSource, nodeValueSource } from "../dist/bindings/children.js";
 import { replace, Tree } from "../dist/index.js";
-import { useChildren, useItems, useValue } from "../dist/react.js";
+import { useChildren, useItems, useNodeValue, useValue } from "../dist/react.js";
 import { nodeOf } from "../dist/view/node.js";
 import * as vue from "../dist/vue.js";
 import { pair } from "./pair.mjs";
@@ -73,7 +73,7 @@ pair("selectors that clone, catch or memoise show each change at once", board(),
 pair("an outline renders only the nodes whose name or children change", {}, async ({ mine, theirs, shared }) => {
   const [tree, other, rendered] = [new Tree(mine, "nodes"), new Tree(theirs, "nodes"), new Set()];
   const useRows = (parent) => (rendered.add(parent), useChildren(new Tree(mine, "nodes"), parent).map((id) => h(Row, { id, key: id })));
-  const Row = memo(({ id }) => [useValue(tree.at(id)).name, useRows(id)]);
+  const Row = memo(({ id }) => [useNodeValue(tree, id).name, useRows(id)]);
   const text = mount(h(() => useRows(null)));
   for (const [write, shown, expected] of [
     [() => ["c", "b", "a"].forEach((name) => tree.insert(null, 0, { name }, name)), "a b c", [null, "a", "b", "c"]],
@@ -111,4 +111,24 @@ pair("Vue's useChildren follows its parent alone", { nodes: {} }, async ({ mine 
   parent.value = "b";
   await null;
   assert.deepEqual(shown, [[], ["c"], ["d"]]);
+});
+
+pair("a node's value is followed from before its insertion, and apart from the other nodes", {}, async ({ mine }) => {
+  const tree = new Tree(mine, "nodes");
+  const shown = results(() => useNodeValue(tree, "a"));
+  for (const write of [
+    () => tree.insert(null, 0, "old", "a"),
+    () => tree.set("a", "new"),
+    () => tree.delete("a"),
+    () => tree.insert(null, 0, null, "a"),
+    () => replace(mine, "nodes", { a: { position: "V", value: { n: 1 } } }),
+    () => ++tree.at("a").n,
+  ]) act(() => void write());
+  assert.deepEqual(shown, [undefined, "old", "new", undefined, null, { n: 1 }, { n: 2 }]);
+  let notified = 0;
+  const end = nodeValueSource(tree, "a").subscribe(() => ++notified);
+  tree.set(tree.push("a", "child"), "renamed");
+  end();
+  tree.delete("a");
+  assert.equal(notified, 0);
 });

@@ -1,7 +1,7 @@
 <!-- Uses every function of @syncline/client/svelte. Steps.vue is the same page. -->
 <script>
   import { Tree } from "@syncline/client";
-  import { useChildren, useConnectionState, useFileUrl, useList, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/svelte";
+  import { useChildren, useConnectionState, useFileUrl, useList, useNodeValue, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/svelte";
   import { syncer } from "./syncer.js";
 
   let url = $state(null);
@@ -13,6 +13,7 @@
   const board = $derived(opened.value);
   const peers = usePresence(() => opened.object, () => ({ name }));
   const snapshot = useValue(() => board);
+  const label = useNodeValue(() => board && new Tree(board, "nodes"), () => name);
   const children = useChildren(() => board && new Tree(board, "nodes"), () => name);
   const history = useUndo(() => opened.object);
   const pending = usePending(() => opened.object);
@@ -24,7 +25,7 @@
 
 <input aria-label="URL" onchange={(event) => (url = event.target.value || null)} />
 <input aria-label="Only" onchange={(event) => (only = event.target.value.split(" "))} />
-<h2>{children.current.join()}</h2>
+<h2>{label.current}:{children.current.join()}</h2>
 <h1>{Object.keys(board ?? {}).sort().join()}</h1>
 <input aria-label="Glob" onchange={(event) => (glob = event.target.value)} />
 <nav>{list.current.loading ? "loading" : list.current.entries.map((entry) => entry.value.title).join()}</nav>

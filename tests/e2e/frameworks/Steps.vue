@@ -1,7 +1,7 @@
 <!-- Uses every composable of @syncline/client/vue. Steps.svelte is the same page. -->
 <script setup>
 import { Tree } from "@syncline/client";
-import { useChildren, useConnectionState, useFileUrl, useList, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/vue";
+import { useChildren, useConnectionState, useFileUrl, useList, useNodeValue, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/vue";
 import { ref } from "vue";
 import { syncer } from "./syncer.js";
 
@@ -13,6 +13,7 @@ const { object, value: board } = useObject(syncer, url, () => ({ only: only.valu
 window.currentObject = () => object.value;
 const peers = usePresence(object, () => ({ name: name.value }));
 const snapshot = useValue(board);
+const label = useNodeValue(() => board.value && new Tree(board.value, "nodes"), name);
 const children = useChildren(() => board.value && new Tree(board.value, "nodes"), name);
 const history = useUndo(object);
 const pending = usePending(object);
@@ -25,7 +26,7 @@ const plan = useFileUrl(object, () => board.value?.plan, () => ({ name: name.val
 <template>
   <input aria-label="URL" @change="url = $event.target.value || null" />
   <input aria-label="Only" @change="only = $event.target.value.split(' ')" />
-  <h2>{{ children.join() }}</h2>
+  <h2>{{ label }}:{{ children.join() }}</h2>
   <h1>{{ Object.keys(board ?? {}).sort().join() }}</h1>
   <input aria-label="Glob" v-model.lazy="glob" />
   <nav>{{ list.loading ? "loading" : list.entries.map((entry) => entry.value.title).join() }}</nav>

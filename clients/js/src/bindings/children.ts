@@ -1,4 +1,4 @@
-// The children of one node of a Tree, for `useChildren`. All hooks of a tree share one watcher, which
+// The children and the value of one node of a Tree. All `useChildren` hooks of a tree share one watcher, which
 // notifies only those whose children have changed.
 import type { Hierarchy } from "../collections/hierarchy.js";
 import { PositionedMap } from "../collections/positioned_map.js";
@@ -7,9 +7,9 @@ import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import { shallowEqual } from "./selected.js";
 import { constant } from "./sources.js";
-import type { Source } from "./sources.js";
+import type { AssignableSnapshot, Source } from "./sources.js";
 
-export type MaybeTree = Tree | null | undefined;
+export type MaybeTree<T = unknown> = Tree<T> | null | undefined;
 
 const NONE: readonly string[] = Object.freeze([]);
 
@@ -18,8 +18,8 @@ const watches = new WeakMap<ViewNode, Map<string | undefined, TreeWatch>>();
 let watchCount = 0;
 
 /** Is equal for two Tree objects that wrap the same member. */
-export function childrenKey(tree: MaybeTree, parent: string | null): string {
-  return JSON.stringify([tree && watchOf(tree).number, parent]);
+export function treeNodeKey(tree: MaybeTree, id: string | null): string {
+  return JSON.stringify([tree && watchOf(tree).number, id]);
 }
 
 export function childrenSource(tree: MaybeTree, parent: string | null): Source<readonly string[]> {
@@ -38,9 +38,43 @@ export function childrenSource(tree: MaybeTree, parent: string | null): Source<r
   };
 }
 
+/** Follows the node's entry and not its value, which may be a scalar, or hidden by a rule. */
+export function nodeValueSource<T>(tree: MaybeTree<T>, id: string): Source<AssignableSnapshot<T> | undefined> {
+  if (!tree) return constant(undefined);
+  const { node, key } = watchOf(tree);
+  const memberOf = (holder: ViewNode | undefined, name: string): unknown => holder && Reflect.get(holder.target, name);
+  const findEntry = (): ViewNode | undefined => nodeOf(memberOf(key === undefined ? node : nodeOf(memberOf(node, key)), id));
+  return {
+    subscribe(changed) {
+      let watched: ViewNode | null = node;
+      const follow = (): void => {
+        const entry = findEntry();
+        // While there is no entry, any change of the tree may bring it.
+        const next = entry?.attached ? entry : node;
+        if (next !== watched) watched!.watchers?.delete(watcher);
+        ((watched = next).watchers ??= new Set()).add(watcher);
+      };
+      const watcher = (): void => {
+        if (!watched) return;
+        follow();
+        changed();
+      };
+      follow();
+      return () => {
+        watched?.watchers!.delete(watcher);
+        watched = null;
+      };
+    },
+    read() {
+      const value = memberOf(findEntry(), "value");
+      return (nodeOf(value)?.snapshot() ?? value) as AssignableSnapshot<T> | undefined;
+    },
+  };
+}
+
 function watchOf({ map }: Tree): TreeWatch {
   const node = nodeOf(map?.stored?.given);
-  if (!node || map.isList) throw new TypeError("useChildren() expects a Tree that wraps a view, not a snapshot or a copy");
+  if (!node || map.isList) throw new TypeError("useChildren() or useNodeValue() expects a Tree that wraps a view, not a snapshot or a copy");
   const { key } = map.stored;
   const byKey = watches.get(node) ?? watches.set(node, new Map()).get(node)!;
   return byKey.get(key) ?? byKey.set(key, new TreeWatch(node, key)).get(key)!;
@@ -55,8 +89,8 @@ class TreeWatch {
   private hierarchy: Hierarchy | null = null;
 
   constructor(
-    private readonly node: ViewNode,
-    key: string | undefined,
+    readonly node: ViewNode,
+    readonly key: string | undefined,
   ) {
     this.map = new PositionedMap(node.object, key, false);
   }
