@@ -76,6 +76,12 @@ pair("writeBack keeps this user's later writes too", { steps: STEPS }, ({ mine }
   assert.equal(names(mine.steps), "b! c x y");
 });
 
+pair("an assignment from a snapshot removes this user's later additions, as in plain JavaScript", { steps: STEPS }, ({ mine }) => {
+  const steps = snapshotOf(mine.steps);
+  for (const id of "xy") mine.steps = steps.concat(step(id));
+  assert.equal(names(mine.steps), "a b c y");
+});
+
 const BOARD = { steps: STEPS, done: [], title: "Plan", cards: { a: 1 }, notes: { $type: "text", text: "one two three" } };
 later("writeBack merges members and texts, and moves a record", BOARD, (board) => Object.assign(board, { cards: { a: 1, z: 1 }, notes: "first two three" }), (old, mine) => {
   writeBack(old, produce(old, (board) => {
@@ -105,6 +111,7 @@ for (const [name, theirs, ours] of [
 
 later("writeBack rejects a view, another shape, and the snapshot of a replaced record", BOARD, ({ steps }) => (steps[0] = step("z")), (old, mine) => {
   assert.throws(() => writeBack(mine.steps, []), /expects a snapshot/);
+  assert.throws(() => writeBack(old.steps.filter(not("a")), []), /what a selector or filter\(\) builds. Select the whole list/);
   assert.throws(() => writeBack(old.steps, {}), /expects an array/);
   assert.throws(() => writeBack(old.steps[0].tags, ["x"]), { code: 409 });
 });

@@ -24,11 +24,14 @@ import type { TextEdit } from "./words.js";
 /**
  * Writes what differs between `snapshot` and `changed`, as one transaction, and keeps all changes made since the
  * snapshot: `writeBack(steps, [...steps, step])`. `snapshot` comes from `useValue`, or is an object or array in one.
+ * An array or object that a selector builds is no snapshot.
  * Throws 409 `base_conflict`, and writes nothing, if that would overwrite or remove a later change.
  */
 export function writeBack<T extends object>(snapshot: T, changed: T | Snapshot<T>): void {
   const source = readings.sourceOf(snapshot);
-  if (!source) throw new TypeError("writeBack() expects a snapshot: pass the result of useValue(), or an object or array in it");
+  if (!source) {
+    throw new TypeError("writeBack() expects a snapshot, or an object or array in one, as its base: not a view, a copy, or what a selector or filter() builds. Select the whole list or record with useValue()");
+  }
   if (!isContainer(changed) || Array.isArray(changed) !== Array.isArray(snapshot)) {
     throw new TypeError(`writeBack() expects ${Array.isArray(snapshot) ? "an array" : "an object"} as the changed copy of this snapshot`);
   }
