@@ -1,4 +1,4 @@
-// Runs the benchmark in a page. The costs come from Chromium's trace, since a page cannot read its CPU time.
+// Runs the benchmark in a page. The costs come from Chromium's metrics and trace, since a page cannot read its CPU time.
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -19,16 +19,17 @@ const PAGE = `<!doctype html><script>
     nextTurn: () => new Promise((resolve) => port2.postMessage(waiting.push(resolve))),
     print: printLine,
     collectGarbage,
-    start: () => startTrace().then(host.nextTurn).then(() => console.timeStamp("start")),
-    stop: () => host.nextTurn().then(stopTrace),
+    start: () => startCost().then(host.nextTurn).then(() => console.timeStamp("start")),
+    stop: () => host.nextTurn().then(stopCost),
+    traceNext,
   };
 </script>`;
 
-function costIn(events: TraceEvent[]): Cost {
+function longestTaskIn(events: TraceEvent[]): number {
   const page = events.find(({ name }) => name === "TimeStamp");
   if (!page) throw new Error("the trace lacks the start of the work");
   const tasks = events.filter(({ name, tid }) => name === "RunTask" && tid === page.tid).map(({ tdur = 0 }) => tdur / 1000);
-  return { time: tasks.reduce((sum, time) => sum + time), longestTask: tasks.reduce((a, b) => Math.max(a, b)) };
+  return tasks.reduce((a, b) => Math.max(a, b));
 }
 
 export async function runInChromium(code: string, options: Options, print: Host["print"]): Promise<void> {
@@ -42,8 +43,21 @@ export async function runInChromium(code: string, options: Options, print: Host[
     const page = await browser.newPage();
     await page.exposeFunction("printLine", print);
     await page.exposeFunction("collectGarbage", () => page.requestGC());
-    await page.exposeFunction("startTrace", () => browser.startTracing(page, { categories: ["devtools.timeline", "disabled-by-default-devtools.timeline"] }));
-    await page.exposeFunction("stopTrace", async () => costIn(JSON.parse((await browser.stopTracing()).toString()).traceEvents));
+    const session = await page.context().newCDPSession(page);
+    await session.send("Performance.enable");
+    const threadTime = async (): Promise<number> => 1000 * (await session.send("Performance.getMetrics")).metrics.find(({ name }) => name === "ThreadTime")!.value;
+    let [start, traces] = [0, false];
+    await page.exposeFunction("traceNext", () => (traces = true));
+    await page.exposeFunction("startCost", async () => {
+      if (traces) await browser.startTracing(page, { categories: ["-*", "devtools.timeline", "disabled-by-default-devtools.timeline"] });
+      start = await threadTime();
+    });
+    await page.exposeFunction("stopCost", async (): Promise<Cost> => {
+      const time = (await threadTime()) - start;
+      if (!traces) return { time };
+      traces = false;
+      return { time, longestTask: longestTaskIn(JSON.parse((await browser.stopTracing()).toString()).traceEvents) };
+    });
     await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
     await page.evaluate(`import("/main.js").then(({ main }) => main(${JSON.stringify(options)}))`);
   } finally {

@@ -23,6 +23,8 @@ export interface Host {
   collectGarbage(): Promise<void>;
   start(): Promise<void>;
   stop(): Promise<Cost>;
+  /** In a browser: makes the next measurement find the longest task, which slows it. */
+  traceNext?(): Promise<void>;
 }
 
 export const { host } = globalThis as unknown as { host: Host };

@@ -68,6 +68,9 @@ function offline(count: number, { awaitsEach }: { awaitsEach: boolean }): Row {
     const cost = await bob.measure(ann, () => inTurns(count, () => (ann.edits.field(), awaitsEach && ann.settle())));
     await ann.comeBack();
     await bob.meet(ann);
+    // y-indexeddb may rewrite its state a second later. That counts for neither side.
+    await new Promise((resolve) => setTimeout(resolve, 1100));
+    await ann.settle();
     return cost;
   };
 }

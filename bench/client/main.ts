@@ -5,6 +5,10 @@ import type { Options } from "./host.js";
 import { jobsFor } from "./jobs.js";
 import { runTable } from "./table.js";
 
+/** V8 needs several rounds to optimise a short job. */
+const WARM_UP_MS = 2000;
+const WARM_UPS_MAX = 6;
+
 const median = (values: number[]): number => values.sort((a, b) => a - b)[values.length >> 1];
 const ms = (time: number): string => `${Math.round(time).toLocaleString("en")} ms`;
 
@@ -17,10 +21,12 @@ async function runJobs(pattern: RegExp, options: Options): Promise<void> {
   for (const [, { title, against, target, sides }] of jobs) {
     const prepared = await sides();
     await host.collectGarbage();
+    for (let round = 0, end = Date.now() + WARM_UP_MS; round < WARM_UPS_MAX && Date.now() < end; ++round) await alternate(0, prepared);
     const [ours, other] = await alternate(options.rounds, prepared);
+    await host.traceNext?.();
+    const longest = options.isBrowser ? [ms((await prepared[0]()).longestTask!)] : [];
     await closeAll();
     const cost = median(ours.map(({ time }, round) => time / other[round].time));
-    const longest = options.isBrowser ? [ms(median(ours.map(({ longestTask }) => longestTask!)))] : [];
     const verdict = target === undefined ? "" : cost <= target ? `${target}×` : `**${target}× MISS**`;
     await printRow([title, ms(median(ours.map(({ time }) => time))), against, `${cost.toFixed(cost < 1 ? 2 : 1)}×`, verdict, ...longest]);
   }
