@@ -10,7 +10,7 @@ set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_
 
 # Its own tests need no hub.
 foreach(name address assign codec connection file_storage foresight literals live_items observe online ordered_list parts presence
-             react reaction rebase refusals syncer undo view view_cost hook_cost)
+             react reaction rebase refusals syncer undo view view_cost hook_cost write_back)
   add_test(NAME client_js.${name} COMMAND ${SYNCLINE_NODE} ${PROJECT_SOURCE_DIR}/clients/js/test/${name}.test.mjs
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
   set_tests_properties(client_js.${name} PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_REQUIRED client_js)
