@@ -41,6 +41,53 @@ bool is_in_deleted_type(const crdt::UnitView& unit, const crdt::Doc& doc) {
          (unit.parent.holder && crdt::live_type_at(doc, *unit.parent.holder) == nullptr);
 }
 
+crdt::IdSet units_of_kind(const crdt::Update& update, crdt::StructKind kind) {
+  crdt::IdSet units;
+  for (const auto& [client, structs] : update.structs)
+    for (const crdt::Struct& one : structs)
+      if (one.kind == kind) units.add(client, one.id.clock, one.length);
+  return units;
+}
+
+/// The IDs that the hub has recorded of rejected insertions.
+struct RecordedIds {
+  crdt::IdSet elements;
+  crdt::IdSet contents;
+};
+
+/// The hub logs such IDs without content, and then their deletion, both in their author's name.
+RecordedIds recorded_in(const std::vector<bus::Part>& log) {
+  RecordedIds all;
+  for (std::size_t i = 1; i < log.size(); ++i) {
+    if (log[i].by != log[i - 1].by) continue;
+    const Result<crdt::Update> deletion = crdt::decode_update_v1(*log[i].update);
+    if (!deletion.ok() || !deletion->structs.empty()) continue;
+    const Result<crdt::Update> insertion = crdt::decode_update_v1(*log[i - 1].update);
+    if (!insertion.ok()) continue;
+    const crdt::IdSet elements = units_of_kind(*insertion, crdt::StructKind::kDeleted);
+    const crdt::IdSet contents = units_of_kind(*insertion, crdt::StructKind::kGC);
+    if (elements != units_of(*insertion) || minus(deletion->deletes, contents) != elements)
+      continue;
+    all.elements.add(elements);
+    all.contents.add(contents);
+  }
+  return all;
+}
+
+/// Returns the `units` that have a matching container, at any depth.
+crdt::IdSet units_inside(const crdt::IdSet& units, const crdt::Doc& doc,
+                         FunctionRef<bool(crdt::ID)> matches) {
+  crdt::IdSet inside;
+  crdt::all_parts(doc, units, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+    if (unit == nullptr || unit->is_gc()) return true;
+    std::optional<crdt::ID> at = unit->parent.holder;
+    while (at && !matches(*at)) at = crdt::unit_at(doc, *at)->parent.holder;
+    if (at) inside.add(part.client, part.clock, part.length);
+    return true;
+  });
+  return inside;
+}
+
 /// Returns `local` as it would be if `queue` had not `inserted` and `deleted` these units.
 std::unique_ptr<crdt::Doc> without_writes(const crdt::Doc& local, const Kept& confirmed,
                                           const Queue& queue, const crdt::IdSet& inserted,
@@ -81,8 +128,22 @@ Error moved_meanwhile(const std::string& what, const std::string& url) {
       what + " undone because another client has moved, changed or removed the record in " + url};
 }
 
+crdt::IdSet initial_content(const Queue& queue, const crdt::Doc& local,
+                            FunctionRef<bool(crdt::ID)> has_seen) {
+  crdt::IdSet content;
+  for (const Outbox::Entry& entry : queue) {
+    const crdt::Update update = decoded(*entry.update);
+    if (!inserts_type(update)) continue;
+    const crdt::IdSet units = units_of(update);
+    content.add(units_inside(units, local,
+                             [&](crdt::ID id) { return units.contains(id) && has_seen(id); }));
+  }
+  return content;
+}
+
 Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
-                         FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted) {
+                         FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted,
+                         const crdt::IdSet& initial) {
   std::map<crdt::ID, bool> verdicts;
   const auto is_overtaken = [&](crdt::ID holder) {
     const auto [verdict, is_new] = verdicts.try_emplace(holder, false);
@@ -111,6 +172,7 @@ Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const 
     add_overtaken(units_of(update), inserted);
     add_overtaken(update.deletes, deleted);
   }
+  inserted = minus(std::move(inserted), initial);
   if (inserted.empty() && deleted.empty()) return {};
   const auto before = without_writes(local, confirmed(), queue, inserted, deleted);
   return {object::restorable_difference(*before, local, is_overtaken), std::move(inserted)};
@@ -132,9 +194,11 @@ Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
   }
   if (records.empty() && removed_twice.empty()) return {};
   const Queue queue = edits.outbox().edits();
+  for (const Outbox::Entry& entry : queue) records = minus(std::move(records), entry.refused_units);
+  const auto is_gone = [&](crdt::ID record) { return records.contains(record); };
   Overtaken overtaken = find_overtaken(
-      local, [&] { return edits.confirmed(); }, queue,
-      [&](crdt::ID record) { return records.contains(record); }, accepted);
+      local, [&] { return edits.confirmed(); }, queue, is_gone, accepted,
+      initial_content(queue, local, is_gone));
   if (removed_twice.empty() || !overlap(removed_elements(queue, local), removed_twice))
     return overtaken;
   const Kept confirmed = edits.confirmed();
@@ -147,6 +211,58 @@ Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
   std::ranges::move(find_overtaken_removals(local, confirmed, queue, *hub),
                     std::back_inserter(overtaken.changes));
   return overtaken;
+}
+
+SharedRejection mark_logged_rejections(Queue& queue, const bus::Subscribed& answer,
+                                       const std::string& url) {
+  if (!answer.complete || queue.size() < 2) return nullptr;
+  const RecordedIds recorded = recorded_in(answer.missing);
+  if (recorded.elements.empty()) return nullptr;
+  std::vector<Outbox::Entry*> rejected;
+  bool is_any_used = false;
+  crdt::IdSet doubtful;
+  // The recorded units that later edits write in, write beside or delete.
+  crdt::IdSet used;
+  const auto use = [&used](const std::optional<crdt::ID>& id, const crdt::IdSet& among) {
+    if (is_among(id, among)) used.add(id->client, id->clock, 1);
+  };
+  for (auto entry = queue.rbegin(); entry != queue.rend(); ++entry) {
+    const crdt::Update update = decoded(*entry->update);
+    const crdt::IdSet units = units_of(update);
+    // The queue's own removal looks the same in the log, and so does a creation that has lost.
+    doubtful.add(update.deletes);
+    doubtful.add(entry->tentative.units);
+    if (!entry->refused && overlap(units, recorded.elements)) {
+      rejected.push_back(&*entry);
+      is_any_used = is_any_used || overlap(units, used);
+      // Rejected insertions must leave the queue in order. The description of an earlier one
+      // replays the queue, and would lose the elements behind one that has left.
+      if (entry->relayed || entry->needs_new_ids ||
+          overlap(common(units, recorded.elements), doubtful)) {
+        rejected.clear();
+        is_any_used = false;
+      }
+    }
+    if (overlap(update.deletes, recorded.contents))
+      used.add(common(update.deletes, recorded.contents));
+    for (const auto& [client, structs] : update.structs)
+      for (const crdt::Struct& one : structs) {
+        use(one.holder, recorded.elements);
+        for (const auto& id : {one.holder, one.origin, one.right_origin})
+          use(id, recorded.contents);
+      }
+  }
+  if (!is_any_used) return nullptr;
+  SharedRejection why = std::make_shared<const Rejection>(
+      Rejection{.error = Error(
+                    Code::kDenied, "refused_before",
+                    "the hub has rejected an edit of " + url + ", and its reason did not arrive")});
+  for (Outbox::Entry* const entry : rejected) {
+    entry->refused = true;
+    entry->refused_units = units_of(decoded(*entry->update));
+    entry->rejection = why;
+  }
+  return why;
 }
 
 }  // namespace syncline::sync

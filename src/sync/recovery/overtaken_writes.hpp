@@ -28,15 +28,28 @@ struct Overtaken {
   crdt::IdSet units;
 };
 
+/// Returns what the edits of `queue` have put inside their own new records, of which the hub
+/// `has_seen` the insertion. No removal can have overtaken that.
+crdt::IdSet initial_content(const Queue& queue, const crdt::Doc& local,
+                            FunctionRef<bool(crdt::ID)> has_seen);
+
 /// Returns the writes of `queue` inside the live records of `local` that are `gone`. `local` is the
 /// `confirmed` state with `queue`. Rejected entries do not count, nor do those that a hub with the
-/// clocks `accepted` has.
+/// clocks `accepted` has, nor the `initial` content.
 Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
-                         FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted);
+                         FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted,
+                         const crdt::IdSet& initial = {});
 
-/// Returns the queued writes and removals that `parts`, which `local` lacks, overtake.
+/// Returns the queued writes and removals that `parts`, which `local` lacks, overtake. The
+/// hub's deletion of a record that it has rejected overtakes nothing.
 Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
                        const PendingEdits& edits, Removals which,
                        const crdt::StateVector& accepted);
+
+/// Marks the insertions of records that the log in `answer` shows as rejected, if later edits write
+/// in them. Those would count as overtaken. The hub repeats any other lost rejection when it gets
+/// the edit again. Returns the reason, or null if nothing was marked.
+SharedRejection mark_logged_rejections(Queue& queue, const bus::Subscribed& answer,
+                                       const std::string& url);
 
 }  // namespace syncline::sync

@@ -230,7 +230,13 @@ class Rebaser {
       const auto unit = id ? crdt::unit_at(doc_, *id) : std::nullopt;
       return unit && !unit->is_gc();
     };
-    return find_overtaken(before_, [this] { return options_.confirmed; }, queue, is_gone, {});
+    const auto has_seen = [this](crdt::ID old) {
+      const std::optional<crdt::ID> holder = crdt::unit_at(before_, old)->parent.holder;
+      return old.clock < accepted_.get(old.client) && (!holder || is_live_type(*holder));
+    };
+    return find_overtaken(
+        before_, [this] { return options_.confirmed; }, queue, is_gone, {},
+        initial_content(queue, before_, has_seen));
   }
 
   std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }

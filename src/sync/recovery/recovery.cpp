@@ -110,8 +110,15 @@ Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
                      (has_undone_edit(edits.outbox().entries(), hub) ||
                       std::ranges::any_of(answer.missing, meets_tombstone));
   if (compacted_ || (is_whole && !copy.is_empty)) return Step::kRebase;
-  return replaced || has_rival_ || has_undone_edit_ || view_changed_ ? Step::kAskWhole
-                                                                     : Step::kMerge;
+  if (replaced || has_rival_ || has_undone_edit_ || view_changed_) return Step::kAskWhole;
+  // A conflict hook must see this catch-up, and decides about the writes in removed records.
+  if (copy.has_hook || answer.missing.size() < 2) return Step::kMerge;
+  Queue queue = edits.outbox().edits();
+  const SharedRejection lost = mark_logged_rejections(queue, answer, copy.url);
+  if (!lost) return Step::kMerge;
+  refused_ = lost->error;
+  rebuild_cause_ = "refused";
+  return Step::kAskWhole;
 }
 
 const crdt::StateVector* Recovery::clocks_to_weigh(const crdt::StateVector& hub) const {
@@ -185,7 +192,10 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
   options.outdated = rejection_of(why_outdated(copy.url, view_changed_));
   options.rejection = rejection_of(out.why, std::exchange(refusing_rule_, {}));
   options.reported = options.has_same_ids ? reported_ : std::exchange(reported_, {});
-  out.rebased = rebase(copy.doc, std::move(hub), queue, options);
+  // A subscription ends the old channel, and with it the rejections that were still to come.
+  Queue marked = queue;
+  mark_logged_rejections(marked, answer, copy.url);
+  out.rebased = rebase(copy.doc, std::move(hub), std::move(marked), options);
   if (!refused_ &&
       std::ranges::count(out.rebased.rejected, options.outdated, &RejectedEdits::why) > 0) {
     out.why = options.outdated->error;

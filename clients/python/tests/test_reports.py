@@ -1,0 +1,142 @@
+"""The reports of denied records, and of the edits that build on them."""
+
+import contextlib
+import random
+import shutil
+
+import pytest
+from support import absent_hub
+
+import syncline
+
+ACCESS = {
+    "version": 2,
+    "rules": [
+        {"effect": "allow", "actions": ["read", "subscribe", "write"], "who": "*"},
+        {
+            "effect": "deny",
+            "actions": ["add", "change"],
+            "who": "*",
+            "path": "/rows/*/n",
+            "when": {"new": {"less_than": 0}, "not": {"at:/open": True}},
+        },
+    ],
+}
+EDITS = {
+    "overwrite": lambda row: row.update(n=2),
+    "add": lambda row: row.update(note="x"),
+    "remove": lambda row: row.pop("tags"),
+    "nested": lambda row: row["tags"].append({"name": "b"}),
+}
+each_edit = pytest.mark.parametrize("edit", EDITS.values(), ids=EDITS)
+
+
+def record(key, n, edit=lambda _: None):
+    row = {"id": key, "n": n, "tags": [{"name": "a"}]}
+    edit(row)
+    return row
+
+
+@pytest.fixture
+def hers(ann, url):
+    return ann.create(url, {"rows": [record(0, 0)]}, access=ACCESS)
+
+
+@pytest.fixture
+def session(connect, hers, tmp_path):
+    """Returns a context manager for Bob's syncer and object, with a data file in `folder`."""
+
+    @contextlib.contextmanager
+    def run(folder="bob", **options):
+        (tmp_path / folder).mkdir(exist_ok=True)
+        with connect("bob", data=tmp_path / folder / "data", poll=True, **options) as bob:
+            bob.on_refused(lambda *_: None)
+            yield bob, bob.subscribe(hers.url)
+
+    return run
+
+
+@pytest.fixture
+def lose_answer(session, tmp_path):
+    """Returns a function: Bob queues a row and an edit of it. A copy of his file sends the row."""
+
+    def run(row, edit):
+        with session():
+            pass
+        with absent_hub() as nowhere:
+            with session(hub=nowhere) as (_, his):
+                his["rows"].append(row)
+            shutil.copytree(tmp_path / "bob", tmp_path / "copy")
+            with session(hub=nowhere) as (_, his):
+                edit(his["rows"][-1])
+        with session("copy") as (bob, _):
+            bob.flush()
+
+    return run
+
+
+def resume_all(bob, his):
+    """Lifts the rule and resumes each report. Returns their reasons, and the new rows by ID."""
+    bob.flush()
+    his["open"] = True
+    bob.flush()
+    reports = bob.parked()
+    for report in reports:
+        bob.resume(report)
+    bob.flush()
+    assert not bob.parked()
+    rows = sorted(his["rows"].to_py(), key=lambda row: row["id"])
+    return [report.why.reason for report in reports], rows[1:]
+
+
+@each_edit
+def test_an_edit_of_a_denied_row_joins_its_report(session, edit):
+    with session() as (bob, his):
+        his["rows"].append(record(1, -1))
+        edit(his["rows"][-1])
+        assert resume_all(bob, his) == (["denied"], [record(1, -1, edit)])
+
+
+@each_edit
+def test_it_also_joins_if_the_denial_was_lost(session, lose_answer, edit):
+    lose_answer(record(1, -1), edit)
+    with session() as (bob, his):
+        assert resume_all(bob, his) == (["refused_before"], [record(1, -1, edit)])
+
+
+@each_edit
+def test_a_removal_still_overtakes_an_edit_of_an_accepted_row(
+    session, lose_answer, ann, hers, edit
+):
+    lose_answer(record(1, 1), edit)
+    ann.catch_up(hers.url)
+    del hers["rows"][1]
+    ann.flush()
+    with session() as (bob, his):
+        assert resume_all(bob, his) == (["moved_meanwhile"], [record(1, 1, edit)])
+
+
+def test_a_rebuild_does_not_report_the_members_of_a_row_whose_denial_was_lost(session, lose_answer):
+    lose_answer(record(1, -1), lambda _: None)
+    with session() as (bob, his):
+        # An undone removal makes the catch-up a rebuild.
+        history = syncline.UndoHistory(his)
+        del his["rows"][0]
+        history.undo()
+        assert resume_all(bob, his) == (["refused_before"], [record(1, -1)])
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_resuming_all_reports_of_an_import_gives_each_row_once(session, seed):
+    draw = random.Random(seed)
+    with session() as (bob, his):
+        rows = his["rows"]
+        for key in range(1, 25):
+            rows.append(record(key, draw.choice([key, -key])))
+            if draw.random() < 0.4:
+                row = rows[-draw.randint(1, min(key, 3))]
+                EDITS[draw.choice(["overwrite", "add", "nested"])](row)
+        expected = rows.to_py()[1:]
+        reasons, resumed = resume_all(bob, his)
+    assert set(reasons) <= {"denied", "refused_before"}
+    assert resumed == expected
