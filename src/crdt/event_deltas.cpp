@@ -19,9 +19,13 @@ std::optional<std::vector<Engine::Region>> Engine::changed_regions(
   if (target.has_formats && (!target.is_text() || format_index(target) == nullptr))
     return std::nullopt;
   std::unordered_set<Ref> changed;
+  // Looking up one struct costs about as much as walking past this many.
+  constexpr std::size_t kLookupSteps = 8;
+  const std::size_t seen_max =
+      std::max<std::size_t>(tuning::kRegionsFrom, target.items / kLookupSteps);
   std::size_t seen = 0;
   const auto collect = [&](ClientIndex of, Clock clock, Clock end) {
-    while (clock < end && seen <= tuning::kRegionsFrom) {
+    while (clock < end && seen <= seen_max) {
       const Ref ref = store.find(of, clock);
       const Item& item = store[ref];
       if (item.parent == target.index && item.key() == kNone) changed.insert(ref);
@@ -33,7 +37,7 @@ std::optional<std::vector<Engine::Region>> Engine::changed_regions(
   for (const auto& it : transaction.deleted_ranges()) collect(it.client, it.clock, it.end());
   // A format acts beyond its region, and so may one that a callback has added since.
   const auto is_format = [&](Ref ref) { return store[ref].kind == StructKind::kFormat; };
-  if (seen > tuning::kRegionsFrom || std::ranges::any_of(changed, is_format) ||
+  if (seen > seen_max || std::ranges::any_of(changed, is_format) ||
       (target.has_formats && has_changed_since(transaction)))
     return std::nullopt;
 
