@@ -101,18 +101,27 @@ bool holds_text(const crdt::Element& element, int depth = 0) {
 /// Returns the indexes of the shared types that are in both lists under one ID, ascending.
 std::vector<std::pair<std::size_t, std::size_t>> common_types(
     const std::vector<crdt::Element>& from, const std::vector<crdt::Element>& to) {
-  std::map<crdt::ID, std::size_t> indexes;
-  for (std::size_t i = 0; i < from.size(); ++i)
-    if (const SharedType* type = type_in(from[i])) indexes.emplace(type->id(), i);
+  const auto have_one_kind = [](const SharedType& a, const SharedType& b) {
+    return a.kind() == b.kind() && a.node_name() == b.node_name();
+  };
   std::vector<std::pair<std::size_t, std::size_t>> common;
-  for (std::size_t i = 0; i < to.size(); ++i) {
+  // An equal beginning needs no index.
+  std::size_t first = 0;
+  for (; first < std::min(from.size(), to.size()); ++first) {
+    const SharedType* const old = type_in(from[first]);
+    const SharedType* const type = type_in(to[first]);
+    if (old == nullptr || type == nullptr || old->id() != type->id()) break;
+    if (have_one_kind(*old, *type)) common.emplace_back(first, first);
+  }
+  std::map<crdt::ID, std::size_t> indexes;
+  for (std::size_t i = first; i < from.size(); ++i)
+    if (const SharedType* type = type_in(from[i])) indexes.emplace(type->id(), i);
+  for (std::size_t i = first; i < to.size(); ++i) {
     const SharedType* const type = type_in(to[i]);
     const auto found = type != nullptr ? indexes.find(type->id()) : indexes.end();
     if (found == indexes.end() || (!common.empty() && found->second <= common.back().first))
       continue;
-    const SharedType& old = *type_in(from[found->second]);
-    if (old.kind() == type->kind() && old.node_name() == type->node_name())
-      common.emplace_back(found->second, i);
+    if (have_one_kind(*type_in(from[found->second]), *type)) common.emplace_back(found->second, i);
   }
   return common;
 }

@@ -9,6 +9,7 @@
 #include "access/same_units.hpp"
 #include "access/view_mark.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/stored_state.hpp"
 #include "crdt/undo_manager.hpp"
 #include "crdt/wire.hpp"
 #include "object/reapply.hpp"
@@ -211,6 +212,17 @@ crdt::IdSet written_by(const Queue& queue) {
   return units;
 }
 
+/// Loads the first update of `kept`, usually a whole state, into the empty `doc`, and removes it.
+/// That is several times as fast as applying it decoded. Returns false if it cannot be loaded.
+bool load_first(Kept& kept, crdt::Doc& doc) {
+  if (const SharedBytes folded = std::exchange(kept.folded, nullptr))
+    return doc.apply_update_v2(crdt::StoredState::read(*folded).value().update().value()).ok();
+  if (kept.base.empty()) return false;
+  doc.load_own_state(*kept.base.front());
+  kept.base.erase(kept.base.begin());
+  return true;
+}
+
 bool has_place(const Change& change, crdt::Doc& room) {
   if (crdt::content_of_root(room, change.root).kind == crdt::TypeKind::kUntyped) return false;
   Path path = change.path;
@@ -226,8 +238,17 @@ bool has_place(const Change& change, crdt::Doc& room) {
 std::unique_ptr<crdt::Doc> base_before(const Kept& confirmed, const Queue& queue,
                                        const crdt::IdSet& taken) {
   const crdt::IdSet queued = written_by(queue);
-  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 0, .gc = false});
-  for (crdt::Update& update : base_updates(confirmed)) {
+  const crdt::DocOptions options{.client = 0, .gc = false};
+  auto doc = std::make_unique<crdt::Doc>(options);
+  Kept rest = confirmed;
+  const bool is_loaded = load_first(rest, *doc) && !doc->has_pending();
+  if (const crdt::IdSet loaded = units_below(doc->state_vector());
+      !is_loaded || overlap(queued, loaded) || overlap(taken, loaded)) {
+    // The first update has to be filtered too.
+    doc = std::make_unique<crdt::Doc>(options);
+    rest = confirmed;
+  }
+  for (crdt::Update& update : base_updates(rest)) {
     update.deletes = minus(std::move(update.deletes), queued);
     drop_from(update, taken);
     doc->apply(std::move(update));
