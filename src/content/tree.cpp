@@ -8,6 +8,7 @@
 #include "content/assignment_records.hpp"
 #include "content/diff.hpp"
 #include "content/errors.hpp"
+#include "content/insertion_gate.hpp"
 #include "content/place_errors.hpp"
 #include "content/rich_values.hpp"
 #include "content/sequence_edit.hpp"
@@ -343,7 +344,7 @@ Result<void> Tree::set(const Path& path, const Value& value, const AssignOptions
 bool Tree::overwrite(const Path& path, const Value& value) const {
   const bool as_it_is =
       fits_anywhere(value) || (value.is_string() && encoding::is_utf8(value.string()));
-  if (gate_ || !as_it_is || path.size() > encoding::kMaxDepth) return false;
+  if (judges_places(gate_) || !as_it_is || path.size() > encoding::kMaxDepth) return false;
   SharedType* map = root_;
   Value old;
   for (const Step& step : path) {
@@ -443,6 +444,9 @@ Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOpti
     return options.grain == Grain::kFine && assign(slot, value, coarser).ok() ? Result<void>()
                                                                               : allowed;
   }
+  if (slot != nullptr && !slot->old && !options.is_same_record && options.sources.empty() &&
+      !diff.touches().empty())
+    SYNCLINE_TRY(ask_to_insert(gate_, slot->above, slot->step, value));
   if (records_ == nullptr || diff.touches().empty()) {
     diff.apply(root_->doc());
     return {};
@@ -584,6 +588,8 @@ Result<void> Tree::splice(const Found& found, std::size_t index, std::size_t cou
     SYNCLINE_TRY(ask(
         {.kind = TreeTouch::Kind::kRemove, .type = &list.type(), .index = index, .count = count}));
   if (!values.empty()) SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kAdd, .type = &list.type()}));
+  if (count == 0 && values.size() == 1 && copies.empty())
+    SYNCLINE_TRY(ask_to_insert(gate_, found.path, index, values.front()));
   const auto json_at = [&](std::size_t length) {
     Value::Array items;
     for (std::size_t i = 0; i < length && records_ != nullptr; ++i)

@@ -18,6 +18,7 @@
 #include "object/difference.hpp"
 #include "object/net_changes.hpp"
 #include "object/records.hpp"
+#include "object/schema_gate.hpp"
 #include "object/value_size.hpp"
 
 namespace syncline::object {
@@ -334,6 +335,8 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
                        FunctionRef<Result<void>(content::Tree&)> edit, const Path* at) {
   const Executor::Guard guard = enter();
   if (events_ == nullptr ? !url().empty() : is_abandoned_) ask_to_write().or_throw();
+  // In a transaction, a later write may make the object valid again.
+  const bool checks_first = guard_ && !in_transaction() && root == kDataRoot;
   const auto make = [&] {
     if (!allowed_ && events_ != nullptr) {
       ask_to_write().or_throw();
@@ -344,6 +347,7 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
     content::Tree::Gate gate;
     if (events_ != nullptr && events_->judges_places())
       gate = [this](const content::TreeTouch& touch) { return events_->may_edit(touch, since_); };
+    if (checks_first) gate = schema_gate(std::move(gate), guard_->schema(), *root_, url());
     // Records cost a copy of what was and what is: nobody makes them for nobody.
     Changes* const records = delivery_.wanted(root) ? &delivery_.open() : nullptr;
     const std::size_t before = records != nullptr ? records->size() : 0;

@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "content/insertion_gate.hpp"
 #include "content/tree.hpp"
 #include "crdt/event.hpp"
 #include "object/live_object.hpp"
+#include "object/schema_gate.hpp"
 #include "object/tuning.hpp"
 
 namespace syncline::object {
@@ -45,14 +47,43 @@ class TreeSource final : public schema::Source {
 
   Value value(const Path& path) const override { return to_json(tree_.find(path).element); }
 
- private:
   static Shape shape_of(const Value& value) {
     if (value.is_object()) return {Kind::kObject, value.members().size()};
     if (value.is_array()) return {Kind::kArray, value.items().size()};
     return {value.is_string() ? Kind::kString : Kind::kOther};
   }
 
+ private:
   content::Tree tree_;
+};
+
+/// A tree as it would be with one more element or member. It knows only that part's value.
+class InsertionSource final : public schema::Source {
+ public:
+  InsertionSource(crdt::SharedType& root, const Path& path, const Value& value)
+      : stored_(root), path_(path), value_(value) {}
+
+  std::optional<Shape> shape(const Path& path) const override {
+    if (path == path_) return TreeSource::shape_of(value_);
+    std::optional<Shape> found = stored_.shape(path);
+    if (found && std::ranges::equal(path, std::span(path_).first(path_.size() - 1))) ++found->size;
+    return found;
+  }
+
+  Value value(const Path& path) const override {
+    if (path == path_) return value_;
+    has_lacked_value_ = true;
+    return {};
+  }
+
+  /// Whether a check has asked for another value. Its result then means nothing.
+  bool has_lacked_value() const { return has_lacked_value_; }
+
+ private:
+  const TreeSource stored_;
+  const Path& path_;
+  const Value& value_;
+  mutable bool has_lacked_value_ = false;
 };
 
 void note_list(const crdt::Event& event, Touched& list) {
@@ -119,6 +150,24 @@ std::unique_ptr<crdt::Doc> SchemaGuard::restored(crdt::ClientId client) {
   for (const SharedBytes& update : since_) doc->load_own_state(*update);
   restored_ = doc.get();
   return doc;
+}
+
+content::Tree::Gate schema_gate(content::Tree::Gate places, const schema::Schema& schema,
+                                crdt::SharedType& root, const std::string& url) {
+  const auto check_insertion = [&](const Path& path, const Value& value) -> Result<void> {
+    Touched touched;
+    touched.at(path).all = true;
+    if (std::holds_alternative<std::size_t>(path.back())) {
+      Touched& list = touched.at(Path(path.begin(), path.end() - 1));
+      list.moved = true;
+      list.inserted = 1;
+    }
+    const InsertionSource source(root, path, value);
+    const std::optional<schema::Violation> violation = schema.check(touched, source);
+    if (!violation || source.has_lacked_value()) return {};
+    return violation->error(url);
+  };
+  return content::InsertionGate{std::move(places), check_insertion};
 }
 
 Result<void> check(const schema::Schema& schema, const Value& tree, const std::string& url) {

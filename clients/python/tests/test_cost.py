@@ -1,5 +1,6 @@
 """The cost of a call follows the change, not the object. These tests count work."""
 
+import contextlib
 import random
 
 import pytest
@@ -172,3 +173,98 @@ def test_no_denial_follows_from_a_rejected_edit(offline):
     outcome, _ = offline(initial, work, "foreseen")
     assert [row["sum"] for row in outcome[0]["rows"]] == [0, 1, 2, 0]
     assert outcome == offline(initial, work, "asked", on_conflict=keep)[0]
+
+
+ROW = {"required": ["id"], "additionalProperties": {"type": "string", "maxLength": 3}}
+
+
+@pytest.fixture
+def reloads(monkeypatch):
+    """Returns a function that tells how often an object with "notes" has replaced its document."""
+    texts, read = [], syncline._native.Text.string
+    monkeypatch.setattr(syncline._native.Text, "string", lambda it: texts.append(it) or read(it))
+
+    def count(board):
+        str(board.text("notes"))
+        return texts.pop().revision()[0]
+
+    return count
+
+
+def add(rows, row):
+    if isinstance(rows, list):
+        rows.insert(1, row)
+    else:
+        rows[f"r{len(rows)}"] = row
+
+
+@pytest.mark.parametrize("initial", [[], {}])
+def test_an_invalid_new_row_reloads_nothing(ann, url, reloads, initial):
+    schema = {"properties": {"rows": {"items": ROW, "additionalProperties": ROW}}}
+    board = ann.create(url, {"rows": initial, "notes": ""}, schema=schema)
+    history, before = syncline.UndoHistory(board, capture_timeout=0), reloads(board)
+    for n in range(5):
+        add(board["rows"], {"id": str(n)})
+        with pytest.raises(syncline.Error, match="/id must"):
+            add(board["rows"], {"id": None})
+    assert (len(board["rows"]), reloads(board)) == (5, before)
+    history.undo()
+    with pytest.raises(syncline.Error):
+        add(board["rows"], {})
+    assert len(board["rows"]) == 4
+    history.redo()
+    assert len(board["rows"]) == 5
+    with board.transaction():
+        add(board["rows"], {"id": None})
+        board["rows"].clear()
+    assert board["rows"] == initial
+
+
+@pytest.mark.parametrize(
+    "rules",
+    [
+        {"items": ROW, "additionalProperties": ROW},
+        {"maxItems": 4, "maxProperties": 4, "minItems": 2, "minProperties": 2},
+        {"prefixItems": [ROW, ROW, ROW], "propertyNames": {"pattern": "[0-4]"}},
+        {"uniqueItems": True, "dependentRequired": {"r2": ["r0"], "r4": ["r9"]}},
+        {"anyOf": [{"items": ROW, "additionalProperties": ROW}, {"type": "string"}]},
+    ],
+)
+@pytest.mark.parametrize(
+    "first",
+    [{"id": "a"}, {"id": {"$type": "text", "text": "a"}}, {"$type": "value", "value": {"id": "a"}}],
+)
+@pytest.mark.parametrize("is_list", [True, False])
+def test_a_row_has_the_same_verdict_as_in_a_transaction(ann, url, rules, first, is_list):
+    rows = [{"id": "b"}, {"id": "b"}, {}, {"z": 1, "id": "long", "2": 0.5, "1": []}, [1], 2**40]
+    rows += [{"id": "<&😀"}, {"id": {"$type": "text", "text": "c"}}, {"id": b"x"}, {"id": [{}]}]
+
+    def outcomes(name, around):
+        initial = [first, {"id": "z"}] if is_list else {"r0": first, "r1": {"id": "z"}}
+        board = ann.create(url + name, {"rows": initial}, schema={"properties": {"rows": rules}})
+        errors = []
+        for row in rows:
+            try:
+                with around(board):
+                    add(board["rows"], row)
+            except syncline.Error as error:
+                errors.append((row, type(error), error.reason, str(error).replace(board.url, "")))
+        assert 0 < len(errors) < len(rows)
+        return errors, board.to_py()
+
+    assert outcomes("a", contextlib.nullcontext) == outcomes("b", lambda it: it.transaction())
+
+
+@pytest.mark.parametrize("edits", [10, 60, 600])
+def test_remote_splices_of_a_long_list_are_exact_in_batches_of_any_size(pair, edits):
+    model, dice = [{"n": n} for n in range(3000)], random.Random(edits)
+    users, changes = pair({"rows": model}), []
+    users.ours.observe(changes.extend)
+    with users.theirs.transaction():
+        for n in range(edits):
+            users.theirs["rows"].insert(dice.randrange(200), {"n": -n})
+            del users.theirs["rows"][dice.randrange(200)]
+    users.sync()
+    for change in changes:
+        model[change.index : change.index + len(change.removed)] = change.inserted
+    assert model == users.theirs["rows"]
