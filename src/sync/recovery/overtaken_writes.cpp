@@ -195,6 +195,7 @@ Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
   if (records.empty() && removed_twice.empty()) return {};
   const Queue queue = edits.outbox().edits();
   for (const Outbox::Entry& entry : queue) records = minus(std::move(records), entry.refused_units);
+  if (records.empty() && removed_twice.empty()) return {};
   const auto is_gone = [&](crdt::ID record) { return records.contains(record); };
   Overtaken overtaken = find_overtaken(
       local, [&] { return edits.confirmed(); }, queue, is_gone, accepted,
