@@ -12,14 +12,27 @@ export function hoistImports(source) {
   return [...imports, body].join("\n");
 }
 
-/** Replaces each line `@LANGUAGE: HEADING@` by the next such block. Returns the source and the blocks in it. */
+/**
+ * Replaces each line `@LANGUAGE: HEADING@` by the next such block. A line `@replace: OLD => NEW@` changes the block
+ * after it. Returns the source and the blocks in it.
+ */
 export function fill(template, blocks) {
   const used = [];
-  const source = template.replace(/^ *@(\w+): (.+)@$/gm, (_line, language, heading) => {
-    const block = blocks.find((next) => next.language === language && next.heading === heading && !used.includes(next));
-    if (!block) throw new Error(`the guide has no further ${language} block under "${heading}"`);
+  const replacements = [];
+  const source = template.replace(/^ *@(\w+): (.+)@$/gm, (_line, word, argument) => {
+    if (word === "replace") {
+      replacements.push(argument.split(" => "));
+      return "";
+    }
+    const block = blocks.find((next) => next.language === word && next.heading === argument && !used.includes(next));
+    if (!block) throw new Error(`the guide has no further ${word} block under "${argument}"`);
     used.push(block);
-    return block.code.trimEnd();
+    let code = block.code.trimEnd();
+    for (const [old, replacement] of replacements.splice(0)) {
+      if (!code.includes(old)) throw new Error(`the ${word} block under "${argument}" does not contain "${old}"`);
+      code = code.split(old).join(replacement);
+    }
+    return code;
   });
   return { source, used };
 }

@@ -2,94 +2,101 @@
 //
 //     node tests/docs/programs.test.mjs build/release/syncline
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import test from "node:test";
 import { install } from "../e2e/installed.mjs";
-import { command, startHub, temporaryDirectory } from "../e2e/support.mjs";
+import { command, startHub } from "../e2e/support.mjs";
 import { fill, hoistImports } from "./programs.mjs";
+import { freePorts } from "./reader.mjs";
 import { Shell, write } from "./shell.mjs";
 import { readSteps } from "./steps.mjs";
 
 const TEMPLATES = resolve("tests/docs/programs");
 
-/** The file name of a program in each language, and the script that runs it. */
+/** The exit status of tools/nats_server.sh if there is no server. */
+const NO_NATS_SERVER = 77;
+
+/** The file name of a program in each language, the script that runs it, and a function that completes its source. */
 const RUNNERS = {
   cpp: ["main.cpp", "c++ -std=c++20 -fPIC main.cpp $(pkg-config --cflags --libs syncline Qt6Core) -o main\n./main"],
-  js: ["main.mjs", "node main.mjs"],
+  js: ["main.mjs", "node main.mjs", hoistImports],
   python: ["main.py", `PYTHONPATH="${resolve(dirname(command), "python/site")}" "${resolve("build/python/bin/python")}" main.py`],
-  sh: ["main.sh", "bash -ex main.sh"],
+  sh: ["main.sh", `CHECKOUT="${resolve(".")}" bash main.sh`, (source) => `. "$CHECKOUT/tests/docs/prelude.sh"\n${source}`],
 };
 
 /** Blocks that other tests run, by guide and language. */
 const RUN_ELSEWHERE = [
-  "migration.js", // migration.test.mjs
+  "access-recipes.json", // tests/crossings/recipes.mjs
+  "javascript.jsx", // tests/e2e/js_react.mjs
+  "javascript.svelte", // tests/e2e/js_frameworks.mjs
+  "javascript.vue", // tests/e2e/js_frameworks.mjs
   "offline.js", // offline.test.mjs
   "python.python", // clients/python/tests/test_installed.py
-  "webhooks.js", // tests/e2e/webhooks.mjs
 ];
+
+/** Guides whose `sh` and `cmake` blocks need not run. */
+const UNCHECKED_COMMANDS = ["conditional-writes", "install", "platforms", "python", "upgrading"];
 
 const read = (file) => readFileSync(file, "utf8");
 const guides = new Map(readdirSync("docs/guides").map((file) => [file.replace(/\.md$/, ""), readSteps(read(`docs/guides/${file}`))]));
 const templates = readdirSync(TEMPLATES).filter((file) => file.endsWith(".in"));
 
-/** Returns whether a test other than this one runs the block. syncline_example() builds those with a main(). */
-function runsElsewhere(guide, { action, language, code }) {
+/** Returns whether a test other than this one runs the block. */
+function runsElsewhere(guide, { action, argument, heading, language, code }) {
   if (action === "fragment") return false;
+  if (RUN_ELSEWHERE.includes(`${guide}.${language}`)) return true;
+  // migration.test.mjs follows the numbered steps, and tests/e2e/migration_leveldb.mjs runs the script.
+  if (guide === "migration") return /^\d\./.test(heading) || code.includes("LeveldbPersistence");
+  // syncline_example() builds it.
+  if (guide === "objects") return code.includes("int main(");
   const isFollowed = read("tests/docs/CMakeLists.txt").includes(`docs/guides/${guide}.md`);
-  return isFollowed || RUN_ELSEWHERE.includes(`${guide}.${language}`) || (["engine", "objects"].includes(guide) && code.includes("int main("));
+  // Writing a file tests nothing, unless a block uses it.
+  return isFollowed && (action !== "file" || guides.get(guide).some((step) => step.code?.includes(argument)));
 }
 
 const fragmentsOf = (guide) => guides.get(guide).filter((step) => step.code && !runsElsewhere(guide, step));
 const programOf = (template) => fill(read(join(TEMPLATES, template)), fragmentsOf(template.split(".")[0]));
 
-/** Replaces the examples' hosts, directories and dates by ones that exist in the test. */
-function localize(source, hub) {
+/** Replaces the examples' hosts, ports, directories and dates by ones that exist in the test. */
+function localize(source, ports) {
   return source
-    .replace(/wss:\/\/sync\.example\.org(:4455)?/g, hub.url)
-    .replace(/\b4455\b/g, hub.port)
+    .replace(/(ws|http)s:\/\/sync\.example\.org(:4455)?/g, "$1://127.0.0.1:4455")
+    .replace(/(?<=:|PORT = )(4455|4456|3000)\b/g, (port) => ports[port])
+    .replaceAll("0.0.0.0", "$host")
     .replace(/ (\/backups|\/var\/lib)\//g, " ./")
     .replace(/--at \d{4}-/g, `--at ${new Date().getFullYear() + 1}-`);
 }
 
-test("a test runs every C++, Python and JavaScript block of the guides", () => {
+test("a test runs every block of the guides", () => {
   const used = templates.flatMap((template) => programOf(template).used);
-  const mustRun = ({ action, language }) => action === "fragment" || ["cpp", "js", "python"].includes(language);
+  const mustRun = (guide, { language }) => !(UNCHECKED_COMMANDS.includes(guide) && ["sh", "cmake"].includes(language));
   const missing = [...guides.keys()].flatMap((guide) =>
     fragmentsOf(guide)
-      .filter((block) => mustRun(block) && !used.includes(block))
-      .map(({ language, heading }) => `add @${language}: ${heading}@ to tests/docs/programs/${guide}.${language}.in`),
+      .filter((block) => mustRun(guide, block) && !used.includes(block))
+      .map(({ language, heading }) => `add @${language}: ${heading}@ to tests/docs/programs/${guide}.${language in RUNNERS ? language : "sh"}.in`),
   );
   assert.deepEqual(missing, []);
-});
-
-test("the shell and JSON blocks of the guides parse", () => {
-  for (const [guide, steps] of guides) {
-    for (const { language, heading, code } of steps) {
-      const where = `${guide}.md, "${heading}"`;
-      if (language === "json") assert.doesNotThrow(() => JSON.parse(code), where);
-      if (language === "sh") assert.equal(spawnSync("bash", ["-n", "-c", code]).status, 0, where);
-    }
-  }
 });
 
 let prefix;
 for (const template of templates) {
   test(`${template} runs`, async (t) => {
     prefix ??= install();
-    const config = join(temporaryDirectory(), "hub.json");
-    write(config, fill("@json: Switch it on@", guides.get("history")).source);
-    const hub = await startHub({ more: ["--config", config] });
-    t.after(() => hub.stop());
-    const shell = new Shell(prefix, { hubPort: hub.port });
+    const language = template.split(".")[1];
+    // A shell program starts its own servers.
+    const hub = language === "sh" ? undefined : await startHub();
+    t.after(() => hub?.stop());
+    const [gossipPort, backendPort, freePort] = await freePorts(3);
+    const hubPort = hub?.port ?? freePort;
+    const shell = new Shell(prefix, { hubPort });
     t.after(() => shell.close());
 
-    const language = template.split(".")[1];
-    const [file, script] = RUNNERS[language];
-    const source = localize(programOf(template).source, hub);
-    write(join(shell.cwd, file), language === "js" ? hoistImports(source) : source);
-    const { status, output } = await shell.run(`export SYNCLINE_HUB_DATA="${hub.data}"\n${script}`);
+    const [file, script, complete = String] = RUNNERS[language];
+    const source = localize(programOf(template).source, { 4455: hubPort, 4456: gossipPort, 3000: backendPort });
+    write(join(shell.cwd, file), complete(source));
+    const { status, output } = await shell.run(script);
+    if (status === NO_NATS_SERVER && !process.env.SYNCLINE_REQUIRE_CLUSTER_TESTS) return t.skip(output);
     assert.equal(status, 0, output);
   });
 }

@@ -7,10 +7,10 @@ import { fileURLToPath } from "node:url";
 import { temporaryDirectory, within } from "../e2e/support.mjs";
 
 const MODULES = fileURLToPath(new URL("../../node_modules", import.meta.url));
-/** The npm packages that a page may tell its reader to install, and Node's stand-ins for IndexedDB and the DOM. */
+/** The npm packages that a page may tell its reader to install, Node's stand-ins for IndexedDB and the DOM, and a JWT library. */
 const PACKAGES = [
   "@syncline/client", "yjs", "y-websocket", "ws", "vite", "@hocuspocus/provider", "@y-sweet/client", "@tiptap", "standardwebhooks",
-  "fake-indexeddb", "jsdom",
+  "fake-indexeddb", "jsdom", "jose",
 ];
 
 /** Writes a file, and creates its directory if needed. */
@@ -103,10 +103,10 @@ export class Shell {
     return job;
   }
 
-  /** Runs a script to its end and returns its job. Later scripts inherit its directory and exported variables. */
+  /** Runs a script to its end and returns its job. Later scripts inherit its directory, functions and exported variables. */
   async run(script) {
     const saved = join(this.home, "environment");
-    const job = this.start(`trap 'env -0 >"${saved}"' EXIT\n${script}`, "ignore");
+    const job = this.start(`trap 'export -f $(compgen -A function) >/dev/null; env -0 >"${saved}"' EXIT\n${script}`, "ignore");
     // Long enough to compile a program on a loaded machine.
     await within(job.exited, "exit", 300_000).catch((error) => {
       throw new Error(`${error.message}; output:\n${job.output}`);

@@ -21,6 +21,7 @@ export function readSteps(markdown) {
     if (token.type === "html") {
       for (const [, action, argument] of token.text.matchAll(MARKER)) {
         requireNoMarker();
+        if (action === "skip" && !argument) throw new Error('the marker "skip" needs a reason');
         if (LONE_MARKERS.includes(action)) steps.push({ action, argument });
         else if (BLOCK_MARKERS.includes(action)) marker = { action, argument };
         else throw new Error(`unknown marker "${action}": expected one of ${[...BLOCK_MARKERS, ...LONE_MARKERS]}`);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { fill } from "./programs.mjs";
 import { appearsIn, readSteps } from "./steps.mjs";
 
 const block = (language, code) => `\`\`\`${language}\n${code}\n\`\`\`\n`;
@@ -21,7 +22,14 @@ test("a marker applies to the next block only", () => {
 
 test("an unknown or misplaced marker is an error", () => {
   assert.throws(() => readSteps("<!-- test: skipp -->\n"), /unknown marker "skipp"/);
-  assert.throws(() => readSteps(`<!-- test: skip -->\n\nProse.\n\n${block("sh", "ls")}`), /not followed by a code block/);
+  assert.throws(() => readSteps(`<!-- test: fails -->\n\nProse.\n\n${block("sh", "ls")}`), /not followed by a code block/);
+  assert.throws(() => readSteps(`<!-- test: skip -->\n${block("sh", "ls")}`), /needs a reason/);
+});
+
+test("a template's replacement changes the next block only, and must match", () => {
+  const blocks = readSteps(`## List\n\n${block("sh", "ls DIR")}\n${block("sh", "du DIR")}`);
+  assert.equal(fill("@replace: DIR => $'a'@\n@sh: List@\n@sh: List@", blocks).source, "\nls $'a'\ndu DIR");
+  assert.throws(() => fill("@replace: FILE => a@\n@sh: List@", blocks), /does not contain "FILE"/);
 });
 
 test("expected lines must appear whole and in order", () => {
