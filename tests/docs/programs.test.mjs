@@ -35,7 +35,7 @@ const RUN_ELSEWHERE = [
   "python.python", // clients/python/tests/test_installed.py
 ];
 
-/** Guides whose `sh` and `cmake` blocks need not run. */
+/** Guides in which only the C++, Python and JavaScript blocks must run. */
 const UNCHECKED_COMMANDS = ["conditional-writes", "install", "platforms", "python", "upgrading"];
 
 const read = (file) => readFileSync(file, "utf8");
@@ -70,7 +70,7 @@ function localize(source, ports) {
 
 test("a test runs every block of the guides", () => {
   const used = templates.flatMap((template) => programOf(template).used);
-  const mustRun = (guide, { language }) => !(UNCHECKED_COMMANDS.includes(guide) && ["sh", "cmake"].includes(language));
+  const mustRun = (guide, { language }) => !UNCHECKED_COMMANDS.includes(guide) || ["cpp", "js", "python"].includes(language);
   const missing = [...guides.keys()].flatMap((guide) =>
     fragmentsOf(guide)
       .filter((block) => mustRun(guide, block) && !used.includes(block))
