@@ -16,6 +16,7 @@ syncline_layer(hub SOURCES
   rest_quota.cpp
   rest_inspect.cpp
   rest_history.cpp
+  rest_media.cpp
   rest_request.cpp
   rest_routes.cpp
   rest_updates.cpp

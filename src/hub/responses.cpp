@@ -5,6 +5,7 @@
 #include "base/iso_time.hpp"
 #include "bus/precondition.hpp"
 #include "encoding/json.hpp"
+#include "hub/rest_media.hpp"
 
 namespace syncline::hub {
 
@@ -25,6 +26,7 @@ Response error_response(const Error& error) {
   // 408 would mean that the request was slow to arrive, and browsers would resend it.
   if (error.code() == Code::kTimeout) return error_response(504, error);
   if (error.reason() == bus::kPreconditionFailed) return error_response(412, error);
+  if (error.reason() == kUnsupportedMediaType) return error_response(415, error);
   return error_response(static_cast<int>(error.code()), error);
 }
 

@@ -2,7 +2,10 @@
 
 #include "editors/document.hpp"
 #include "editors/format.hpp"
+#include "encoding/json.hpp"
+#include "encoding/text_input.hpp"
 #include "hub/responses.hpp"
+#include "hub/rest_media.hpp"
 
 namespace syncline::hub {
 namespace {
@@ -11,6 +14,37 @@ const char* media_type_of(editors::Format format) {
   if (format == editors::Format::kMarkdown) return "text/markdown; charset=utf-8";
   return format == editors::Format::kHtml ? "text/html; charset=utf-8"
                                           : "application/xml; charset=utf-8";
+}
+
+/// Whether request.json() failed for a limit or a number, as opposed to the body's syntax.
+bool is_rejected_json(const RestRequest& request, const Error& error) {
+  return error.code() == Code::kTooLarge ||
+         encoding::parse_json_input(text_of(request.http.body), encoding::LargeNumbers::kInfinite)
+             .ok();
+}
+
+/// The text of a document in a textual format.
+Result<Value> document_text(const RestRequest& request, editors::Format format) {
+  const Media media = media_of(request.http);
+  const Media own = format == editors::Format::kMarkdown ? Media::kMarkdown
+                    : format == editors::Format::kXml    ? Media::kXml
+                                                         : Media::kHtml;
+  if (media != own && media != Media::kJson && media != Media::kUnstated)
+    return unsupported_media(request.http, "with ?as=" + std::string(editors::name_of(format)) +
+                                               ", send " + media_type_of(format) +
+                                               ", or a string as application/json");
+  // Programs that label every request application/json send the raw text under that type too. So
+  // only valid JSON is decoded. A number or a boolean is the same text either way.
+  if (media == Media::kJson) {
+    Result<Value> json = request.json();
+    if (json.ok() ? json->is_string() : is_rejected_json(request, json.error())) return json;
+    if (json.ok() && !json->is_number() && !json->is_bool())
+      return Error(Code::kMalformed,
+                   "invalid request body: expected the " + std::string(editors::name_of(format)) +
+                       " as a JSON string, found " + encoding::write_json_short(*json));
+  }
+  SYNCLINE_TRY_ASSIGN(text, editors::text_of_input(text_of(request.http.body), format));
+  return Value(std::move(text));
 }
 
 }  // namespace
@@ -56,13 +90,13 @@ Result<bus::EditOp> put_operation(const RestRequest& request) {
   bus::EditOp operation{.op = editors::format_named(as) ? "set" : as, .pointer = {}, .value = {}};
   SYNCLINE_TRY_ASSIGN(typed, has_typed_forms(request));
   if (!typed && (as == "set" || as == "replace")) operation.op += "_data";
-  if (const auto format = editors::format_named(as); editors::is_textual(format)) {
-    SYNCLINE_TRY_ASSIGN(text, editors::text_of_input(text_of(request.http.body), *format));
-    operation.value = std::move(text);
-  } else {
-    SYNCLINE_TRY_ASSIGN(json, request.json());
-    operation.value = std::move(json);
-  }
+  if (media_of(request.http) == Media::kPatch)
+    return unsupported_media(request.http,
+                             "send a patch with PATCH, or a value as application/json");
+  const auto format = editors::format_named(as);
+  SYNCLINE_TRY_ASSIGN(
+      value, editors::is_textual(format) ? document_text(request, *format) : request.json());
+  operation.value = std::move(value);
   return operation;
 }
 

@@ -3,20 +3,17 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/ascii.hpp"
 #include "bus/edit_operations.hpp"
 #include "hub/etag.hpp"
 #include "hub/responses.hpp"
 #include "hub/rest_content.hpp"
+#include "hub/rest_media.hpp"
 #include "hub/tuning.hpp"
 
 namespace syncline::hub {
 namespace {
 
 using transport::Response;
-
-constexpr std::string_view kJsonPatch = "application/json-patch+json";
-constexpr std::string_view kMergePatch = "application/merge-patch+json";
 
 enum class Style : bool { kEdit, kPatch };
 
@@ -119,17 +116,10 @@ Result<std::vector<bus::EditOp>> patch_operations(const Value& patch, const std:
   return ops;
 }
 
-/// Returns the Content-Type in lower case, without its parameters.
-std::string media_type_of(const RestRequest& request) {
-  const std::string_view header = request.http.headers.find("Content-Type").value_or("");
-  return to_lower(header.substr(0, header.find_first_of("; \t")));
-}
-
-Response unsupported_patch(std::string_view type) {
+Response unsupported_patch(const RestRequest& request) {
   const std::string accepted = std::string(kJsonPatch) + ", " + std::string(kMergePatch);
-  Response response = error_response(
-      415, {Code::kMalformed, "unsupported_media_type",
-            "unsupported Content-Type " + quote(type) + " for PATCH: expected one of " + accepted});
+  Response response =
+      error_response(unsupported_media(request.http, "expected one of " + accepted));
   response.headers.add("Accept-Patch", accepted);
   return response;
 }
@@ -150,9 +140,9 @@ Result<void> post_edit(RestCall& call, const RestRequest& request) {
 }
 
 Result<void> patch_data(RestCall& call, const RestRequest& request) {
-  const std::string type = media_type_of(request);
+  const std::string type = media_type_of(request.http);
   if (type != kJsonPatch && type != kMergePatch) {
-    call.answer(unsupported_patch(type));
+    call.answer(unsupported_patch(request));
     return {};
   }
   if (request.http.query_value("as"))
