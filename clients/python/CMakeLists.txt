@@ -46,6 +46,7 @@ set(warm_sources
   native/module.cpp
   # Only the command has this adapter, so it is no part of the library.
   ${checkout}/src/adapters/cmark/bounded_parse.cpp
+  ${checkout}/src/adapters/cmark/footnote_syntax.cpp
   ${checkout}/src/adapters/cmark/foreign_syntax.cpp
   ${checkout}/src/adapters/cmark/markdown_parser.cpp)
 

@@ -50,7 +50,7 @@ class TextAtRisk {
     const auto note = [&](const std::string& name) {
       if (vocabulary_->is_guess(name)) found.insert('"' + name + '"');
     };
-    if (kind_of(node) != NodeKind::kUnknown) note(node.text);
+    if (kind_of(node) < NodeKind::kText) note(node.text);
     for (const EditorNode& child : node.children) {
       // An editor may have images, but not in this place.
       if (kind_of(child) == NodeKind::kImage) note(child.text);

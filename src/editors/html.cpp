@@ -80,8 +80,16 @@ class HtmlWriter {
       out_ += "<br>";
     } else if (kind == NodeKind::kImage) {
       write_image(node);
+    } else if (kind == NodeKind::kFootnoteReference) {
+      write_footnote_label("sup", node);
     } else if (kind == NodeKind::kText || is_inline) {
-      escape(text_in(node), false);
+      escape(text_in_line(node), false);
+    } else if (kind == NodeKind::kFootnoteDefinition) {
+      out_ += "<dl>";
+      write_footnote_label("dt", node);
+      out_ += "<dd>";
+      write_children(node, false);
+      out_ += "</dd></dl>";
     } else if (kind == NodeKind::kUnknown) {
       out_ += "<div>";
       node.children.empty() ? escape(text_in(node), false)
@@ -120,6 +128,14 @@ class HtmlWriter {
       out_ += is_checked(node) ? R"(<input type="checkbox" disabled checked>)"
                                : R"(<input type="checkbox" disabled>)";
     write_children(node, has_inline_content(node));
+    close(tag);
+  }
+
+  /// The brackets set the label apart even where the tags are stripped.
+  void write_footnote_label(std::string_view tag, const EditorNode& footnote) {
+    out_.append("<").append(tag).append(">[");
+    escape(string_in(footnote.value, "label"), false);
+    out_ += ']';
     close(tag);
   }
 

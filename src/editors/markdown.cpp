@@ -73,6 +73,8 @@ std::string markdown_of_block(const EditorNode& block) {
   if (kind == NodeKind::kRule) return "***";
   if (kind == NodeKind::kTable) return markdown_of_table(block);
   if (kind == NodeKind::kBlockquote) return with_prefix(markdown_of_blocks(block), "> ", "> ");
+  if (kind == NodeKind::kFootnoteDefinition)
+    return with_prefix(markdown_of_blocks(block), footnote_marker(block) + ": ", "    ");
   if (kind == NodeKind::kHeading) {
     const std::string marker = std::string(static_cast<std::size_t>(level_of(block)), '#') + ' ';
     return with_prefix(write_markdown_inline(block, InlinePlace::kHeading), marker, "");

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
+
+#include "base/ascii.hpp"
 
 namespace syncline::editors {
 namespace {
@@ -30,11 +33,23 @@ class MarkdownFit {
   MarkdownFit(const Vocabulary& vocabulary, Warnings& warnings)
       : vocabulary_(vocabulary), schema_(vocabulary.schema()), warnings_(warnings) {}
 
+  void find_definitions(const EditorNode& parent) {
+    for (const EditorNode& block : parent.children) {
+      if (kind_of(block) == NodeKind::kFootnoteDefinition)
+        defined_.insert(to_lower(footnote_label_of(block)));
+      if (!has_inline_content(block)) find_definitions(block);
+    }
+  }
+
   void fit_blocks(EditorNode& parent) {
     for (EditorNode& block : std::exchange(parent.children, {})) {
       const NodeKind kind = kind_of(block);
       if (kind == NodeKind::kTable && lacks(kind)) {
         add_rows_as_paragraphs(block, parent);
+        continue;
+      }
+      if (kind == NodeKind::kFootnoteDefinition && !vocabulary_.has_footnotes()) {
+        add_definition_as_text(block, parent);
         continue;
       }
       if (kind == NodeKind::kTable) fit_table(block);
@@ -56,6 +71,8 @@ class MarkdownFit {
       const NodeKind kind = kind_of(nodes[i]);
       if (kind == NodeKind::kImage) {
         add_image(nodes, i, block);
+      } else if (kind == NodeKind::kFootnoteReference) {
+        add_reference(nodes[i], block);
       } else if (kind == NodeKind::kHardBreak && lacks(kind)) {
         warnings_.add("the editor has no line breaks, so they became spaces");
         block.append(make_text(" "));
@@ -113,6 +130,26 @@ class MarkdownFit {
     warnings_.add("an image cannot be a link, so the link follows it as text", target_of(*link));
     block.append(make_text(" "));
     add_label(*link);
+  }
+
+  /// A reference without a definition is text, as on GitHub, unless the document already has it.
+  void add_reference(const EditorNode& reference, EditorNode& block) {
+    const std::string label = footnote_label_of(reference);
+    if (vocabulary_.has_footnotes() &&
+        (defined_.contains(to_lower(label)) || vocabulary_.has_reference(label)))
+      return block.append(make_node(NodeKind::kFootnoteReference, reference.value));
+    add_inline(make_text(footnote_marker(reference), reference.marks), block);
+  }
+
+  void add_definition_as_text(EditorNode& definition, EditorNode& parent) {
+    const std::string marker = footnote_marker(definition);
+    warnings_.add("footnotes need the editor milkdown, so they became text", marker);
+    std::vector<EditorNode>& blocks = definition.children;
+    if (blocks.empty() || kind_of(blocks[0]) != NodeKind::kParagraph)
+      blocks.insert(blocks.begin(), make_node(NodeKind::kParagraph));
+    blocks[0].children.insert(blocks[0].children.begin(), make_text(marker + ": "));
+    fit_blocks(definition);
+    std::ranges::move(blocks, std::back_inserter(parent.children));
   }
 
   /// Milkdown requires a row below the header.
@@ -181,12 +218,16 @@ class MarkdownFit {
   const Vocabulary& vocabulary_;
   const EditorSchema& schema_;
   Warnings& warnings_;
+  /// The labels of the footnotes that the Markdown defines, in lower case.
+  std::set<std::string> defined_;
 };
 
 }  // namespace
 
 void fit_markdown(EditorNode& parsed, const Vocabulary& vocabulary, Warnings& warnings) {
-  MarkdownFit(vocabulary, warnings).fit_blocks(parsed);
+  MarkdownFit fit(vocabulary, warnings);
+  fit.find_definitions(parsed);
+  fit.fit_blocks(parsed);
 }
 
 }  // namespace syncline::editors

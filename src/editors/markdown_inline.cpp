@@ -1,6 +1,7 @@
 #include "editors/markdown_inline.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "editors/standard_nodes.hpp"
@@ -159,7 +160,10 @@ class InlineWriter {
     constexpr std::string_view kSpecial = "\\*_`[]~|";
     const bool starts_line = std::exchange(starts_line_, false);
     std::string text;
-    if (kind_of(node) == NodeKind::kHardBreak) {
+    if (kind_of(node) == NodeKind::kFootnoteReference) {
+      text = footnote_marker(node);
+      after_reference_ = tokens_.size() + 1;
+    } else if (kind_of(node) == NodeKind::kHardBreak) {
       starts_line_ = place_ == InlinePlace::kParagraph;
       text = starts_line_ ? "\\\n" : "<br>";
     } else if (kind_of(node) == NodeKind::kImage) {
@@ -170,6 +174,9 @@ class InlineWriter {
     } else {
       text = escape_markdown(node.text, place_ == InlinePlace::kHeading ? "\\*_`[]~|#" : kSpecial);
       if (starts_line && place_ == InlinePlace::kParagraph) escape_line_start(text);
+      // These would make a link or a definition of the reference.
+      if (tokens_.size() == after_reference_ && (text.starts_with('(') || text.starts_with(':')))
+        text.insert(0, "\\");
     }
     tokens_.push_back({std::move(text)});
   }
@@ -236,6 +243,8 @@ class InlineWriter {
   std::vector<Token> tokens_;
   std::vector<OpenMark> open_;
   bool starts_line_ = true;
+  /// The index of the token that follows the last footnote's reference.
+  std::optional<std::size_t> after_reference_;
 };
 
 }  // namespace

@@ -217,6 +217,7 @@ class BlockMerge {
       remove_attributes_of_kind(node);
     }
     vocabulary_.set_attributes(node, wanted, view.value);
+    vocabulary_.number_items(node);
     if (view.children == wanted.children) return {};
     view.children.clear();
     if (is_cell(kind) && node.children.size() > 1) join_cell(node);

@@ -29,14 +29,20 @@ EditorNode view_of_label(std::string_view label, const std::vector<Mark>& marks)
                    view_of_marks(marks));
 }
 
+/// Without the blocks of a definition.
+EditorNode view_of_footnote(const EditorNode& node) {
+  return make_node(kind_of(node), Value::object({{"label", footnote_label_of(node)}}));
+}
+
 EditorNode view_of_inline(const EditorNode& node) {
+  if (kind_of(node) == NodeKind::kFootnoteReference) return view_of_footnote(node);
   if (kind_of(node) == NodeKind::kHardBreak) {
     // Milkdown keeps the soft breaks of its input as such nodes, and shows them as spaces.
     const Value* const is_soft = node.value.find("isInline");
     return is_soft != nullptr && *is_soft == Value(true) ? make_text(" ")
                                                          : make_node(NodeKind::kHardBreak);
   }
-  if (kind_of(node) != NodeKind::kImage) return view_of_label(text_in(node), node.marks);
+  if (kind_of(node) != NodeKind::kImage) return view_of_label(text_in_line(node), node.marks);
   const std::optional<std::string> source = safe_url(string_in(node.value, "src"), UrlUse::kImage);
   if (!source) return view_of_label(string_in(node.value, "alt"), {});
   return make_node(NodeKind::kImage,
@@ -204,6 +210,7 @@ bool spend_on_view(const EditorNode& node, bool in_code_block, std::uint64_t ind
   }
   if (kind == NodeKind::kBlockquote || is_list(kind))
     indent += kind == NodeKind::kOrderedList ? std::to_string(start_of(node)).size() + 4 : 2;
+  if (kind == NodeKind::kFootnoteDefinition) indent += 4;
   return budget.spend(size) && std::ranges::all_of(node.children, [&](const EditorNode& child) {
            return spend_on_view(child, kind == NodeKind::kCodeBlock, indent, budget);
          });
@@ -234,6 +241,8 @@ void add_block_view(const EditorNode& node, EditorNode& parent) {
     return parent.append(kind == NodeKind::kRule ? make_node(kind)
                                                  : with_block_view(make_node(kind), node));
   }
+  if (kind == NodeKind::kFootnoteDefinition)
+    return parent.append(with_block_view(view_of_footnote(node), node));
   if (is_list(kind)) {
     view = with_block_view(make_node(kind), node);
     if (kind == NodeKind::kOrderedList) view.value.set("start", start_of(node));

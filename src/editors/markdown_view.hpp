@@ -19,7 +19,8 @@ struct InlinePart {
   const EditorNode* source = nullptr;
   /// The characters of `source` that this part covers, if that is a text.
   std::string_view text = {};
-  /// A text with marks, an image or a hard break. An empty text if the view leaves the part out.
+  /// A text with marks, an image, a footnote's reference or a hard break. An empty text if the
+  /// view leaves the part out.
   EditorNode view = make_text("");
 };
 

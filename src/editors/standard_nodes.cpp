@@ -7,7 +7,7 @@
 namespace syncline::editors {
 namespace {
 
-constexpr std::array<StandardName, 16> kNodeNames{{
+constexpr std::array<StandardName, 19> kNodeNames{{
     {"paragraph", "paragraph", "paragraph"},
     {"heading", "heading", "heading"},
     {"codeBlock", "code_block", "code_block"},
@@ -24,6 +24,9 @@ constexpr std::array<StandardName, 16> kNodeNames{{
     {"tableHeader", "table_header", "table_header"},
     {"image", "image", "image"},
     {"hardBreak", "hard_break", "hardbreak"},
+    {"", "", ""},
+    {"footnote_reference", "", "footnote_reference"},
+    {"footnote_definition", "", "footnote_definition"},
 }};
 
 constexpr std::array<StandardName, 9> kMarkNames{{
@@ -72,7 +75,8 @@ MarkKind kind_named(std::string_view name) {
 NodeKind kind_of(const EditorNode& node) {
   if (node.kind == EditorNode::Kind::kText) return NodeKind::kText;
   if (node.kind == EditorNode::Kind::kEmbed) return NodeKind::kUnknown;
-  return kind_named<NodeKind>(node.text);
+  const NodeKind kind = kind_named<NodeKind>(node.text);
+  return kind == NodeKind::kFootnoteReference && !node.children.empty() ? NodeKind::kUnknown : kind;
 }
 
 MarkKind kind_of(const Mark& mark) {
@@ -107,7 +111,9 @@ bool has_inline_content(const EditorNode& node) {
   if (const NodeKind kind = kind_of(node); kind != NodeKind::kUnknown)
     return kind <= NodeKind::kCodeBlock;
   return std::ranges::any_of(node.children, [](const EditorNode& child) {
-    return kind_of(child) == NodeKind::kText || kind_of(child) == NodeKind::kHardBreak;
+    const NodeKind kind = kind_of(child);
+    return kind == NodeKind::kText || kind == NodeKind::kHardBreak ||
+           kind == NodeKind::kFootnoteReference;
   });
 }
 
@@ -152,8 +158,23 @@ std::string_view target_of(const Mark& link) {
                                  : string_in(link.second, "href");
 }
 
+bool fits_footnote_label(char c) {
+  return static_cast<unsigned char>(c) > ' ' && c != '[' && c != ']' && c != '\\' && c != '|';
+}
+
+std::string footnote_label_of(const EditorNode& footnote) {
+  std::string label(string_in(footnote.value, "label"));
+  std::ranges::replace_if(label, [](char c) { return !fits_footnote_label(c); }, '-');
+  return label.empty() ? "-" : label;
+}
+
+std::string footnote_marker(const EditorNode& footnote) {
+  return "[^" + footnote_label_of(footnote) + ']';
+}
+
 std::string text_in(const EditorNode& node) {
   if (node.kind == EditorNode::Kind::kText) return node.text;
+  if (kind_of(node) == NodeKind::kFootnoteReference) return footnote_marker(node);
   if (node.children.empty()) return kind_of(node) == NodeKind::kUnknown ? label_of(node) : "";
   std::string text;
   for (const EditorNode& child : node.children) {
@@ -161,6 +182,12 @@ std::string text_in(const EditorNode& node) {
     text += text_in(child);
   }
   return text;
+}
+
+std::string text_in_line(const EditorNode& node) {
+  // ProseMirror's own example keeps the note inside an inline node of this name.
+  const bool is_note = node.kind == EditorNode::Kind::kElement && node.text == "footnote";
+  return is_note ? '[' + text_in(node) + ']' : text_in(node);
 }
 
 content::Size size_of(const std::vector<Mark>& marks) {

@@ -30,6 +30,9 @@ enum class NodeKind {
   kImage,
   kHardBreak,
   kText,
+  /// Only Milkdown has these two, so an EditorSchema does not name them.
+  kFootnoteReference,
+  kFootnoteDefinition,
   kUnknown,
 };
 
@@ -106,8 +109,17 @@ std::string language_of(const EditorNode& code_block);
 /// Quill stores a link's target as the mark's value, and the others as its attribute.
 std::string_view target_of(const Mark& link);
 
+/// Whether Markdown allows `c` in the label of a footnote.
+bool fits_footnote_label(char c);
+/// The label of a reference or definition, with "-" for what Markdown does not allow in it.
+std::string footnote_label_of(const EditorNode& footnote);
+/// "[^label]"
+std::string footnote_marker(const EditorNode& footnote);
+
 /// All text in `node`. For an unknown node without any, such as a mention, that is its label.
 std::string text_in(const EditorNode& node);
+/// The text that stands for `node` in a line. A footnote's is in brackets.
+std::string text_in_line(const EditorNode& node);
 
 /// What a copy of `marks` takes.
 content::Size size_of(const std::vector<Mark>& marks);

@@ -10,6 +10,10 @@ namespace {
 
 bool is_image(const EditorNode& node) { return kind_of(node) == NodeKind::kImage; }
 
+bool is_footnote(NodeKind kind) {
+  return kind == NodeKind::kFootnoteReference || kind == NodeKind::kFootnoteDefinition;
+}
+
 bool is_blank_or_break(const EditorNode& node) {
   return kind_of(node) == NodeKind::kHardBreak ||
          (kind_of(node) == NodeKind::kText &&
@@ -68,6 +72,9 @@ void Vocabulary::Usage::add(const EditorNode& parent) {
     if (kind < NodeKind::kText) nodes.insert(node.text);
     if (kind == NodeKind::kImage) (holds_text ? inline_images : block_images) = true;
     if (kind == NodeKind::kListItem && is_task(node)) checked_items = true;
+    if (kind == NodeKind::kListItem && node.value.find("listType")) labelled_items = true;
+    if (kind == NodeKind::kFootnoteReference) references.insert(footnote_label_of(node));
+    if (is_footnote(kind)) footnotes = true;
     if (kind_of(parent) == NodeKind::kTaskItem && kind != NodeKind::kParagraph) nested_tasks = true;
     for (const Mark& mark : node.marks)
       if (kind_of(mark) <= MarkKind::kCode) marks.insert(mark.first);
@@ -136,6 +143,11 @@ bool Vocabulary::is_guess(std::string_view name) const {
          });
 }
 
+bool Vocabulary::has_footnotes() const {
+  // Milkdown's preset gfm adds both footnotes and tables.
+  return usage_.footnotes || (is_stated() && schema_.has_name(kHeaderRow));
+}
+
 Result<std::string> Vocabulary::require(const std::string& name,
                                         const StandardName& standard) const {
   if (!name.empty()) return name;
@@ -149,6 +161,7 @@ Result<std::string> Vocabulary::require(const std::string& name,
 }
 
 Result<std::string> Vocabulary::name(NodeKind kind) const {
+  if (is_footnote(kind)) return std::string(name_of(kind).milkdown);
   if (kind == NodeKind::kTaskItem && schema_.tasks_are_items) kind = NodeKind::kListItem;
   return require(schema_.name(kind), name_of(kind));
 }
@@ -184,7 +197,8 @@ void Vocabulary::complete(EditorNode& container) const {
   const NodeKind kind = kind_of(container);
   if (!schema_.inline_images) lift_images(container);
   std::vector<EditorNode>& blocks = container.children;
-  const bool needs_block = is_item(kind) || is_cell(kind) || kind == NodeKind::kBlockquote;
+  const bool needs_block = is_item(kind) || is_cell(kind) || kind == NodeKind::kBlockquote ||
+                           kind == NodeKind::kFootnoteDefinition;
   // In Quill, each block of an item is a line with a bullet, but a nested list is none.
   const auto is_line = [](const EditorNode& block) { return !is_list(kind_of(block)); };
   if (source_ == Source::kQuill && is_item(kind) && !blocks.empty() &&
@@ -198,12 +212,27 @@ void Vocabulary::complete(EditorNode& container) const {
                      : needs_paragraph && kind_of(blocks[0]) != NodeKind::kParagraph &&
                            kind_of(blocks[0]) != NodeKind::kUnknown)
     blocks.insert(blocks.begin(), make_node(NodeKind::kParagraph));
+  number_items(container);
   if (kind != NodeKind::kTable || schema_.base != Editor::kMilkdown) return;
   for (EditorNode& row : blocks) {
     const bool is_header = &row == &blocks.front();
     row.text = is_header ? kHeaderRow : std::string_view(schema_.name(NodeKind::kTableRow));
     for (EditorNode& cell : row.children)
       cell.text = schema_.name(is_header ? NodeKind::kTableHeader : NodeKind::kTableCell);
+  }
+}
+
+void Vocabulary::number_items(EditorNode& list) const {
+  if (list.text != name_of(NodeKind::kOrderedList).milkdown ||
+      (schema_.base != Editor::kMilkdown && !usage_.labelled_items))
+    return;
+  // Milkdown sets these itself only after a local edit.
+  int number = start_of(list);
+  for (EditorNode& item : list.children) {
+    const std::string label = std::to_string(number++) + '.';
+    if (kind_of(item) != NodeKind::kListItem) continue;
+    item.value.set("label", label);
+    item.value.set("listType", "ordered");
   }
 }
 

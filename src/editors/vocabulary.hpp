@@ -32,6 +32,10 @@ class Vocabulary {
     return source_ == Source::kDocument && !usage_.nested_tasks;
   }
 
+  bool has_footnotes() const;
+  /// Whether the document has a reference to a footnote with this label.
+  bool has_reference(std::string_view label) const { return usage_.references.contains(label); }
+
   /// These convert parts of a markdown_view(). Errors: kSchema if the editor has no such thing.
   Result<std::string> name(NodeKind kind) const;
   Result<Mark> mark(const Mark& view) const;
@@ -39,8 +43,10 @@ class Vocabulary {
   void set_attributes(EditorNode& node, const EditorNode& view, const Value& old_view) const;
 
   /// Adds what the schema requires of `container`: a paragraph in an empty one and at the start of
-  /// an item, blocks instead of inline images, and a header as Milkdown's first row.
+  /// an item, blocks instead of inline images, and Milkdown's header row and numbers.
   void complete(EditorNode& container) const;
+  /// If `list` is Milkdown's numbered list, gives each item the attributes that show its number.
+  void number_items(EditorNode& list) const;
 
  private:
   enum class Source { kCaller, kDocument, kQuill };
@@ -51,6 +57,10 @@ class Vocabulary {
 
     std::set<std::string, std::less<>> nodes;
     std::set<std::string, std::less<>> marks;
+    /// The labels of references to footnotes.
+    std::set<std::string, std::less<>> references;
+    bool footnotes = false;
+    bool labelled_items = false;
     bool inline_images = false;
     bool block_images = false;
     bool checked_items = false;

@@ -9,6 +9,7 @@ import { Image } from "@tiptap/extension-image";
 import { TaskItem, TaskList } from "@tiptap/extension-list";
 import { TableKit } from "@tiptap/extension-table";
 import { Transforms } from "slate";
+import { milkdown } from "../editors/milkdown.mjs";
 import { ProseMirror } from "../editors/prosemirror.mjs";
 import { QuillEditor } from "../editors/quill.mjs";
 import { slate } from "../editors/slate.mjs";
@@ -201,4 +202,48 @@ test("Slate's document is read and written, and its user's edit survives", async
   assert.deepEqual(editor.children, value);
   assert.deepEqual(await json(["get", "slate", "--as", "slate"]), value);
   for (const format of ["slate", "delta"]) await assertUnchangedBy("slate", format);
+});
+
+/** The attributes of the nodes in a ProseMirror document that Milkdown shows as markers. */
+function markersOf(doc) {
+  const markers = [];
+  doc.descendants(({ type, attrs }) => void ("label" in attrs && markers.push([type.name, attrs.label, attrs.listType])));
+  return markers;
+}
+
+test("Milkdown shows the numbers and footnotes of written Markdown", async (t) => {
+  const { doc } = await connect(t, "milkdown-written");
+  const { view, destroy } = await milkdown(doc);
+  t.after(destroy);
+  for (const [markdown, text, labels] of [
+    ["1. dig\n2. pour[^a]\n   1. mix\n3. wait\n   - a day\n\n[^a]: Concrete\n", "digpourmixwaita dayConcrete", "1. 2. a 1. 3. • a"],
+    ["9. plan[^1]\n10. dig\n11. pour\n    - mix\n\n[^1]: Ann\n\n    1. Bo\n", "plandigpourmixAnnBo", "9. 1 10. 11. • 1 1."],
+  ]) {
+    await assertWrites("milkdown-written", "markdown&editor=milkdown", markdown);
+    await until(() => view.state.doc.textContent === text, "the written text");
+    view.state.doc.check();
+    assert.equal([...view.dom.querySelectorAll("[data-label]")].map((node) => node.dataset.label).join(" "), labels);
+    assert.equal(view.dom.querySelector("ol > li:not([data-list-type=ordered]), ul > li:not([data-list-type=bullet])"), null);
+    assert.equal(await read("milkdown-written", "markdown"), markdown);
+    // After a local transaction, Milkdown corrects the labels that it finds wrong.
+    const written = markersOf(view.state.doc);
+    view.dispatch(view.state.tr);
+    assert.deepEqual(markersOf(view.state.doc), written);
+  }
+});
+
+test("a footnote from Milkdown stays apart from its text, and survives a write", async (t) => {
+  const { doc, saved } = await connect(t, "milkdown-typed");
+  const { view, parse, destroy } = await milkdown(doc);
+  t.after(destroy);
+  const markdown = "It costs 40[^1].\n\n[^1]: Without tax.\n\n[^spare]: Unused.\n";
+  view.dispatch(view.state.tr.replaceWith(0, view.state.doc.content.size, parse(markdown).content));
+  await saved();
+  const markers = markersOf(view.state.doc);
+  assert.equal(await read("milkdown-typed", "markdown"), markdown);
+  assert.match(await read("milkdown-typed", "html"), /^<p>It costs 40<sup>\[1\]<\/sup>\.<\/p><dl><dt>\[1\]<\/dt><dd><p>Without tax/);
+  await assertUnchangedBy("milkdown-typed", "markdown");
+  await assertWrites("milkdown-typed", "markdown", markdown.replace("40", "45").replace("Without", "With"));
+  await until(() => view.state.doc.textContent === "It costs 45.With tax.Unused.", "the new price");
+  assert.deepEqual(markersOf(view.state.doc), markers);
 });

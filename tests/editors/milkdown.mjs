@@ -1,6 +1,6 @@
 // Milkdown with GitHub's extensions and its collaboration plugin.
 import { place, window } from "./dom.mjs";
-import { Editor, editorViewCtx, rootCtx } from "@milkdown/core";
+import { Editor, editorViewCtx, parserCtx, rootCtx } from "@milkdown/core";
 import { collab, collabServiceCtx } from "@milkdown/plugin-collab";
 import { commonmark } from "@milkdown/preset-commonmark";
 import { gfm } from "@milkdown/preset-gfm";
@@ -15,5 +15,5 @@ export async function milkdown(doc) {
     .use([commonmark, gfm, collab].flat())
     .create();
   editor.ctx.get(collabServiceCtx).bindDoc(doc).connect();
-  return { view: editor.ctx.get(editorViewCtx), destroy: () => editor.destroy() };
+  return { view: editor.ctx.get(editorViewCtx), parse: editor.ctx.get(parserCtx), destroy: () => editor.destroy() };
 }

@@ -12,6 +12,7 @@
 #include <mutex>
 #include <string>
 
+#include "adapters/cmark/footnote_syntax.hpp"
 #include "content/budget.hpp"
 #include "editors/tuning.hpp"
 
@@ -115,6 +116,8 @@ class BoundedParse::Run {
     if (setjmp(escape_) != 0) return nullptr;  // NOLINT(cert-err52-cpp): C code cannot unwind.
     parser_ = cmark_parser_new_with_mem(
         CMARK_OPT_VALIDATE_UTF8 | CMARK_OPT_STRIKETHROUGH_DOUBLE_TILDE, &allocator);
+    // It comes first, so that a definition ends a table.
+    cmark_parser_attach_syntax_extension(parser_, footnote_syntax(allocator));
     for (const char* name : {"table", "strikethrough"})
       cmark_parser_attach_syntax_extension(parser_, cmark_find_syntax_extension(name));
     feed(markdown);

@@ -23,8 +23,8 @@ class BoundedParse {
   BoundedParse(const BoundedParse&) = delete;
   BoundedParse& operator=(const BoundedParse&) = delete;
 
-  /// Parses with tables and strikethrough. The document lives as long as this object. Errors:
-  /// kTooLarge. REQUIRES: called once.
+  /// Parses with tables, strikethrough and footnote_syntax(). The document lives as long as this
+  /// object. Errors: kTooLarge. REQUIRES: called once.
   Result<cmark_node*> run(std::string_view markdown);
 
   /// The index in the Markdown's lines of the library's line `number`.

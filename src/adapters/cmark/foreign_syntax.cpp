@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "editors/standard_nodes.hpp"
+
 namespace syncline::adapters {
 namespace {
 
@@ -43,6 +45,9 @@ std::optional<std::string_view> address_defined_by(std::string_view line) {
   const std::size_t close = line.find(']');
   if (!line.starts_with('[') || close == kNowhere || !line.substr(close).starts_with("]:"))
     return std::nullopt;
+  if (line.starts_with("[^") && close > 2 &&
+      std::ranges::all_of(line.substr(2, close - 2), editors::fits_footnote_label))
+    return std::nullopt;
   skip(line.find_first_not_of(" \t", close + 2));
   const bool is_enclosed = line.starts_with('<');
   skip(is_enclosed ? 1 : 0);
@@ -60,8 +65,6 @@ void ForeignSyntax::check_line(std::string_view line) {
   const std::string text = without_literals(line);
   const std::size_t start = std::min(text.find_first_not_of(" \t>"), text.size());
   const std::string_view content = std::string_view(text).substr(start);
-  if (content.starts_with("[^") && content.find("]:") != kNowhere)
-    warnings_.add("footnotes are not supported, and were read as Markdown", line);
   if (content.starts_with("[!") && !content.starts_with("[![") && text.find('>') < start)
     warnings_.add("callouts are not supported, and became quotes", line);
   if (const std::size_t open = text.find("[[");

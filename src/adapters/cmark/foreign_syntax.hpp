@@ -17,8 +17,8 @@ class ForeignSyntax {
  public:
   explicit ForeignSyntax(editors::Warnings& warnings) : warnings_(warnings) {}
 
-  /// Warns of footnotes, wiki links, callouts and formulas. Code spans and escaped characters do
-  /// not count. REQUIRES: the line is not in a code block.
+  /// Warns of wiki links, callouts and formulas. Code spans and escaped characters do not count.
+  /// REQUIRES: the line is not in a code block.
   void check_line(std::string_view line);
   /// Notes the address of a link or an image.
   void add_use(std::string_view address) { used_.emplace(address); }

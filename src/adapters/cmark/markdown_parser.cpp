@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "adapters/cmark/bounded_parse.hpp"
+#include "adapters/cmark/footnote_syntax.hpp"
 #include "adapters/cmark/foreign_syntax.hpp"
 #include "editors/standard_nodes.hpp"
 #include "editors/tuning.hpp"
@@ -30,6 +31,25 @@ std::string_view without_last_newline(std::string_view text) {
 
 Mark make_mark(MarkKind kind, Value attributes = Value::object()) {
   return {std::string(editors::name_of(kind).tiptap), std::move(attributes)};
+}
+
+EditorNode make_footnote(NodeKind kind, cmark_node* node) {
+  return make_node(kind, Value::object({{"label", footnote_label(node)}}));
+}
+
+/// Whether `node` is the "^label" between two brackets that no link has taken.
+bool is_reference(cmark_node* node) {
+  return node != nullptr && footnote_label(node) != nullptr &&
+         or_empty(cmark_node_get_literal(cmark_node_previous(node))).ends_with('[') &&
+         or_empty(cmark_node_get_literal(cmark_node_next(node))).starts_with(']');
+}
+
+/// The text of an inline node, without the brackets of the references beside it.
+std::string_view literal_of(cmark_node* node) {
+  std::string_view literal = or_empty(cmark_node_get_literal(node));
+  if (is_reference(cmark_node_previous(node))) literal.remove_prefix(1);
+  if (is_reference(cmark_node_next(node))) literal.remove_suffix(1);
+  return literal;
 }
 
 Error too_deep() {
@@ -110,6 +130,7 @@ class TreeBuilder {
     if (type == "table") return make_node(NodeKind::kTable);
     if (type == "table_row" || type == "table_header") return make_node(NodeKind::kTableRow);
     if (type == "table_cell") return make_node(NodeKind::kTableCell);
+    if (type == "custom_block") return make_footnote(NodeKind::kFootnoteDefinition, node);
     if (type == "heading")
       return make_node(NodeKind::kHeading,
                        Value::object({{"level", cmark_node_get_heading_level(node)}}));
@@ -208,7 +229,7 @@ class TreeBuilder {
     for (cmark_node* node = cmark_node_first_child(from); node != nullptr;
          node = cmark_node_next(node)) {
       const std::string_view type = cmark_node_get_type_string(node);
-      const std::string_view literal = or_empty(cmark_node_get_literal(node));
+      const std::string_view literal = literal_of(node);
       if (type == "image" || type == "link") foreign_.add_use(or_empty(cmark_node_get_url(node)));
       if (type == "image") {
         EditorNode description = make_node(NodeKind::kParagraph);
@@ -219,6 +240,11 @@ class TreeBuilder {
                                              {"title", or_empty(cmark_node_get_title(node))}}));
         image.marks = marks_;
         add_inline(std::move(image), block);
+      } else if (footnote_label(node) != nullptr) {
+        EditorNode made = is_reference(node) ? make_footnote(NodeKind::kFootnoteReference, node)
+                                             : editors::make_text(literal);
+        made.marks = marks_;
+        add_inline(std::move(made), block);
       } else if (type == "linebreak" ||
                  (type == "html_inline" &&
                   (literal == "<br>" || literal == "<br/>" || literal == "<br />"))) {

@@ -156,6 +156,100 @@ TEST_F(MarkdownEditor, MilkdownsSoftBreakIsASpace) {
   EXPECT_EQ(xml(), "<paragraph>onetwo</paragraph>");
 }
 
+TEST_F(MarkdownEditor, MilkdownsItemsHoldTheirNumbers) {
+  const auto labels = [this] {
+    std::string found;
+    const Value document = read_document(page_.doc, {Format::kProseMirror, root_}).take_or_throw();
+    for (const Value& item : document["content"].items()[0]["content"].items()) {
+      const Value* const attributes = item.find("attrs");
+      const bool is_ordered = attributes != nullptr && (*attributes)["listType"] == "ordered";
+      found += (is_ordered ? (*attributes)["label"].string() : "-") + ' ';
+    }
+    return found;
+  };
+  for (const auto& [text, expected] : std::initializer_list<std::pair<const char*, const char*>>{
+           {"1. dig\n2. pour\n", "1. 2. "},
+           {"1. plan\n1. dig\n1. pour\n", "1. 2. 3. "},
+           {"9. plan\n10. dig\n11. pour\n", "9. 10. 11. "},
+           {"9. pour\n10. plan\n", "9. 10. "},
+           {"- pour\n- plan\n", "- - "},
+           {"1. pour\n2. plan\n", "1. 2. "}}) {
+    EXPECT_EQ(write(text, "milkdown"), "");
+    EXPECT_EQ(labels(), expected) << text;
+  }
+  write("1. pour\n2. plan\n3. wait\n");
+  EXPECT_EQ(labels(), "1. 2. 3. ") << "the items show the editor";
+  store("");
+  write("1. dig\n", "prosemirror");
+  EXPECT_EQ(labels(), "- ");
+}
+
+TEST_F(MarkdownEditor, ARenumberedItemKeepsItsTyping) {
+  crdt::ClientId client = 1;
+  for (const auto& [text, expected] : std::initializer_list<std::pair<const char*, const char*>>{
+           {"1. Tea\n2. Rent\n3. Milk\n4. Eggs\n", "1. Tea\n2. Rent\n3. Milkshake\n4. Eggs\n"},
+           {"1. Milk\n2. Eggs\n", "1. Milkshake\n2. Eggs\n"},
+           {"1. Milk\n2. Eggs\n3. Tea\n", "1. Milkshake\n2. Eggs\n3. Tea\n"}}) {
+    store("");
+    write("1. Rent\n2. Milk\n3. Eggs\n", "milkdown");
+    Replica bea(++client);
+    bea.receive(page_);
+    crdt::Text(bea.at({0, 1, 0, 0})).insert(4, "shake");
+    write(text, "milkdown");
+    page_.receive(bea);
+    EXPECT_EQ(markdown(), expected);
+  }
+}
+
+TEST_F(MarkdownEditor, AFootnoteStaysApartFromItsText) {
+  const auto with_price = [](const std::string& price) {
+    return "<paragraph>It costs " + price +
+           R"(<footnote_reference label="1" y-string="label"></footnote_reference>(net)</paragraph>)"
+           R"(<footnote_definition label="1" y-string="label"><paragraph>Euros</paragraph>)"
+           "</footnote_definition>";
+  };
+  store(with_price("40"));
+  EXPECT_EQ(markdown(), "It costs 40[^1]\\(net)\n\n[^1]: Euros\n");
+  EXPECT_EQ(read(Format::kHtml),
+            "<p>It costs 40<sup>[1]</sup>(net)</p><dl><dt>[1]</dt><dd><p>Euros</p></dd></dl>");
+  const crdt::SharedType* const reference = &page_.at({0, 1});
+  EXPECT_EQ(write("It costs 45[^1]\\(net)\n\n[^1]: Euros\n"), "");
+  EXPECT_EQ(xml(), with_price("45"));
+  EXPECT_EQ(&page_.at({0, 1}), reference);
+  EXPECT_EQ(write("It costs 45[^1]\\(net)\n"), "");
+  EXPECT_EQ(&page_.at({0, 1}), reference) << "it outlasts its definition";
+}
+
+TEST_F(MarkdownEditor, FootnotesKeepTheirLabelsAndPlaces) {
+  const std::string text =
+      "[^unused]: a\n\nb![^Note][^2] \\[^2\\] `[^2]` [^2](/c)\n\n[^2]: d\n\n    - e\n\n[^note]:\n\n"
+      "> [^2]: again\n\n| f[^2] |\n| --- |\n| [^2] |\n";
+  EXPECT_EQ(write(text, "milkdown"), "");
+  EXPECT_EQ(markdown(), text);
+  write("[^a-z] is no footnote[^1]\n[^1]: a\nb\n[^2]: c\n", "milkdown");
+  EXPECT_EQ(markdown(), "\\[^a-z\\] is no footnote[^1]\n\n[^1]: a b\n\n[^2]: c\n");
+}
+
+TEST_F(MarkdownEditor, OtherEditorsGetFootnotesAsText) {
+  for (const auto& [root, editor] : std::initializer_list<std::pair<const char*, const char*>>{
+           {"a", "tiptap"},
+           {"b", R"({"extends": "milkdown", "nodes": {"table": false}})"},
+           {"prosemirror", ""},
+           {"quill", ""}}) {
+    root_ = root;
+    EXPECT_CONTAINS(write("*40[^1]*\n\n[^1]: Euros\n\n    net\n", editor), "footnotes need");
+    EXPECT_EQ(markdown(), "*40\\[^1\\]*\n\n\\[^1\\]: Euros\n\nnet\n");
+  }
+}
+
+TEST_F(MarkdownEditor, AnInlineFootnoteIsInBrackets) {
+  store("<paragraph>40<footnote>1 kg</footnote></paragraph>");
+  EXPECT_EQ(read(Format::kHtml), "<p>40[1 kg]</p>");
+  EXPECT_EQ(markdown(), "40\\[1 kg\\]\n");
+  write("45\\[1 kg\\]\n");
+  EXPECT_EQ(xml(), "<paragraph>45<footnote>1 kg</footnote></paragraph>");
+}
+
 TEST_F(MarkdownEditor, ANewDocumentGoesToTheEditorsRootAndIsNeverEmpty) {
   root_ = "";
   write("", "milkdown");
@@ -193,7 +287,6 @@ TEST_F(MarkdownEditor, CommonFilesKeepTheirMeaning) {
 
 TEST_F(MarkdownEditor, WhatIsNotKeptIsAWarning) {
   for (const auto& [text, warning] : std::initializer_list<std::pair<const char*, const char*>>{
-           {"a[^1]\n\n[^1]: note", "footnotes"},
            {"See [[Other note]]", "wiki links"},
            {"> [!NOTE]\n> Careful", "callouts"},
            {"$a_1 \\\\ b$", "formulas"},

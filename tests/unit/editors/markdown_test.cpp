@@ -211,12 +211,12 @@ class RandomDocument {
   std::string text() {
     std::string text;
     for (std::size_t parts = 1 + chance_.below(3); parts > 0; --parts)
-      text +=
-          chance_.one_in(2)
-              ? chance_.pick({"a", "word", " ", " ", "é", "中", "😀", "1"})
-              : chance_.pick({"*", "**",  "_", "`",  "~",    "~~", "[",  "]",      "[x] ", "(",
-                              ")", "<b>", ">", "&",  "&lt;", "\\", "|",  "#",      "-",    "+",
-                              "=", "1.",  "!", "\"", ":",    "\t", "\n", "\u00a0", "。",   "---"});
+      text += chance_.one_in(2)
+                  ? chance_.pick({"a", "word", " ", " ", "é", "中", "😀", "1"})
+                  : chance_.pick({"*",    "**", "_", "`",   "~",  "~~",     "[",    "]",
+                                  "[x] ", "(",  ")", "<b>", ">",  "&",      "&lt;", "\\",
+                                  "|",    "#",  "-", "+",   "=",  "1.",     "!",    "^",
+                                  "[^1]", "\"", ":", "\t",  "\n", "\u00a0", "。",   "---"});
     return text;
   }
 
@@ -233,6 +233,8 @@ class RandomDocument {
               Value::object({{"href", text()}, {"title", chance_.one_in(2) ? "" : text()}})}}));
       if (chance_.one_in(10))
         nodes.push_back(node("hardBreak", {}));
+      else if (unknown_nodes_ && chance_.one_in(6))
+        nodes.push_back(node("footnote_reference", {}, Value::object({{"label", text()}})));
       else if (unknown_nodes_ && chance_.one_in(10))
         nodes.push_back(node(chance_.pick({"mention", "image"}), {},
                              Value::object({{"label", text()}, {"src", text()}, {"alt", text()}})));
@@ -271,7 +273,7 @@ class RandomDocument {
   Value::Array blocks(int depth) {
     Value::Array nodes;
     for (std::size_t count = chance_.below(4); count > 0; --count) {
-      const std::size_t kind = chance_.below(depth > 1 ? 12 : 7);
+      const std::size_t kind = chance_.below(depth > 1 ? 13 : 7);
       if (kind < 4) nodes.push_back(node("paragraph", inlines()));
       if (kind == 4)
         nodes.push_back(
@@ -283,6 +285,9 @@ class RandomDocument {
       if (kind == 7) nodes.push_back(node("blockquote", blocks(depth - 1)));
       if (kind == 8 || kind == 9) nodes.push_back(list(depth));
       if (kind == 10) nodes.push_back(table());
+      if (kind == 12 && unknown_nodes_)
+        nodes.push_back(
+            node("footnote_definition", blocks(depth - 1), Value::object({{"label", text()}})));
       if (kind == 11 && unknown_nodes_)
         nodes.push_back(node("callout", chance_.one_in(2) ? blocks(depth - 1) : inlines()));
     }
