@@ -3,6 +3,7 @@
 #
 #   tools/setup.sh build|package|docs|test|check|sanitize|bench
 #   tools/setup.sh browsers       Firefox and WebKit, for one job of `make soak`
+#   tools/setup.sh generators     openapi-generator and what its Go and Python clients need, for another
 #   tools/setup.sh ports-TARGET   the system's part of one target of `make ports` (tools/ports/setup.sh)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -26,6 +27,20 @@ scuttlebutt_peers() {
   npm ci --prefix tests/ssb --ignore-scripts --no-audit --no-fund --loglevel=error >&2 ||
     fail "npm ci failed in tests/ssb (is the npm registry reachable?)"
   cp tests/ssb/package-lock.json "$stamp"
+}
+
+# Provides build/generators/openapi-generator-cli.jar, and the Go module that its clients import.
+openapi_generator() {
+  local artifact=org.openapitools:openapi-generator-cli:7.27.0 stamp=build/generators/.installed
+  if [ "$(cat "$stamp" 2>/dev/null)" != "$artifact" ]; then
+    printf 'setup: installing %s\n' "$artifact"
+    rm -rf build/generators
+    mvn -q -B dependency:copy -Dartifact="$artifact" -Dmdep.stripVersion -DoutputDirectory="$PWD/build/generators" >&2 ||
+      fail "mvn could not fetch $artifact (is Maven Central reachable?)"
+    printf '%s\n' "$artifact" >"$stamp"
+  fi
+  (cd tests/e2e/generated_clients && PATH=$PATH:/usr/local/go/bin go mod download) ||
+    fail "go mod download failed (is the Go proxy reachable?)"
 }
 
 # npm_packages build|test|bench: each level includes those before it.
@@ -76,5 +91,8 @@ case $1 in
     python_requirements tests/requirements.txt .installed
     scuttlebutt_peers
     npm_packages bench ;;
+  generators)
+    python_requirements tests/e2e/generated_clients/requirements.txt .installed-generators
+    openapi_generator ;;
   ports-macos) python_requirements tests/ports/requirements.txt .installed-ports ;;
 esac

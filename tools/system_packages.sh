@@ -102,6 +102,11 @@ target() {
       programs want firefox-esr
       want WebKitWebDriver webkit2gtk-driver program WebKitWebDriver
       want Xvfb xvfb program Xvfb ;;
+    generators)
+      python_development
+      need 'Java 11 or later' default-jre-headless version 11 java
+      need Maven maven program mvn
+      need Go golang-go program go /usr/local/go/bin/go ;;
     ports-windows)
       mingw
       programs need lld-19

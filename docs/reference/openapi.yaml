@@ -290,6 +290,9 @@ paths:
         required: true
         description: The file's bytes, not a form. Content-Type becomes its type. A partial Content-Range is rejected.
         content:
+          # Generated clients send the first type.
+          application/octet-stream:
+            schema: {type: string, format: binary}
           "*/*":
             schema: {type: string, format: binary}
       responses:
@@ -362,8 +365,8 @@ paths:
                 required: [url, expires_ms, valid_ms]
                 properties:
                   url: {type: string, description: Its path and query}
-                  expires_ms: {type: integer, description: Its end in milliseconds since 1970}
-                  valid_ms: {type: integer, description: The milliseconds until then}
+                  expires_ms: {type: integer, format: int64, description: Its end in milliseconds since 1970}
+                  valid_ms: {type: integer, format: int64, description: The milliseconds until then}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/objects/{object}/compact:
@@ -391,8 +394,8 @@ paths:
                 type: object
                 required: [bytes_before, bytes_after]
                 properties:
-                  bytes_before: {type: integer}
-                  bytes_after: {type: integer}
+                  bytes_before: {type: integer, format: int64}
+                  bytes_after: {type: integer, format: int64}
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
 
@@ -403,9 +406,9 @@ paths:
       operationId: listVersions
       summary: List versions, oldest first
       parameters:
-        - {name: after, in: query, schema: {type: integer}}
-        - {name: before, in: query, schema: {type: integer}}
-        - {name: limit, in: query, schema: {type: integer}, example: 10}
+        - {name: after, in: query, schema: {type: integer, format: int64}}
+        - {name: before, in: query, schema: {type: integer, format: int64}}
+        - {name: limit, in: query, schema: {type: integer, format: int64}, example: 10}
         - {name: named, in: query, description: Only named versions, schema: {type: boolean}}
       responses:
         "200":
@@ -416,15 +419,20 @@ paths:
                 type: object
                 required: [first, last, versions]
                 properties:
-                  first: {type: integer}
-                  last: {type: integer}
+                  first: {type: integer, format: int64}
+                  last: {type: integer, format: int64}
                   versions: {type: array, items: {$ref: "#/components/schemas/Version"}}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/objects/{object}/history/{version}:
     parameters:
       - $ref: "#/components/parameters/object"
-      - {name: version, in: path, required: true, schema: {$ref: "#/components/schemas/At"}, example: 1}
+      - name: version
+        in: path
+        required: true
+        description: A version's number, its name, or an ISO 8601 time
+        schema: {type: string}
+        example: "1"
     put:
       operationId: nameVersion
       summary: Name a version
@@ -479,7 +487,7 @@ paths:
                 type: object
                 required: [version, changed]
                 properties:
-                  version: {type: integer}
+                  version: {type: integer, format: int64}
                   changed: {type: boolean}
         default: {$ref: "#/components/responses/Error"}
 
@@ -498,7 +506,7 @@ paths:
                 type: object
                 required: [count, all, subscribers]
                 properties:
-                  count: {type: integer}
+                  count: {type: integer, format: int64}
                   all: {type: boolean}
                   subscribers: {type: array, items: {$ref: "#/components/schemas/Subscriber"}}
         default: {$ref: "#/components/responses/Error"}
@@ -725,12 +733,15 @@ paths:
 webhooks:
   objectEvent:
     post:
+      operationId: receiveObjectEvent
+      # Without a tag, openapi-generator writes this operation over the file with all the others.
+      tags: [webhooks]
       summary: An object was created, changed or deleted
       description: Signed as the Standard Webhooks specification says, and delivered at least once.
       security: []
       parameters:
         - {name: webhook-id, in: header, required: true, schema: {type: string}}
-        - {name: webhook-timestamp, in: header, required: true, schema: {type: integer}}
+        - {name: webhook-timestamp, in: header, required: true, schema: {type: integer, format: int64}}
         - {name: webhook-signature, in: header, required: true, schema: {type: string}}
       requestBody:
         required: true
@@ -766,8 +777,8 @@ components:
     at:
       name: at
       in: query
-      description: Reads an earlier version
-      schema: {$ref: "#/components/schemas/At"}
+      description: Reads an earlier version, given by its number, its name, or an ISO 8601 time
+      schema: {type: string}
     readAs:
       name: as
       in: query
@@ -814,7 +825,7 @@ components:
       required: true
       content:
         application/json:
-          schema: {description: Any JSON value}
+          schema: {description: Any JSON value; a string with as=xml or as=markdown}
           example: {title: Plan B}
         application/xml:
           schema: {type: string, description: With as=xml}
@@ -842,12 +853,7 @@ components:
         Location: {schema: {type: string}}
       content:
         application/json:
-          schema:
-            type: object
-            required: [url]
-            properties:
-              url: {type: string}
-              warnings: {type: array, items: {type: string}}
+          schema: {$ref: "#/components/schemas/CreatedObject"}
     Content:
       description: The value
       headers: {ETag: {$ref: "#/components/headers/ETag"}}
@@ -864,30 +870,38 @@ components:
       description: The check passed
       content:
         application/json:
-          schema:
-            type: object
-            required: [status]
-            properties:
-              status: {type: string}
+          schema: {$ref: "#/components/schemas/Status"}
     Error:
       description: A failure; errors.md lists the codes and reasons
       headers:
-        Retry-After: {description: Seconds; with 429 and 503, schema: {type: integer}}
+        Retry-After: {description: Seconds; with 429 and 503, schema: {type: integer, format: int64}}
       content:
         application/json:
-          schema:
-            type: object
-            required: [error]
-            properties:
-              error:
-                type: object
-                required: [code, reason, message]
-                properties:
-                  code: {type: string}
-                  reason: {type: string}
-                  message: {type: string}
+          schema: {$ref: "#/components/schemas/Failure"}
 
   schemas:
+    CreatedObject:
+      type: object
+      required: [url]
+      properties:
+        url: {type: string}
+        warnings: {type: array, items: {type: string}}
+    Status:
+      type: object
+      required: [status]
+      properties:
+        status: {type: string}
+    Failure:
+      type: object
+      required: [error]
+      properties:
+        error:
+          type: object
+          required: [code, reason, message]
+          properties:
+            code: {type: string}
+            reason: {type: string}
+            message: {type: string}
     Identity: {type: string, description: "hyperty://DOMAIN/NAME"}
     Preset: {type: string, enum: [owner, open, private]}
     RuleSet:
@@ -903,7 +917,9 @@ components:
         - $ref: "#/components/schemas/RuleSet"
     At:
       description: A version's number, its name, or an ISO 8601 time
-      type: [integer, string]
+      oneOf:
+        - {type: integer, format: int64}
+        - {type: string}
     EditOperation:
       type: object
       description: See the guide to conditional writes
@@ -930,23 +946,23 @@ components:
         owner: {type: string}
         access: {$ref: "#/components/schemas/Access"}
         durable: {type: boolean}
-        created_ms: {type: integer}
+        created_ms: {type: integer, format: int64}
     FileReference:
       type: object
       required: [file, size, type]
       properties:
         file: {type: string, description: The file's ID}
-        size: {type: integer, description: In bytes}
+        size: {type: integer, format: int64, description: In bytes}
         type: {type: string, description: The media type}
     StoredFile:
       type: object
       required: [file, size, type, by, created_ms]
       properties:
         file: {type: string}
-        size: {type: integer}
+        size: {type: integer, format: int64}
         type: {type: string}
         by: {$ref: "#/components/schemas/Identity"}
-        created_ms: {type: integer}
+        created_ms: {type: integer, format: int64}
     Metadata:
       type: object
       required: [url, owner, access, roots]
@@ -955,12 +971,12 @@ components:
         owner: {type: string}
         access: {$ref: "#/components/schemas/Access"}
         parent: {type: [string, "null"], description: The object from which this subdocument inherits its permissions}
-        epoch: {type: integer}
+        epoch: {type: integer, format: int64}
         incarnation: {type: string}
-        seq: {type: integer}
+        seq: {type: integer, format: int64}
         durable: {type: boolean}
         schema: {description: A JSON Schema or null}
-        created_ms: {type: integer}
+        created_ms: {type: integer, format: int64}
         invited: {type: array, items: {$ref: "#/components/schemas/Identity"}}
         offered_to: {type: [string, "null"]}
         declined:
@@ -968,21 +984,21 @@ components:
           items:
             type: object
             properties: {by: {type: string}, what: {type: string}, reason: {type: string}}
-        subscribers: {type: integer}
-        bytes: {type: integer}
-        content_bytes: {type: integer}
-        files: {type: [integer, "null"], description: Null if rules hide a part from the caller}
-        file_bytes: {type: [integer, "null"], description: Null if rules hide a part from the caller}
+        subscribers: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        content_bytes: {type: integer, format: int64}
+        files: {type: [integer, "null"], format: int64, description: Null if rules hide a part from the caller}
+        file_bytes: {type: [integer, "null"], format: int64, description: Null if rules hide a part from the caller}
         auto_compact: {type: boolean}
         history: {type: boolean}
-        state_vector: {type: object, additionalProperties: {type: integer}}
+        state_vector: {type: object, additionalProperties: {type: integer, format: int64}}
         roots: {type: object, description: The kind of each root, additionalProperties: {type: string}}
         warnings: {type: array, items: {type: string}}
     Version:
       type: object
       required: [version, by, time]
       properties:
-        version: {type: integer}
+        version: {type: integer, format: int64}
         by: {type: string}
         time: {type: string, format: date-time}
         name: {type: string}
@@ -994,7 +1010,7 @@ components:
         protocol: {type: string, enum: [sync-api, yjs], description: yjs for a Yjs provider}
         may_write: {type: string, enum: [all, none, paths]}
         congested: {type: boolean, description: True while the session reads too slowly to get each update}
-        client: {type: [integer, "null"], description: The Yjs client ID of its presence}
+        client: {type: [integer, "null"], format: int64, description: The Yjs client ID of its presence}
     AccessCheck:
       type: object
       required: [identity, decisions]

@@ -79,6 +79,27 @@ test("the document is valid OpenAPI 3.1", () => {
   assert.equal(distinct(operations.map(({ operationId }) => operationId)).length, operations.length);
 });
 
+/** Yields each object in `node`, with its path. */
+function* objectsIn(node, path = "") {
+  if (typeof node !== "object" || node === null) return;
+  yield [node, path];
+  for (const [key, value] of Object.entries(node)) yield* objectsIn(value, `${path}/${key}`);
+}
+
+// generated_clients.mjs runs the generator itself, which takes too long for every change.
+test("it avoids what breaks the clients of openapi-generator", () => {
+  const tags = new Set(operations.flatMap((one) => one.tags ?? ["default"]));
+  for (const { post } of Object.values(api.webhooks))
+    assert.ok(post.tags?.length > 0 && !post.tags.some((tag) => tags.has(tag)), "a webhook needs a tag of its own");
+  for (const [node, path] of objectsIn(source))
+    if ([node.type].flat().includes("integer")) assert.equal(node.format, "int64", `${path} would get 32 bits`);
+  for (const { operationId, parameters, requestBody } of operations) {
+    for (const { name, schema } of parameters)
+      assert.ok(["string", "integer", "boolean"].includes(schema.type), `${name} of ${operationId} needs one scalar type`);
+    assert.doesNotMatch(Object.keys(requestBody?.content ?? {})[0] ?? "", /\*/, `${operationId} needs a concrete first type`);
+  }
+});
+
 test("it has exactly the hub's routes", async () => {
   const actions = await expected(await send("GET", `${OBJECTS}/room/unknown`));
   const { message } = (await (await send("GET", "/unknown")).json()).error;
