@@ -169,6 +169,8 @@ class InlineWriter {
     } else if (kind_of(node) == NodeKind::kImage) {
       text = "![" + escape_markdown(string_in(node.value, "alt"), kSpecial) + "]" +
              destination(string_in(node.value, "src"), node.value);
+      // "![^" would begin a footnote's reference.
+      if (text.starts_with("![^")) text.insert(2, "\\");
     } else if (!node.marks.empty() && kind_of(node.marks.back()) == MarkKind::kCode) {
       text = code_span(node.text);
     } else {

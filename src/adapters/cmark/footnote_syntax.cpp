@@ -71,8 +71,12 @@ cmark_node* match_reference(cmark_syntax_extension* extension, cmark_parser* /*p
   for (int at = caret - 2; at >= 0 && byte_at(at) == '\\'; --at) is_escaped = !is_escaped;
   // The library ends the text with a zero byte.
   int end = caret + 1;
-  while (editors::fits_footnote_label(static_cast<char>(byte_at(end)))) ++end;
+  bool has_markup = false;
+  for (char c = 0; editors::fits_footnote_label(c = static_cast<char>(byte_at(end))); ++end)
+    has_markup = has_markup || std::string_view("&*_`~<").find(c) != std::string_view::npos;
   if (is_escaped || end == caret + 1 || byte_at(end) != ']') return nullptr;
+  // It may be the text of a link, whose markup has to be parsed.
+  if (has_markup && byte_at(end + 1) == '(') return nullptr;
 
   cmark_mem* const allocator = allocator_of(extension);
   // A table's cell rejects custom nodes. Real HTML never starts with a caret.

@@ -230,6 +230,12 @@ TEST_F(MarkdownEditor, FootnotesKeepTheirLabelsAndPlaces) {
   EXPECT_EQ(markdown(), "\\[^a-z\\] is no footnote[^1]\n\n[^1]: a b\n\n[^2]: c\n");
 }
 
+TEST_F(MarkdownEditor, ALinkOrImageMayStartWithACaret) {
+  const std::string text = "[^a](/a) [^&lt;b>](/b) [^c*d*](/c) ![\\^e](e.png)\n";
+  EXPECT_EQ(write(text, "milkdown"), "");
+  EXPECT_EQ(markdown(), text);
+}
+
 TEST_F(MarkdownEditor, OtherEditorsGetFootnotesAsText) {
   for (const auto& [root, editor] : std::initializer_list<std::pair<const char*, const char*>>{
            {"a", "tiptap"},
