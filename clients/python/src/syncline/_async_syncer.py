@@ -117,11 +117,11 @@ class AsyncSyncer(Calls, Awaiting):
             with self._dispatcher.register(lambda *_: resolve(woken), running.notify):
                 await woken
         except asyncio.CancelledError:
-            running.cancel()
+            self._withdraw(request, running)
             raise
         finally:
             if timer:
                 timer.cancel()
         if not running.is_ready():
-            raise self._timed_out(request, timeout, was_sent=not running.cancel())
+            raise self._timed_out(request, timeout, was_sent=not self._withdraw(request, running))
         return request.convert(running.result())

@@ -207,6 +207,19 @@ class Connection(ABC):
         timeout = self._timeout if request.timeout is None else _checked_timeout(request.timeout)
         return _native.start_request(self._session, request.name, request.arguments), timeout
 
+    def _withdraw(self, request: Request[Any], running: _native.Request) -> bool:
+        """Gives up on a request. Returns whether that was in time to keep it from taking effect."""
+        if running.cancel():
+            return True
+        if (undo := request.undo) is not None:
+
+            def remove_result(_: None) -> None:
+                with contextlib.suppress(Error):  # it has failed, or the syncer is closed
+                    self._start(undo(running.result()))
+
+            self._dispatcher.register_once(remove_result, running.notify)
+        return False
+
     def _timed_out(self, request: Request[Any], timeout: float, was_sent: bool) -> TimedOutError:
         why = f": {self._offline_because}" if self._offline_because else ""
         if was_sent and request.is_once:

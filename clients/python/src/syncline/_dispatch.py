@@ -73,20 +73,26 @@ class Dispatcher:
             self.unregister(number)
         return Subscription(self, number)
 
-    def register_end(self, receiver: Callable[[Any], object], place: _native.Place) -> Subscription:
-        """Calls `receiver` once, with the reason, when the copy that `place` is in has ended."""
+    def register_once(
+        self, receiver: Callable[[Any], object], start: Callable[[int], object]
+    ) -> Subscription:
+        """As `register`, for one event. `receiver` gets its payload."""
         own = 0
 
-        def start(number: int) -> object:
+        def start_own(number: int) -> object:
             nonlocal own
             own = number
-            return _native.on_end(place, number)
+            return start(number)
 
-        def receive(why: Any, _: None) -> object:
+        def receive(payload: Any, _: None) -> object:
             self.unregister(own)
-            return receiver(why)
+            return receiver(payload)
 
-        return self.register(receive, start)
+        return self.register(receive, start_own)
+
+    def register_end(self, receiver: Callable[[Any], object], place: _native.Place) -> Subscription:
+        """Calls `receiver` once, with the reason, when the copy that `place` is in has ended."""
+        return self.register_once(receiver, lambda number: _native.on_end(place, number))
 
     def cancel_at_end(self, subscription: Subscription, place: _native.Place) -> None:
         """Cancels `subscription` when the copy ends, so that the copy can be freed."""

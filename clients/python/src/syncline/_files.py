@@ -22,6 +22,9 @@ class FileCalls(SharedDict):
 
     With a Syncer, setting the event `cancel` stops a transfer with UnavailableError "cancelled".
     All raise UnavailableError "offline" without a connection, and NotFoundError "no_file".
+
+    After `timeout` seconds, a call raises TimedOutError, and its transfer is cancelled. Without
+    `timeout` it may take any time, as long as the hub answers: the syncer's does not apply.
     """
 
     __slots__ = ()
@@ -33,6 +36,7 @@ class FileCalls(SharedDict):
         type: str = "",
         on_progress: Progress | None = None,
         cancel: threading.Event | None = None,
+        timeout: float | None = None,
     ) -> Any:
         """Stores a file at the hub, outside the document. `type` is its media type.
 
@@ -41,7 +45,7 @@ class FileCalls(SharedDict):
         if not isinstance(content, (bytes, bytearray, memoryview)):
             raise TypeError("upload() takes bytes; upload_from() takes a path")
         arguments = {"content": bytes(content), "type": type}
-        return self._ask_files("upload", arguments, on_progress, cancel)
+        return self._ask_files("upload", arguments, timeout, on_progress, cancel)
 
     def upload_from(
         self,
@@ -50,10 +54,11 @@ class FileCalls(SharedDict):
         type: str = "",
         on_progress: Progress | None = None,
         cancel: threading.Event | None = None,
+        timeout: float | None = None,
     ) -> Any:
         """As `upload`, for a local file, which is read part by part."""
         arguments = {"path": os.fsencode(path), "type": type}
-        return self._ask_files("upload_from", arguments, on_progress, cancel)
+        return self._ask_files("upload_from", arguments, timeout, on_progress, cancel)
 
     def download(
         self,
@@ -61,9 +66,10 @@ class FileCalls(SharedDict):
         *,
         on_progress: Progress | None = None,
         cancel: threading.Event | None = None,
+        timeout: float | None = None,
     ) -> Any:
         """Returns the bytes of a file."""
-        return self._ask_files("download", {"file": file}, on_progress, cancel)
+        return self._ask_files("download", {"file": file}, timeout, on_progress, cancel)
 
     def download_to(
         self,
@@ -72,30 +78,32 @@ class FileCalls(SharedDict):
         *,
         on_progress: Progress | None = None,
         cancel: threading.Event | None = None,
+        timeout: float | None = None,
     ) -> Any:
         """Replaces the local file at `path` once the download is complete."""
         arguments = {"file": file, "path": os.fsencode(path)}
-        return self._ask_files("download_to", arguments, on_progress, cancel)
+        return self._ask_files("download_to", arguments, timeout, on_progress, cancel)
 
-    def file_url(self, file: File, *, name: str = "") -> Any:
+    def file_url(self, file: File, *, name: str = "", timeout: float | None = None) -> Any:
         """Returns an HTTP link to a file, which holds no token. A browser saves it as `name`.
 
         It has this syncer's right to read, for at most two hours and no longer than its token.
         """
-        return self._ask_files("file_url", {"file": file, "name": name})
+        return self._ask_files("file_url", {"file": file, "name": name}, timeout)
 
-    def remove_file(self, file: File) -> Any:
+    def remove_file(self, file: File, *, timeout: float | None = None) -> Any:
         """Deletes a file, even if the object or its history refers to it."""
-        return self._ask_files("remove_file", {"file": file})
+        return self._ask_files("remove_file", {"file": file}, timeout)
 
-    def files(self) -> Any:
+    def files(self, *, timeout: float | None = None) -> Any:
         """Returns `{"file", "size", "type", "by", "created_ms"}` for each. Needs `administer`."""
-        return self._ask_files("files", {})
+        return self._ask_files("files", {}, timeout)
 
     def _ask_files(
         self,
         name: str,
         arguments: dict[str, Any],
+        timeout: float | None,
         on_progress: Progress | None = None,
         cancel: threading.Event | None = None,
     ) -> Any:
@@ -107,4 +115,12 @@ class FileCalls(SharedDict):
             raise TypeError(f"cancel must be a threading.Event, not {cancel.__class__.__name__}")
         arguments["object"] = self._place
         # Each part has a timeout of its own.
-        return perform(Request(name, math.inf, arguments, on_progress=on_progress, cancel=cancel))
+        limit = math.inf if timeout is None else timeout
+        # The last step of an upload cannot be cancelled.
+        undo = self._removal if name in ("upload", "upload_from") else None
+        return perform(
+            Request(name, limit, arguments, on_progress=on_progress, cancel=cancel, undo=undo)
+        )
+
+    def _removal(self, file: File) -> Request[Any]:
+        return Request("remove_file", math.inf, {"object": self._place, "file": file})

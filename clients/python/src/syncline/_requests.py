@@ -31,6 +31,8 @@ class Request(Generic[_Result_co]):
     # For the transfer of a file.
     on_progress: Callable[[int, int], object] | None = None
     cancel: threading.Event | None = None
+    # Makes the request that removes a result which arrives after the caller has given up.
+    undo: "Callable[[Any], Request[Any]] | None" = None
 
 
 class Blocking:

@@ -82,16 +82,22 @@ class Syncer(Calls, Blocking):
 
     def _perform_transfer(self, request: Request[Any]) -> Any:
         with self._reporting_progress(request):
-            running, _ = self._start(request)
+            running, timeout = self._start(request)
+            until = time.monotonic() + timeout
             try:
                 while not running.is_ready():
                     if request.cancel is not None and request.cancel.is_set():
                         running.cancel()
-                    running.wait(TRANSFER_LOOK_SECONDS)
+                    left = until - time.monotonic()
+                    # Another thread may complete the transfer at any moment before `cancel`.
+                    if left <= 0 and (running.cancel() or not running.is_ready()):
+                        raise self._timed_out(request, timeout, was_sent=True)
+                    running.wait(min(left, TRANSFER_LOOK_SECONDS))
                     self._deliver_arrived()
-            finally:
-                running.cancel()
-            self._deliver_arrived()
+                self._deliver_arrived()
+            except BaseException:
+                self._withdraw(request, running)
+                raise
         return running.result()
 
     def _deliver_arrived(self) -> None:
