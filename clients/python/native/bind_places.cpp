@@ -7,8 +7,9 @@ namespace syncline::python {
 namespace {
 
 /// Returns nullopt for a key that no dict of an object can have.
-std::optional<Step> step_to_read(Place& container, nb::handle key) {
-  if (container.is_list()) return step_in(container, key);
+std::optional<Step> step_to_read(Place& container, nb::handle given) {
+  if (container.is_list()) return step_in(container, given);
+  const nb::object key = key_of(given);
   if (!PyUnicode_Check(key.ptr())) {
     if (PyObject_Hash(key.ptr()) == -1) throw nb::python_error();
     return std::nullopt;
@@ -86,7 +87,7 @@ void delete_item(Place& place, nb::handle key) {
   place.session().write([&] {
     if (place.is_list()) return erase(place, std::get<std::size_t>(step_in(place, key)), 1);
     if (!contains(place, key)) throw_key_error(key);
-    const std::string name(text_of(key, "a key"));
+    const std::string name(text_of(key_of(key), "a key"));
     remove(place, {&name, 1});
   });
 }

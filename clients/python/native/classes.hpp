@@ -16,6 +16,8 @@ struct Classes {
   nb::handle make_error;
   /// Returns another object as a builtin value. Raises TypeError if it has no such form.
   nb::handle as_builtin;
+  /// Returns the str that an Enum stands for, and any other key unchanged.
+  nb::handle as_key;
   /// Returns the running asyncio task, or None.
   nb::handle current_task;
   nb::handle place_slot;

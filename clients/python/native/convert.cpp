@@ -23,6 +23,14 @@ nb::object number_to_python(double number) {
                         : PyFloat_FromDouble(number));
 }
 
+bool is_dict_with_str_keys(PyObject* object) {
+  if (!PyDict_CheckExact(object)) return false;
+  PyObject* key = nullptr;
+  for (Py_ssize_t position = 0; PyDict_Next(object, &position, &key, nullptr) != 0;)
+    if (!PyUnicode_Check(key)) return false;
+  return true;
+}
+
 /// Copies one Python object, and knows where in it it is.
 class Reader {
  public:
@@ -39,7 +47,7 @@ class Reader {
     if (PyBool_Check(object)) return object == Py_True;
     if (PyLong_Check(object)) return read_int(object);
     if (PyFloat_Check(object)) return read_float(PyFloat_AS_DOUBLE(object));
-    if (PyDict_CheckExact(object) || PyList_Check(object) || PyTuple_Check(object))
+    if (is_dict_with_str_keys(object) || PyList_Check(object) || PyTuple_Check(object))
       return read_container(handle, handle);
     if (PyBytes_Check(object)) {
       const char* const bytes = PyBytes_AS_STRING(object);
@@ -194,6 +202,10 @@ nb::object to_python(const Value& value) {
 Value from_python(nb::handle object, std::vector<Occurrence>* views,
                   std::vector<content::SourceAt>* sources) {
   return Reader(views, sources).read(object);
+}
+
+nb::object key_of(nb::handle key) {
+  return PyUnicode_Check(key.ptr()) ? nb::borrow(key) : call_python(classes.as_key, key);
 }
 
 std::string_view text_of(nb::handle object, const char* name) {

@@ -30,6 +30,9 @@ nb::object string_to_python(std::string_view text);
 Value from_python(nb::handle object, std::vector<Occurrence>* views = nullptr,
                   std::vector<content::SourceAt>* sources = nullptr);
 
+/// Returns the str that an Enum stands for, and any other key unchanged.
+nb::object key_of(nb::handle key);
+
 /// Returns the UTF-8 of a str, which lives as long as `object`. `name` is for the TypeError.
 std::string_view text_of(nb::handle object, const char* name);
 

@@ -23,13 +23,14 @@ void raise_in_python(const std::exception_ptr& thrown, void*) {
 
 void register_classes(nb::handle view, nb::handle shared_dict, nb::handle shared_list,
                       nb::handle data_object, nb::handle make_error, nb::handle as_builtin,
-                      nb::handle current_task) {
+                      nb::handle as_key, nb::handle current_task) {
   classes = {.view = view.inc_ref(),
              .shared_dict = shared_dict.inc_ref(),
              .shared_list = shared_list.inc_ref(),
              .data_object = data_object.inc_ref(),
              .make_error = make_error.inc_ref(),
              .as_builtin = as_builtin.inc_ref(),
+             .as_key = as_key.inc_ref(),
              .current_task = current_task.inc_ref(),
              .place_slot = PyUnicode_InternFromString("_place"),
              .dispatcher_slot = PyUnicode_InternFromString("_dispatcher")};
@@ -46,6 +47,7 @@ void bind_module(nb::module_& module) {
 
   module.attr("VERSION") = SYNCLINE_PYTHON_VERSION;
   module.def("register_classes", register_classes);
+  module.def("stored_form", [](nb::handle value) { return to_python(from_python(value)); });
   module.def("note_fork", Session::note_fork);
   module.def("set_system_certificates", [](const nb::bytes& file, const nb::bytes& directory) {
     adapters::set_system_certificates(file.c_str(), directory.c_str());
@@ -70,7 +72,7 @@ Value to_value(const Changes& changes) {
 }
 
 Step step_in(Place& container, nb::handle key) {
-  if (!container.is_list()) return std::string(text_of(key, "a key"));
+  if (!container.is_list()) return std::string(text_of(key_of(key), "a key"));
   if (!PyIndex_Check(key.ptr()))
     throw nb::type_error(
         (std::string("list indices must be integers or slices, not ") + Py_TYPE(key.ptr())->tp_name)

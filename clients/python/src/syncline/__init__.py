@@ -14,6 +14,7 @@ from ._containers import Container as _Container
 from ._containers import SharedDict, SharedList
 from ._dispatch import Subscription
 from ._dispatch import current_task as _current_task
+from ._enums import as_key as _as_key
 from ._errors import (
     ConflictError,
     DeniedError,
@@ -125,7 +126,7 @@ __all__ = [
 __version__ = _native.VERSION
 
 _native.register_classes(
-    _Container, SharedDict, SharedList, DataObject, _make_error, _as_builtin, _current_task
+    _Container, SharedDict, SharedList, DataObject, _make_error, _as_builtin, _as_key, _current_task
 )
 
 # Tracebacks show the public names.

@@ -11,6 +11,7 @@ from typing import Any, SupportsIndex
 
 from . import _native
 from ._containers import SharedDict
+from ._enums import EnumAwareSet, Key, comparable
 from ._errors import NotFoundError
 from ._no_mapping import NoMapping
 
@@ -18,7 +19,7 @@ from ._no_mapping import NoMapping
 class Counter:
     """The member `key` as a number that many add to. With `+=` on a plain number, one of two wins."""
 
-    def __init__(self, parent: SharedDict, key: str) -> None:
+    def __init__(self, parent: SharedDict, key: Key) -> None:
         self._counter = _native.Counter(_native.node_in(parent._place, key))
 
     def add(self, amount: SupportsIndex = 1) -> None:
@@ -35,10 +36,10 @@ class Counter:
         return f"<Counter {self.value}>"
 
 
-class SharedSet(MutableSet[Any], NoMapping):
+class SharedSet(EnumAwareSet, MutableSet[Any], NoMapping):
     """The member `key` as a set of JSON values. Of a concurrent add and remove, either may win."""
 
-    def __init__(self, parent: SharedDict, key: str) -> None:
+    def __init__(self, parent: SharedDict, key: Key) -> None:
         self._set = _native.Set(_native.node_in(parent._place, key))
 
     @classmethod
@@ -70,7 +71,7 @@ class OrderedList(NoMapping):
     Each element has an ID. `cards[id]` and `cards[index]` return its live value.
     """
 
-    def __init__(self, parent: SharedDict, key: str) -> None:
+    def __init__(self, parent: SharedDict, key: Key) -> None:
         self._node = _native.node_in(parent._place, key)
         self._list = _native.OrderedList(self._node)
         self._parent = parent
@@ -125,6 +126,9 @@ class OrderedList(NoMapping):
             name = self._id_of(element)
             del self._parent[self._key][name]
 
+    def __contains__(self, value: object) -> bool:
+        return comparable(value) in iter(self)
+
     def __iter__(self) -> Iterator[Any]:
         with self._lock:
             return iter([self[name] for name in self.ids()])
@@ -143,7 +147,7 @@ class Tree(NoMapping):
     An unknown ID raises KeyError, and an index past the end IndexError.
     """
 
-    def __init__(self, parent: SharedDict, key: str) -> None:
+    def __init__(self, parent: SharedDict, key: Key) -> None:
         self._node = _native.node_in(parent._place, key)
         self._tree = _native.Tree(self._node)
         self._parent = parent

@@ -7,6 +7,7 @@ from collections.abc import (
     ItemsView,
     Iterable,
     Iterator,
+    KeysView,
     Mapping,
     MutableMapping,
     MutableSequence,
@@ -16,6 +17,7 @@ from contextlib import AbstractContextManager
 from typing import TYPE_CHECKING, Any, SupportsIndex, overload
 
 from . import _native
+from ._enums import EnumAwareSet, Key, comparable
 from ._errors import NotFoundError
 from ._observing import Observable
 from ._text import SharedText
@@ -32,7 +34,7 @@ _SEARCH_STEP_MAX = 64
 
 
 def _plain(value: Any) -> Any:
-    return value.to_py() if isinstance(value, Container) else value
+    return value.to_py() if isinstance(value, Container) else comparable(value)
 
 
 class Container(Observable):
@@ -109,8 +111,19 @@ class Container(Observable):
         return type(copy), (copy,)
 
 
+class _Keys(EnumAwareSet, KeysView[str]):
+    _mapping: "SharedDict"
+
+    def __repr__(self) -> str:
+        return repr(KeysView(self._mapping))
+
+
 class _Items(ItemsView[str, Any]):
     _mapping: "SharedDict"
+
+    def __contains__(self, item: Any) -> bool:
+        key, value = item
+        return super().__contains__((key, comparable(value)))
 
     def __iter__(self) -> Iterator[tuple[str, Any]]:
         return iter(self._mapping.copy().items())
@@ -121,6 +134,9 @@ class _Items(ItemsView[str, Any]):
 
 class _Values(ValuesView[Any]):
     _mapping: "SharedDict"
+
+    def __contains__(self, value: object) -> bool:
+        return super().__contains__(comparable(value))
 
     def __iter__(self) -> Iterator[Any]:
         return iter(self._mapping._place.values())
@@ -138,13 +154,13 @@ class SharedDict(Container, MutableMapping[str, Any]):
 
     __slots__ = ()
 
-    def __getitem__(self, key: str) -> Any:
+    def __getitem__(self, key: Key) -> Any:
         return self._place.get(key)
 
-    def __setitem__(self, key: str, value: Any) -> None:
+    def __setitem__(self, key: Key, value: Any) -> None:
         self._place.set(key, value)
 
-    def __delitem__(self, key: str) -> None:
+    def __delitem__(self, key: Key) -> None:
         self._place.delete(key)
 
     def __contains__(self, key: object) -> bool:
@@ -161,8 +177,11 @@ class SharedDict(Container, MutableMapping[str, Any]):
         copy: dict[str, Any] = self._place.to_py()
         return copy
 
-    def get(self, key: str, default: Any = None) -> Any:
+    def get(self, key: Key, default: Any = None) -> Any:
         return self._place.get_or(key, default)
+
+    def keys(self) -> KeysView[str]:
+        return _Keys(self)
 
     def items(self) -> ItemsView[str, Any]:
         return _Items(self)
@@ -177,14 +196,14 @@ class SharedDict(Container, MutableMapping[str, Any]):
 
     __copy__ = copy
 
-    def setdefault(self, key: str, default: Any = None) -> Any:
+    def setdefault(self, key: Key, default: Any = None) -> Any:
         """Stores `default` if `key` is missing. Returns the stored value, so a container is live."""
         with self._dispatcher.session:
             if key not in self:
                 self[key] = default
             return self[key]
 
-    def pop(self, key: str, default: Any = _MISSING) -> Any:
+    def pop(self, key: Key, default: Any = _MISSING) -> Any:
         """Removes a member and returns a plain copy of it."""
         with self._dispatcher.session:
             if default is not _MISSING and key not in self:

@@ -5,8 +5,10 @@ import json
 import operator
 import sys
 from collections.abc import Mapping, Sequence
+from enum import Enum
 from typing import Any, SupportsIndex
 
+from ._enums import as_key
 from ._text import SharedText
 
 
@@ -23,7 +25,7 @@ def as_builtin(value: Any, where: str) -> object:
     if isinstance(value, (bytearray, memoryview)):
         return bytes(value)
     if isinstance(value, Mapping):
-        return dict(value)
+        return {as_key(key): member for key, member in dict(value).items()}
     # A UserString is a sequence of UserStrings, without an end.
     if isinstance(value, Sequence) and not hasattr(value, "encode"):
         return list(value)
@@ -38,6 +40,10 @@ def as_builtin(value: Any, where: str) -> object:
         return json.loads(value.json(by_alias=True))
     if isinstance(value, SupportsIndex) and not hasattr(value, "__len__"):
         return operator.index(value)
+    # Last, so that an Enum that also has one of the types above is stored as that type.
+    if isinstance(value, Enum):
+        stored = value._value_
+        return as_builtin(stored, where) if isinstance(stored, dict) else stored
     raise TypeError(
         f"cannot store a value of type {type(value).__name__}{where}: "
         "convert it to a dict, list, str, bytes, int, float, bool or None"

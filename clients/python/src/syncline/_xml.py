@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, SupportsIndex
 
 from . import _native
+from ._enums import Key, as_key
 from ._no_mapping import NoMapping
 from ._observing import Observable
 from ._text import SharedText
@@ -36,11 +37,11 @@ class SharedXml(Observable, NoMapping):
         """Returns a copy of the attributes."""
         return self._xml.attributes()
 
-    def set_attribute(self, name: str, value: Any) -> None:
-        self._xml.set_attribute(name, value)
+    def set_attribute(self, name: Key, value: Any) -> None:
+        self._xml.set_attribute(as_key(name), value)
 
-    def remove_attribute(self, name: str) -> None:
-        self._xml.remove_attribute(name)
+    def remove_attribute(self, name: Key) -> None:
+        self._xml.remove_attribute(as_key(name))
 
     def __str__(self) -> str:
         """Returns markup as Yjs does. Nothing is escaped, so do not serve it as HTML."""
