@@ -2,7 +2,7 @@
 import * as Y from "yjs";
 import { isText, spliceOf, units } from "./difference.js";
 import { plain } from "./json.js";
-import { indexerOf, stepsOf } from "./sequences.js";
+import { halvesIn, indexerOf, stepsOf } from "./sequences.js";
 import { itemAt } from "./updates.js";
 import { Assigned, idOfSlot } from "./view/assigned.js";
 
@@ -93,6 +93,10 @@ export function changesOf(
     else {
       const at = { path: pathOf(event), by, local };
       for (const splice of assigned!.script ?? assignedSplices(event, slots)) changes.push({ type: "splice", ...at, ...splice });
+    }
+    // Yjs reports no change for the halves of a split surrogate pair.
+    for (const index of event.target instanceof Y.Text ? halvesIn(event.target, event.transaction) : []) {
+      for (const splice of removalAndInsertion({ index, removed: 1, inserted: "\ufffd" })) changes.push({ type: "splice", path: [...pathOf(event)], by, local, ...splice });
     }
   }
   return changes;

@@ -3,7 +3,7 @@
 import * as Y from "yjs";
 import { itemsAround } from "./live_items.js";
 import { clientsOf } from "./single_writes.js";
-import { firstEndingAfter, tailsSince } from "./updates.js";
+import { firstEndingAfter, itemAt, tailsSince } from "./updates.js";
 
 type Sequence = Pick<Y.AbstractType<unknown>, "doc" | "_item" | "_start" | "_length">;
 /** The indexes of some live items. */
@@ -45,8 +45,27 @@ export function isText(value: unknown): value is Y.Text {
 }
 
 /** Whether `transaction` may have cut a character in two. Yjs then overwrites both halves. */
-export function cutsCharacter({ _mergeStructs: cuts }: Y.Transaction): boolean {
-  return (cuts as Y.Item[]).some(({ content }) => content instanceof Y.ContentString && content.str.startsWith("\ufffd"));
+export function cutsCharacter(transaction: Y.Transaction): boolean {
+  return secondHalves(transaction).length > 0;
+}
+
+/** The indexes, in order, of the halves that `transaction` has overwritten in `text`, unless it has also inserted or removed them. */
+export function halvesIn(text: Sequence, transaction: Y.Transaction): number[] {
+  const indexes = new Set<number>();
+  for (const { id, parent } of secondHalves(transaction)) {
+    if (parent !== text) continue;
+    const halves = [id.clock - 1, id.clock].map((clock) => {
+      const item = itemAt(transaction.doc, Y.createID(id.client, clock))!;
+      return { item, offset: clock - item.id.clock };
+    });
+    if (halves.some(({ item, offset }) => contentOf(item)[offset] !== "\ufffd")) continue;
+    for (const { item, offset } of halves) if (!item.deleted && !isNew(item, transaction)) indexes.add(indexerOf(text)(item) + offset);
+  }
+  return [...indexes].sort((a, b) => a - b);
+}
+
+function secondHalves({ _mergeStructs: cuts }: Y.Transaction): Y.Item[] {
+  return (cuts as Y.Item[]).filter(({ content }) => content instanceof Y.ContentString && content.str.startsWith("\ufffd"));
 }
 
 /** Keeps caches for `doc` from now on. Call it before adding a listener that reads them. */

@@ -96,12 +96,12 @@ for (const seed of [1, 2, 3, 4]) {
       const at = below(type.length + 1);
       const element = type.get?.(at);
       if (below(4) === 0) type.delete(at, Math.min(1 + below(3), type.length - at));
-      else if (type instanceof Y.Text) type.insert(at, isPlain ? `${below(99)}` : "😀");
+      else if (type instanceof Y.Text) type.insert(at, below(2) ? `${below(99)}` : "😀");
       else if (element instanceof Y.Map && below(2)) element.set("n", below(99));
       else if (element instanceof Y.Text) element.insert(0, "x");
       else type.insert(at, [below(99), below(99), new Y.Text("t"), new Y.Map()].slice(below(4)));
     };
-    // Records cannot be replayed after a cut character, or if an observer writes before they are made.
+    // Records cannot be replayed if an observer writes before they are made.
     const isPlain = seed % 2 === 1;
     const [other, mirror] = [new Y.Doc(), alice.toJSON()];
     [alice.doc.clientID, other.clientID] = [1, 2];
