@@ -18,7 +18,9 @@ export function idsOf(update: Uint8Array): Ids[] {
 
 /** The item that holds `id`, or null if the document lacks the ID or has no item under it. */
 export function itemAt(doc: Y.Doc, id: Y.ID): Y.Item | null {
-  const struct: unknown = id.clock < Y.getState(doc.store, id.client) && Y.getItem(doc.store, id);
+  const structs = doc.store.clients.get(id.client);
+  const last = structs?.[structs.length - 1];
+  const struct = last && id.clock < last.id.clock + last.length && structs![Y.findIndexSS(structs!, id.clock)];
   return struct instanceof Y.Item ? struct : null;
 }
 

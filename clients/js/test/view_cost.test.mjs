@@ -1,8 +1,10 @@
 // The work of views and listeners follows the change. These tests count reads, and not time.
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import * as Y from "yjs";
 import { liveText, UndoHistory } from "../dist/index.js";
 import { observe } from "../dist/object-observe.js";
+import { MapNode } from "../dist/view/map_node.js";
 import { nodeOf } from "../dist/view/node.js";
 import { pair } from "./pair.mjs";
 import { repeat } from "./scenario.mjs";
@@ -140,4 +142,20 @@ pair("the removal of many scattered records can be undone", { list: TASKS }, ({ 
   mine.list = mine.list.filter(({ id }) => id % 2);
   history.undo();
   assert.deepEqual(alice.toJSON().list, TASKS);
+});
+
+pair("a rebuild refreshes no unchanged record, and adds none to a WeakMap", { list: TASKS }, async ({ alice, bob, mine, theirs, shared }) => {
+  const spies = [mock.method(MapNode.prototype, "refresh"), mock.method(WeakMap.prototype, "set")];
+  let rebuilds = 0;
+  for (const object of [alice, bob]) object.on("rebuilt", () => ++rebuilds);
+  for (const [at, view] of [mine, theirs].entries()) {
+    view.tags = [];
+    view.tags.push(at);
+  }
+  await Promise.all([alice.flush(), bob.flush()]);
+  const calls = spies.map((spy) => spy.mock.callCount());
+  mock.restoreAll();
+  await shared();
+  assert.ok(rebuilds > 0);
+  assert.ok(calls.every((count) => count < TASKS.length / 2), `${calls} calls`);
 });

@@ -104,7 +104,9 @@ export class Translation {
 
   /** Whether these units may keep their IDs: none of them yields or has an original, and their client has no successor. */
   keeps(units: Units): boolean {
-    return !this.map && this.clientsFor(units.client).lanes.length === 1 && !this.yieldsAny(units) && this.originalsOf(units).length === 0;
+    if (this.map) return false;
+    const { lanes, predecessors } = this.clientsFor(units.client);
+    return lanes.length === 1 && !this.yieldsAny(units) && (predecessors.length === 0 || this.originalsOf(units).length === 0);
   }
 
   /** The parts of reapplied units that the new document has under an earlier ID. */
@@ -185,13 +187,15 @@ export class Translation {
   private clientsFor(client: number): Clients {
     const { map } = this;
     const clients = this.doc.store.clients.size;
-    if (this.known.get(client)?.clients !== clients) {
+    let known = this.known.get(client);
+    if (known?.clients !== clients) {
       const sources = map ? this.sourcesOf(client, map) : [];
       const firsts = map ? sources.map((source) => ({ client: map.shifted(source.client), from: source.from + map.end(source.client) })) : [{ client, from: 0 }];
       const lanes = firsts.flatMap((first) => [first, ...successorsOf(first.client, this.isUsed).map((each) => ({ ...first, client: each }))]);
-      this.known.set(client, { clients, sources, lanes, predecessors: predecessorsOf(client, map ? (each) => map.end(each) > 0 : this.isUsed) });
+      known = { clients, sources, lanes, predecessors: predecessorsOf(client, map ? (each) => map.end(each) > 0 : this.isUsed) };
+      this.known.set(client, known);
     }
-    return this.known.get(client)!;
+    return known;
   }
 
   /** The first source is `client` itself. */

@@ -110,6 +110,19 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     }
   }
 
+  /** Whether the target has exactly the members of the shared map. */
+  get isCurrent(): boolean {
+    const { target, tree } = this;
+    const type = this.type!;
+    let count = 0;
+    for (const key in target) {
+      const item = type._map.get(key);
+      if (!item || item.deleted || !tree.mirrors(target[key], item.content.getContent()[item.length - 1])) return false;
+      ++count;
+    }
+    return count === type._map.size || count === type.size;
+  }
+
   member(key: string): unknown {
     const live = this.type?.get(key);
     if (isText(live)) return live;

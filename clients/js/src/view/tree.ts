@@ -67,11 +67,13 @@ export interface Assignment<R> {
 /** What a write changes: a scalar, one value that may be or replace a moved record, or several values. */
 type Extent = "scalar" | "value" | "several";
 
-const nodes = new WeakMap<object, ViewNode>();
+/** The property of a shared type that holds its node. A WeakMap would be much slower to fill and to collect. */
+const NODE = Symbol("view");
+type Bound = { [NODE]?: ViewNode };
 
 /** The node that was last bound to `type`. */
 export function nodeFor(type: object): ViewNode | undefined {
-  return nodes.get(type);
+  return (type as Bound)[NODE];
 }
 
 /**
@@ -298,7 +300,8 @@ export class ViewTree {
       }
       bind(node, type as Container);
       if (node instanceof ListNode) for (const id of node.ids) ({ client: id.client, clock: id.clock } = translate(id));
-      bound.push(node);
+      // Most maps are unchanged, and comparing them now saves a second pass over cold memory.
+      if (!(node instanceof MapNode && node.isCurrent)) bound.push(node);
     };
     this.remote = doc !== this.doc;
     this.doc = doc;
@@ -342,7 +345,7 @@ export class ViewTree {
     node.parent = parent;
     node.former = node.lastType = null;
     if (shared instanceof Y.Map || shared instanceof Y.Array) {
-      const previous = nodes.get(shared);
+      const previous = nodeFor(shared);
       if (previous) node.inherit(previous);
       bind(node, shared);
     } else {
@@ -354,6 +357,7 @@ export class ViewTree {
 
   /** Whether `value` is what a view shows for `shared`. */
   mirrors(value: unknown, shared: unknown): boolean {
+    if (typeof shared !== "object") return Object.is(value, shared);
     const node = nodeOf(value);
     if (node) return node.json ? equalityDeep(node.json, shared) : node.type !== null && node.type === shared;
     if (isText(shared)) return value === units(shared);
@@ -375,7 +379,7 @@ export class ViewTree {
       const source = sourceOf(value);
       return source ? !source.attached && edits.isMoving(source) : Object.values(value).some(insertsMoved);
     };
-    const removed = [...deleted].flatMap(({ content }) => (content instanceof Y.ContentType ? (nodes.get(content.type) ?? []) : []));
+    const removed = [...deleted].flatMap(({ content }) => (content instanceof Y.ContentType ? (nodeFor(content.type) ?? []) : []));
     return !this.late && !given.some(insertsMoved) && !removed.some((node) => edits.isMoving(node));
   };
 
@@ -412,7 +416,7 @@ export class ViewTree {
       if (type._item?.deleted) continue; // its view keeps the content that it had
       const text = isText(type);
       const holder = text ? type.parent : type;
-      const node = holder && nodes.get(holder);
+      const node = holder && nodeFor(holder);
       if (!node || node.type !== (holder as unknown)) noteInnerChange(type);
       else if (!(node instanceof ListNode)) node.refresh(text ? [type._item!.parentSub] : keys);
       else {
@@ -466,8 +470,8 @@ export function revisionOf(value: unknown): number {
 
 /** Tells the view that holds `type`, or the XML around it, of a change in it. */
 function noteInnerChange(type: NonNullable<Container["parent"]>): void {
-  while (type.parent && !nodes.has(type.parent)) type = type.parent;
-  const holder = type.parent && nodes.get(type.parent);
+  while (type.parent && !nodeFor(type.parent)) type = type.parent;
+  const holder = type.parent && nodeFor(type.parent);
   if (!holder?.attached || !isXml(type)) return;
   revisions.set(type, revisionOf(type) + 1);
   holder.changed();
@@ -476,7 +480,7 @@ function noteInnerChange(type: NonNullable<Container["parent"]>): void {
 /** The node of the record that a view or a snapshot shows. */
 function sourceOf(value: unknown): ViewNode | undefined {
   const source = nodeOf(value) ?? (value ? readings.sourceOf(value) : undefined);
-  return (source?.lastType && nodes.get(source.lastType)) ?? source;
+  return (source?.lastType && nodeFor(source.lastType)) ?? source;
 }
 
 /** Whether no part of a detached node has been inserted elsewhere. */
@@ -519,5 +523,5 @@ function unitsOf(transaction: Y.Transaction): Units[] {
 
 function bind(node: ViewNode, type: Container): void {
   node.type = node.lastType = type;
-  nodes.set(type, node);
+  (type as Bound)[NODE] = node;
 }
