@@ -117,11 +117,15 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
 
   /** The nodes directly below this one. */
   children(): ViewNode[] {
-    const children = [];
-    for (const value of Array.isArray(this.target) ? this.target : Object.values(this.target)) {
+    const { target } = this;
+    const children: ViewNode[] = [];
+    const add = (value: unknown): void => {
       const child = nodeOf(value);
       if (child?.parent === this) children.push(child);
-    }
+    };
+    // Object.values would copy each record.
+    if (Array.isArray(target)) target.forEach(add);
+    else for (const key in target) add(target[key]);
     return children;
   }
 
