@@ -14,6 +14,7 @@ ClusterStorage::ClusterStorage(Streams& streams, Hooks hooks)
                .holds_lease = std::move(hooks.holds_lease)},
       health_(std::move(hooks.health)),
       all_read_erasures_(std::move(hooks.all_read_erasures)),
+      has_older_hub_(std::move(hooks.has_older_hub)),
       catalog_(streams) {}
 
 ObjectLog& ClusterStorage::log_of(const std::string& url) {

@@ -26,6 +26,8 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
     std::function<Result<void>()> health = {};
     /// See View; null: they do.
     std::function<bool()> all_read_erasures = {};
+    /// See View; null: there is none.
+    std::function<bool()> has_older_hub = {};
   };
 
   /// `streams` must outlive it.
@@ -67,6 +69,7 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
   storage::HeadSource* head_source() override { return this; }
   Result<void> writable() const override { return health_ ? health_() : Result<void>(); }
   bool has_space_for_file(std::uint64_t bytes) const override;
+  bool has_older_readers() const override { return has_older_hub_ && has_older_hub_(); }
 
  private:
   struct Known {
@@ -87,6 +90,7 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
   LogContext context_;
   const std::function<Result<void>()> health_;
   const std::function<bool()> all_read_erasures_;
+  const std::function<bool()> has_older_hub_;
   std::unordered_map<std::string, Known> objects_;
   /// Those keys of `objects_` that are attachments.
   std::set<std::string> attachment_keys_;

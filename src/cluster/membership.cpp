@@ -216,6 +216,7 @@ void Membership::publish() {
     if (other.load) view->loads.emplace(hub, *other.load);
     view->lacks_live_lists |= other.lacks_live_lists;
     view->all_read_erasures &= other.reads_erasures;
+    view->has_older_hub |= other.sequence > 0 && !other.reads_erasures;
   }
   for (const auto& [hub, since] : gone_) view->gone.insert(hub);
   view->failure = failure_;

@@ -39,6 +39,8 @@ struct View {
   bool lacks_live_lists = false;
   /// The stored records of all `hubs` show that they read the journal of erased files.
   bool all_read_erasures = true;
+  /// The stored record of one of `hubs` shows a version before 0.4.
+  bool has_older_hub = false;
 
   /// Whether all hubs cope with an object that leaves a live owner. Release 0.2 does not.
   bool all_can_move() const { return !self.empty() && loads.size() == hubs.size(); }

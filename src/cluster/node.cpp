@@ -25,7 +25,8 @@ Node::Node(Executor& executor, const Clock& clock, std::unique_ptr<Broker> broke
                           .holds_lease = [this] { return holds_lease(); },
                           .health = [this] { return health(); },
                           .all_read_erasures =
-                              [this] { return !view_->self.empty() && view_->all_read_erasures; }}),
+                              [this] { return !view_->self.empty() && view_->all_read_erasures; },
+                          .has_older_hub = [this] { return view_->has_older_hub; }}),
       full_streams_(*broker_),
       reserve_(clock, *broker_, [this](const Result<std::uint64_t>& space) { share_space(space); }),
       stream_watch_(clock, *broker_,

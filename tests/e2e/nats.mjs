@@ -73,11 +73,11 @@ export class NatsServer {
     servers.delete(this);
   }
 
-  /** Sends a request of the JetStream API, and resolves to its reply. */
+  /** Sends a request of the JetStream API, and resolves to its reply. A string is sent as it is. */
   async request(subject, body = "") {
     const socket = connect(this.port, this.host);
-    const json = body && JSON.stringify(body);
-    socket.write(`CONNECT {"verbose":false}\r\nSUB reply 1\r\nPUB ${subject} reply ${json.length}\r\n${json}\r\n`);
+    const payload = typeof body === "string" ? body : JSON.stringify(body);
+    socket.write(`CONNECT {"verbose":false}\r\nSUB reply 1\r\nPUB ${subject} reply ${payload.length}\r\n${payload}\r\n`);
     const read = async () => {
       let text = "";
       for await (const chunk of socket) {
@@ -114,9 +114,9 @@ export async function startNats(places = [0, 1, 2].map(() => ({ host: loopbackHo
 export const urlsOf = (all, first = 0) => all.map((_, i) => all[(first + i) % all.length].url).join(",");
 
 /** Starts a hub of a cluster, and resolves once it listens. */
-export async function startMember(urls, { host = "127.0.0.1", port = 0, threads = 2, more = [], through } = {}) {
+export async function startMember(urls, { host = "127.0.0.1", port = 0, threads = 2, more = [], through, executable } = {}) {
   const args = ["hub", "--listen", `${host}:${port}`, "--threads", String(threads), "--cluster", urls, ...more];
-  const hub = new Running(args, {}, undefined, through);
+  const hub = new Running(args, {}, undefined, through, executable);
   const [, address] = await hub.until(({ stderr }) => /listening on (\S+)/.exec(stderr), "its address");
   hub.url = `ws://${address}`;
   hub.env = { SYNCLINE_HUB: hub.url };

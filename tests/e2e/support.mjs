@@ -91,10 +91,10 @@ export class Running {
   #listeners = new Set();
 
   /** `input`: what its standard input holds; nothing by default. `through`: a program that starts it. */
-  constructor(args, env = {}, input = undefined, through = []) {
+  constructor(args, env = {}, input = undefined, through = [], executable = command) {
     this.name = `syncline ${args.join(" ")}`;
     const stdin = input === undefined ? "ignore" : "pipe";
-    const [program, ...words] = [...through, command, ...args];
+    const [program, ...words] = [...through, executable, ...args];
     this.child = spawn(program, words, { env: { ...process.env, ...env }, stdio: [stdin, "pipe", "pipe"] });
     if (input !== undefined) this.child.stdin.end(input);
     children.set(this.child, this);
@@ -149,21 +149,22 @@ export class Running {
 }
 
 /** Runs a command to its end. */
-export async function run(args, env = {}, input = undefined) {
-  const running = new Running(args, env, input);
+export async function run(args, env = {}, input = undefined, executable = command) {
+  const running = new Running(args, env, input, [], executable);
   const { status } = await within(running.exited, `end of ${running.name}`);
   return { status, stdout: running.lines.join("\n"), stderr: running.stderr };
 }
 
 /** A hub (or the demo) on a free port, or the given one. */
-export async function startHub({ data = temporaryDirectory(), port = 0, mode = "hub", more = [], through = [] } = {}) {
+export async function startHub({ data = temporaryDirectory(), port = 0, mode = "hub", more = [], through = [], executable } = {}) {
   const args = [mode, "--listen", `127.0.0.1:${port}`, "--data", data, ...more];
-  const hub = new Running(args, {}, undefined, through);
+  const hub = new Running(args, {}, undefined, through, executable);
   // The hub says so in its log, the demo in its introduction.
   const address = mode === "demo" ? /http:\/\/127\.0\.0\.1:(\d+)\// : /listening on 127\.0\.0\.1:(\d+)/;
   const [, number] = await hub.until(({ lines, stderr }) => address.exec(stderr + lines.join("\n")), "its address");
   hub.port = Number(number);
   hub.data = data;
+  hub.executable = executable;
   hub.url = `ws://127.0.0.1:${number}`;
   hub.env = { SYNCLINE_HUB: hub.url };
   return hub;
@@ -181,14 +182,14 @@ export const unique = (() => {
 export function asking(hub) {
   /** Succeeds, and says nothing on standard error. */
   async function ok(args, input) {
-    const { status, stdout, stderr } = await run(args, hub.env, input);
+    const { status, stdout, stderr } = await run(args, hub.env, input, hub.executable);
     assert.equal(status, 0, `syncline ${args.join(" ")}: ${stderr}`);
     assert.equal(stderr, "");
     return stdout;
   }
   /** Fails with status 1 and one line. */
   async function fails(args, why) {
-    const { status, stdout, stderr } = await run(args, hub.env);
+    const { status, stdout, stderr } = await run(args, hub.env, undefined, hub.executable);
     assert.equal(status, 1, `syncline ${args.join(" ")}: ${stdout}${stderr}`);
     assert.equal(stdout, "");
     assert.match(stderr, /^syncline: .*\n$/);
