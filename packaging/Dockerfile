@@ -1,5 +1,4 @@
-# A hub, installed from the Debian package. No container engine has built this file yet; the tests
-# run only its command line.
+# A hub, installed from the Debian package. `make ports ARGS=container` builds and runs it.
 #
 #   make package
 #   docker build -f packaging/Dockerfile -t syncline build/packages

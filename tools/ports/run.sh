@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Builds Syncline for other platforms and compilers in build/ports, and runs what can run here. Needs `make release`.
 #
-#   tools/ports/run.sh [TARGET...]   windows arm64 armhf libc++ gcc macos conan pip debian12 debian13; all by default
+#   tools/ports/run.sh [TARGET...]   windows arm64 armhf libc++ gcc macos conan pip container debian12 debian13; all by default
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-all=(windows arm64 armhf libc++ gcc macos conan pip debian12 debian13)
+all=(windows arm64 armhf libc++ gcc macos conan pip container debian12 debian13)
 native=$PWD/build/release/syncline
 jobs=$(nproc)
 
@@ -115,6 +115,7 @@ if [ "${1:-}" = --one ]; then
     armhf) arm qemu-arm ;;
     libc++) libcxx ;;
     gcc) newest_gcc ;;
+    container) tools/ports/container.sh ;;
     debian*) tools/ports/debian.sh "${target#debian}" ;;
     *) "$target" ;;
   esac

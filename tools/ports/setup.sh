@@ -73,7 +73,7 @@ build_cmark_for_windows() {
 }
 
 tools/setup.sh "ports-$target"
-if [ -f "$deps.done" ] || [[ $target =~ ^(libc\+\+|pip|debian) ]]; then
+if [ -f "$deps.done" ] || [[ $target =~ ^(libc\+\+|pip|container|debian) ]]; then
   mkdir -p "${deps%/*}"
   exit 0
 fi
