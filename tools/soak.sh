@@ -4,7 +4,7 @@
 # Each fuzzer runs for --minutes (default 10) under AddressSanitizer and UBSan, each comparison with yjs for --seeds (default
 # 10000), the object API's histories for as many under the sanitizers and ten times as many optimised, each kind of simulation
 # for half of --minutes. Seeds begin at --from (default: SYNCLINE_FIRST_SEED, else a fresh one), which is printed.
-# --jobs (default 1) at a time. NAME: only those whose name contains it.
+# --jobs (default 1) at a time. NAME: only those whose name contains it; only what they need is built.
 # What each printed stays in build/soak/NAME.log; at the end a line for each, and exit 1 where one failed.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -25,25 +25,14 @@ while [ $# -gt 0 ]; do
   esac
 done
 
-make --no-print-directory dev release
-python3 tools/select_tests.py build/dev --compiled
-packaging/wheel.sh build/release
-# A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
-cmake --preset test >/dev/null
-cmake --build build/release -j "$(nproc)" --target sim_convergence sim_peers property_object \
-  unit_adapters unit_editors unit_object unit_room unit_syncline
-cmake --preset fuzz >/dev/null
-cmake --build --preset fuzz -j "$(nproc)"
-cmake --preset tsan >/dev/null
-cmake --build --preset tsan -j "$(nproc)" --target syncline_command unit_syncline
-
 # One line a job: its name, then its command.
 rm -rf build/soak
 mkdir -p build/soak build/fuzz/corpus
 plan=build/soak/plan
-for fuzzer in build/fuzz/fuzz/fuzz_*; do
-  [ -x "$fuzzer" ] && [ -f "$fuzzer" ] || continue
-  name=$(basename "$fuzzer")
+# The release that the upgrade jobs start from.
+released=f9685c9
+sed -n 's/^syncline_fuzz(\(\w*\).*/fuzz_\1/p' fuzz/CMakeLists.txt | while read -r name; do
+  fuzzer=build/fuzz/fuzz/$name
   mkdir -p "build/fuzz/corpus/$name"
   printf '%s %s -max_total_time=%d -timeout=60 -rss_limit_mb=2048 -print_final_stats=1 -artifact_prefix=build/fuzz/%s- build/fuzz/corpus/%s fuzz/corpus/%s\n' \
     "$name" "$fuzzer" $((minutes * 60)) "$name" "$name" "${name#fuzz_}"
@@ -80,6 +69,9 @@ printf 'release_tests node tests/release/own_tests.mjs build/release/syncline\n'
 printf 'install_jest node tests/install/client_jest.mjs build/release/syncline\n' >>"$plan"
 printf 'nextjs node tests/e2e/js_nextjs.mjs build/release/syncline\n' >>"$plan"
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
+printf 'generated_clients node tests/e2e/generated_clients.mjs build/release/syncline\n' >>"$plan"
+printf 'upgrade node tests/upgrade/cluster.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
+printf 'upgrade_peers node tests/upgrade/peers.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
 printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Partial*\n' $((minutes * 500)) >>"$plan"
 printf 'ApplicationsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Applications*\n' $((minutes * 100)) >>"$plan"
@@ -90,7 +82,33 @@ if [ ${#names[@]} -gt 0 ]; then
   grep -E "^[^ ]*($(IFS='|'; echo "${names[*]}"))" "$plan" >"$plan.chosen" || { printf 'soak: nothing has such a name\n' >&2; exit 2; }
   mv "$plan.chosen" "$plan"
 fi
-if grep -q '^browsers ' "$plan"; then tools/setup.sh browsers; fi
+
+# planned PATTERN: the line of a chosen job matches.
+planned() { grep -qE "$1" "$plan"; }
+make --no-print-directory release
+if planned build/dev; then
+  make --no-print-directory dev
+  python3 tools/select_tests.py build/dev --compiled
+fi
+# These jobs have Python clients.
+if planned 'build/dev/selected| tests/(conformance/random_|crossings/|ledger/|release/)'; then packaging/wheel.sh build/release; fi
+if planned 'build/release/tests|^repeated_threads '; then
+  # A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
+  cmake --preset test >/dev/null
+  cmake --build build/release -j "$(nproc)" --target sim_convergence sim_peers property_object \
+    unit_adapters unit_editors unit_object unit_room unit_syncline
+fi
+if planned build/fuzz; then
+  cmake --preset fuzz >/dev/null
+  cmake --build --preset fuzz -j "$(nproc)"
+fi
+if planned build/tsan; then
+  cmake --preset tsan >/dev/null
+  cmake --build --preset tsan -j "$(nproc)" --target syncline_command unit_syncline
+fi
+if planned build/releases; then tests/upgrade/build_release.sh "$released"; fi
+if planned '^browsers '; then tools/setup.sh browsers; fi
+if planned '^generated_clients '; then tools/setup.sh generators; fi
 
 printf 'seeds from %s; the same again: --from %s\n' "$from" "$from"
 export SYNCLINE_FIRST_SEED=$from
