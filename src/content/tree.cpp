@@ -8,10 +8,10 @@
 #include "content/assignment_records.hpp"
 #include "content/diff.hpp"
 #include "content/errors.hpp"
-#include "content/insertion_gate.hpp"
 #include "content/place_errors.hpp"
 #include "content/rich_values.hpp"
 #include "content/sequence_edit.hpp"
+#include "content/typed_form.hpp"
 #include "encoding/tuning.hpp"
 #include "encoding/utf16.hpp"
 
@@ -19,6 +19,15 @@ namespace syncline::content {
 namespace {
 
 const std::string kEnd = "-";
+
+/// Whether `value` reads back as it is, whichever kinds it is stored with.
+bool is_ordinary_json(const Value& value) {
+  if (value.is_array()) return std::ranges::all_of(value.items(), is_ordinary_json);
+  if (value.is_object())
+    return !is_typed_form(value) &&
+           std::ranges::all_of(value.members(), is_ordinary_json, &Value::Member::second);
+  return value.is_null() || value.is_bool() || value.is_number() || value.is_string();
+}
 
 }  // namespace
 
@@ -344,7 +353,7 @@ Result<void> Tree::set(const Path& path, const Value& value, const AssignOptions
 bool Tree::overwrite(const Path& path, const Value& value) const {
   const bool as_it_is =
       fits_anywhere(value) || (value.is_string() && encoding::is_utf8(value.string()));
-  if (judges_places(gate_) || !as_it_is || path.size() > encoding::kMaxDepth) return false;
+  if (gate_ || !as_it_is || path.size() > encoding::kMaxDepth) return false;
   SharedType* map = root_;
   Value old;
   for (const Step& step : path) {
@@ -446,7 +455,7 @@ Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOpti
   }
   if (slot != nullptr && !slot->old && !options.is_same_record && options.sources.empty() &&
       !diff.touches().empty())
-    SYNCLINE_TRY(ask_to_insert(gate_, slot->above, slot->step, value));
+    SYNCLINE_TRY(ask_to_insert(slot->above, slot->step, value));
   if (records_ == nullptr || diff.touches().empty()) {
     diff.apply(root_->doc());
     return {};
@@ -589,7 +598,7 @@ Result<void> Tree::splice(const Found& found, std::size_t index, std::size_t cou
         {.kind = TreeTouch::Kind::kRemove, .type = &list.type(), .index = index, .count = count}));
   if (!values.empty()) SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kAdd, .type = &list.type()}));
   if (count == 0 && values.size() == 1 && copies.empty())
-    SYNCLINE_TRY(ask_to_insert(gate_, found.path, index, values.front()));
+    SYNCLINE_TRY(ask_to_insert(found.path, index, values.front()));
   const auto json_at = [&](std::size_t length) {
     Value::Array items;
     for (std::size_t i = 0; i < length && records_ != nullptr; ++i)
@@ -666,6 +675,13 @@ Result<void> Tree::ask(const Slot& slot) const {
   SYNCLINE_TRY(ask(
       {.kind = TreeTouch::Kind::kRemove, .type = slot.holder, .index = slot.index(), .count = 1}));
   return ask({.kind = TreeTouch::Kind::kAdd, .type = slot.holder});
+}
+
+Result<void> Tree::ask_to_insert(const Path& holder, const Step& step, const Value& value) const {
+  if (!check_insertion_ || !is_ordinary_json(value)) return {};
+  Path path = holder;
+  path.push_back(step);
+  return check_insertion_(path, value);
 }
 
 /// A record to be filled in; nullptr: nobody wants one.

@@ -10,6 +10,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "content/baseline.hpp"
@@ -94,6 +95,7 @@ struct AssignOptions {
 class Tree {
  public:
   using Gate = std::function<Result<void>(const TreeTouch&)>;
+  using InsertionCheck = std::function<Result<void>(const Path&, const Value&)>;
 
   /// `records`, if any, gets one of each edit that was made, in order, as a program that keeps a
   /// plain copy would repeat it; who made it is for others to say. `gate`, if any, is asked before:
@@ -102,6 +104,10 @@ class Tree {
                 Writer writer = Writer());
 
   SharedType& root() const { return *root_; }
+  /// Calls `check` after the gate, before an edit that only adds one element, or one member with a
+  /// container. The tree would then have exactly that JSON at that path. Its error becomes the
+  /// edit's. Copies and typed forms are not checked.
+  void check_insertions(InsertionCheck check) { check_insertion_ = std::move(check); }
 
   Found find(const Path& path) const;
   /// The same, or the error that says how far the path leads.
@@ -172,11 +178,13 @@ class Tree {
   Result<void> assign(const Path& path, Text text, std::string_view to);
   Result<void> ask(const TreeTouch& touch) const;
   Result<void> ask(const Slot& slot) const;
+  Result<void> ask_to_insert(const Path& holder, const Step& step, const Value& value) const;
   Change* record(Change::Type type) const;
 
   SharedType* root_;
   Changes* records_;
   Gate gate_;
+  InsertionCheck check_insertion_;
   Writer writer_;
 };
 

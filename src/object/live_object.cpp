@@ -18,7 +18,6 @@
 #include "object/difference.hpp"
 #include "object/net_changes.hpp"
 #include "object/records.hpp"
-#include "object/schema_gate.hpp"
 #include "object/value_size.hpp"
 
 namespace syncline::object {
@@ -347,7 +346,6 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
     content::Tree::Gate gate;
     if (events_ != nullptr && events_->judges_places())
       gate = [this](const content::TreeTouch& touch) { return events_->may_edit(touch, since_); };
-    if (checks_first) gate = schema_gate(std::move(gate), guard_->schema(), *root_, url());
     // Records cost a copy of what was and what is: nobody makes them for nobody.
     Changes* const records = delivery_.wanted(root) ? &delivery_.open() : nullptr;
     const std::size_t before = records != nullptr ? records->size() : 0;
@@ -355,6 +353,12 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
                        events_ != nullptr
                            ? content::Writer(&log_, events_->typed_forms(), &moves_)
                            : content::Writer(nullptr, content::TypedForms::kKinds, &moves_));
+    // Taking an invalid insertion back would reload the document.
+    if (checks_first)
+      tree.check_insertions([this](const Path& path, const Value& value) -> Result<void> {
+        const auto violation = guard_->violation_by_inserting(path, value);
+        return violation ? violation->error(url()) : Result<void>();
+      });
     const Result<void> done = edit(tree);
     if (moves_.has_new()) follow_moves();
     if (records != nullptr) sign(std::span(*records).subspan(before));

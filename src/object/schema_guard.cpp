@@ -5,11 +5,9 @@
 #include <utility>
 
 #include "base/check.hpp"
-#include "content/insertion_gate.hpp"
 #include "content/tree.hpp"
 #include "crdt/event.hpp"
 #include "object/live_object.hpp"
-#include "object/schema_gate.hpp"
 #include "object/tuning.hpp"
 
 namespace syncline::object {
@@ -107,6 +105,7 @@ void SchemaGuard::watch(crdt::Doc& doc) {
   watching_ = root_->observe_deep(
       [this](std::span<const crdt::Event> events, crdt::Transaction&) { note(events); });
   touched_ = {};
+  violation_.reset();
   if (std::exchange(restored_, nullptr) != &doc) begin_anew();
 }
 
@@ -119,6 +118,7 @@ void SchemaGuard::begin_anew() {
 void SchemaGuard::note(std::span<const crdt::Event> events) {
   // Indexes of an earlier transaction may mean other elements by now: lists are taken as a whole.
   const bool first = touched_.nothing();
+  is_checked_ = false;
   for (const crdt::Event& event : events) {
     Touched& place = touched_.at(event.path);
     if (event.target->kind() == crdt::TypeKind::kMap) {
@@ -133,8 +133,15 @@ void SchemaGuard::note(std::span<const crdt::Event> events) {
   }
 }
 
+bool SchemaGuard::is_violated() {
+  if (!std::exchange(is_checked_, true)) violation_ = schema_.check(touched_, TreeSource(*root_));
+  return violation_.has_value();
+}
+
 std::optional<schema::Violation> SchemaGuard::violation() {
-  return schema_.check(std::exchange(touched_, {}), TreeSource(*root_));
+  is_violated();
+  touched_ = {};
+  return std::exchange(violation_, std::nullopt);
 }
 
 void SchemaGuard::keep(SharedBytes update) {
@@ -152,22 +159,18 @@ std::unique_ptr<crdt::Doc> SchemaGuard::restored(crdt::ClientId client) {
   return doc;
 }
 
-content::Tree::Gate schema_gate(content::Tree::Gate places, const schema::Schema& schema,
-                                crdt::SharedType& root, const std::string& url) {
-  const auto check_insertion = [&](const Path& path, const Value& value) -> Result<void> {
-    Touched touched;
-    touched.at(path).all = true;
-    if (std::holds_alternative<std::size_t>(path.back())) {
-      Touched& list = touched.at(Path(path.begin(), path.end() - 1));
-      list.moved = true;
-      list.inserted = 1;
-    }
-    const InsertionSource source(root, path, value);
-    const std::optional<schema::Violation> violation = schema.check(touched, source);
-    if (!violation || source.has_lacked_value()) return {};
-    return violation->error(url);
-  };
-  return content::InsertionGate{std::move(places), check_insertion};
+std::optional<schema::Violation> SchemaGuard::violation_by_inserting(const Path& path,
+                                                                     const Value& value) const {
+  Touched touched;
+  touched.at(path).all = true;
+  if (std::holds_alternative<std::size_t>(path.back())) {
+    Touched& list = touched.at(Path(path.begin(), path.end() - 1));
+    list.moved = true;
+    list.inserted = 1;
+  }
+  const InsertionSource source(*root_, path, value);
+  std::optional<schema::Violation> violation = schema_.check(touched, source);
+  return source.has_lacked_value() ? std::nullopt : violation;
 }
 
 Result<void> check(const schema::Schema& schema, const Value& tree, const std::string& url) {

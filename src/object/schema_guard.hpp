@@ -34,6 +34,12 @@ class SchemaGuard {
 
   /// What of all that changed since the last question does not keep to the schema.
   std::optional<schema::Violation> violation();
+  /// Whether violation() would find one. A transaction counts once its deep observers have run.
+  bool is_violated();
+  /// Returns what violation() would find if one new element or member were the whole transaction.
+  /// Returns nullopt also if that depends on other values.
+  std::optional<schema::Violation> violation_by_inserting(const Path& path,
+                                                          const Value& value) const;
 
   /// The update (v1) of the last transaction stands.
   void keep(SharedBytes update);
@@ -49,6 +55,9 @@ class SchemaGuard {
   crdt::Doc* doc_ = nullptr;
   crdt::SharedType* root_ = nullptr;
   schema::Touched touched_;
+  /// The verdict on `touched_`, if `is_checked_`.
+  std::optional<schema::Violation> violation_;
+  bool is_checked_ = true;
   Bytes base_;
   std::vector<SharedBytes> since_;
   std::size_t since_bytes_ = 0;
