@@ -159,6 +159,10 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
 
   /// True while a transaction that is being rolled back ends, and while on_replaced() reports that.
   bool is_rolling_back() const { return is_rolling_back_; }
+  /// Whether the local transaction that is ending will be discarded, also for a schema violation.
+  bool discards_transaction() const {
+    return is_rolling_back_ || (guard_ != nullptr && guard_->is_violated());
+  }
   /// Calls `listener` after each local transaction and replacement, once the observers have run.
   Handle on_settled(std::function<void()> listener) { return settlings_.add(std::move(listener)); }
   /// Returns a handle that ends `inner` under the executor's lock.

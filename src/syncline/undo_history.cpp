@@ -107,7 +107,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
         .capture_timeout_ms = options_.capture_timeout.count(),
         .capture_transaction =
             [this](const crdt::Transaction& transaction) {
-              return !live->is_rolling_back() && is_local_change(transaction);
+              return is_local_change(transaction) && !live->discards_transaction();
             },
         .delete_filter = [this](const crdt::UndoneRun& run) { return may_delete(run); },
         .keeps_one_value = true,

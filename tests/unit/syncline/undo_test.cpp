@@ -85,6 +85,23 @@ TEST_P(SharedUndo, AConvertedStringKeepsAnotherClientsTyping) {
   EXPECT_EQ(undone("title"), R"("Plan B")");
 }
 
+TEST_P(SharedUndo, ASchemaViolationKeepsTheRedoSteps) {
+  const Value schema = Value::parse(R"({"properties": {"title": {"type": "string"}}})");
+  alice_.live->set_schema(schema::Schema::compile(schema).value());
+  hers_["rows"].push_back(Value::object({{"label", "b"}}));
+  history_.end_step();
+  hers_["rows"].erase(0);
+  history_.undo();
+  history_.undo();
+  EXPECT_THROW(hers_["title"] = 1, Error);
+  EXPECT_THROW(hers_.transact([&] { hers_["rows"].erase(0), hers_["title"] = 1; }), Error);
+  EXPECT_FALSE(history_.can_undo());
+  EXPECT_TRUE(history_.redo());
+  EXPECT_EQ(hers_["rows"].get().to_json(), R"([{"label":"a"},{"label":"b"}])");
+  EXPECT_TRUE(history_.redo());
+  EXPECT_EQ(undone("rows"), R"([{"label":"a"},{"label":"b"}])");
+}
+
 INSTANTIATE_TEST_SUITE_P(Clients, SharedUndo, ::testing::Values(1, 3));
 
 }  // namespace
