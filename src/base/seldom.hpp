@@ -8,6 +8,14 @@ namespace syncline {
 template <typename T>
 class Seldom {
  public:
+  Seldom() = default;
+  Seldom(const Seldom& other) : value_(other.made() ? std::make_unique<T>(*other) : nullptr) {}
+  Seldom(Seldom&&) noexcept = default;
+  Seldom& operator=(Seldom other) noexcept {
+    value_.swap(other.value_);
+    return *this;
+  }
+
   /// Whether make() was called.
   bool made() const { return value_ != nullptr; }
   /// To be read: as new where it was not.

@@ -62,6 +62,7 @@ syncline_layer(crdt SOURCES
   source_aliases.cpp
   restoration.cpp
   succession.cpp
+  copy.cpp
   LINK SynclineDependency::lz4 SynclineDependency::zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.

@@ -5,6 +5,7 @@
 //   integrate.cpp    items into lists: YATA, splitting, deleting
 //   apply.cpp        updates in: causal order, what must wait, deletions
 //   loader.cpp       whole states into empty documents
+//   copy.cpp         one document into an empty one
 //   encode.cpp       the document as updates
 //   sleep.cpp        the document as it is stored, and asleep until its structs are asked for
 //   transact.cpp     the life of a transaction
@@ -222,6 +223,10 @@ class Engine {
   bool has_pending() const { return has_pending_structs() || has_pending_deletes(); }
   bool has_pending_structs() const { return pending_.made() && !pending_->structs.empty(); }
   bool has_pending_deletes() const { return pending_deletes_.made() && !pending_deletes_->empty(); }
+
+  // copy.cpp
+  /// See copy_of(). REQUIRES: nothing is here.
+  void copy_from(const Engine& other);
 
   // collect.cpp
   /// Whether two structs that follow each other in their client's list and their type's are one.

@@ -309,6 +309,15 @@ static_assert(sizeof(Item) == 40);
 template <typename T, Ref kChunk = 64>
 class Pool {
  public:
+  Pool() = default;
+  /// The copy has each object under the same number.
+  Pool(const Pool& other)
+      : free_(other.free_), used_(other.used_), end_(other.end_), room_(other.room_) {
+    for (const Chunk& chunk : other.chunks_)
+      std::copy_n(chunk.slots.get(), chunk.size, allocate(chunk.size));
+  }
+  Pool& operator=(Pool&&) noexcept = default;
+
   T& operator[](Ref ref) { return grains_[ref / kChunk][ref % kChunk]; }
   const T& operator[](Ref ref) const { return grains_[ref / kChunk][ref % kChunk]; }
   /// All numbers that were ever taken are below.
@@ -368,11 +377,15 @@ class Pool {
   /// 8, 8, 16, 32, 64, 64, …
   Ref usual() const { return std::clamp(room_, std::min<Ref>(8, kChunk), kChunk); }
   [[gnu::noinline]] void add_chunk(Ref size) {
-    T* const slots = chunks_.emplace_back(Chunk{std::make_unique<T[]>(size), size}).slots.get();
     used_ = static_cast<Ref>(grains_.size()) * kChunk;
     end_ = used_ + size;
     room_ += size;
+    allocate(size);
+  }
+  T* allocate(Ref size) {
+    T* const slots = chunks_.emplace_back(Chunk{std::make_unique<T[]>(size), size}).slots.get();
     for (Ref at = 0; at < size; at += kChunk) grains_.push_back(slots + at);
+    return slots;
   }
 
   std::vector<Chunk> chunks_;

@@ -14,10 +14,17 @@
 
 namespace syncline::crdt {
 
-/// Move-only. Few, as most documents have, cost little more than their texts: they lie one behind
+/// Few, as most documents have, cost little more than their texts: they lie one behind
 /// the other, each after its length, and are searched one by one.
 class KeyTable {
  public:
+  KeyTable() = default;
+  KeyTable(const KeyTable& other)
+      : names_(other.names_),
+        many_(other.many_ ? std::make_unique<Many>(*other.many_) : nullptr),
+        count_(other.count_) {}
+  KeyTable& operator=(KeyTable&&) noexcept = default;
+
   /// Valid until the next intern(). REQUIRES: it has that number.
   std::string_view operator[](std::uint32_t name) const {
     encoding::Reader reader = read(many_ ? many_->begins[name] : 0);

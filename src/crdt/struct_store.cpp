@@ -106,6 +106,24 @@ void StructStore::clear() {
   last_found_ = 0;
 }
 
+void StructStore::copy_from(const StructStore& other) {
+  items_ = Pool<Item>(other.items_);
+  boxes_ = other.boxes_;
+  ids_ = other.ids_;
+  by_id_ = other.by_id_;
+  clients_.reserve(other.clients_.size());
+  for (const Client& from : other.clients_) {
+    Client& client = clients_.emplace_back(from.id, items_);
+    client.end = from.end;
+    client.structs.copy_from(from.structs);
+    client.text.append(from.text.view());
+    client.text_in_order = from.text_in_order;
+    client.values = from.values;
+    client.text_wasted = from.text_wasted;
+    client.values_wasted = from.values_wasted;
+  }
+}
+
 ClientIndex StructStore::intern_another(ClientId id) {
   if (search(id) != kNone) return last_found_;
   last_found_ = static_cast<ClientIndex>(clients_.size());

@@ -36,6 +36,8 @@ class StructList {
   };
 
   explicit StructList(const Pool<Item>& items) : items_(&items) {}
+  /// Lists the structs of `other`, which have the same numbers in this list's pool.
+  void copy_from(const StructList& other) { blocks_ = other.blocks_; }
 
   bool empty() const { return blocks_.empty(); }
   /// The struct that holds `clock`. REQUIRES: one does (below the client's end).
@@ -217,6 +219,8 @@ class StructStore {
   const Pool<Item>& items() const { return items_; }
   /// As if nothing had ever been here. REQUIRES: nobody has numbers of what is.
   void clear();
+  /// Takes all of `other`, under the same numbers. REQUIRES: this is empty.
+  void copy_from(const StructStore& other);
   Ref take() { return items_.take(); }
   void release(Ref ref) { items_.release(ref); }
 

@@ -31,6 +31,11 @@ class KeyMap {
     Ref item = kNone;
     Ref first = kNone;
   };
+  /// Takes the entries of `other`, whose keys and items have the same numbers.
+  void copy_from(const KeyMap& other) {
+    entries_ = other.entries_;
+    index_ = other.index_ ? std::make_unique<Index>(*other.index_) : nullptr;
+  }
   /// kNone where the key never had a value.
   Ref get(KeyIndex key) const {
     const std::size_t at = find(key);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "crdt/copy.hpp"
 #include "crdt/doc.hpp"
 #include "object/difference.hpp"
 #include "object/live_object.hpp"
@@ -45,8 +46,7 @@ inline SharedBytes state_of(const crdt::Doc& doc) { return share(doc.encode_stat
 
 /// A document without these units.
 inline std::unique_ptr<crdt::Doc> without(const crdt::Doc& doc, const crdt::IdSet& units) {
-  auto rest = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 0});
-  rest->load_own_state(doc.encode_state_as_update_v1());
+  std::unique_ptr<crdt::Doc> rest = crdt::copy_of(doc, {.client = 0});
   crdt::Update deletion;
   deletion.deletes = units;
   rest->apply(std::move(deletion));

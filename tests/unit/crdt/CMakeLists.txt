@@ -33,6 +33,7 @@ syncline_test(unit_crdt LABEL unit
     hot_keys_test.cpp
     compaction_test.cpp
     indexes_test.cpp
+    copy_test.cpp
   LINK syncline::content)
 
 syncline_test(unit_engine_lines LABEL unit SOURCES lines_test.cpp LINK syncline_json_lines)
