@@ -84,18 +84,27 @@ Value attribute_changes(const Value& from, const Value& to) {
   return changed.empty() ? Value() : Value(std::move(changed));
 }
 
-/// Whether the JSON form of `element` hides a live text or XML.
-bool holds_text(const crdt::Element& element, int depth = 0) {
+/// Whether a type of `doc` is a live text or XML, or has one inside.
+bool holds_text(const crdt::Doc& doc, const crdt::TypeView& type, int depth) {
   constexpr int kDepthMax = 64;
-  SharedType* const type = type_in(element);
-  if (type == nullptr || depth > kDepthMax) return false;
-  const auto below_it = [&](const crdt::Element& part) { return holds_text(part, depth + 1); };
-  if (type->kind() == TypeKind::kArray)
-    return std::ranges::any_of(crdt::Array(*type).elements(), below_it);
-  if (type->kind() != TypeKind::kMap) return true;
-  const crdt::Map map(*type);
-  return std::ranges::any_of(map.keys(),
-                             [&](const std::string& key) { return below_it(*map.get(key)); });
+  if (depth > kDepthMax) return false;
+  if (type.kind != TypeKind::kArray && type.kind != TypeKind::kMap) return true;
+  bool found = false;
+  crdt::each_value(doc, type, [&](const crdt::UnitView& unit) {
+    const bool is_shown = unit.key.has_value() == (type.kind == TypeKind::kMap);
+    found = found || (is_shown && unit.kind == crdt::StructKind::kType &&
+                      holds_text(doc, {.holder = unit.id, .kind = unit.type}, depth + 1));
+  });
+  return found;
+}
+
+/// Whether the JSON form of `element` hides a live text or XML.
+bool holds_text(const crdt::Element& element) {
+  const SharedType* const type = type_in(element);
+  if (type == nullptr) return false;
+  crdt::TypeView view{.root = type->root_name(), .kind = type->kind()};
+  if (type->parent() != nullptr) view.holder = type->id();
+  return holds_text(type->doc(), view, 0);
 }
 
 /// Returns the indexes of the shared types that are in both lists under one ID, ascending.
@@ -254,8 +263,9 @@ class Comparison {
     std::size_t i = 0;
     std::size_t j = 0;
     for (const auto& [next_i, next_j] : common) {
-      trimmed_splices<ListRun, Value>(json_of_all(std::span(old_elements).subspan(i, next_i - i)),
-                                      json_of_all(std::span(elements).subspan(j, next_j - j)), j);
+      if (i < next_i || j < next_j)
+        trimmed_splices<ListRun, Value>(json_of_all(std::span(old_elements).subspan(i, next_i - i)),
+                                        json_of_all(std::span(elements).subspan(j, next_j - j)), j);
       i = next_i + 1;
       j = next_j + 1;
     }
