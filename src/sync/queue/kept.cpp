@@ -3,6 +3,7 @@
 #include "sync/queue/kept.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "base/check.hpp"
@@ -611,7 +612,16 @@ std::unique_ptr<crdt::Doc> base_document(const Kept& kept, crdt::ClientId client
   if (kept.folded) {
     SYNCLINE_CHECK(doc->load_stored_state(*kept.folded).ok(), "a stored document cannot be read");
   }
-  for (const SharedBytes& update : kept.base) apply(*doc, update);
+  std::span<const SharedBytes> rest = kept.base;
+  if (!kept.folded && !rest.empty()) {
+    apply(*doc, rest.front());
+    rest = rest.subspan(1);
+  }
+  // One transaction collects and merges once. Without updates, a stored document stays asleep.
+  if (!rest.empty())
+    doc->transact([&](crdt::Transaction&) {
+      for (const SharedBytes& update : rest) apply(*doc, update);
+    });
   return doc;
 }
 
