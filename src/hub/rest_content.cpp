@@ -26,10 +26,7 @@ bool is_rejected_json(const RestRequest& request, const Error& error) {
 /// The text of a document in a textual format.
 Result<Value> document_text(const RestRequest& request, editors::Format format) {
   const Media media = media_of(request.http);
-  const Media own = format == editors::Format::kMarkdown ? Media::kMarkdown
-                    : format == editors::Format::kXml    ? Media::kXml
-                                                         : Media::kHtml;
-  if (media != own && media != Media::kJson && media != Media::kUnstated)
+  if (media == Media::kMultipart)
     return unsupported_media(request.http, "with ?as=" + std::string(editors::name_of(format)) +
                                                ", send " + media_type_of(format) +
                                                ", or a string as application/json");

@@ -14,10 +14,7 @@ Media media_of(const transport::Request& request) {
   const std::string type = media_type_of(request);
   if (type == kJsonPatch || type == kMergePatch) return Media::kPatch;
   if (type.ends_with("/json") || type.ends_with("+json")) return Media::kJson;
-  if (type == "text/markdown" || type == "text/x-markdown") return Media::kMarkdown;
-  if (type.ends_with("/xml") || type.ends_with("+xml")) return Media::kXml;
-  if (type == "text/html") return Media::kHtml;
-  return type.starts_with("multipart/") ? Media::kMultipart : Media::kUnstated;
+  return type.starts_with("multipart/") ? Media::kMultipart : Media::kOther;
 }
 
 Error unsupported_media(const transport::Request& request, std::string_view remedy) {

@@ -14,13 +14,10 @@ inline constexpr std::string_view kJsonPatch = "application/json-patch+json";
 inline constexpr std::string_view kMergePatch = "application/merge-patch+json";
 
 enum class Media {
-  /// Any other type, or none. Clients send text/plain and the type of URL-encoded forms by default.
-  kUnstated,
+  /// Any other type, or none. The request then says how to read the body.
+  kOther,
   kJson,
   kPatch,
-  kMarkdown,
-  kXml,
-  kHtml,
   kMultipart,
 };
 

@@ -9,7 +9,6 @@
 #include "encoding/text_input.hpp"
 #include "hub/etag.hpp"
 #include "hub/responses.hpp"
-#include "hub/rest_media.hpp"
 #include "hub/tuning.hpp"
 
 namespace syncline::hub {
@@ -99,11 +98,6 @@ Result<Value> RestRequest::json(std::string_view rounded) const {
                  "the body has more than " + std::to_string(tuning::kJsonValuesMax) +
                      " values: send it in parts, or as an update (POST OBJECT/update)");
   Result<Value> value = encoding::parse_json_exact_except(text, rounded);
-  // An object or array is JSON under any type, but "Hello" and 42 are also valid Markdown.
-  const Media media = media_of(http);
-  if (media != Media::kUnstated && media != Media::kJson && media != Media::kPatch &&
-      !(value.ok() && (value->is_object() || value->is_array())))
-    return unsupported_media(http, "send application/json, or name a document's format in ?as=");
   if (!value.ok())
     return Error(Code::kMalformed, "invalid JSON in the request body: " + value.error().message());
   if (tags_bytes) SYNCLINE_TRY(encoding::untag_bytes(*value));

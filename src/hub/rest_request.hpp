@@ -25,8 +25,7 @@ struct RestRequest {
 
   std::string query(std::string_view name, std::string otherwise = {}) const;
   /// The body, in UTF-8 or UTF-16. Integers beyond 2^53 are an error, except in the top-level
-  /// member `rounded`. Errors: kMalformed, also if the Content-Type says that it is no JSON;
-  /// kTooLarge.
+  /// member `rounded`. Errors: kMalformed, kTooLarge.
   Result<Value> json(std::string_view rounded = {}) const;
   /// The text of a value in the response.
   std::string json_text(Value value) const;

@@ -38,7 +38,8 @@ TEST_F(RestMedia, AJsonStringIsDecoded) {
 TEST_F(RestMedia, QuotesAreTextUnderAnyOtherType) {
   create();
   for (const std::string type :
-       {"text/markdown; charset=utf-8", "text/plain", "application/x-www-form-urlencoded", ""})
+       {"text/markdown; charset=utf-8", "text/plain", "application/x-www-form-urlencoded", "",
+        "text/html", "application/xml"})
     EXPECT_EQ(stored(markdown_, type, "\"Yes" + type + '"'), "\"Yes" + type + "\"\n");
 }
 
@@ -59,22 +60,14 @@ TEST_F(RestMedia, OtherJsonIsNoDocument) {
   EXPECT_EQ(read(markdown_), "Plan\n");
 }
 
-TEST_F(RestMedia, ATypeThatContradictsTheRequestIsRejected) {
+TEST_F(RestMedia, AFormOrAPatchIsNoValue) {
   create();
   stored(markdown_, "text/markdown", "Plan");
   const std::string before = read("/data");
   for (const auto& [path, type, body] : std::initializer_list<std::array<std::string, 3>>{
-           {markdown_, "text/html", "<p>a</p>"},
-           {markdown_, "application/xml", "<paragraph>a</paragraph>"},
            {markdown_, "multipart/form-data; boundary=b", "--b\r\n\r\na\r\n--b--"},
-           {xml_, "text/markdown", "# a"},
-           {xml_, "text/html", "<p>a</p>"},
-           {"/data?as=prosemirror", "text/markdown", "# a"},
-           {"/data/title?as=text", "text/markdown", R"("Yes")"},
-           {"/data/title", "text/html", "42"},
            {"/data", "application/merge-patch+json", R"({"title":"B"})"},
-           {"/data/n", "application/json-patch+json", R"([{"op":"remove","path":"/0"}])"},
-           {"/access", "text/xml", "<open/>"}})
+           {"/data/n", "application/json-patch+json", R"([{"op":"remove","path":"/0"}])"}})
     EXPECT_EQ(refusal(415, put(path, type, body)), "unsupported_media_type") << path << ' ' << type;
   EXPECT_EQ(read(markdown_), "Plan\n");
   EXPECT_EQ(read("/data"), before);
@@ -84,7 +77,7 @@ TEST_F(RestMedia, JsonNeedsNoType) {
   create();
   EXPECT_EQ(stored("/data/a", "text/plain;charset=UTF-8", R"("Yes")"), R"("Yes")");
   EXPECT_EQ(stored("/data/b", "application/x-www-form-urlencoded", "42"), "42");
-  EXPECT_EQ(stored("/data/c", "text/markdown", R"({"d":1})"), R"({"d":1})");
+  EXPECT_EQ(stored("/data/c", "text/html", R"("<b>Yes</b>")"), R"("<b>Yes</b>")");
 }
 
 }  // namespace
