@@ -35,9 +35,6 @@ const RUN_ELSEWHERE = [
   "python.python", // clients/python/tests/test_installed.py
 ];
 
-/** Guides in which only the C++, Python and JavaScript blocks must run. */
-const UNCHECKED_COMMANDS = ["conditional-writes", "install", "platforms", "python", "upgrading"];
-
 const read = (file) => readFileSync(file, "utf8");
 const guides = new Map(readdirSync("docs/guides").map((file) => [file.replace(/\.md$/, ""), readSteps(read(`docs/guides/${file}`))]));
 const templates = readdirSync(TEMPLATES).filter((file) => file.endsWith(".in"));
@@ -70,10 +67,9 @@ function localize(source, ports) {
 
 test("a test runs every block of the guides", () => {
   const used = templates.flatMap((template) => programOf(template).used);
-  const mustRun = (guide, { language }) => !UNCHECKED_COMMANDS.includes(guide) || ["cpp", "js", "python"].includes(language);
   const missing = [...guides.keys()].flatMap((guide) =>
     fragmentsOf(guide)
-      .filter((block) => mustRun(guide, block) && !used.includes(block))
+      .filter((block) => !used.includes(block))
       .map(({ language, heading }) => `add @${language}: ${heading}@ to tests/docs/programs/${guide}.${language in RUNNERS ? language : "sh"}.in`),
   );
   assert.deepEqual(missing, []);
