@@ -69,6 +69,7 @@ printf 'release_tests node tests/release/own_tests.mjs build/release/syncline\n'
 printf 'install_jest node tests/install/client_jest.mjs build/release/syncline\n' >>"$plan"
 printf 'nextjs node tests/e2e/js_nextjs.mjs build/release/syncline\n' >>"$plan"
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
+printf 'job_queue env SYNCLINE_OUTAGE_SECONDS=40 node tests/docs/job_queue.test.mjs build/release/syncline\n' >>"$plan"
 printf 'generated_clients node tests/e2e/generated_clients.mjs build/release/syncline\n' >>"$plan"
 printf 'upgrade node tests/upgrade/cluster.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
 printf 'upgrade_peers node tests/upgrade/peers.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
@@ -91,7 +92,7 @@ if planned build/dev; then
   python3 tools/select_tests.py build/dev --compiled
 fi
 # These jobs have Python clients.
-if planned 'build/dev/selected| tests/(conformance/random_|crossings/|ledger/|release/)'; then packaging/wheel.sh build/release; fi
+if planned 'build/dev/selected| tests/(conformance/random_|crossings/|docs/|ledger/|release/)'; then packaging/wheel.sh build/release; fi
 if planned 'build/release/tests|^repeated_threads '; then
   # A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
   cmake --preset test >/dev/null
