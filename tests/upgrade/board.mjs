@@ -72,8 +72,9 @@ export class Board {
 
   /** Names the newest version, which must have `data`. */
   async nameVersion(hub, data) {
-    const name = `stage-${this.#named.size}`;
     const { last } = await this.read(hub, "history?limit=1");
+    const name = `version-${last}`;
+    if (this.#named.has(name)) return;
     await answered(asOwner(hub, "PUT", `${objectPath(this.url)}/history/${last}`, { name }), 200);
     this.#named.set(name, data);
   }
