@@ -4,7 +4,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { replace, toShared } from "@syncline/client";
+import { replace, toShared, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
 import { offlineSyncer } from "./js_support.mjs";
@@ -168,6 +168,24 @@ test("a list that its creator has replaced leaves nothing in a rival", async () 
     await mine.flush();
     assert.deepEqual(await owner.read(theirs.url), { tags: ["new"] });
   }
+});
+
+test("a list that is created again merges with its rival if the move of its record is rejected", async () => {
+  const { theirs, mine, alice } = await shared({ cards: [{ id: 1 }, { id: 2 }] });
+  // The history keeps the content of the moved record in the document.
+  new UndoHistory(mine);
+  alice.socket.pause();
+  theirs.value.cards[0].tags = ["a"];
+  await theirs.flush();
+  const { cards } = mine.value;
+  for (const write of [() => (cards[0].tags = ["old"]), () => delete cards[0].tags, () => (cards[0].tags = ["b"]), () => cards.push(cards.shift())]) {
+    write();
+    await setTimeout(1);
+  }
+  alice.socket.resume();
+  await mine.flush();
+  assert.deepEqual(await owner.read(theirs.url), { cards: [{ id: 1, tags: ["a", "b"] }, { id: 2 }] });
+  assert.deepEqual(mine.rejected.map(({ error }) => error.reason), ["moved_meanwhile"]);
 });
 
 test("a view stays valid and writable during a merge, and never loses its own content", async () => {

@@ -403,9 +403,8 @@ export class Reapplier {
   }
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
-    const own = itemAt(this.before, creation);
-    // A creation that a later edit only deletes still merges, since the hub may reject that edit.
-    const isReplaced = own?.deleted === true && own.right !== null && !Y.isDeleted(this.surviving, creation);
+    // A creation that a later edit only deletes or moves still merges, since the hub may reject that edit.
+    const isReplaced = isOverwritten(itemAt(this.before, creation)) && !Y.isDeleted(this.surviving, creation);
     const pairs: [ours: Y.ID, theirs: Y.ID | null][] = [];
     const merges = !isReplaced && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       // Another tab has already added this unit to the rival, so it would be paired with its own copy.
@@ -641,4 +640,9 @@ export class Reapplier {
 function isInside({ parent }: Y.Item, containers: Deletions): boolean {
   const holder = (parent as Type)._item;
   return holder !== null && Y.isDeleted(containers, holder.id);
+}
+
+/** Whether a later write has replaced `item` in a live container. A concurrent value may also follow it, but has another origin. */
+function isOverwritten(item: Y.Item | null): boolean {
+  return item?.deleted === true && !(item.parent as Type)._item?.deleted && Y.compareIDs(item.right?.origin ?? null, item.lastId);
 }
