@@ -215,10 +215,14 @@ bool has_rival_creation(const Doc& doc, const Update& update, const IdSet& tenta
       if (meets_tentative_text(doc, update, made, tentative)) return true;
       const Struct& first = ancestry.first_of(made, [](ID) { return true; });
       const std::optional<UnitView> rival = last_value(doc, first);
-      if (!rival || rival->deleted || first.origin == rival->id) continue;
+      if (!rival || rival->deleted) continue;
       const bool is_alike = rival->type == made.type;
-      if (is_alike && tentative.contains(made.id)) return true;
-      if (update.deletes.contains(made.id)) continue;
+      const bool follows = first.origin == rival->id;
+      // Unless the update deletes what it follows, the writer's earlier deletion was rejected.
+      if (is_alike && tentative.contains(made.id) &&
+          !(follows && update.deletes.contains(rival->id)))
+        return true;
+      if (follows || update.deletes.contains(made.id)) continue;
       // A value that has overwritten a tentative creation would be deleted in its place.
       if (tentative.contains(rival->id) ? is_alike : has_tentative_value(doc, *rival, tentative))
         return true;

@@ -477,7 +477,7 @@ void Replica::on_update_refused(const bus::UpdateRefused& refused) {
   if (!edits_.outbox().holds(refused.sequence))
     return;  // Of before the last subscription or rebuild.
   const Error why(refused.code, refused.reason, refused.message);
-  if (why.reason() == bus::kCreatedMeanwhile) {
+  if (why.reason() == bus::kCreatedMeanwhile || why.reason() == "deletion_rejected") {
     recovery_.note_rival();
     return subscribe(Want::kRebuild);
   }

@@ -23,7 +23,7 @@ import type { Edit, Queued } from "./queue/queue.js";
 import type { Compactions } from "./recovery/compaction.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
-import { reactionTo } from "./recovery/reaction.js";
+import { meetsRival, reactionTo } from "./recovery/reaction.js";
 import type { Reaction } from "./recovery/reaction.js";
 import type { Rebased, Trial } from "./recovery/rebase.js";
 import { Recovery } from "./recovery/recovery.js";
@@ -557,8 +557,8 @@ export class Replica {
     if (partly || reaction === "rebuild") ++item.setbacks;
     const isResent = reaction === "rebuild" || (reaction === "divide" && this.outbox.split(item, this.doc));
     if (!isResent) this.recovery.settle(item, { kind: "rejected", error, paths, partly });
-    if (reason !== "created_meanwhile") undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
-    this.rebuild({ wait: reason !== "created_meanwhile", isRejection: true });
+    if (!meetsRival(reason)) undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
+    this.rebuild({ wait: !meetsRival(reason), isRejection: true });
   }
 
   /** Starts a rebuild if the document of a session that may only read was changed. Returns whether it did. */

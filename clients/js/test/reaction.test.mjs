@@ -19,6 +19,7 @@ const TABLE = [
   [{ correction: deletes, reason: "depends_on_refused" }, "rebuild"],
   [{ code: 409, reason: "created_meanwhile", setbacks: 7 }, "rebuild"],
   [{ code: 409, reason: "created_meanwhile", setbacks: 8 }, "divide"],
+  [{ code: 409, reason: "deletion_rejected" }, "rebuild"],
   [{ code: 409, reason: "depends_on_refused", relayed: true, restores: true }, "reject"],
   [{ relayed: true }, "reject in part"],
   [{ wholeUpdates: false }, "reject in part"],

@@ -259,6 +259,17 @@ bool meets_visible_rival(const crdt::Update& update, crdt::IdSet tentative, cons
   return crdt::has_rival_creation(doc, update, tentative);
 }
 
+/// Whether `update` writes over a member's container that its writer took for deleted.
+bool follows_rejected_deletion(const crdt::Update& update, const crdt::Doc& doc) {
+  const auto follows = [&](const crdt::Struct& one) {
+    const auto seen = one.origin ? crdt::unit_at(doc, *one.origin) : std::nullopt;
+    return seen && seen->key && seen->kind == crdt::StructKind::kType && !seen->deleted &&
+           !update.deletes.contains(seen->id);
+  };
+  return std::ranges::any_of(
+      update.structs, [&](const auto& of) { return std::ranges::any_of(of.second, follows); });
+}
+
 /// The checks of one update, as docs/internals/write-path.md lists them. A check that returns a
 /// judgement ends the list.
 class UpdateChecks {
@@ -408,10 +419,17 @@ std::optional<Judgement> UpdateChecks::check_declared(const Declared& declared) 
   if (!writer_.relayed && is_superseded(update_, doc_))
     return refused(Code::kConflict, "depends_on_refused",
                    "another tab has reapplied this client's edits to " + head_.url, {});
-  if (meets_visible_rival(update_, declared.marks.units, doc_, authors_, writer_))
-    return refused(Code::kConflict, bus::kCreatedMeanwhile,
-                   "another client has created the same map, list or text in " + head_.url, {});
-  return std::nullopt;
+  if (!meets_visible_rival(update_, declared.marks.units, doc_, authors_, writer_))
+    return std::nullopt;
+  // C++ clients before 0.4 see no rival here. After "created_meanwhile" they would resend for ever.
+  if (follows_rejected_deletion(update_, doc_))
+    return refused(Code::kConflict, "deletion_rejected",
+                   "the edit creates a map, list or text in place of one whose deletion was "
+                   "rejected in " +
+                       head_.url,
+                   {});
+  return refused(Code::kConflict, bus::kCreatedMeanwhile,
+                 "another client has created the same map, list or text in " + head_.url, {});
 }
 
 Judgement UpdateChecks::check_paths(const Declared& declared) {

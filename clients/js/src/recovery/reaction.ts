@@ -32,11 +32,14 @@ export interface Situation {
   mayWrite: boolean;
 }
 
+/** Whether the hub has a container in the place of one that the update creates. A rebuild merges the two. */
+export const meetsRival = (reason: string): boolean => reason === "created_meanwhile" || reason === "deletion_rejected";
+
 export function reactionTo({ code, reason, correction }: Answer, update: Update, situation: Situation): Reaction {
   if (situation.waitsForOthers ?? correction === CORRECTION.none) return "retry";
   const needsRebuild = update.viaView || situation.hasStorage || situation.rebuilding || reason === "depends_on_refused";
   if (correction === CORRECTION.deletes && !needsRebuild) return "delete in place";
-  const isPassing = reason === "created_meanwhile" || reason === "depends_on_refused";
+  const isPassing = meetsRival(reason) || reason === "depends_on_refused";
   if (isPassing && !update.restores && update.setbacks < SETBACKS_MAX) return "rebuild";
   if (!situation.mayWrite) return "reject";
   const wasWhole = situation.wholeUpdates && !update.relayed && correction === CORRECTION.rebuild;
