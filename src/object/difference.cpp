@@ -328,7 +328,17 @@ class Comparison {
     std::vector<std::string> inserted;
     append_characters(removed, change.removed);
     append_characters(inserted, change.inserted);
+    const std::size_t first = changes_.size();
     splices<TextRun, std::string>(change.index, removed, inserted);
+    if (detail_ != Detail::kRestorable) return;
+    // A removal is found by its characters, but an insertion needs its neighbour.
+    std::size_t added = 0;
+    for (Change& splice : std::span(changes_).subspan(first)) {
+      if (!splice.removed.string().empty()) return;
+      const auto after = crdt::RelativePosition::at(from.type(), splice.index - added, -1);
+      set_context(splice, "after", content::cursor_json(after));
+      added += encoding::utf16_length(splice.inserted.string());
+    }
   }
 
   /// Emits the splices with their formats, and then the format changes of the units that stay.

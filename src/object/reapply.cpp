@@ -15,6 +15,7 @@ namespace syncline::object {
 namespace {
 
 constexpr const char* kOutdatedMove = "outdated_move";
+constexpr const char* kMoveSource = "move_source";
 
 /// The text or XML node that a change applies to now, and the index in it.
 struct Target {
@@ -130,6 +131,15 @@ Result<void> reapply_at_path(const Change& change, content::Tree& tree, bool is_
   return {};
 }
 
+/// Returns the index that an insertion into a plain text has after other clients' edits of it.
+std::size_t shifted_index(const Change& change, const content::Tree& tree) {
+  const Value* const after = change.context.find("after");
+  if (after == nullptr) return change.index;
+  const Result<crdt::RelativePosition> position = crdt::RelativePosition::from_json(*after);
+  const auto found = position.ok() ? position->resolve(tree.root().doc()) : std::nullopt;
+  return found && found->type == tree.find(change.path).type() ? found->index : change.index;
+}
+
 Error outdated_move(const Path& list) {
   return {Code::kConflict, "moved_meanwhile",
           "the edit cannot be reapplied: an element that it moves in " + to_pointer(list) +
@@ -150,6 +160,7 @@ Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& re
   SYNCLINE_TRY_ASSIGN(place, records.place_of(change, tree));
   Change moved = change;
   moved.path = std::move(place.path);
+  moved.index = shifted_index(moved, tree);
   return reapply_at_path(moved, tree, place.is_copy);
 }
 
@@ -158,6 +169,12 @@ void mark_outdated_move(Changes& edit) {
     if (change.rich || !change.inserted.is_array() || change.inserted.items().empty()) continue;
     set_context(change, kOutdatedMove, true);
   }
+}
+
+void mark_move_source(Changes& edit, const Value& source) {
+  for (Change& change : edit)
+    if (change.removed.is_array() && std::ranges::count(change.removed.items(), source) > 0)
+      set_context(change, kMoveSource, true);
 }
 
 Result<void> check_move(const Change& change, const Changes& edit, content::Tree& tree,
@@ -175,7 +192,8 @@ Result<void> check_move(const Change& change, const Changes& edit, content::Tree
            std::ranges::find_first_of(other.inserted.items(), removed) !=
                other.inserted.items().end();
   };
-  if (std::ranges::none_of(edit, inserts_it)) return {};
+  if (change.context.find(kMoveSource) == nullptr && std::ranges::none_of(edit, inserts_it))
+    return {};
   return outdated_move(path);
 }
 

@@ -10,15 +10,20 @@ namespace syncline::object {
 /// The type that an empty root needs for `change`.
 crdt::TypeKind root_kind_for(const Change& change);
 
-/// Repeats a record of restorable_difference() on the tree of its root. Edits of rich text and XML
-/// find their place by its IDs if the document has them, and otherwise by path and index. A removal
-/// is skipped if something else is there now. Errors: as Tree's and RecordFinder's; kNotFound if
-/// the place was deleted; kConflict "text_changed" if a text differs in the copy of a moved record.
+/// Repeats a record of restorable_difference() on the tree of its root. Edits of rich text and XML,
+/// and insertions into any text, find their place by its IDs if the document has them, and
+/// otherwise by path and index. A removal is skipped if something else is there now. Errors: as
+/// Tree's and RecordFinder's; kNotFound if the place was deleted; kConflict "text_changed" if a
+/// text differs in the copy of a moved record.
 Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& records);
 
 /// Notes that `edit` moves a list element which is no longer as its author had it. Its changes
 /// alone do not show that: they lack the removal, or remove the newer value.
 void mark_outdated_move(Changes& edit);
+
+/// Notes that `edit` removes a list element with the JSON `source` in order to move it. Its changes
+/// alone do not show that if it also writes in that element.
+void mark_move_source(Changes& edit, const Value& source);
 
 /// Checks that `change`, one of the changes of `edit`, does not double or revert a moved list
 /// element. Error: kConflict "moved_meanwhile" if it is marked, or would find nothing to remove.

@@ -140,3 +140,40 @@ def test_resuming_all_reports_of_an_import_gives_each_row_once(session, seed):
         reasons, resumed = resume_all(bob, his)
     assert set(reasons) <= {"denied", "refused_before"}
     assert resumed == expected
+
+
+@pytest.mark.parametrize("is_changed", [False, True])
+def test_resuming_a_move_of_an_edited_row_never_doubles_it(session, ann, hers, is_changed):
+    with session() as (bob, his):
+        his["rows"].append(record(1, 1))
+        bob.flush()
+        with his.transaction():
+            his["rows"][0]["n"] = -1
+            his["rows"].append(his["rows"].pop(0))
+        bob.flush()
+        [report] = bob.parked()
+        hers["open"] = True
+        if is_changed:
+            hers["rows"][0]["note"] = "x"
+        ann.flush()
+        bob.catch_up(hers.url)
+        with pytest.raises(syncline.ConflictError) if is_changed else contextlib.nullcontext():
+            bob.resume(report)
+        rows = [(row["id"], row["n"]) for row in his["rows"]]
+        assert rows == ([(0, 0), (1, 1)] if is_changed else [(1, 1), (0, -1)])
+
+
+def test_resumed_typing_stays_beside_its_neighbours(session, ann, hers):
+    hers.text("notes").insert(0, "Task one, end")
+    ann.flush()
+    with session() as (bob, his):
+        with his.transaction():
+            his["rows"][0]["n"] = -1
+            his.text("notes").insert(10, "Task 3, ")
+            his.text("notes").insert(0, "Task 2, ")
+        bob.flush()
+        hers.text("notes").insert(0, "# ")
+        ann.flush()
+        bob.catch_up(hers.url)
+        resume_all(bob, his)
+        assert str(his.text("notes")) == "# Task 2, Task one, Task 3, end"

@@ -96,6 +96,15 @@ std::vector<RejectedEdits> describe_groups(const std::vector<RejectionGroup>& gr
   return all;
 }
 
+/// Marks the removals among `changes` that belong to a move of `group`.
+void mark_move_sources(Changes& changes, const RejectionGroup& group, const Queue& queue,
+                       const crdt::Doc& hub) {
+  for (const std::size_t index : group.entries)
+    for (const crdt::Move& move : queue[index].tentative.moves)
+      if (const std::optional<crdt::Element> source = crdt::live_element_at(hub, move.from))
+        object::mark_move_source(changes, to_json(*source));
+}
+
 /// One run of rebase(). It lives as long as the translation of IDs.
 class Rebaser {
  public:
@@ -545,6 +554,7 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     edits.why = group.why;
     out.has_lost_source |= group.has_lost_source;
     if (group.has_lost_source) object::mark_outdated_move(edits.changes);
+    if (options.has_same_ids) mark_move_sources(edits.changes, group, queue, *out.doc);
     if (group.has_totals)
       std::ranges::move(rebaser->amounts().subtracted(), std::back_inserter(edits.changes));
   }
