@@ -65,6 +65,16 @@ async function competingWorkers(t) {
   await assertEachJobRanOnce(queue, workers);
 }
 
+async function unusualJobs(t) {
+  const queue = await startQueue(t);
+  await queue.ann.edit("jobs", [{ op: "set", pointer: "/bad", value: {} }]);
+  await queue.add("a/b", "t~1");
+  const worker = await Worker.start(t, queue.hub);
+  const results = async () => Object.fromEntries(Object.entries(await queue.read()).map(([name, { result }]) => [name, result]));
+  await worker.until(async () => Object.values(await results()).every(Boolean), "result for each job");
+  assert.deepEqual(await results(), { bad: { error: "KeyError('text')" }, "a/b": "A/B", "t~1": "T~1" });
+}
+
 async function killedWorker(t) {
   const queue = await startQueue(t);
   await queue.add("saw");
@@ -141,6 +151,7 @@ async function outage(t) {
 test("the job queue", { concurrency: true }, (t) =>
   Promise.all([
     t.test("runs each job once while workers compete for it", competingWorkers),
+    t.test("stores a job's exception, and takes any name", unusualJobs),
     t.test("gives a killed worker's job to another after its lease", killedWorker),
     t.test("rejects a late result while the new owner works", (t) => lateWorker(t, false)),
     t.test("keeps the new owner's result when a late one arrives", (t) => lateWorker(t, true)),
