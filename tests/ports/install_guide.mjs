@@ -9,7 +9,9 @@ import { readSteps } from "../docs/steps.mjs";
 import { temporaryDirectory } from "../e2e/support.mjs";
 import { output, repository } from "../install/support.mjs";
 
-const steps = readSteps(readFileSync(join(repository, "docs/guides/install.md"), "utf8"));
+// The manual's own tests skip these blocks.
+const guide = readFileSync(join(repository, "docs/guides/install.md"), "utf8").replaceAll("<!-- test: skip make ports runs it -->\n", "");
+const steps = readSteps(guide);
 
 /** The block under a heading, without the commands that build the project. */
 function block(heading, language = "sh") {
