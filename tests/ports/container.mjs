@@ -31,7 +31,10 @@ function newVolume() {
 
 /** Runs the image's command in a new container. `buildah run` applies the user and the environment by itself. */
 function start(...mounts) {
-  const args = ["run", ...mounts.flatMap((mount) => ["-v", mount]), newContainer(), "--", ...image.Entrypoint, ...image.Cmd];
+  const container = newContainer();
+  // buildah 1.28 chooses at random between the image's own volume and a mount at the same path.
+  if (mounts.length > 0) buildah("config", "--volume", `${DATA}-`, container);
+  const args = ["run", ...mounts.flatMap((mount) => ["-v", mount]), container, "--", ...image.Entrypoint, ...image.Cmd];
   return new Running(args, {}, undefined, [], "buildah");
 }
 
