@@ -98,6 +98,16 @@ Result<Object*> Commands::owned_object_in(const Value& parameters) const {
   return Error(Code::kDenied, "only an owner of " + url + " can change its members");
 }
 
+void Commands::retry_later(std::function<void()> retry) {
+  const auto handle = pending_.emplace(pending_.end());
+  *handle = peer_.context.executor.after(std::chrono::milliseconds(100),
+                                         [this, handle, retry = std::move(retry)] {
+                                           handle->release();
+                                           pending_.erase(handle);
+                                           retry();
+                                         });
+}
+
 Result<void> Commands::status(const Value&, const Done<Value>& done) {
   done(describe_peer(peer_));
   return {};
@@ -129,6 +139,11 @@ Result<void> Commands::invite(const Value& parameters, const Done<Value>& done) 
 }
 
 Result<void> Commands::issue_ticket(const Value& parameters, const Done<Value>& done) {
+  return issue_when_connected(parameters, peer_.context.clock.now(), done);
+}
+
+Result<void> Commands::issue_when_connected(const Value& parameters, Duration started,
+                                            const Done<Value>& done) {
   SYNCLINE_TRY_ASSIGN(object, owned_object_in(parameters));
   SYNCLINE_TRY_ASSIGN(given, role_parameter(parameters));
   SYNCLINE_TRY_ASSIGN(lifetime, time_parameter(parameters, "expires_in"));
@@ -136,6 +151,18 @@ Result<void> Commands::issue_ticket(const Value& parameters, const Done<Value>& 
   const PublicKey& self = peer_.context.self();
   SYNCLINE_TRY(check_may_grant(object->url(), object->membership(), self, role));
   if (role == Role::kOwner) SYNCLINE_TRY(check_neighbours_support_owners(*object, nullptr));
+  const auto is_connecting = [&](const ssb::Address& address) {
+    return peer_.links.trusts(address.key, *object) &&
+           (peer_.dialer.is_first_attempt(address) || peer_.links.awaits_hello(address.key));
+  };
+  if (peer_.context.clock.now() - started < tuning::kRelayPatience &&
+      std::ranges::any_of(peer_.dialer.addresses(), is_connecting)) {
+    retry_later([this, parameters, started, done] {
+      if (const Result<void> issued = issue_when_connected(parameters, started, done); !issued.ok())
+        done(issued.error());
+    });
+    return {};
+  }
   Ticket ticket{.url = object->url(), .issuer = self, .addresses = peer_.addresses};
   for (const ssb::Address& address : peer_.dialer.addresses())
     if (peer_.links.is_relay(address.key) && peer_.links.offers(address.key, *object))
@@ -282,13 +309,7 @@ void Commands::publish_when_current(const Value& content, Duration started,
     });
   if (waited >= 2 * tuning::kPubPatience)
     return done(Error(Code::kUnavailable, "a pub may have newer messages of this feed; try again"));
-  const auto handle = pending_.emplace(pending_.end());
-  *handle = peer_.context.executor.after(std::chrono::milliseconds(100),
-                                         [this, handle, content, started, done] {
-                                           handle->release();
-                                           pending_.erase(handle);
-                                           publish_when_current(content, started, done);
-                                         });
+  retry_later([this, content, started, done] { publish_when_current(content, started, done); });
 }
 
 Result<void> Commands::reset_feed(const Value&, const Done<Value>& done) {

@@ -2,6 +2,7 @@
 // docs/reference/entries.md lists the methods with their parameters and results.
 #pragma once
 
+#include <functional>
 #include <list>
 #include <string>
 
@@ -43,10 +44,15 @@ class Commands {
   /// `invitee` may be null. Error: kConflict.
   Result<void> check_neighbours_support_owners(const Object& object,
                                                const PublicKey* invitee) const;
+  /// Waits for the relays that are still connecting, so that the ticket names them.
+  Result<void> issue_when_connected(const Value& parameters, Duration started,
+                                    const Done<Value>& done);
   void remember(const Ticket& ticket, const Joiner::Route& route);
   Result<void> join_pub(const std::string& text, const Done<Value>& done);
   /// Waits for the pubs to send the newer messages of the own feed.
   void publish_when_current(const Value& content, Duration started, const Done<Value>& done);
+  /// Runs `retry` after a short pause.
+  void retry_later(std::function<void()> retry);
 
   const Parts& peer_;
   /// The handles of the commands in progress.

@@ -143,6 +143,8 @@ inline constexpr std::size_t kFetchProgressBytes = 1024;
 inline constexpr Duration kFetchRecordDelay = std::chrono::milliseconds(500);
 /// The requests that wait for fetches. Past it: 503 "busy".
 inline constexpr std::size_t kHeldRequestsMax = 10'000;
+/// The time that a new ticket waits for a relay that is connecting. Past it, the relay is left out.
+inline constexpr Duration kRelayPatience = std::chrono::seconds(5);
 /// The time for the owner to redeem a ticket.
 inline constexpr Duration kJoinTimeout = std::chrono::seconds(10);
 /// The requests to join that a relay passes on at once. Past it: 503 "busy".

@@ -4,8 +4,20 @@
 
 namespace syncline::peer {
 
+Dialer::Dialer(ssb::Node& node) : node_(node) {
+  watching_ = node.watch({.on_connected = [this](ssb::Connection& connection) {
+    std::erase_if(untried_, [&](const ssb::Address& one) { return one.key == connection.peer(); });
+  }});
+}
+
+Handle Dialer::dial(const ssb::Address& address) {
+  return node_.dial(address, [this, address](const Error&) { untried_.erase(address); });
+}
+
 void Dialer::add(const ssb::Address& address) {
-  if (!dials_.contains(address)) dials_.emplace(address, node_.dial(address));
+  if (dials_.contains(address)) return;
+  const Handle& dialing = dials_[address] = dial(address);
+  if (dialing && node_.find(address.key) == nullptr) untried_.insert(address);
 }
 
 void Dialer::add_pub(const ssb::Address& address) {
@@ -26,10 +38,10 @@ std::vector<ssb::Address> Dialer::addresses() const {
 }
 
 void Dialer::retry_now() {
-  for (auto& [address, dial] : dials_) {
+  for (auto& [address, dialing] : dials_) {
     if (node_.find(address.key) != nullptr) continue;
-    dial.reset();
-    dial = node_.dial(address);
+    dialing.reset();
+    dialing = dial(address);
   }
 }
 

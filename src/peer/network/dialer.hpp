@@ -15,7 +15,7 @@ namespace syncline::peer {
 /// Thread: the node's executor.
 class Dialer {
  public:
-  explicit Dialer(ssb::Node& node) : node_(node) {}
+  explicit Dialer(ssb::Node& node);
 
   void add(const ssb::Address& address);
   /// Also marks the address as that of a Scuttlebutt pub.
@@ -30,14 +30,20 @@ class Dialer {
   std::vector<ssb::Address> addresses() const;
   /// Whether there is a connection, or a way to get one.
   bool has_sources() const { return !dials_.empty() || lan_ || !node_.connections().empty(); }
+  /// Whether the first attempt to connect to `address` is still in progress.
+  bool is_first_attempt(const ssb::Address& address) const { return untried_.contains(address); }
   /// Dials all addresses that are not connected now, instead of after their back-off.
   void retry_now();
 
  private:
+  Handle dial(const ssb::Address& address);
+
   ssb::Node& node_;
+  std::set<ssb::Address> untried_;
   std::map<ssb::Address, Handle> dials_;
   std::set<ssb::PublicKey> pubs_;
   std::optional<ssb::Lan> lan_;
+  Handle watching_;
 };
 
 }  // namespace syncline::peer

@@ -38,6 +38,7 @@ class Links {
   /// The neighbours that have said hello.
   std::vector<PublicKey> neighbours() const;
   bool is_open(const PublicKey& neighbour) const { return find(neighbour) != nullptr; }
+  bool awaits_hello(const PublicKey& key) const { return links_.contains(key) && !is_open(key); }
   bool is_relay(const PublicKey& neighbour) const;
   /// The neighbour's instance; empty if it speaks only version 1 of the stream.
   std::optional<Instance> instance_of(const PublicKey& neighbour) const;
@@ -46,6 +47,8 @@ class Links {
   /// Does nothing if the link is not open.
   void send(const PublicKey& neighbour, const Message& message);
 
+  /// Whether that key is offered the object if it is a relay.
+  bool trusts(const PublicKey& relay, const Object& object) const;
   /// Whether `neighbour` may learn of the object and get its entries.
   bool offers(const PublicKey& neighbour, const Object& object) const;
   /// Whether `neighbour` is worth asking for the object's entries.
@@ -62,7 +65,6 @@ class Links {
   const Link* find(const PublicKey& neighbour) const;
   void attach(const PublicKey& neighbour, Link link);
   void greet(ssb::Channel& channel, bool current) const;
-  bool trusts(const PublicKey& relay, const Object& object) const;
   void receive(const PublicKey& neighbour, ByteView bytes);
   void close(const PublicKey& neighbour);
 

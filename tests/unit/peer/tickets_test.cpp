@@ -1,4 +1,5 @@
 // The routes of a ticket, its life cycle, and how its holders find each other.
+#include "peer/network/ticket.hpp"
 #include "unit/peer/support.hpp"
 
 namespace syncline::test {
@@ -80,6 +81,27 @@ TEST_F(PeerTickets, ATicketWorksThroughARelayThatKnowsOnlyTheOwner) {
   EXPECT_EQ(member_at(alice, "n"), Value(1));
   EXPECT_FALSE(relay.disk_contains(own) || logged(own))
       << "the relay is offered only the joined object";
+}
+
+TEST_F(PeerTickets, ATicketWaitsForARelayThatIsStillConnecting) {
+  use_relay();
+  for (const bool listens : {true, false}) {
+    alice.listens = listens;
+    restart(alice);
+    ASSERT_TRUE(alice.process->core.node().connections().empty());
+    const Value ticket = ticket_of(alice, "writer");
+    EXPECT_EQ(peer::decode_ticket(ticket["ticket"].string()).value().relays, alice.connect);
+  }
+}
+
+TEST_F(PeerTickets, ATicketLeavesOutARelayThatDoesNotAnswer) {
+  network.part({&use_relay().node}, simulation::Partition::kStall);
+  restart(alice);
+  const Value ticket = ticket_of(alice, "writer");
+  EXPECT_TRUE(peer::decode_ticket(ticket["ticket"].string()).value().relays.empty());
+  alice.listens = false;
+  restart(alice);
+  EXPECT_EQ(outcome_of(alice.command("ticket", Value::object({{"url", url}}))), "conflict");
 }
 
 TEST_F(PeerTickets, MembersSyncWithEachOtherWhileTheOwnerIsOff) {
