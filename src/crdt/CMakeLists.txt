@@ -63,6 +63,7 @@ syncline_layer(crdt SOURCES
   restoration.cpp
   succession.cpp
   copy.cpp
+  unchanged.cpp
   LINK SynclineDependency::lz4 SynclineDependency::zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.

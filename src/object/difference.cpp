@@ -9,6 +9,7 @@
 #include "content/text_difference.hpp"
 #include "content/typed_form.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/unchanged.hpp"
 #include "encoding/utf16.hpp"
 #include "object/record_marks.hpp"
 #include "object/records.hpp"
@@ -141,6 +142,27 @@ Value::Array json_of_all(std::span<const crdt::Element> elements) {
   return items;
 }
 
+bool have_same_json(const crdt::Element& a, const crdt::Element& b) {
+  const SharedType* const from = type_in(a);
+  const SharedType* const to = type_in(b);
+  return (from != nullptr && to != nullptr && crdt::is_unchanged(*from, *to)) ||
+         to_json(a) == to_json(b);
+}
+
+/// Removes the common prefix from both, and then the common suffix. Returns that prefix.
+template <typename Unit>
+std::span<const Unit> trim_equal_ends(std::span<const Unit>& a, std::span<const Unit>& b,
+                                      const auto& equal) {
+  const std::span<const Unit> prefix(a.begin(), std::ranges::mismatch(a, b, equal).in1);
+  a = a.subspan(prefix.size());
+  b = b.subspan(prefix.size());
+  while (!a.empty() && !b.empty() && equal(a.back(), b.back())) {
+    a = a.first(a.size() - 1);
+    b = b.first(b.size() - 1);
+  }
+  return prefix;
+}
+
 class Comparison {
  public:
   Comparison(Detail detail, std::string_view root, IsGone is_gone = {}, MayDiffer may_differ = {})
@@ -175,12 +197,13 @@ class Comparison {
     if (content::is_text(kind)) texts(crdt::Text(from), crdt::Text(to));
   }
 
-  bool is_compared(const crdt::Element& type) const {
-    return !may_differ_ || may_differ_(type_in(type)->id());
+  bool is_compared(const crdt::Element& from, const crdt::Element& to) const {
+    return may_differ_ ? may_differ_(type_in(from)->id())
+                       : !crdt::is_unchanged(*type_in(from), *type_in(to));
   }
 
   void descend(Step step, const crdt::Element& from, const crdt::Element& to) {
-    if (!is_compared(from)) return;
+    if (!is_compared(from, to)) return;
     const std::size_t first = changes_.size();
     path_.push_back(std::move(step));
     types(*type_in(from), *type_in(to));
@@ -238,15 +261,13 @@ class Comparison {
 
   void lists(crdt::Array from, crdt::Array to) {
     if (detail_ == Detail::kRestorable) return records(from, to);
-    const Value::Array before = from.type().to_json().items();
-    const Value::Array after = to.type().to_json().items();
-    trimmed_splices<ListRun, Value>(before, after);
-    if (detail_ == Detail::kJson || !holds_text(&to.type())) return;
     const std::vector<crdt::Element> old_elements = from.elements();
     const std::vector<crdt::Element> elements = to.elements();
+    element_splices(old_elements, elements, 0);
+    if (detail_ == Detail::kJson || !holds_text(&to.type())) return;
     // Elements with equal JSON may still differ in their formats.
     for (const auto& [i, j] : common_types(old_elements, elements))
-      if (before[i] == after[j] && holds_text(elements[j]))
+      if (holds_text(elements[j]) && have_same_json(old_elements[i], elements[j]))
         descend(j, old_elements[i], elements[j]);
   }
 
@@ -264,13 +285,12 @@ class Comparison {
     std::size_t j = 0;
     for (const auto& [next_i, next_j] : common) {
       if (i < next_i || j < next_j)
-        trimmed_splices<ListRun, Value>(json_of_all(std::span(old_elements).subspan(i, next_i - i)),
-                                        json_of_all(std::span(elements).subspan(j, next_j - j)), j);
+        element_splices(std::span(old_elements).subspan(i, next_i - i),
+                        std::span(elements).subspan(j, next_j - j), j);
       i = next_i + 1;
       j = next_j + 1;
     }
-    trimmed_splices<ListRun, Value>(json_of_all(std::span(old_elements).subspan(i)),
-                                    json_of_all(std::span(elements).subspan(j)), j);
+    element_splices(std::span(old_elements).subspan(i), std::span(elements).subspan(j), j);
     if (changes_.size() > first && holds_text(&to.type())) {
       for (Change& splice : std::span(changes_).subspan(first)) {
         Value::Array typed;
@@ -282,7 +302,7 @@ class Comparison {
     for (const auto& [old_index, index] : common) {
       const crdt::Element& before = old_elements[old_index];
       const crdt::Element& after = elements[index];
-      if (is_compared(before) && (to_json(before) != to_json(after) || holds_text(after)))
+      if (is_compared(before, after) && (to_json(before) != to_json(after) || holds_text(after)))
         descend(index, before, after);
     }
   }
@@ -344,7 +364,7 @@ class Comparison {
   /// Emits the splices with their formats, and then the format changes of the units that stay.
   void rich_texts(SharedType& from, const TextDelta& before, const TextDelta& after) {
     const std::size_t first = changes_.size();
-    trimmed_splices<TextRun, std::string>(units_of(before), units_of(after));
+    unit_splices(units_of(before), units_of(after));
     const std::vector<const Value*> old_formats = attributes_by_unit(before);
     const std::vector<const Value*> formats = attributes_by_unit(after);
     Changes restyled;
@@ -391,19 +411,18 @@ class Comparison {
         {{"anchor", content::cursor_json(crdt::RelativePosition::at(from, index, side))}});
   }
 
-  template <typename Run, typename Unit>
-  void trimmed_splices(std::span<const Unit> before, std::span<const Unit> after,
-                       std::size_t index = 0) {
-    while (!before.empty() && !after.empty() && before.front() == after.front()) {
-      index += Run::size_of(before.front());
-      before = before.subspan(1);
-      after = after.subspan(1);
-    }
-    while (!before.empty() && !after.empty() && before.back() == after.back()) {
-      before = before.first(before.size() - 1);
-      after = after.first(after.size() - 1);
-    }
-    splices<Run, Unit>(index, before, after);
+  /// `index`: where the first element of `after` is in its list.
+  void element_splices(std::span<const crdt::Element> before, std::span<const crdt::Element> after,
+                       std::size_t index) {
+    index += trim_equal_ends(before, after, have_same_json).size();
+    splices<ListRun, Value>(index, json_of_all(before), json_of_all(after));
+  }
+
+  void unit_splices(std::span<const std::string> before, std::span<const std::string> after) {
+    std::size_t index = 0;
+    for (const std::string& unit : trim_equal_ends(before, after, std::equal_to()))
+      index += TextRun::size_of(unit);
+    splices<TextRun, std::string>(index, before, after);
   }
 
   /// Whether `some` is a subsequence of `all`. `rest` gets the other runs with their indexes.

@@ -34,6 +34,7 @@ syncline_test(unit_crdt LABEL unit
     compaction_test.cpp
     indexes_test.cpp
     copy_test.cpp
+    unchanged_test.cpp
   LINK syncline::content)
 
 syncline_test(unit_engine_lines LABEL unit SOURCES lines_test.cpp LINK syncline_json_lines)
