@@ -92,14 +92,19 @@ class KeptContent {
       held.holder_id = store_.id_of(item);
       held.parent_type = item.parent;
     } else if (item.kind == StructKind::kDeleted && old.kind != StructKind::kDeleted) {
-      Struct part = old_.structs_of(first, old.end()).front();
-      if (part.length > item.length()) wire::drop_back(part, part.length - item.length());
       store_.client(item.client()).text_in_order = false;
-      store_.set_content(item, part.view());
+      item.length() == old.length() ? copy_content(old_, old, new_, item)
+                                    : copy_part(old, first, item);
     }
     if (!item.deleted || item.kind != StructKind::kType || old.kind != StructKind::kType) return;
     const auto type = static_cast<TypeIndex>(old.content());
     if (seen_.insert(type).second) open_.emplace_back(type, static_cast<TypeIndex>(item.content()));
+  }
+
+  void copy_part(const Item& old, ID first, Item& item) {
+    Struct part = old_.structs_of(first, old.end()).front();
+    if (part.length > item.length()) wire::drop_back(part, part.length - item.length());
+    store_.set_content(item, part.view());
   }
 
   void fill_type(const TypeState& old, TypeState& type) {
