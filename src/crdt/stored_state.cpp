@@ -134,8 +134,12 @@ RootText StoredState::text(std::string_view root) const {
   return found == roots_.end() ? RootText{} : *found;
 }
 
+std::uint64_t StoredState::update_bytes() const {
+  return ZSTD_getFrameContentSize(update_.data(), update_.size());
+}
+
 Result<Bytes> StoredState::update() const {
-  const std::uint64_t size = ZSTD_getFrameContentSize(update_.data(), update_.size());
+  const std::uint64_t size = update_bytes();
   // Also where it is ZSTD_CONTENTSIZE_UNKNOWN or _ERROR.
   if (size > update_.size() * kZstdMost) return damaged("its update cannot be read");
   const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(),

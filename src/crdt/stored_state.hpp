@@ -47,6 +47,8 @@ class StoredState {
   /// The update that was stored. An error only where the bytes, checksums and all, are not from
   /// write_stored_state().
   Result<Bytes> update() const;
+  /// Its size, without decompressing it.
+  std::uint64_t update_bytes() const;
 
  private:
   Result<void> read_content();

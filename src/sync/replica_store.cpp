@@ -39,12 +39,6 @@ Error load_error(const Error& error) {
   return error.reason() == storage::kDamaged ? storage::storage_error(error.message()) : error;
 }
 
-std::size_t bytes_of(const storage::Stored& stored) {
-  std::size_t bytes = stored.snapshot.size();
-  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
-  return bytes;
-}
-
 }  // namespace
 
 void read_identity(storage::Storage& storage,
@@ -130,7 +124,7 @@ void ReplicaStore::load_next(std::shared_ptr<Opening> opening, std::vector<std::
           damaged_.emplace(url, error);
           return load_next(opening, urls);
         }
-        journals_[url] = std::make_shared<Journal>(ports_, url, *kept, bytes_of(**stored));
+        journals_[url] = std::make_shared<Journal>(ports_, url, *kept, **stored);
         opening->objects.emplace_back(url, std::move(*kept));
         load_next(opening, urls);
       }));

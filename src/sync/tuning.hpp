@@ -76,8 +76,8 @@ inline constexpr std::size_t kListedPaths = 16;
 
 // ---- the data file of a syncer ----
 
-/// Bytes of journal before an object is folded, if its snapshot is not larger than half of that:
-/// about 1 ms of loading. Past it: one snapshot takes the journal's place.
+/// Bytes of journal before an object is folded: about 1 ms of loading. A large object waits longer
+/// (docs/internals/formats.md). Past it: one snapshot takes the journal's place.
 inline constexpr std::size_t kJournalFoldBytes = 64 * 1024;
 /// Objects asked for at once when a data file is opened.
 inline constexpr std::size_t kStoredListed = 256;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "crdt/stored_state.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -13,18 +14,27 @@ namespace {
 /// What a row costs beside its bytes, so that many tiny entries are folded too.
 constexpr std::size_t kRowBytes = 32;
 
+std::size_t uncompressed_size(const Kept& kept) {
+  if (!kept.folded) return 0;
+  return static_cast<std::size_t>(crdt::StoredState::read(*kept.folded).value().update_bytes());
+}
+
 }  // namespace
 
 Journal::Journal(JournalPorts ports, std::string url) : ports_(ports), url_(std::move(url)) {}
 
-Journal::Journal(JournalPorts ports, std::string url, const Kept& kept, std::size_t bytes)
+Journal::Journal(JournalPorts ports, std::string url, const Kept& kept,
+                 const storage::Stored& stored)
     : ports_(ports),
       url_(std::move(url)),
       facts_(kept.facts),
       seq_(kept.seq),
       last_parked_(kept.last_parked),
       known_(true),
-      snapshot_bytes_(bytes) {}
+      snapshot_bytes_(stored.snapshot.size()),
+      document_bytes_(uncompressed_size(kept)) {
+  for (const storage::Record& record : stored.tail) tail_bytes_ += record.bytes.size() + kRowBytes;
+}
 
 // ---- writing ----
 
@@ -78,12 +88,7 @@ void Journal::stage(std::vector<JournalEntry> entries, Facts facts) {
                            .bytes = encode_entry(entry)};
     if (const auto* came = std::get_if<Came>(&entry)) record.author = came->by;
     tail_bytes_ += record.bytes.size() + kRowBytes;
-    if (const auto* reset = std::get_if<Reset>(&entry)) {
-      // All that was there is of no use any more.
-      ++resets_;
-      tail_bytes_ += std::exchange(snapshot_bytes_, 0);
-      if (reset->state->empty()) tail_bytes_ += tuning::kJournalFoldBytes;
-    }
+    if (const auto* reset = std::get_if<Reset>(&entry)) count_reset(reset->state->size());
     unsaved_.push_back(std::move(record));
     ++written_;
   }
@@ -96,6 +101,18 @@ void Journal::stage(std::vector<JournalEntry> entries, Facts facts) {
                       .time_ms = ports_.clock.wall_ms(),
                       .bytes = facts_.encode()});
   ++written_;
+}
+
+/// A reset makes all earlier bytes obsolete. Its state counts as the snapshot that it replaces, so
+/// that not every rebuild has to write another. An object's first state is compressed at once.
+void Journal::count_reset(std::size_t state_bytes) {
+  ++resets_;
+  document_bytes_ = 0;
+  if (snapshot_bytes_ > 0) {
+    tail_bytes_ -= state_bytes;
+    tail_bytes_ += std::exchange(snapshot_bytes_, state_bytes);
+  }
+  if (state_bytes == 0) tail_bytes_ += tuning::kJournalFoldBytes;
 }
 
 void Journal::append() {
@@ -189,7 +206,9 @@ Result<Kept> Journal::complete(const std::optional<storage::Stored>& stored) con
 }
 
 void Journal::fold_if_long() {
-  if (folding_ || tail_bytes_ < std::max(tuning::kJournalFoldBytes, 2 * snapshot_bytes_)) return;
+  if (folding_ ||
+      tail_bytes_ < std::max({tuning::kJournalFoldBytes, 2 * snapshot_bytes_, document_bytes_}))
+    return;
   folding_ = true;
   recall([this, covered = tail_bytes_](Result<Kept> kept) { fold(std::move(kept), covered); });
 }
@@ -203,6 +222,8 @@ void Journal::fold(Result<Kept> kept, std::size_t covered) {
     folding_ = false;
     return;
   }
+  kept->fold();
+  document_bytes_ = uncompressed_size(*kept);
   Bytes snapshot = kept->encode_snapshot();
   const std::size_t bytes = snapshot.size();
   ports_.storage.fold(

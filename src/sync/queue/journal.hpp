@@ -33,8 +33,8 @@ class Journal : public std::enable_shared_from_this<Journal> {
  public:
   /// Of an object that is not kept yet.
   Journal(JournalPorts ports, std::string url);
-  /// Of one that was loaded. `bytes`: what the load had to read.
-  Journal(JournalPorts ports, std::string url, const Kept& kept, std::size_t bytes);
+  /// Of one that was loaded: `kept` was read from `stored`.
+  Journal(JournalPorts ports, std::string url, const Kept& kept, const storage::Stored& stored);
 
   const std::string& url() const { return url_; }
   const Facts& facts() const { return facts_; }
@@ -79,6 +79,7 @@ class Journal : public std::enable_shared_from_this<Journal> {
 
  private:
   void stage(std::vector<JournalEntry> entries, Facts facts);
+  void count_reset(std::size_t state_bytes);
   void append();
   /// What is staged and not on its way, now counted as on its way.
   std::vector<storage::Record> take_staged();
@@ -111,7 +112,10 @@ class Journal : public std::enable_shared_from_this<Journal> {
   std::uint64_t durable_ = 0;  ///< of those, durable
   std::deque<std::pair<std::uint64_t, std::function<void(Result<void>)>>> waiting_;
 
+  /// The size of the snapshot, or of the state that has replaced it.
   std::size_t snapshot_bytes_ = 0;
+  /// The size of the snapshot's document without compression, which the cost of a fold follows.
+  std::size_t document_bytes_ = 0;
   std::size_t tail_bytes_ = 0;
   std::size_t resets_ = 0;
   bool folding_ = false;

@@ -524,7 +524,14 @@ std::deque<Made> shortened(const std::deque<Made>& queue) {
 
 }  // namespace
 
+void Kept::fold() {
+  if (base.empty()) return;
+  folded = share(fold_base(*this));
+  base.clear();
+}
+
 Bytes Kept::encode_snapshot() const {
+  SYNCLINE_CHECK(base.empty(), "the base is folded before a snapshot is encoded");
   Writer writer;
   EntryKind kind = kMadeTentative;
   for (const Made& one : queue) kind = std::max(kind, kind_of(one));
@@ -532,11 +539,7 @@ Bytes Kept::encode_snapshot() const {
                   : kind == kMadeMoves  ? kMovesFormat
                   : kind == kMadeTotals ? kTotalsFormat
                                         : kFormat);
-  if (!base.empty()) {
-    writer.var_bytes(fold_base(*this));
-  } else {
-    writer.var_bytes(folded ? *folded : Bytes());
-  }
+  writer.var_bytes(folded ? *folded : Bytes());
   writer.u8(first ? 1 : 0);
   if (first) writer.var_bytes(*first);
   writer.var_uint(position);

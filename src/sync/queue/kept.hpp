@@ -147,6 +147,9 @@ struct Kept {
   /// Entries with a seq that was replayed already change nothing. Error: kMalformed, kUnavailable.
   Result<void> replay(const storage::Record& record);
   void replay(JournalEntry entry);
+  /// Merges `base` into `folded`.
+  void fold();
+  /// REQUIRES: fold() has run.
   Bytes encode_snapshot() const;
 };
 

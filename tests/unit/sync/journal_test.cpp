@@ -19,6 +19,13 @@ SharedBytes some_update() {
   return share(doc.encode_state_as_update_v1());
 }
 
+/// Returns a state of about that size, which compresses to almost nothing.
+SharedBytes state_of_size(std::size_t bytes) {
+  crdt::Doc doc({.client = 8});
+  crdt::Map(**doc.root("data", crdt::TypeKind::kMap)).set("b", Value(std::string(bytes, 'b')));
+  return share(doc.encode_state_as_update_v1());
+}
+
 class JournalTest : public ::testing::Test {
  protected:
   std::shared_ptr<Journal> journal() { return std::make_shared<Journal>(ports_, kUrl); }
@@ -33,6 +40,18 @@ class JournalTest : public ::testing::Test {
     executor_.run();
     EXPECT_TRUE(kept.ok()) << kept.error().message();
     return kept.ok() ? *std::move(kept) : Kept();
+  }
+  storage::Stored rows() {
+    storage::Stored all;
+    storage_.load(kUrl, [&](Result<std::optional<storage::Stored>> found) { all = **found; });
+    executor_.run();
+    return all;
+  }
+  /// Returns whether the entry has caused a snapshot.
+  bool folds(Journal& journal, const JournalEntry& entry) {
+    journal.write({entry});
+    executor_.run();
+    return rows().tail.empty();
   }
   Result<void> open(const std::string& identity, ReplicaStore::Objects* objects = nullptr) {
     ReplicaStore store(ports_);
@@ -153,6 +172,30 @@ TEST_F(JournalTest, ALongJournalIsFolded) {
   const Kept kept = stored();
   EXPECT_EQ(kept.position, 4000u);
   EXPECT_EQ(crdt::Map(**base_document(kept, 0)->root("data", crdt::TypeKind::kMap)).size(), 1u);
+}
+
+TEST_F(JournalTest, SnapshotsAreAsRareAsTheUncompressedObjectIsLarge) {
+  const auto one = journal();
+  ASSERT_TRUE(folds(*one, Reset{.position = 1, .state = state_of_size(1'000'000)}));
+  const Came update{.position = 2, .by = "", .update = state_of_size(100'000)};
+  for (int n = 1; n <= 30; ++n) EXPECT_EQ(folds(*one, update), n % 10 == 0) << n;
+}
+
+TEST_F(JournalTest, RebuildsShareASnapshotUnlessTheObjectShrinks) {
+  const auto one = journal();
+  const Reset rebuild{.position = 1, .state = state_of_size(1'000'000)};
+  for (int n = 0; n < 8; ++n) EXPECT_EQ(folds(*one, rebuild), n % 3 == 0) << n;
+  EXPECT_TRUE(folds(*one, Reset{.position = 2, .state = some_update()}));
+}
+
+TEST_F(JournalTest, TheEntriesOfManyShortRunsAreFolded) {
+  const Came update{
+      .position = 1, .by = "", .update = state_of_size(tuning::kJournalFoldBytes / 8)};
+  ASSERT_FALSE(folds(*journal(), update));
+  for (int run = 2; run <= 24; ++run)
+    EXPECT_EQ(folds(*std::make_shared<Journal>(ports_, kUrl, stored(), rows()), update),
+              run % 8 == 0)
+        << run;
 }
 
 TEST_F(JournalTest, AnObjectThatIsLeftTakesNoRoom) {

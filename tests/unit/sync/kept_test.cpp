@@ -41,7 +41,8 @@ class KeptTest : public ::testing::Test {
   }
   /// Puts a snapshot in the place of the journal.
   void fold() {
-    const Kept kept = read();
+    Kept kept = read();
+    kept.fold();
     stored_.snapshot = kept.encode_snapshot();
     stored_.upto = kept.seq;
     stored_.tail.clear();
