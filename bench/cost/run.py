@@ -13,6 +13,7 @@ import syncline
 
 SIZES = 2_000, 20_000
 GROWTH_MAX = 2
+SAMPLES = 25
 EDITS = {
     "field": "one field",
     "push": "push",
@@ -72,8 +73,9 @@ def rows(ann: User, bob: User, relay: Relay, rejects: bool) -> Iterator[tuple[st
         return ann("sync")
 
     for kind, title in EDITS.items():
-        yield title, statistics.median(ann(f"send {kind} 1") for _ in range(9))
-        yield f"{title}, remote", statistics.median(remote(f"send {kind} 1") for _ in range(9))
+        singles = [f"send {kind} 1"] * SAMPLES
+        yield title, statistics.median(map(ann, singles))
+        yield f"{title}, remote", statistics.median(map(remote, singles))
         yield f"{title}, 1,000", ann(f"write {kind} 1000", "sync")
         yield f"{title}, 1,000 remote", remote(f"write {kind} 1000")
     offline, reconnecting = apart("push 1000", "push 0")
@@ -84,6 +86,8 @@ def rows(ann: User, bob: User, relay: Relay, rejects: bool) -> Iterator[tuple[st
     ann("write remove 4000", "sync")
     yield "a concurrent creation", apart("create 1", "create 1")[1]
     if rejects:
+        # The first edit after a rebuild also indexes the list.
+        ann("send push 1")
         before = ann.tasks
         yield "one rejection", ann("write invalid 1", "sync")
         yield "importing 600", ann("write push 600", "sync")
