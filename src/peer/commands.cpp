@@ -170,7 +170,7 @@ Result<void> Commands::issue_when_connected(const Value& parameters, Duration st
   if (ticket.addresses.empty() && peer_.links.neighbours().empty())
     return Error(Code::kConflict,
                  "a ticket needs a way to this peer: start it with --gossip ADDRESS:PORT or --lan, "
-                 "or connect it to a relay");
+                 "or connect it to a relay that is online");
   peer_.tickets.issue(std::move(ticket), role,
                       lifetime ? peer_.context.clock.wall_ms() + lifetime->count() : 0,
                       [done](const Result<std::string>& text) {
