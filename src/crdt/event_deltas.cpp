@@ -234,6 +234,8 @@ void Engine::add_text_delta(const RunningTransaction& transaction, TypeState& ta
       if (text) {
         op.removed_text += store.text(item);
       } else {
+        // U+FFFC marks the embed's place among the removed characters.
+        op.removed_text += "\xef\xbf\xbc";
         Element it = element(item, 0);
         if (std::holds_alternative<SharedType*>(it)) it = to_json(it, Lens{.before = &transaction});
         op.removed.push_back(std::move(it));

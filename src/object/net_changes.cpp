@@ -135,17 +135,15 @@ struct Characters {
     }
     if (rich && !insert.text.empty())
       delta.push_back({.insert = insert.text, .attributes = insert.attributes});
-    for (const crdt::Element& embed : insert.elements)
+    text += insert.text;
+    for (const crdt::Element& embed : insert.elements) {
       delta.push_back({.insert = content::to_typed(embed), .attributes = insert.attributes});
-    append(insert.text, insert.elements.size());
+      text += content::kEmbedCharacter;
+    }
   }
   void append(const crdt::Delete& removal) {
     rich = rich || !removal.removed.empty();
-    append(removal.removed_text, removal.removed.size());
-  }
-  void append(const std::string& more, std::size_t embeds) {
-    text += more;
-    for (; embeds > 0; --embeds) text += content::kEmbedCharacter;
+    text += removal.removed_text;
   }
   std::size_t size() const { return encoding::utf16_length(text); }
   Value value() && { return std::move(text); }

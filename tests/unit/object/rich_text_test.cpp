@@ -69,6 +69,21 @@ TEST(RichText, ObserversOfTheTreeGetFormatsOnlyOnRequest) {
   EXPECT_EQ(formats.take().size(), 1u);
 }
 
+TEST(RichText, ARemoteRemovalListsEmbedsInTheirPlaces) {
+  Replica alice("alice", 1);
+  Replica bob("bob", 2);
+  const LiveText notes = alice.object.root("notes").text();
+  notes.insert(0, "abc");
+  notes.insert_embed(1, kImage);
+  ship(alice, bob);
+  Transcript seen(bob.object.root("notes"));
+  const std::string whole = notes.string();
+  notes.erase(0, 4);
+  ship(alice, bob);
+  ASSERT_EQ(seen.last.size(), 1u);
+  EXPECT_EQ(seen.last[0].removed, Value(whole));
+}
+
 TEST(RichText, OffsetsOfTheStringAreValidAfterAnEmbed) {
   const LiveText text = DataObject::local().root("t").text();
   text.insert(0, "a b");
