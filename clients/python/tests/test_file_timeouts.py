@@ -192,6 +192,10 @@ def test_a_task_that_is_cancelled_in_the_last_step_leaves_no_file(relay, url):
             upload.cancel()
             relay.release()
             await asyncio.to_thread(eventually, lambda: relay.count("delete") == 1)
-            assert await board.files() == []
+            # The hub lists the file until it has stored the deletion.
+            until = time.monotonic() + PATIENCE
+            while await board.files():
+                assert time.monotonic() < until
+                await asyncio.sleep(0.01)
 
     asyncio.run(main())
