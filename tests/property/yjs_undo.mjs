@@ -4,6 +4,7 @@
 // same bytes and lead to the same places, also long after they were made.
 import { clock, giveWallClockBack } from './virtual_clock.mjs'
 import * as Y from 'yjs'
+import { contradictsItself } from './contradiction.mjs'
 import { Failure, base64, bytes, canonical, expectEqual, placesOf, runSeeds, someOperation } from './support.mjs'
 
 giveWallClockBack()
@@ -27,15 +28,6 @@ function targetOf (type) {
   return path.length === 0 ? target : { ...target, path }
 }
 
-/**
- * Where something was undone more than once, both neighbours of what comes back may lead to one copy: Yjs then makes an
- * item whose right origin is at or left of its origin. Where others put it depends, in Yjs, on how their items are cut
- * (13.6.33; its replicas come to differ), so there is nothing to compare with.
- */
-function contradictsItself (doc, update) {
-  return Y.decodeUpdate(update).structs.some(({ origin, rightOrigin }) => origin && rightOrigin && origin.client === rightOrigin.client &&
-    rightOrigin.clock <= origin.clock && Y.getItem(doc.store, origin) === Y.getItem(doc.store, rightOrigin))
-}
 class Contradiction extends Error {}
 
 class Pair {
