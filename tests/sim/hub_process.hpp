@@ -2,6 +2,8 @@
 #pragma once
 
 #include <deque>
+#include <iterator>
+#include <list>
 #include <memory>
 #include <vector>
 
@@ -28,7 +30,8 @@ struct HubProcess {
                          host::HostOptions{.group = group, .shard = shard});
     listening =
         network.listen(node, kHub, [this, &node](simulation::Arrival arrival) -> Result<void> {
-          hosts[node.random().below(hosts.size())].accept(std::move(arrival.connection));
+          const auto shard = static_cast<std::ptrdiff_t>(node.random().below(hosts.size()));
+          std::next(hosts.begin(), shard)->accept(std::move(arrival.connection));
           return {};
         });
   }
@@ -46,7 +49,8 @@ struct HubProcess {
 
   std::unique_ptr<storage::Storage> storage;
   std::deque<simulation::Mailbox> mailboxes;
-  std::deque<host::Host> hosts;
+  /// A deque would keep room for one more host, which would count as the hub's memory.
+  std::list<host::Host> hosts;
   Handle listening;
 };
 
