@@ -113,6 +113,10 @@ def measure(command: str, user: list[str], column: str, board: dict[str, Any]) -
             return {**dict(rows(ann, bob, relay, rejects)), "opening": opening}
 
 
+def medians(rounds: list[Times]) -> Times:
+    return {row: statistics.median(times[row] for times in rounds) for row in rounds[0]}
+
+
 def marked(ratio: float, limit: float) -> str:
     return f"{ratio:.1f}" if ratio <= limit else f"**{ratio:.1f}**"
 
@@ -148,11 +152,12 @@ def main() -> None:
     given = parser.parse_args()
     boards = [board_of(size) for size in SIZES]
 
-    def medians(column: str, board: dict[str, Any]) -> Times:
-        rounds = [measure(given.command, given.user, column, board) for _ in range(given.rounds)]
-        return {row: statistics.median(times[row] for times in rounds) for row in rounds[0]}
+    def both_sizes(column: str) -> list[Times]:
+        """The sizes alternate, so that a change in the machine's speed affects both."""
+        runs = [measure(given.command, given.user, column, it) for it in boards * given.rounds]
+        return [medians(runs[at :: len(boards)]) for at in range(len(boards))]
 
-    print_table(given.title, {one: [medians(one, it) for it in boards] for one in given.columns})
+    print_table(given.title, {column: both_sizes(column) for column in given.columns})
 
 
 main()
