@@ -13,17 +13,17 @@ export interface Board {
   notes: string;
 }
 
-export type Sizes = Partial<Record<"tasks" | "byId" | "nodes" | "notes", number>>;
+export type Sizes = Partial<Record<"tasks" | "nestedTasks" | "byId" | "nodes" | "notes", number>>;
 
 export const task = (n: number): Task => ({ id: `r${n}`, title: `Task ${n}`, done: false });
 const many = <T>(length: number, make: (n: number) => T): T[] => Array.from({ length }, (_, n) => make(n));
 
 /** An inner node of the tree has ten children. The text has five characters for each record. */
-export function board({ tasks = 0, byId = 0, nodes = 0, notes = 0 }: Sizes): Board {
+export function board({ tasks = 0, nestedTasks = 0, byId = 0, nodes = 0, notes = 0 }: Sizes): Board {
   const position = (n: number): string => `${n < 10 ? "" : `n${Math.floor(n / 10) - 1}/`}V${n % 10}1`;
   return {
     title: "Plan",
-    tasks: many(tasks, task),
+    tasks: [...many(tasks, task), ...many(nestedTasks, (n) => ({ ...task(tasks + n), size: { hours: n }, notes: liveText(`Note ${n}`) }))],
     byId: Object.fromEntries(many(byId, (n) => [`r${n}`, task(n)])),
     nodes: Object.fromEntries(many(nodes, (n) => [`n${n}`, { position: position(n), value: { name: `Node ${n}` } }])),
     notes: liveText("word ".repeat(notes)),

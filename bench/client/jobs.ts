@@ -111,6 +111,23 @@ async function rejection(hub: string, tasks: number): Promise<Side[]> {
   return [rejected, opening(bob)];
 }
 
+/** Offline, Ann clears a title between two valid edits. She has a `changed` listener and an undo history. */
+async function rejectionInUse(hub: string, sizes: Sizes, holderIn: (board: Board) => { title: string }): Promise<Side[]> {
+  const [ann, bob] = await openWithSchema(hub, sizes);
+  await attach(columns.changed, ann.object);
+  const [holder, [first]] = [holderIn(ann.object.value), ann.object.value.tasks];
+  const { title } = holder;
+  const edits = [() => ann.edits.undoablePush(), () => (holder.title = null as never), () => (first.done = !first.done)];
+  const rejected = async (): Promise<Cost> => {
+    await ann.leave();
+    await inTurns(edits.length, (index) => edits[index]());
+    const cost = await bob.measure(ann, () => ann.comeBack());
+    expect("the title", holder.title, title);
+    return cost;
+  };
+  return [rejected, opening(bob)];
+}
+
 async function concurrentCreation(hub: string, tasks: number): Promise<Side[]> {
   const bob = await Author.create(hub, { tasks });
   const ann = await openSyncline(bob);
@@ -175,6 +192,8 @@ export function jobsFor({ hub, records }: Options): Record<string, Job> {
     import: { title: "import 600 rows, 60 rejected", against: "valid rows", target: 3, sides: async () => [60, 0].map((rejected) => () => importing(hub, rejected)) },
     rejection: { title: `one rejection among ${shown(half)} records`, against: "opening", target: 1, sides: () => rejection(hub, half) },
     creation: { title: "a concurrent creation there", against: "opening", target: 1, sides: () => concurrentCreation(hub, half) },
+    "in-use": { title: "a rejection in a record, with a queue, `changed` and undo", against: "opening", target: 1, sides: () => rejectionInUse(hub, { tasks: half }, ({ tasks }) => tasks[half / 2]) },
+    nested: { title: "the same beside nested records", against: "opening", target: 1, sides: () => rejectionInUse(hub, { nestedTasks: half }, (board) => board) },
     tree: { title: `100 renames among ${shown(records)} tree nodes in React`, against: `${shown(records / 10)} nodes`, target: 2, sides: () => each([records, records / 10], (size) => renaming(hub, size)) },
   };
 }
