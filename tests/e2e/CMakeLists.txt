@@ -9,9 +9,10 @@ add_test(NAME client_js.build
 set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_SETUP client_js)
 
 # Its own tests need no hub.
-foreach(name address assign codec connection file_storage foresight literals live_items observe online ordered_list parts presence
-             react reaction rebase refusals syncer undo view view_cost hook_cost write_back)
-  add_test(NAME client_js.${name} COMMAND ${SYNCLINE_NODE} ${PROJECT_SOURCE_DIR}/clients/js/test/${name}.test.mjs
+file(GLOB client_js_tests CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/clients/js/test/*.test.mjs)
+foreach(script ${client_js_tests})
+  get_filename_component(name ${script} NAME_WE)
+  add_test(NAME client_js.${name} COMMAND ${SYNCLINE_NODE} ${script}
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
   set_tests_properties(client_js.${name} PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_REQUIRED client_js)
 endforeach()
