@@ -8,7 +8,7 @@ import { isPeerUrl } from "./address.js";
 import { changesOf, shortenPathSearches } from "./changes.js";
 import type { Cause } from "./changes.js";
 import type { Json, Message } from "./codec.js";
-import { difference } from "./difference.js";
+import { difference } from "./document_difference.js";
 import { Draft } from "./draft.js";
 import { Emitter } from "./emitter.js";
 import { SynclineError, undisturbed } from "./error.js";
