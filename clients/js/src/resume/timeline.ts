@@ -127,28 +127,39 @@ function integrate(structs: Struct[], doc: Y.Doc): void {
 
 /** Each unit once and without gaps: with its content if some struct has that, or else with its place. */
 function fullest(structs: Struct[]): Struct[] {
-  const rank = (struct: Struct): number => (struct instanceof Y.Item ? Number(struct.content instanceof Y.ContentDeleted) : 2);
+  const [values, places]: [Struct[], Struct[]] = [[], []];
   const ends = new Map<number, number>();
-  for (const { id, length } of structs) ends.set(id.client, Math.max(ends.get(id.client) ?? 0, id.clock + length));
-  const chosen: Struct[] = [];
-  for (const wanted of [0, 1]) {
-    const taken = deletionsFrom(chosen.map(rangeOf));
-    const reached = new Map<number, number>();
-    for (const struct of structs.filter((each) => rank(each) === wanted).sort(byId)) {
-      const { client } = struct.id;
-      const clock = Math.max(struct.id.clock, reached.get(client) ?? 0);
-      const len = struct.id.clock + struct.length - clock;
-      if (len <= 0) continue;
-      reached.set(client, clock + len);
-      for (const units of outside([{ client, clock, len }], taken)) chosen.push(slice(struct as Y.Item, units));
-    }
+  for (const struct of structs) {
+    const { client, clock } = struct.id;
+    ends.set(client, Math.max(ends.get(client) ?? 0, clock + struct.length));
+    if (struct instanceof Y.Item) (struct.content instanceof Y.ContentDeleted ? places : values).push(struct);
   }
-  const gaps = outside(Array.from(ends, ([client, len]) => ({ client, clock: 0, len })), deletionsFrom(chosen.map(rangeOf)));
-  return [...chosen, ...gaps.map(({ client, clock, len }) => new Y.GC(Y.createID(client, clock), len))].sort(byId);
+  const blanks: Struct[] = Array.from(ends, ([client, end]) => new Y.GC(Y.createID(client, 0), end));
+  return [values, places, blanks].reduce(withGapsFilled, []);
 }
 
-function slice(item: Y.Item, { client, clock, len }: Units): Y.Item {
+/** Adds those units of `candidates` that `chosen` lacks. Like `chosen`, the result is sorted and has no unit twice. */
+function withGapsFilled(chosen: Struct[], candidates: Struct[]): Struct[] {
+  const result: Struct[] = [];
+  let next = 0;
+  for (const struct of candidates.sort(byId)) {
+    const { client, clock } = struct.id;
+    const end = clock + struct.length;
+    while (next < chosen.length && chosen[next]!.id.client < client) result.push(chosen[next++]!);
+    for (;;) {
+      const last = result.at(-1);
+      const from = Math.max(clock, last?.id.client === client ? last.id.clock + last.length : 0);
+      if (from >= end) break;
+      const to = chosen[next]?.id.client === client ? Math.min(end, chosen[next]!.id.clock) : end;
+      result.push(from < to ? slice(struct, { client, clock: from, len: to - from }) : chosen[next++]!);
+    }
+  }
+  return result.concat(chosen.slice(next));
+}
+
+function slice(item: Struct, { client, clock, len }: Units): Struct {
   if (len === item.length) return item;
+  if (!(item instanceof Y.Item)) return new Y.GC(Y.createID(client, clock), len);
   const offset = clock - item.id.clock;
   const content = offset > 0 ? item.content.copy().splice(offset) : item.content.copy();
   if (len < content.getLength()) content.splice(len);
