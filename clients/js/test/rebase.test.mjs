@@ -139,6 +139,18 @@ test("a rebase goes on after rejections, and reports no removal that a later edi
   assert.deepEqual(rejected.slice(1).map(({ writes }) => writes.map(({ removed, inserted }) => [removed, inserted])), [[[0, ["bad"]]], [[1, []]]]);
 });
 
+test("the confirmed state has the accepted edits and no rejected one, and the rest is not encoded again", (t) => {
+  const given = scene((theirs) => theirs.set("rows", Y.Array.from(Array.from({ length: 200 }, () => new Y.Map()))));
+  const list = given.data.set("list", Y.Array.from(["a"]));
+  for (const value of ["bad", "b"]) list.push([value]);
+  list.delete(0);
+  const writes = t.mock.method(Y.Item.prototype, "write");
+  const { doc, state } = answer(given, [3]);
+  assert.ok(writes.mock.callCount() < 20, `${writes.mock.callCount()} encoded items`);
+  assert.deepEqual(contentOf(documentOf(state)).list, ["b"]);
+  assert.ok(Y.equalSnapshots(Y.snapshot(documentOf(state)), Y.snapshot(doc)));
+});
+
 test("a trial is not taken back if it has deleted a container or counted", () => {
   for (const write of [(data) => data.delete("map"), (data) => data.get("map").set("counter:0123456789ab", 1)]) {
     const given = scene();

@@ -106,6 +106,8 @@ export class Rebase {
   readonly outcomes: Map<Queued, Outcome>;
   /** The hub's state, and what was received since. */
   readonly updates: Uint8Array[];
+  /** Those of `updates` that the document has, and the accepted edits of the trials, in the document's order. */
+  private readonly confirmed: Uint8Array[] = [];
   private readonly doc: Y.Doc;
   private readonly context: Context;
   private readonly reappliers = new Map<string, Reapplier>();
@@ -244,7 +246,7 @@ export class Rebase {
   private finish(base: Uint8Array[]): Rebased {
     this.catchUp();
     const { doc, outcomes } = this;
-    const state = this.hub.hasStorage || this.steps.some(({ edit }) => edit) ? [Y.encodeStateAsUpdate(doc)] : this.updates;
+    const state = this.hub.hasStorage ? [Y.encodeStateAsUpdate(doc)] : this.confirmed;
     const clocks = this.origin.maps.get("")?.clocks ?? clocksOf(doc);
     const queue = this.reapplyRest();
     const items = this.steps.map(({ item }) => item);
@@ -451,8 +453,12 @@ export class Rebase {
 
   /** Makes the trial final, and applies the updates that have arrived since. */
   private catchUp(): void {
-    for (const { savepoint } of this.trial.splice(0)) savepoint.release();
+    for (const { step, savepoint } of this.trial.splice(0)) {
+      savepoint.release();
+      if (step.edit) this.confirmed.push(step.edit.update);
+    }
     const updates = this.updates.slice(this.applied, (this.applied = this.updates.length));
+    for (const update of updates) this.confirmed.push(update);
     if (updates.length > 0) this.doc.transact(() => updates.forEach((update) => Y.applyUpdate(this.doc, update)));
   }
 }
