@@ -85,11 +85,12 @@ export function stateOf(doc: Y.Doc, since?: Uint8Array): Uint8Array {
  * only ones of eight bytes whose last is 8 to 15.
  */
 function mayHaveMarks(update: Uint8Array): boolean {
-  let before = 0; // bytes of a number that goes on
-  for (let at = 0; at < update.length; ++at) {
-    const byte = update[at]!;
-    if (before === 7 && byte >> 3 === 1) return true;
-    before = byte < 0x80 ? 0 : before + 1;
+  for (let last = 7; last < update.length; ) {
+    let first = last;
+    while (first > 0 && last - first <= 7 && update[first - 1]! >= 0x80) --first;
+    if (last - first === 7 && update[last]! >> 3 === 1) return true;
+    // The next such ID cannot begin before `first`, so most bytes are not read.
+    last = Math.max(last + 1, first + 7);
   }
   return false;
 }

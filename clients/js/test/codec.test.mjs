@@ -159,3 +159,11 @@ test("that something was refused makes no document one of another incarnation", 
   assert.equal(isOfAnother(from.keys(), url, "1234"), false);
   assert.equal(isOfAnother(doc.store.clients.keys(), url, "5678"), true);
 });
+
+test("a mark is found at any offset of an update", () => {
+  const id = { client: 2 ** 52 + 5, from: 0, to: 1 };
+  for (let count = 0; count < 20; ++count) {
+    const others = Array.from({ length: count }, (_, at) => ({ client: 5 ** (count - at), from: 0, to: 200 }));
+    assert.deepEqual(idsOf(unmarked(emptied([...others, id]))), others);
+  }
+});
