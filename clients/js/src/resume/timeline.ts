@@ -3,7 +3,7 @@
 import * as Y from "yjs";
 import { itemsIn, placeOf } from "../insertions.js";
 import type { Edit } from "../queue/queue.js";
-import { deletionsFrom, inOrder, inside, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
+import { deletionsFrom, inOrder, inside, outside, rangeOf, structsIn, unitAt, unitsIn } from "../updates.js";
 import type { Struct, Units } from "../updates.js";
 import { Version } from "./version.js";
 import type { Type } from "./version.js";
@@ -40,7 +40,8 @@ export class Timeline {
     const { doc } = this;
     const deleted = Y.createDeleteSetFromStructStore(local.store);
     const live = deletionsFrom(outside(allUnits(local), deleted));
-    const types = rebuilt && typesAround(edits, withdrawn, local, rebuilt);
+    const sources = queue.flatMap(({ declared }) => declared?.moves.map(({ from }) => unitAt(from)) ?? []);
+    const types = rebuilt && typesAround(edits, sources, local, rebuilt);
     const own = types ? [...types].flatMap((type) => [...itemsIn(type)]) : [...local.store.clients.values()].flat();
     const borrowed = new Map<Y.Item, Y.Item["content"]>();
     const structs = own.map((struct) => {
@@ -93,8 +94,11 @@ export class Timeline {
 const allUnits = ({ store }: Y.Doc): Units[] => Array.from(store.clients.keys(), (client) => ({ client, clock: 0, len: Y.getState(store, client) }));
 const byId = (a: Struct, b: Struct): number => a.id.client - b.id.client || a.id.clock - b.id.clock;
 
-/** The types of `local` around the units of `edits`. Null if only the confirmed state may have the content or place of one of those. */
-function typesAround(edits: Effect[], withdrawn: Units[], local: Y.Doc, rebuilt: Y.Doc): Set<Type> | null {
+/**
+ * The types of `local` around the units of `edits` and around the `sources` of moves.
+ * Null if only the confirmed state may have the content or place of an edit's unit.
+ */
+function typesAround(edits: Effect[], sources: Units[], local: Y.Doc, rebuilt: Y.Doc): Set<Type> | null {
   const has = (doc: Y.Doc, all: Units[], test: (item: Y.Item) => boolean): boolean =>
     all.every((units) => units.clock + units.len <= Y.getState(doc.store, units.client) && structsIn(doc, units).every((struct) => struct instanceof Y.Item && test(struct)));
   const inserted = edits.flatMap((edit) => edit.inserted);
@@ -102,7 +106,7 @@ function typesAround(edits: Effect[], withdrawn: Units[], local: Y.Doc, rebuilt:
   if (!has(local, inserted, ({ parent }) => !(parent as Type)._item?.deleted) || !has(rebuilt, deleted, (item) => !item.deleted)) return null;
   if (outside(deleted, deletionsFrom(allUnits(local))).length > 0) return null;
   const types = new Set<Type>();
-  for (const struct of [...inserted, ...deleted, ...withdrawn].flatMap((units) => structsIn(local, units))) {
+  for (const struct of [...inserted, ...deleted, ...sources].flatMap((units) => structsIn(local, units))) {
     for (let type = (struct as Y.Item).parent as Type | null; type && !types.has(type); type = type.parent) types.add(type);
   }
   return types;
