@@ -4,6 +4,7 @@ import { mock } from "node:test";
 import * as Y from "yjs";
 import { liveText, UndoHistory } from "../dist/index.js";
 import { observe } from "../dist/object-observe.js";
+import { documentOf } from "../dist/updates.js";
 import { MapNode } from "../dist/view/map_node.js";
 import { nodeOf } from "../dist/view/node.js";
 import { pair } from "./pair.mjs";
@@ -158,4 +159,13 @@ pair("a rebuild refreshes no unchanged record, and adds none to a WeakMap", { li
   await shared();
   assert.ok(rebuilds > 0);
   assert.ok(calls.every((count) => count < TASKS.length / 2), `${calls} calls`);
+});
+
+pair("a view finds its unchanged records in another document without a search", { list: TASKS.map((task) => ({ task })) }, ({ alice, mine }) => {
+  const [doc, { tree }, { task }] = [documentOf([Y.encodeStateAsUpdate(alice.doc)]), nodeOf(mine), mine.list[200]];
+  const searches = mock.method(doc.store.clients, "get");
+  tree.reload(doc);
+  assert.ok(searches.mock.callCount() < 10, `${searches.mock.callCount()} searches`);
+  assert.equal(nodeOf(task).type, doc.getMap("data").get("list").get(200).get("task"));
+  tree.reload(alice.doc);
 });

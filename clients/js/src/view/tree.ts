@@ -294,8 +294,14 @@ export class ViewTree {
     const rebind = (node: ViewNode, type: unknown): void => {
       if (!node.type) return;
       if ((type as object | undefined)?.constructor !== node.type.constructor) return node.detach();
+      let item = null as Y.Item | null;
       for (const child of node.children()) {
-        const item = child.type?._item && itemAt(doc, translate(child.type._item.id));
+        const old = child.type?._item;
+        if (!old) continue;
+        // Most items are still under their key or behind their neighbour, which saves a search.
+        const likely = old.parentSub === null ? item?.right : (type as Container)._map.get(old.parentSub);
+        const id = translate(old.id);
+        item = likely && Y.compareIDs(likely.id, id) ? likely : itemAt(doc, id);
         rebind(child, item && item.parent === type && !item.deleted ? item.content.getContent()[0] : undefined);
       }
       bind(node, type as Container);
