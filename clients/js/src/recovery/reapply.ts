@@ -142,22 +142,22 @@ export class Reapplier {
     if (this.hasOriginal(structs)) return { edit: null, lost: [] };
     const remade = (changes: Partial<Edit>): Edit => {
       const { update, marks, relayed, viaView, restores, isUndo, blind } = edit;
-      const wholes = edit.wholes?.map((whole) => this.translated(whole));
       const moves = edit.declared?.moves.map(({ from, to }) => ({ from: this.ids.find(from)!, to: this.ids.find(to)! })).filter(({ from, to }) => from && to);
       const restored = edit.restored?.flatMap((each) => this.ids.restorationsFor(each));
-      return { update, marks, relayed, viaView, restores, isUndo, restored, blind, wholes, declared: moves && { ...edit.declared!, moves }, ...changes };
+      return { update, marks, relayed, viaView, restores, isUndo, restored, blind, declared: moves && { ...edit.declared!, moves }, ...changes };
     };
     const transact = (change: (transaction: Y.Transaction) => void) =>
       this.doc.transact((transaction) => {
         change(transaction);
         // Yjs collects the content of deleted containers when the transaction ends.
         const masked = this.maskedAmong(transaction.deleteSet, edit, structs, ds);
-        return { transaction, masked, madeIn: edit.madeIn ?? (masked.length > 0 ? this.context.views.before : undefined) };
+        const wholes = edit.wholes?.map((whole) => this.translated(whole));
+        return { transaction, masked, wholes, madeIn: edit.madeIn ?? (masked.length > 0 ? this.context.views.before : undefined) };
       });
     if (this.fits(edit, structs, ds)) {
-      const { transaction, madeIn } = transact(() => Y.applyUpdate(this.doc, edit.update));
+      const { transaction, wholes, madeIn } = transact(() => Y.applyUpdate(this.doc, edit.update));
       const isNeeded = transaction.deleteSet.clients.size > 0 || structs.length > 0 || this.isNarrowed;
-      return { edit: isNeeded ? remade({ madeIn }) : null, lost: [], gaveWay: !isNeeded };
+      return { edit: isNeeded ? remade({ wholes, madeIn }) : null, lost: [], gaveWay: !isNeeded };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
     if (edit.restores) return { edit: null, lost: this.lostOf(edit, structs) };
@@ -167,7 +167,7 @@ export class Reapplier {
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
     this.isBlind = false;
     let gaveWay = structs.some((struct) => this.ids.yieldsAny(rangeOf(struct))) || this.removesInVain(edit, structs, ds);
-    const { transaction, masked, madeIn } = transact((transaction) => {
+    const { transaction, masked, wholes, madeIn } = transact((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
       if (!complete) ++this.notes;
       gaveWay ||= !complete && structs.some((struct) => this.isUnsent(struct) && !this.targetOf(struct, struct.id, edit));
@@ -176,7 +176,7 @@ export class Reapplier {
     // The hub takes a named deletion as one that its author has seen.
     const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
-    const made = update && remade({ update, marks, relayed: false, blind: edit.blind || this.isBlind, madeIn });
+    const made = update && remade({ update, marks, wholes, relayed: false, blind: edit.blind || this.isBlind, madeIn });
     if (made) this.context.made.addEdit(transaction, marks);
     return { edit: made, lost: [...this.lostOf(edit, structs), ...unmade], gaveWay };
   }
