@@ -273,6 +273,17 @@ export const unitAt = ({ client, clock }: Y.ID): Units => ({ client, clock, len:
 
 export const rangeOf = ({ id: { client, clock }, length }: Struct): Units => ({ client, clock, len: length });
 
+export const originAt = ({ id, origin }: Y.Item, clock: number): Y.ID | null => (clock > id.clock ? Y.createID(id.client, clock - 1) : origin);
+
+/** Some units of a decoded item, which stays as it is. */
+export function sliceOf(item: Y.Item, { client, clock, len }: Units): Y.Item {
+  if (len === item.length) return item;
+  const offset = clock - item.id.clock;
+  const content = offset > 0 ? item.content.copy().splice(offset) : item.content.copy();
+  if (len < content.getLength()) content.splice(len);
+  return new Y.Item(Y.createID(client, clock), null, originAt(item, clock), null, item.rightOrigin, item.parent, item.parentSub, content);
+}
+
 /** As `Y.mergeUpdates`, whose time grows with the square of the number of updates. */
 export function mergeUpdates(updates: Uint8Array[]): Uint8Array {
   const group = 32;

@@ -3,7 +3,7 @@
 import * as Y from "yjs";
 import { itemsIn, placeOf } from "../insertions.js";
 import type { Edit } from "../queue/queue.js";
-import { deletionsFrom, inOrder, inside, outside, rangeOf, structsIn, unitAt, unitsIn } from "../updates.js";
+import { deletionsFrom, inOrder, inside, outside, rangeOf, sliceOf, structsIn, unitAt, unitsIn } from "../updates.js";
 import type { Struct, Units } from "../updates.js";
 import { Version } from "./version.js";
 import type { Type } from "./version.js";
@@ -57,6 +57,8 @@ export class Timeline {
     for (const update of new Set(hasAll ? [] : [...(types ? [] : confirmed), ...queue.map((edit) => edit.update), ...more])) {
       for (const struct of Y.decodeUpdate(update).structs) if (outside([rangeOf(struct)], live).length > 0) structs.push(struct);
     }
+    // A deleted item of another type may name a unit that was not copied. Its absence would hold up the item's whole client.
+    for (const { client, len } of types ? allUnits(local) : []) structs.push(new Y.GC(Y.createID(client, 0), len));
     integrate(fullest(structs), doc);
     borrowed.forEach((content, item) => (item.content = content));
 
@@ -155,17 +157,9 @@ function withGapsFilled(chosen: Struct[], candidates: Struct[]): Struct[] {
       const from = Math.max(clock, last?.id.client === client ? last.id.clock + last.length : 0);
       if (from >= end) break;
       const to = chosen[next]?.id.client === client ? Math.min(end, chosen[next]!.id.clock) : end;
-      result.push(from < to ? slice(struct, { client, clock: from, len: to - from }) : chosen[next++]!);
+      if (from >= to) result.push(chosen[next++]!);
+      else result.push(struct instanceof Y.Item ? sliceOf(struct, { client, clock: from, len: to - from }) : new Y.GC(Y.createID(client, from), to - from));
     }
   }
   return result.concat(chosen.slice(next));
-}
-
-function slice(item: Struct, { client, clock, len }: Units): Struct {
-  if (len === item.length) return item;
-  if (!(item instanceof Y.Item)) return new Y.GC(Y.createID(client, clock), len);
-  const offset = clock - item.id.clock;
-  const content = offset > 0 ? item.content.copy().splice(offset) : item.content.copy();
-  if (len < content.getLength()) content.splice(len);
-  return new Y.Item(Y.createID(client, clock), null, offset > 0 ? Y.createID(client, clock - 1) : item.origin, null, item.rightOrigin, item.parent, item.parentSub, content);
 }

@@ -4,9 +4,9 @@ import * as Y from "yjs";
 import { idKey, idsIn } from "../insertions.js";
 import { MoveLog } from "../moves/move_log.js";
 import type { Succession } from "../recovery/succession.js";
-import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
+import { deletionsFrom, inside, itemAt, originAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
-import { newId, originAt } from "./kept_content.js";
+import { newId } from "./kept_content.js";
 import { unitsWithin } from "./shared_records.js";
 
 type Step = Y.UndoManager["undoStack"][number];

@@ -3,7 +3,7 @@
 import * as Y from "yjs";
 import type { Run } from "../recovery/id_map.js";
 import type { Succession } from "../recovery/succession.js";
-import { itemAt, outside, rangeOf } from "../updates.js";
+import { itemAt, originAt, outside, rangeOf } from "../updates.js";
 import type { Units } from "../updates.js";
 
 type Type = Y.AbstractType<unknown>;
@@ -13,8 +13,6 @@ export const newId = (succession: Succession, old: Y.ID): Y.ID | null => success
 
 /** The runs of those old units that have not yielded. */
 export const ownRuns = (succession: Succession, old: Units[]): Run[] => outside(old, succession.yielded).flatMap((units) => succession.runsIn(units));
-
-export const originAt = ({ id, origin }: Y.Item, clock: number): Y.ID | null => (clock > id.clock ? Y.createID(id.client, clock - 1) : origin);
 
 /** Also links deleted units to their restored copies. The visible content and the clocks stay as they are. */
 export function carryKeptContent(succession: Succession): void {
