@@ -10,12 +10,13 @@ import { removedElements } from "../moves/overtaken_removals.js";
 import { placesOf } from "../paths.js";
 import { divide } from "../queue/batch.js";
 import { deletionOf, queued } from "../queue/queue.js";
-import type { Queued } from "../queue/queue.js";
+import type { Edit, Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
 import { deleteUnits, deletionsFrom, idsOf, outside, rangeOf, unitsIn } from "../updates.js";
-import type { Deletions, Units } from "../updates.js";
+import type { Deletions, Struct, Units } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
+import { repeatedInsertion } from "./lost_denials.js";
 import { Made, Reapplier } from "./reapply.js";
 import type { Context, Reapplied } from "./reapply.js";
 import { Savepoint } from "./savepoint.js";
@@ -120,6 +121,8 @@ export class Rebase {
   private trial: { step: Step; savepoint: Savepoint }[] = [];
   private trialMax = TRIAL_FIRST;
   private rewinds = 0;
+  /** The number of the last edit that the hub may have denied in an earlier session. */
+  private lastInDoubt = -1;
   /** How many of `updates` the document has. */
   private applied = 0;
   /** Each denial by the hub costs an attempt, so after the first one the client applies the rules itself. */
@@ -173,7 +176,9 @@ export class Rebase {
     this.undone.clear();
     if (!this.hub.isStored && rest.some(({ restored }) => restored)) this.findUndone(rest);
     this.rest = rest.reverse();
-    return this.reapplyAwaited(awaited) ?? this.finish(base);
+    // A trial needs the hub, and all edits in the old document.
+    const mayAsk = this.lastInDoubt > awaited && !this.hub.isStored && this.origin.maps.size === 0 && !items.some(({ unapplied }) => unapplied);
+    return this.reapplyAwaited(mayAsk ? this.lastInDoubt : awaited) ?? this.finish(base);
   }
 
   /**
@@ -209,7 +214,15 @@ export class Rebase {
     queue.deleted = union(queue.deleted, decoded.flatMap(({ ds }) => unitsIn(ds)));
     queue.tentative = union(queue.tentative, items.flatMap(({ marks }) => marks));
     queue.arrived = queue.arrived.concat(items.flatMap(({ arrived }) => arrived ?? []));
-    for (const item of items) this.covered.add(item);
+    items.forEach((item, at) => {
+      this.covered.add(item);
+      if (this.repetitionOf(item, decoded[at]!.structs)) this.lastInDoubt = item.number;
+    });
+  }
+
+  /** What a trial sends for `item` if the hub has it, and may have denied it. */
+  private repetitionOf(item: Queued, structs: Struct[]): Edit | null {
+    return this.keepsIds && !item.relayed && !this.outcomes.has(item) ? repeatedInsertion(structs, this.before, this.doc, this.reapplier().ids) : null;
   }
 
   private findUndone(items: Queued[]): void {
@@ -234,7 +247,7 @@ export class Rebase {
     const steps: Step[] = [];
     while (steps.length < this.trialMax && (rest.at(-1)?.number ?? Infinity) <= awaited) {
       const [savepoint, { notes }] = [new Savepoint(this.doc), reapplier];
-      const step = savepoint.record(() => this.next());
+      const step = savepoint.record(() => this.next({ isTrial: true }));
       savepoint.isReversible &&= reapplier.notes === notes;
       this.trial.push({ step, savepoint });
       if (step.edit) steps.push(step);
@@ -314,7 +327,7 @@ export class Rebase {
     /** By incarnation: the steps before this index are in the past of a provisional edit. */
     const passed = new Map<string | undefined, number>();
     while (this.rest.length > 0) {
-      const step = this.next();
+      const step = this.next({ isTrial: false });
       const { item } = step;
       const { number, setbacks, fixed, writer, incarnation } = item;
       const isInDoubt: boolean = hasProvisional || (step.gaveWay === true && [...writers].some((each) => each !== writer));
@@ -336,7 +349,7 @@ export class Rebase {
   }
 
   /** Makes the step for the next edit. A batch is first divided, and so is a turn if one of its edits cannot be made. */
-  private next(): Step {
+  private next({ isTrial }: { isTrial: boolean }): Step {
     const { outcomes } = this;
     const item = this.rest.pop()!;
     const reapplier = this.reapplier(item);
@@ -346,22 +359,27 @@ export class Rebase {
       if (!outcomes.has(item)) return this.add({ ...reapplier.reapply(rest), gaveWay: false, item });
     }
     const decoded = outcomes.has(item) ? undefined : Y.decodeUpdate(item.update);
+    const repetition = decoded && isTrial ? this.repetitionOf(item, decoded.structs) : null;
     if (decoded) {
       const dropsParts = !item.relayed && !item.incarnation && this.unseen?.areDroppedBy(item, this.doc, (old) => reapplier.ids.find(old));
       const isOutdated = dropsParts || reapplier.hasOutdatedMove(item);
       const rejection = isOutdated ? { error: this.whyOutdated(), paths: [] } : this.foresees && !item.members && reapplier.foresee(item);
-      const edits = (item.members || (rejection && !(isOutdated && item.unapplied)) || (item.wholes?.length && reapplier.lacksPlace(item, decoded))) && divide(item, this.before);
+      const edits = (item.members || repetition || (rejection && !(isOutdated && item.unapplied)) || (item.wholes?.length && reapplier.lacksPlace(item, decoded))) && divide(item, this.before);
       if (edits) {
         for (const units of edits[0]!.arrived!) this.context.queue.arrived.push(units);
         for (const edit of edits.reverse()) this.rest.push(edit);
-        return this.next();
+        return this.next({ isTrial });
       }
       if (dropsParts) this.unseen!.noteRejected(item);
       if (rejection) outcomes.set(item, { kind: "rejected", ...rejection, partly: false });
     }
     const outcome = outcomes.get(item);
     const add = (result: Reapplied): Step => this.add({ item, ...result });
-    if (!outcome) return add(reapplier.reapply(item, decoded));
+    if (!outcome) {
+      const result = reapplier.reapply(item, decoded);
+      result.edit ??= repetition;
+      return add(result);
+    }
     // Some values of an edit that was denied whole may be allowed. Those beside an outdated move are not at fault either.
     if (outcome.kind === "rejected") return add(reapplier.undo(item, { invalid: outcome.partly || (outcome.error.code !== 403 && outcome.error.reason !== "moved_meanwhile") }));
     reapplier.skip(item);
