@@ -6,20 +6,35 @@ import { fill } from "../dist/json.js";
 import { Timeline } from "../dist/resume/timeline.js";
 import { documentOf, rangeOf, unitsIn } from "../dist/updates.js";
 
-test("a timeline does not copy a list that only a valid edit has changed", () => {
+/** Makes `valid` and then `rejected` on `content`. Returns their timeline, and the JSON before and after the latter. */
+function timelineOf(content, valid, rejected) {
   const local = new Y.Doc();
   const data = local.getMap("data");
-  fill(data, { title: "Plan", list: Array.from({ length: 200 }, (_, id) => ({ id })) });
+  fill(data, content);
   const [confirmed, queue] = [[Y.encodeStateAsUpdate(local)], []];
   local.on("update", (update) => queue.push({ update }));
-  data.get("list").delete(100);
-  data.set("title", null);
-
-  const [valid, rejected] = queue.map(({ update }) => Y.decodeUpdate(update)).map(({ structs, ds }) => ({ inserted: structs.map(rangeOf), deleted: unitsIn(ds) }));
+  for (const edit of [valid, rejected]) local.transact(() => edit(data));
+  const effects = queue.map(({ update }) => Y.decodeUpdate(update)).map(({ structs, ds }) => ({ inserted: structs.map(rangeOf), deleted: unitsIn(ds) }));
   const rebuilt = documentOf([...confirmed, queue[0].update]);
-  const timeline = new Timeline(local, { confirmed, queue, rebuilt }, [rejected], [...valid.deleted, ...rejected.deleted]);
-  const versions = [0, 1].map((count) => timeline.after(count).json(timeline.doc.get("data")));
-  assert.deepEqual(versions, [rebuilt.getMap("data").toJSON(), data.toJSON()]);
-  const { length } = [...timeline.doc.store.clients.values()].flat();
-  assert.ok(length < 10, `${length} structs`);
-});
+  const timeline = new Timeline(local, { confirmed, queue, rebuilt }, [effects[1]], effects.flatMap(({ deleted }) => deleted));
+  return { timeline, local, expected: [rebuilt.getMap("data").toJSON(), data.toJSON()] };
+}
+
+const records = Array.from({ length: 200 }, (_, id) => ({ id, tags: [id], size: { hours: id } }));
+const EDITS = {
+  "a list that only a valid edit has changed": [(data) => data.get("list").delete(100), (data) => data.set("title", null)],
+  "a list around the rejected edit": [(data) => data.get("list").delete(100), (data) => data.get("list").get(150).set("id", null)],
+  "a map around it": [(data) => data.get("byId").delete("100"), (data) => data.get("byId").get("150").get("tags").push([null])],
+  "a list around several": [(data) => data.get("list").insert(0, [1, 2]), (data) => [199, 5, 6].forEach((at) => data.get("list").get(at).get("size").delete("hours"))],
+  "a list between two changed types": [(data) => data.get("list").delete(0), (data) => [data, data.get("list").get(0).get("size")].forEach((map) => map.set("hours", null))],
+};
+
+for (const [name, [valid, rejected]] of Object.entries(EDITS)) {
+  test(`a timeline does not copy ${name}`, () => {
+    const { timeline, local, expected } = timelineOf({ title: "Plan", list: records, byId: { ...records } }, valid, rejected);
+    assert.deepEqual([0, 1].map((count) => timeline.after(count).json(timeline.doc.get("data"))), expected);
+    assert.deepEqual(local.getMap("data").toJSON(), expected[1]);
+    const { length } = [...timeline.doc.store.clients.values()].flat();
+    assert.ok(length < 40, `${length} structs`);
+  });
+}

@@ -134,8 +134,9 @@ export class PatchBuilder {
 
   private lookupOf(value: unknown, list: Type): Lookup | undefined {
     const identity = identityOf(value, this.before);
-    // An earlier edit may have moved the element, and then the index has its source.
-    const namesakes = this.surroundings.indexOf(rootOf(list)).find(identity).filter((each) => this.before.shows(itemAt(each.list.doc!, each.id)!));
+    // An earlier edit may have moved the element, and then the index has its source. A timeline stores only what may differ.
+    const isShown = (item: Y.Item | null): boolean => item === null || this.before.shows(item);
+    const namesakes = this.surroundings.indexOf(rootOf(list)).find(identity).filter((each) => isShown(itemAt(each.list.doc!, each.id)));
     const own = namesakes.findIndex((each) => each.list === list && each.value === value);
     const others = namesakes.filter((_, at) => at !== own);
     return others.some((each) => each.list === list) ? undefined : { identity, names: memberNamesOf(value, this.before), others: others.length };

@@ -5,6 +5,7 @@ import { itemsIn, placeOf } from "../insertions.js";
 import type { Edit } from "../queue/queue.js";
 import { deletionsFrom, inOrder, inside, outside, rangeOf, sliceOf, structsIn, unitAt, unitsIn } from "../updates.js";
 import type { Struct, Units } from "../updates.js";
+import { Ancestors } from "./ancestors.js";
 import { Version } from "./version.js";
 import type { Type } from "./version.js";
 
@@ -24,7 +25,7 @@ export interface History {
 
 export class Timeline {
   /**
-   * Has every unit of the types that the edits change, and of those around them. Other types may be the local document's.
+   * Has every unit of the types that the edits change. Other types, and the other items of their ancestors, may be the local document's.
    * Its own deletion flags mean nothing. An item without the flag `keep` is in all versions.
    */
   readonly doc = new Y.Doc({ gc: false });
@@ -41,12 +42,13 @@ export class Timeline {
     const deleted = Y.createDeleteSetFromStructStore(local.store);
     const live = deletionsFrom(outside(allUnits(local), deleted));
     const sources = queue.flatMap(({ declared }) => declared?.moves.map(({ from }) => unitAt(from)) ?? []);
-    const types = rebuilt && typesAround(edits, sources, local, rebuilt);
+    const types = rebuilt && changedTypes(edits, sources, local, rebuilt);
+    const ancestors = new Ancestors(types ?? new Set());
     const own = types ? [...types].flatMap((type) => [...itemsIn(type)]) : [...local.store.clients.values()].flat();
     const borrowed = new Map<Y.Item, Y.Item["content"]>();
     const structs = own.map((struct) => {
       const { content } = struct as Y.Item;
-      if (!types || struct.deleted || !(content instanceof Y.ContentType) || types.has(content.type)) return copyOf(struct);
+      if (!types || struct.deleted || !(content instanceof Y.ContentType) || types.has(content.type) || ancestors.has(content.type)) return copyOf(struct);
       // Integrating the type itself would take it from its document.
       const copy = copyOf(struct, new Y.ContentEmbed({})) as Y.Item;
       borrowed.set(copy, content);
@@ -59,7 +61,7 @@ export class Timeline {
     }
     // A deleted item of another type may name a unit that was not copied. Its absence would hold up the item's whole client.
     for (const { client, len } of types ? allUnits(local) : []) structs.push(new Y.GC(Y.createID(client, 0), len));
-    integrate(fullest(structs), doc);
+    integrate(fullest(structs.concat(ancestors.copies())), doc);
     borrowed.forEach((content, item) => (item.content = content));
 
     const labels: [Units[], (item: unknown) => unknown][] = [[outside(allUnits(doc), live), (item) => this.dead.add(item)]];
@@ -71,6 +73,7 @@ export class Timeline {
     const sets = labels.map(([units]) => deletionsFrom(inside(unitsIn(deletionsFrom(units)), known)));
     for (const set of sets) Y.iterateDeletedStructs(transaction, set, () => {});
     sets.forEach((set, at) => Y.iterateDeletedStructs(transaction, set, (item) => labels[at]![1](Object.assign(item, { keep: true }))));
+    ancestors.addSiblings(doc);
   }
 
   /** The document with the first `count` edits. */
@@ -97,21 +100,18 @@ const allUnits = ({ store }: Y.Doc): Units[] => Array.from(store.clients.keys(),
 const byId = (a: Struct, b: Struct): number => a.id.client - b.id.client || a.id.clock - b.id.clock;
 
 /**
- * The types of `local` around the units of `edits` and around the `sources` of moves.
+ * The types of `local` that have the units of `edits` or the `sources` of moves.
  * Null if only the confirmed state may have the content or place of an edit's unit.
  */
-function typesAround(edits: Effect[], sources: Units[], local: Y.Doc, rebuilt: Y.Doc): Set<Type> | null {
+function changedTypes(edits: Effect[], sources: Units[], local: Y.Doc, rebuilt: Y.Doc): Set<Type> | null {
   const has = (doc: Y.Doc, all: Units[], test: (item: Y.Item) => boolean): boolean =>
     all.every((units) => units.clock + units.len <= Y.getState(doc.store, units.client) && structsIn(doc, units).every((struct) => struct instanceof Y.Item && test(struct)));
   const inserted = edits.flatMap((edit) => edit.inserted);
   const deleted = outside(edits.flatMap((edit) => edit.deleted), deletionsFrom(inserted));
   if (!has(local, inserted, ({ parent }) => !(parent as Type)._item?.deleted) || !has(rebuilt, deleted, (item) => !item.deleted)) return null;
   if (outside(deleted, deletionsFrom(allUnits(local))).length > 0) return null;
-  const types = new Set<Type>();
-  for (const struct of [...inserted, ...deleted, ...sources].flatMap((units) => structsIn(local, units))) {
-    for (let type = (struct as Y.Item).parent as Type | null; type && !types.has(type); type = type.parent) types.add(type);
-  }
-  return types;
+  const structs = [...inserted, ...deleted, ...sources].flatMap((units) => structsIn(local, units));
+  return new Set(structs.flatMap((struct) => (struct instanceof Y.Item ? [struct.parent as Type] : [])));
 }
 
 /** A struct of a document, as an update would have it. */
