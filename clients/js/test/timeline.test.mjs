@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import * as Y from "yjs";
 import { fill } from "../dist/json.js";
+import { surroundingsOf } from "../dist/resume/patch_builder.js";
 import { Timeline } from "../dist/resume/timeline.js";
 import { documentOf, rangeOf, unitsIn } from "../dist/updates.js";
 
@@ -38,3 +39,13 @@ for (const [name, [valid, rejected]] of Object.entries(EDITS)) {
     assert.ok(length < 40, `${length} structs`);
   });
 }
+
+test("the first search for a key finds what the index finds", () => {
+  const content = { list: [{ id: 1 }, { id: "1" }, { key: 1 }, { id: 2, parts: [{ id: 1 }] }], done: [{ id: 1 }] };
+  const { timeline, local } = timelineOf(content, (data) => data.get("list").push([{ id: 1 }]), (data) => data.get("done").delete(0));
+  const [before, record] = [timeline.after(0), local.getMap("data").get("list").get(0)];
+  const surroundings = surroundingsOf(before);
+  const [first, second] = [0, 1].map(() => surroundings.namesakes(timeline.doc.get("data"), record, before).map(({ id }) => id));
+  assert.equal(first.length, 4);
+  assert.deepEqual(first, second);
+});

@@ -41,21 +41,38 @@ export class ElementIndex {
     top: Type,
     readonly version: Version,
   ) {
-    this.add(top);
+    forEachElement(top, version, (element) => {
+      const identity = identityOf(element.value, version);
+      (this.all.get(identity) ?? this.all.set(identity, []).get(identity)!).push(element);
+    });
   }
 
   find(identity: string): Element[] {
     return this.all.get(identity) ?? [];
   }
+}
 
-  private add(type: unknown): void {
-    if (!(type instanceof Y.AbstractType)) return;
-    const kind = kindOf(type);
-    if (kind === "map") for (const key of type._map.keys()) this.add(valueOf(this.version.member(type, key)));
-    for (const element of kind === "array" ? this.version.elements(type) : []) {
-      const identity = identityOf(element.value, this.version);
-      (this.all.get(identity) ?? this.all.set(identity, []).get(identity)!).push(element);
-      this.add(element.value);
-    }
+/** As one search in an `ElementIndex`, which costs several times as much to build. */
+export function recordsWithKey(top: Type, version: Version, [name, key]: [string, string | number]): Element[] {
+  const found: Element[] = [];
+  forEachElement(top, version, (element) => {
+    const own = keyMemberOf(element.value, version);
+    if (own?.[0] === name && own[1] === key) found.push(element);
+  });
+  return found;
+}
+
+function forEachElement(type: unknown, version: Version, visit: (element: Element) => void): void {
+  if (!(type instanceof Y.AbstractType)) return;
+  const kind = kindOf(type);
+  if (kind === "map") {
+    type._map.forEach((newest) => {
+      const content = version.shownOf(newest)?.content;
+      if (content instanceof Y.ContentType) forEachElement(content.type, version, visit);
+    });
+  }
+  for (const element of kind === "array" ? version.elements(type) : []) {
+    visit(element);
+    forEachElement(element.value, version, visit);
   }
 }

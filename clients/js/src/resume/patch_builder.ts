@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import type { Members } from "../assign/content.js";
 import { isTotal } from "../collections/counter.js";
 import { idKey } from "../insertions.js";
-import { ElementIndex, identityOf, keyMemberOf, memberNamesOf } from "../moves/element_index.js";
+import { ElementIndex, identityOf, keyMemberOf, memberNamesOf, recordsWithKey } from "../moves/element_index.js";
 import type { Move } from "../moves/move_log.js";
 import { itemAt } from "../updates.js";
 import type { Lookup, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
@@ -14,14 +14,23 @@ import type { Element, Type, Version } from "./version.js";
 export interface Surroundings {
   /** The elements of a root before the first edit. */
   indexOf(root: Type): ElementIndex;
+  /** Those of them that have the identity of `value` in `version`. */
+  namesakes(root: Type, value: unknown, version: Version): Element[];
   /** The queued moves, by the IDs of their copies. */
   moves: Map<string, Move>;
 }
 
 export function surroundingsOf(first: Version, moves: Move[] = []): Surroundings {
   const indexes = new Map<Type, ElementIndex>();
+  const indexOf = (root: Type): ElementIndex => indexes.get(root) ?? indexes.set(root, new ElementIndex(root, first)).get(root)!;
+  let searches = 0;
   return {
-    indexOf: (root) => indexes.get(root) ?? indexes.set(root, new ElementIndex(root, first)).get(root)!,
+    indexOf,
+    namesakes(root, value, version) {
+      // Most timelines have one patch, in one record.
+      const key = ++searches === 1 && keyMemberOf(value, version);
+      return key ? recordsWithKey(root, first, key) : indexOf(root).find(identityOf(value, version));
+    },
     moves: new Map(moves.map((move) => [idKey(move.to), move])),
   };
 }
@@ -136,7 +145,7 @@ export class PatchBuilder {
     const identity = identityOf(value, this.before);
     // An earlier edit may have moved the element, and then the index has its source. A timeline stores only what may differ.
     const isShown = (item: Y.Item | null): boolean => item === null || this.before.shows(item);
-    const namesakes = this.surroundings.indexOf(rootOf(list)).find(identity).filter((each) => isShown(itemAt(each.list.doc!, each.id)));
+    const namesakes = this.surroundings.namesakes(rootOf(list), value, this.before).filter((each) => isShown(itemAt(each.list.doc!, each.id)));
     const own = namesakes.findIndex((each) => each.list === list && each.value === value);
     const others = namesakes.filter((_, at) => at !== own);
     return others.some((each) => each.list === list) ? undefined : { identity, names: memberNamesOf(value, this.before), others: others.length };

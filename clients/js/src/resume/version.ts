@@ -48,7 +48,12 @@ export class Version {
 
   /** The item of a member's value. */
   member(type: Type, key: string): Y.Item | null {
-    let item = type._map.get(key) ?? null;
+    return this.shownOf(type._map.get(key) ?? null);
+  }
+
+  /** The same, from the member's newest item. */
+  shownOf(newest: Y.Item | null): Y.Item | null {
+    let item = newest;
     while (item && !this.shows(item)) item = item.left;
     return item;
   }
