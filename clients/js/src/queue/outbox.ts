@@ -8,6 +8,7 @@ import { batchOf, divide, runsOf } from "./batch.js";
 import { beyond, hasMore, incarnationOf, lacking, queued } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
 import { QueueIndex } from "./queue_index.js";
+import { SentItems } from "./sent_items.js";
 
 /** Unsent updates are merged up to this size, far below the limit of a message. */
 const MERGE_BYTES = 1024 * 1024;
@@ -20,9 +21,6 @@ const BACKLOG_BYTES_WITHOUT_GAIN = 64 * 1024;
 /** The same under a schema, where a merge costs precision if the hub rejects a write. */
 const BACKLOG_BYTES_WITH_SCHEMA = 256 * 1024;
 
-/** The sequence of an update that must wait for the next channel. */
-const NEVER_ACKNOWLEDGED = Infinity;
-
 /** What an item may begin with, besides its edit. */
 type ItemState = Partial<Pick<Queued, "number" | "fixed" | "unapplied" | "incarnation" | "inOtherView">>;
 
@@ -31,7 +29,7 @@ export class Outbox {
   last = 0;
   private queue: Queued[] = [];
   private index: QueueIndex | null = null;
-  private sequence = 0;
+  private readonly sent = new SentItems();
   /** The bytes that were queued offline since the last merge, and how many cause the next. */
   private backlog = { added: 0, due: BACKLOG_BYTES };
 
@@ -90,6 +88,8 @@ export class Outbox {
   }
 
   replace(items: Queued[]): void {
+    const kept = new Set(items);
+    this.take((item) => !kept.has(item));
     this.queue = items;
     this.index = null; // it must not keep a replaced document alive
   }
@@ -162,6 +162,7 @@ export class Outbox {
     const [taken, left]: [Queued[], Queued[]] = [[], []];
     for (const item of this.queue) (matches(item) ? taken : left).push(item);
     this.queue = left;
+    for (const item of taken) this.sent.forget(item);
     return taken;
   }
 
@@ -197,26 +198,21 @@ export class Outbox {
 
   /** Sends `edit` for `item`. Returns false if there is no channel; the next one sends everything again. */
   send(item: Queued, edit: Edit = item): boolean {
-    if (!this.transmit(edit, this.sequence + 1)) return false;
+    if (!this.transmit(edit, this.sent.next)) return false;
     this.backlog = { added: 0, due: BACKLOG_BYTES };
-    item.sequence = ++this.sequence;
+    this.sent.add(item);
     item.fixed = item.wasSent = true;
     return true;
   }
 
   /** Returns the item that was sent under `sequence`. It awaits no further answer. */
   refused(sequence: number): Queued | undefined {
-    const item = this.queue.find((each) => each.sequence === sequence);
-    if (item) item.sequence = NEVER_ACKNOWLEDGED;
-    return item;
+    return this.sent.reject(sequence);
   }
 
   /** Returns the items that an `ack` covers. They leave the queue, unless the caller wants to `keep` them. */
   acknowledged(upto: number, { keep }: { keep: boolean }): Queued[] {
-    const isAnswered = ({ sequence }: Queued): boolean => sequence !== 0 && sequence <= upto;
-    const items = keep ? this.queue.filter(isAnswered) : this.take(isAnswered);
-    for (const item of items) item.sequence = 0;
-    return items;
+    return keep ? this.sent.acknowledge(upto) : this.take(({ sequence }) => sequence !== 0 && sequence <= upto);
   }
 
   /** Adds the content of another client's or tab's update, and what that has `deleted`, to `arrived` of the newest edit. */
@@ -229,7 +225,6 @@ export class Outbox {
 
   /** Marks everything as unsent, for the next channel. */
   rewind(): void {
-    this.sequence = 0;
-    for (const item of this.queue) item.sequence = 0;
+    this.sent.clear();
   }
 }
