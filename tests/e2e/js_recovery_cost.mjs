@@ -77,6 +77,19 @@ for (const [name, write] of Object.entries(IMPORTS)) {
   });
 }
 
+test("a rejection does not pass over the queue", async () => {
+  await assertLinear(async (count) => {
+    const [ours] = await openOffline({ rows: [] });
+    for (let n = 0; n < 5 * count; ++n) ours.transact(() => ours.value.rows.push({ id: `new${n}`, title: n % 10 === 0 ? null : "imported" }));
+    let reads = 0;
+    const { outbox } = ours.replica;
+    outbox.replace(outbox.items.map((item) => new Proxy(item, { get: (_, key) => (++reads, item[key]) })));
+    await writer.goOnline();
+    assert.deepEqual([ours.rejected.length, ours.toJSON()], [count / 2, await owner.read(ours.url)]);
+    return reads;
+  });
+});
+
 test("one rejection builds the document once, and translates no unchanged ID", async () => {
   const [ours] = await openOffline({ title: "Plan", rows: records(300) });
   ours.value.title = null;

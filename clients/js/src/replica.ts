@@ -518,6 +518,7 @@ export class Replica {
 
   /** Whether the hub, at `to`, has compacted the document or a stored edit, and a map is still to be requested. */
   private needsIdMaps(from: string, to: string): boolean {
+    if (from === to && this.recovery.isPaused) return false;
     const all = this.notices.replacing ? [] : [from, ...this.outbox.items.filter(incarnationOf).flatMap((item) => [item.incarnation ?? to, incarnationOf(item) ?? to])];
     const missing = all.filter((each) => each !== to && baseOf(each) === baseOf(to) && !this.compactions.get(each, to));
     for (const each of missing) this.compactions.want(each);

@@ -71,9 +71,9 @@ export interface Queue {
   base: Uint8Array[];
 }
 
-/** The edits of `steps` are to be sent. `items` replace those of the queue. */
+/** The edits of `steps` are to be sent. `items` replace those of the queue, unless they are the same array. */
 export interface Trial {
-  items: Queued[];
+  items: readonly Queued[];
   steps: Step[];
 }
 
@@ -115,6 +115,8 @@ export class Rebase {
   private readonly steps: Step[] = [];
   /** The items that have no step yet, last first. */
   private rest: Queued[] = [];
+  /** The queue that `steps` and `rest` hold, with its length then. Null if it must be read again. */
+  private known: { items: readonly Queued[]; length: number } | null = null;
   /** The items that `context.queue` covers. */
   private readonly covered = new Set<Queued>();
   /** The last steps, whose edits the hub may still reject. */
@@ -171,11 +173,7 @@ export class Rebase {
   /** Returns the result, or a trial if the hub must first answer some edits. Call it again when the hub has accepted those. */
   proceed({ items, awaited, base }: Queue): Rebased | Trial {
     this.catchUp();
-    const rest = items.slice(this.steps.length);
-    this.cover(rest.filter((item) => !this.covered.has(item)));
-    this.undone.clear();
-    if (!this.hub.isStored && rest.some(({ restored }) => restored)) this.findUndone(rest);
-    this.rest = rest.reverse();
+    if (items !== this.known?.items || items.length !== this.known.length) this.read(items);
     // A trial needs the hub, and all edits in the old document.
     const mayAsk = this.lastInDoubt > awaited && !this.hub.isStored && this.origin.maps.size === 0 && !items.some(({ unapplied }) => unapplied);
     return this.reapplyAwaited(mayAsk ? this.lastInDoubt : awaited) ?? this.finish(base);
@@ -190,7 +188,10 @@ export class Rebase {
     const first = trial.findIndex(({ step }) => step.edit && this.outcomes.get(step.item)?.kind !== "accepted");
     const failed = trial.splice(first).reverse();
     if (first < 0 || !this.keepsIds || !failed.every(({ savepoint }) => savepoint.isReversible)) return false;
-    for (const { savepoint } of failed) savepoint.takeBack();
+    for (const { step, savepoint } of failed) {
+      savepoint.takeBack();
+      this.rest.push(step.item);
+    }
     this.steps.length -= failed.length;
     this.reapplier().ids.forgetClients();
     context.made = new Made();
@@ -201,6 +202,17 @@ export class Rebase {
     for (const { step } of failed) this.revise(step.item);
     this.reapplier().reviseRemovals();
     return true;
+  }
+
+  private read(items: readonly Queued[]): void {
+    const rest = items.slice(this.steps.length);
+    this.cover(rest.filter((item) => !this.covered.has(item)));
+    this.undone.clear();
+    const hasUndo = !this.hub.isStored && rest.some(({ restored }) => restored);
+    if (hasUndo) this.findUndone(rest);
+    this.rest = rest.reverse();
+    // Each of the hub's answers may change what an undo cancels.
+    this.known = hasUndo ? null : { items, length: items.length };
   }
 
   private cover(items: Queued[]): void {
@@ -253,7 +265,7 @@ export class Rebase {
       if (step.edit) steps.push(step);
     }
     this.trialMax *= 2;
-    return steps.length > 0 ? { items: this.steps.map(({ item }) => item).concat(rest.reverse()), steps } : null;
+    return steps.length > 0 ? { items: this.known?.items ?? this.steps.map(({ item }) => item).concat(rest.reverse()), steps } : null;
   }
 
   private finish(base: Uint8Array[]): Rebased {
@@ -366,6 +378,7 @@ export class Rebase {
       const rejection = isOutdated ? { error: this.whyOutdated(), paths: [] } : this.foresees && !item.members && reapplier.foresee(item);
       const edits = (item.members || repetition || (rejection && !(isOutdated && item.unapplied)) || (item.wholes?.length && reapplier.lacksPlace(item, decoded))) && divide(item, this.before);
       if (edits) {
+        this.known = null;
         for (const units of edits[0]!.arrived!) this.context.queue.arrived.push(units);
         for (const edit of edits.reverse()) this.rest.push(edit);
         return this.next({ isTrial });

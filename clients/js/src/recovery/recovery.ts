@@ -92,6 +92,11 @@ export class Recovery {
     this.attempt = null;
   }
 
+  /** Whether the next subscription may continue an attempt. Its queue has gained only edits of the program's document. */
+  get isPaused(): boolean {
+    return this.paused !== null;
+  }
+
   /** Makes the next attempt start from the hub's state, since the hub may have lost edits or the queue may have changed. */
   dropPaused(): void {
     this.paused = null;
@@ -195,7 +200,7 @@ export class Recovery {
 
   /** Sends the edits of a trial. */
   send({ items, steps }: Trial): void {
-    this.outbox.replace(items);
+    if (items !== this.outbox.items) this.outbox.replace([...items]);
     this.outcomes = this.attempt!.outcomes;
     for (const step of steps) {
       this.sent.set(step.item, step);
