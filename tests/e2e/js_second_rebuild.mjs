@@ -1,4 +1,4 @@
-// Edits that meet a rejection after a rebuild has given them, or their neighbours, new IDs.
+// Rejections whose answer is lost, or that come after a rebuild has given the edit or its neighbours new IDs.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
@@ -32,7 +32,7 @@ async function open(t, storage) {
 async function unlockAndResume(ann, hers) {
   await bob.setAccess(hers.url, "open");
   await ann.read(hers.url, "");
-  await ann.resume(hers.rejected.find(({ error }) => error.code === 403));
+  for (const edit of hers.rejected) if (edit.error.reason !== "schema") await ann.resume(edit);
   await hers.flush();
 }
 
@@ -111,6 +111,43 @@ for (const [kind, insert] of Object.entries(INSERTIONS)) {
       assert.deepEqual(reasonsOf(hers), ["refused_before", "schema"]);
       await unlockAndResume(ann, hers);
       assert.deepEqual(await bob.read(url, "/locked"), locked);
+    });
+  }
+}
+
+const twoRecords = (locked) => [3, 4].map((id) => locked.list.push({ id }));
+
+for (const [kind, insert, writesInto] of [...Object.entries(INSERTIONS), ["records", twoRecords], ["used record", twoRecords, true]]) {
+  for (const [restarts, isOnline] of [[false, false], [false, true], [true, false], [true, true]]) {
+    test(`a lost denial (${kind}) is reported${restarts ? " after a restart" : ""}, with a later ${isOnline ? "accepted" : "offline"} edit`, async (t) => {
+      const storage = restarts ? fileStorage(join(temporaryDirectory(), "client.db")) : undefined;
+      const opened = await open(t, storage);
+      const { url, his } = opened;
+      let { ann, hers } = opened;
+      await ann.goOffline();
+      await bob.setAccess(url, LOCKED);
+      insert(hers.value.locked);
+      const lost = loseMessagesFrom(t, ({ reason }) => reason === "denied");
+      ann.goOnline().catch(() => {});
+      await within(lost, "the denial");
+      if (!isOnline) await ann.goOffline();
+      const arrived = isOnline && within(his.once("changed"), "the later edit");
+      hers.value.count = 1;
+      if (isOnline) await arrived.then(() => ann.goOffline());
+      // A write into a denied record was never sent.
+      if (writesInto) hers.value.locked.list[0].note = "later";
+      const { locked } = hers.toJSON();
+      if (restarts) {
+        await ann.close();
+        ann = offlineSyncer(hub, "ann", storage);
+        t.after(() => ann.close());
+        hers = await ann.subscribe(url);
+        hers.on("refused", () => {});
+      }
+      await ann.goOnline();
+      assert.deepEqual([...new Set(reasonsOf(hers))], writesInto ? ["depends_on_refused", "refused_before"] : ["refused_before"]);
+      await unlockAndResume(ann, hers);
+      assert.deepEqual(await bob.read(url, ""), { ...BOARD, count: 1, locked });
     });
   }
 }

@@ -21,6 +21,7 @@ import { Outbox } from "./queue/outbox.js";
 import { beyond, deletedAlone, hasMore, incarnationOf, takesAway } from "./queue/queue.js";
 import type { Edit, Queued } from "./queue/queue.js";
 import type { Compactions } from "./recovery/compaction.js";
+import { deletesUsedRecord } from "./recovery/lost_denials.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
 import { meetsRival, reactionTo } from "./recovery/reaction.js";
@@ -280,13 +281,14 @@ export class Replica {
     const first = this.position === null;
     // The document may hold what the hub rejected before a session could rebuild it.
     const tainted = mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
-    const isUndone = this.pending > 0 && (hasUndoneEdit(outbox.items, clocks) || meetsUnsentTombstone(message.missing.map(({ update }) => update), doc, clocks));
-    const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing, true) || isUndone;
+    const updates = message.missing.map(({ update }) => update);
+    const isUndone = this.pending > 0 && (hasUndoneEdit(outbox.items, clocks) || meetsUnsentTombstone(updates, doc, clocks));
+    const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing, true) || isUndone || deletesUsedRecord(updates, outbox.items, doc, clocks);
     // A hub that was restored from a backup may have lost a part of the confirmed state.
     if (tainted || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
-    if (!message.complete) confirmed.noteDifference(message.missing.map(({ update }) => update));
+    if (!message.complete) confirmed.noteDifference(updates);
     if (diverges) this.recovery.keepBase();
-    confirmed.extend(diverges ? message.missing.map(({ update }) => unmarked(update)) : [], message.position);
+    confirmed.extend(diverges ? updates.map(unmarked) : [], message.position);
     if (!diverges) {
       this.creation = null;
       this.compactions.clear();

@@ -297,14 +297,18 @@ export class Reapplier {
     this.moved = deletionsFrom([...unitsIn(this.moved), ...elements.filter((units) => this.originalsOf(units).length === 0)]);
   }
 
-  /** Passes over a rejected edit. Its writes are lost, except those that the hub has accepted. */
-  undo(edit: Edit, { invalid }: { invalid: boolean }): Reapplied {
+  /**
+   * Passes over a rejected edit. Its writes are lost, except those that the hub has accepted.
+   * `isRepeated`: the hub had denied it before, so the old document may already have the hub's tombstones for it.
+   */
+  undo(edit: Edit, { invalid, isRepeated = false }: { invalid: boolean; isRepeated?: boolean }): Reapplied {
     const isAbsent = this.pass(edit, invalid);
     const isThere = (id: Y.ID): boolean => this.targets.item(id)?.deleted === false;
     const isBack = (id: Y.ID): boolean => isThere(id) || this.mayBeMasked(id);
+    const wasKept = (id: Y.ID): boolean => isLive(this.before, id) || (isRepeated && !Y.isDeleted(this.context.queue.deleted, id));
     // A later description must not see the sources that stand for the copies by then.
     const missing = new Map<string, boolean>();
-    const inserted = (id: Y.ID): boolean => missing.get(idKey(id)) ?? missing.set(idKey(id), !isThere(id) && (isLive(this.before, id) || !this.ids.find(id))).get(idKey(id))!;
+    const inserted = (id: Y.ID): boolean => missing.get(idKey(id)) ?? missing.set(idKey(id), !isThere(id) && (wasKept(id) || !this.ids.find(id))).get(idKey(id))!;
     const lost: Write[] = [];
     const describe = (): void => {
       const back: Y.ID[] = [];

@@ -234,7 +234,7 @@ export class Rebase {
 
   /** What a trial sends for `item` if the hub has it, and may have denied it. */
   private repetitionOf(item: Queued, structs: Struct[]): Edit | null {
-    return this.keepsIds && !item.relayed && !this.outcomes.has(item) ? repeatedInsertion(structs, this.before, this.doc, this.reapplier().ids) : null;
+    return this.keepsIds && !item.relayed && !this.outcomes.has(item) ? repeatedInsertion(structs, this.doc, this.reapplier().ids) : null;
   }
 
   private findUndone(items: Queued[]): void {
@@ -393,8 +393,12 @@ export class Rebase {
       result.edit ??= repetition;
       return add(result);
     }
-    // Some values of an edit that was denied whole may be allowed. Those beside an outdated move are not at fault either.
-    if (outcome.kind === "rejected") return add(reapplier.undo(item, { invalid: outcome.partly || (outcome.error.code !== 403 && outcome.error.reason !== "moved_meanwhile") }));
+    if (outcome.kind === "rejected") {
+      const { code, reason } = outcome.error;
+      // Some values of an edit that was denied whole may be allowed. Those beside an outdated move are not at fault either.
+      const invalid = outcome.partly || (code !== 403 && reason !== "moved_meanwhile");
+      return add(reapplier.undo(item, { invalid, isRepeated: reason === "refused_before" }));
+    }
     reapplier.skip(item);
     return add({ edit: null, lost: outcome.sent?.lost ?? [] });
   }
