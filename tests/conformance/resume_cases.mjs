@@ -93,6 +93,9 @@ export const CASES = {
   "work after a move puts a removed record back": { ours: [MOVE, ...workIn("/done/0")], theirs: [REMOVE], error: "moved_meanwhile", then: [["push", "/done", card("a")], ...workIn("/done/0")] },
   "a write in the edit of an overtaken move fails with it": { ours: [TICK, MOVE], whole: true, theirs: [TO_END], error: "moved_meanwhile" },
   "a denied move is made": { ours: [MOVE], theirs: [], deny: "/done", then: [MOVE] },
+  "a denied move leaves a record that was moved on": {
+    ours: [["move", "/rows/0", "done"], ["move", "/done/0", "rows"]], theirs: [], deny: "/done", then: [["move", "/rows/0", "rows"]],
+  },
   "a denied record keeps its kinds": { ours: [["push", "/todo", card("d")]], theirs: [], deny: "/todo", then: [["push", "/todo", card("d")]] },
   "a denied position overwrites a newer one": { ours: [["set", "/at", [1, 2]]], theirs: [["set", "/at", [3, 4]]], deny: "/at", then: [["set", "/at", [1, 2]]] },
   "denied work keeps its kinds": { ours: workIn("/todo/0"), theirs: [["remove", "/todo/1"]], deny: "/todo", then: workIn("/todo/0") },

@@ -1,10 +1,11 @@
 // The versions of a document between its rejected edits. Yjs forgets deleted content, so this joins the
 // document with the updates that still have that. It is built only when an edit is reported.
 import * as Y from "yjs";
-import { itemsIn, placeOf } from "../insertions.js";
+import { idKey, itemsIn, placeOf } from "../insertions.js";
+import type { Move } from "../moves/move_log.js";
 import type { Edit } from "../queue/queue.js";
 import { deletionsFrom, inOrder, inside, outside, rangeOf, sliceOf, structsIn, unitAt, unitsIn } from "../updates.js";
-import type { Struct, Units } from "../updates.js";
+import type { Deletions, Struct, Units } from "../updates.js";
 import { Ancestors } from "./ancestors.js";
 import { Version } from "./version.js";
 import type { Type } from "./version.js";
@@ -41,8 +42,8 @@ export class Timeline {
     const { doc } = this;
     const deleted = Y.createDeleteSetFromStructStore(local.store);
     const live = deletionsFrom(outside(allUnits(local), deleted));
-    const sources = queue.flatMap(({ declared }) => declared?.moves.map(({ from }) => unitAt(from)) ?? []);
-    const types = rebuilt && changedTypes(edits, sources, local, rebuilt);
+    const moves = queue.flatMap(({ declared }) => declared?.moves ?? []);
+    const types = rebuilt && changedTypes(edits, moves.map(({ from }) => unitAt(from)), local, rebuilt);
     const ancestors = new Ancestors(types ?? new Set());
     const own = types ? [...types].flatMap((type) => [...itemsIn(type)]) : [...local.store.clients.values()].flat();
     const borrowed = new Map<Y.Item, Y.Item["content"]>();
@@ -66,7 +67,8 @@ export class Timeline {
 
     const labels: [Units[], (item: unknown) => unknown][] = [[outside(allUnits(doc), live), (item) => this.dead.add(item)]];
     labels.push([withdrawn, (item) => this.withdrawn.add(item)]);
-    edits.forEach(({ inserted, deleted }, at) => labels.push([inserted, (item) => this.insertedBy.set(item, at)], [deleted, (item) => this.deletedBy.set(item, at)]));
+    const superseded = supersededSources(edits, moves);
+    edits.forEach(({ inserted, deleted }, at) => labels.push([inserted, (item) => this.insertedBy.set(item, at)], [outside(deleted, superseded), (item) => this.deletedBy.set(item, at)]));
     // The first pass splits the items. The transaction never ends, so Yjs does not merge them again.
     const transaction = new Y.Transaction(this.doc, null, true);
     const known = deletionsFrom(allUnits(this.doc));
@@ -112,6 +114,19 @@ function changedTypes(edits: Effect[], sources: Units[], local: Y.Doc, rebuilt: 
   if (outside(deleted, deletionsFrom(allUnits(local))).length > 0) return null;
   const structs = [...inserted, ...deleted, ...sources].flatMap((units) => structsIn(local, units));
   return new Set(structs.flatMap((struct) => (struct instanceof Y.Item ? [struct.parent as Type] : [])));
+}
+
+/** The sources of the `edits`' moves whose copy a valid edit has moved on. The copy is taken out, so its source's removal must be too. */
+function supersededSources(edits: Effect[], moves: Move[]): Deletions {
+  const [inserted, deleted] = [deletionsFrom(edits.flatMap((edit) => edit.inserted)), deletionsFrom(edits.flatMap((edit) => edit.deleted))];
+  const movedOn = new Set(moves.filter(({ from }) => !Y.isDeleted(deleted, from)).map(({ from }) => idKey(from)));
+  const sources: Units[] = [];
+  for (const { from, to } of [...moves].reverse()) {
+    if (!movedOn.has(idKey(to)) || !Y.isDeleted(inserted, to)) continue;
+    movedOn.add(idKey(from));
+    sources.push(unitAt(from));
+  }
+  return deletionsFrom(sources);
 }
 
 /** A struct of a document, as an update would have it. */
