@@ -83,10 +83,11 @@ export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
     const place = origin && places?.get(idKey(origin));
     if (place && !places!.has(idKey(id))) places!.set(idKey(id), place);
   }
-  const edits = parts.map(({ structs, deletes, hollow }) => ({
+  const edits = parts.map(({ head, structs, deletes, hollow }) => ({
     update: updateOf(structs, deletionsFrom(deletes)),
     wholes: [unitsIn(deletionsFrom([...structs.filter((struct) => struct instanceof Y.Item).map(rangeOf), ...deletes]))],
-    declared: declared && { ...declared, moves: movesIn(deletes) },
+    // Without a value, it has removed the copies again.
+    declared: declared && { ...declared, moves: head ? movesIn(deletes) : [] },
     hollow: hollow && !item.restores,
     places,
     fixed: true,
