@@ -253,3 +253,24 @@ test("a sort needs only add and remove, and the cards keep their creator, also a
   await sync();
   assert.deepEqual([hers.value.board.todo.map(({ id, title }) => `${id} ${title}`), reasons(hers)], [["2 hers", "1 hers", "3 hers"], []]);
 });
+
+const LATER_EDITS = {
+  "moved again": ({ todo, done }) => todo.push(done.pop()),
+  removed: ({ done }) => done.pop(),
+};
+for (const [name, later] of Object.entries(LATER_EDITS)) {
+  for (const position of [0, 1, 2]) {
+    test(`undo restores a card that one turn has moved and ${name}, with a rejected write at step ${position}`, async () => {
+      const { hers, sync } = await share("open", { properties: { title: { type: "string" } } });
+      const history = new UndoHistory(hers);
+      const steps = [({ todo, done }) => done.push(todo.shift()), later];
+      steps.splice(position, 0, () => (hers.value.title = 7));
+      for (const step of steps) step(hers.value.board);
+      await sync();
+      history.undo();
+      const { todo, done } = await sync();
+      assert.deepEqual([ids(todo), ids(done), reasons(hers)], [[1, 2, 3], [], ["422 schema"]]);
+      assertKinds(hers);
+    });
+  }
+}

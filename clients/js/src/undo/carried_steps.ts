@@ -32,14 +32,15 @@ class StepCarrier {
     for (const [item, id] of this.valuesIn(unitsIn(step.insertions))) {
       const [source, now] = [MoveLog.of(before).history!.get(idKey(id)), this.idOf(id)];
       if (now && !Y.isDeleted(yielded, id)) {
-        const from = source && this.idOf(source);
+        const from = this.madeSourceOf(id);
         if (from) MoveLog.of(doc).history!.set(idKey(now), from);
         continue;
       }
       // A write that was not made has moved or replaced nothing.
       const origin = source ?? originAt(item, id.clock);
       const former = origin && Y.isDeleted(step.deletions, origin) ? inside(this.withContent(origin), step.deletions) : [];
-      stayed.push(former);
+      // A turn that moves a record twice makes only the second copy, but still deletes the source.
+      if (now || !source || Y.isDeleted(undeleted, source)) stayed.push(former);
       if (!now) this.replaced.set(idKey(id), source ? [] : this.standingFor(former));
     }
     const deleted = outside(outside(unitsIn(step.deletions), undeleted), deletionsFrom(stayed.flat()));
@@ -52,6 +53,12 @@ class StepCarrier {
   private idOf(old: Y.ID): Y.ID | null {
     const id = newId(this.succession, old);
     return id && itemAt(this.succession.doc, id) && id;
+  }
+
+  /** The new ID of the nearest source of an old copy that has one. */
+  private madeSourceOf(copy: Y.ID): Y.ID | null {
+    const source = MoveLog.of(this.succession.before).history!.get(idKey(copy));
+    return source ? (this.idOf(source) ?? this.madeSourceOf(source)) : null;
   }
 
   /** Whether the new document has nothing for one of the old `values`, but has its container. */
