@@ -29,6 +29,16 @@ async function open(t, storage) {
   return { url, ann, hers, his };
 }
 
+/** Returns Ann's new syncer, which is offline, and its copy. */
+async function restart(t, { url, ann: earlier }, storage) {
+  await earlier.close();
+  const ann = offlineSyncer(hub, "ann", storage);
+  t.after(() => ann.close());
+  const hers = await ann.subscribe(url);
+  hers.on("refused", () => {});
+  return { ann, hers };
+}
+
 async function unlockAndResume(ann, hers) {
   await bob.setAccess(hers.url, "open");
   await ann.read(hers.url, "");
@@ -100,13 +110,7 @@ for (const [kind, insert] of Object.entries(INSERTIONS)) {
       ann.goOnline().catch(() => {});
       await within(lost, "the denial");
       await ann.goOffline();
-      if (restarts) {
-        await ann.close();
-        ann = offlineSyncer(hub, "ann", storage);
-        t.after(() => ann.close());
-        hers = await ann.subscribe(url);
-        hers.on("refused", () => {});
-      }
+      if (restarts) ({ ann, hers } = await restart(t, opened, storage));
       await ann.goOnline();
       assert.deepEqual(reasonsOf(hers), ["refused_before", "schema"]);
       await unlockAndResume(ann, hers);
@@ -137,13 +141,7 @@ for (const [kind, insert, writesInto] of [...Object.entries(INSERTIONS), ["recor
       // A write into a denied record was never sent.
       if (writesInto) hers.value.locked.list[0].note = "later";
       const { locked } = hers.toJSON();
-      if (restarts) {
-        await ann.close();
-        ann = offlineSyncer(hub, "ann", storage);
-        t.after(() => ann.close());
-        hers = await ann.subscribe(url);
-        hers.on("refused", () => {});
-      }
+      if (restarts) ({ ann, hers } = await restart(t, opened, storage));
       await ann.goOnline();
       assert.deepEqual([...new Set(reasonsOf(hers))], writesInto ? ["depends_on_refused", "refused_before"] : ["refused_before"]);
       await unlockAndResume(ann, hers);
