@@ -1,6 +1,7 @@
 #include "access/denials.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <ranges>
 
@@ -90,6 +91,7 @@ class DenialSearch {
   DenialSearch(const JudgedUpdate& judged, const Touches& touches)
       : judged_(judged),
         touches_(touches.touches),
+        structs_(touches.structs),
         effects_(judged.verdict, judged.authors, judged.compares),
         new_values_(judged.update, touches),
         gaps_(judged.doc, judged.update.deletes),
@@ -99,8 +101,10 @@ class DenialSearch {
     std::map<std::pair<std::string_view, std::optional<ID>>, std::vector<std::size_t>> lists;
     for (std::size_t i = 0; i < touches_.size(); ++i) {
       const Touch& touch = touches_[i];
-      if (touch.entry || !touch.node.step) {
-        note(i, touch.node, touch.entry ? judge_entry(touch) : judge_text(touch));
+      if (touch.entry) {
+        note(i, touch.node, judge_entry(touch));
+      } else if (!touch.node.step) {
+        judge_text(i);
       } else {
         lists[{touch.node.type.root, touch.node.type.holder}].push_back(i);
       }
@@ -182,15 +186,26 @@ class DenialSearch {
     return touch.needs.contains(Action::kRemove) ? effects_.remove(way, before) : std::nullopt;
   }
 
-  Answer judge_text(const Touch& touch) {
+  void judge_text(std::size_t index) {
+    const Touch& touch = touches_[index];
     const Way way = way_into(touch.node.type);
-    if (Answer answer = effects_.ask(way, Action::kChange)) return answer;
+    if (Answer answer = effects_.ask(way, Action::kChange)) return note(index, touch.node, answer);
     for (const ID holder : touch.holders)
-      if (Answer answer = effects_.unembed(way, Stored::at(judged_.doc, holder))) return answer;
-    if (reads_added(way))
-      for (const auto& [type, after] : new_values_.of(touch))
-        if (Answer answer = effects_.embed(way, type)) return answer;
-    return std::nullopt;
+      if (Answer answer = effects_.unembed(way, Stored::at(judged_.doc, holder)))
+        return note(index, touch.node, answer);
+    if (!reads_added(way)) return;
+    std::ptrdiff_t denied = 0;
+    for (const auto& [type, after] : new_values_.of(touch)) {
+      const Answer answer = effects_.embed(way, type);
+      note(index, touch.node, answer);
+      if (answer) ++denied;
+    }
+    const auto is_direct = [&](std::size_t i) {
+      return structs_[i].holder == touch.node.type.holder;
+    };
+    if (found_[index])
+      found_[index]->has_allowed_insertions =
+          std::ranges::count_if(touch.structs, is_direct) > denied;
   }
 
   /// `touches` has at most one that adds.
@@ -225,6 +240,9 @@ class DenialSearch {
     const Effects::ListAnswer answers = effects_.splice(way, removed.sorted(), added.sorted());
     for (std::size_t i = 0; i < answers.added.size(); ++i)
       note(added.touch_of(i), list, answers.added[i]);
+    if (!answers.added.empty() && found_[added.touch_of(0)])
+      found_[added.touch_of(0)]->has_allowed_insertions =
+          std::ranges::any_of(answers.added, std::logical_not());
     for (std::size_t i = 0; i < answers.removed.size(); ++i)
       note(removed.touch_of(i), list, answers.removed[i]);
     const auto denied = std::ranges::find_if(touches, [this](auto i) { return !!found_[i]; });
@@ -235,6 +253,7 @@ class DenialSearch {
 
   const JudgedUpdate& judged_;
   const std::vector<Touch>& touches_;
+  const std::vector<NewStruct>& structs_;
   Effects effects_;
   NewValues new_values_;
   Gaps gaps_;

@@ -13,6 +13,8 @@ struct DeniedTouch {
   Place place;
   Action action = Action::kChange;
   PathVerdict::Ruling ruling;
+  /// The touch also inserts elements or characters that the rules allow.
+  bool has_allowed_insertions = false;
 };
 
 /// What find_denials() knows about an update.

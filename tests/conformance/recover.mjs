@@ -34,10 +34,11 @@ export async function recover(hub, owner, { initial, schema = null, queued, hub:
       writer = start();
       object = await writer.subscribe(url);
     }
-    for (const { edit, compact, deny } of steps) {
+    for (const { edit, compact, deny, access } of steps) {
       if (edit) makeEdit(original, edit);
       if (compact) await owner.compact(url);
       if (deny) await owner.setAccess(url, denying(writer.identity, ...deny));
+      if (access) await owner.setAccess(url, access);
       await original.flush();
     }
     const reasons = new Set();

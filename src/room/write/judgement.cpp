@@ -464,7 +464,8 @@ Judgement UpdateChecks::check_paths(const Declared& declared) {
       kept = living_of(kept, doc_);
       const bool keeps = remembers_kept(head_, kept, writer_.identity);
       if (!remembers(head_, partition.rest().refused, authors_, writer_.identity) ||
-          (!keeps && partition.has_blind_writes())) {
+          (!keeps && partition.has_blind_writes()) ||
+          (writer_.whole && partition.rejects_allowed_insertions())) {
         out.outcome = Outcome::kRefused;
         out.held.clear();
         out.refusal->correction = bus::Correction::kRebuild;

@@ -119,6 +119,7 @@ void Partition::refuse_denied(const crdt::Update& update, const crdt::Doc& doc,
   for (std::size_t i = 0; i < found.size(); ++i) {
     if (!found[i] || refuse[i]) continue;
     refuse[i] = true;
+    if (found[i]->has_allowed_insertions) rejects_allowed_insertions_ = true;
     const access::Node& node = touches_.touches[i].node;
     if (paths_.size() < kRefusedPaths) paths_.push_back(path_of(doc, node));
     if (!rule_.empty()) continue;

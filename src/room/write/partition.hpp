@@ -25,6 +25,8 @@ class Partition {
   access::Remainder& rest() { return rest_; }
   bus::UpdateRefused refusal() const;
   bool has_blind_writes() const { return has_blind_writes_; }
+  /// Whether allowed insertions are rejected with a denied one in the same list or text.
+  bool rejects_allowed_insertions() const { return rejects_allowed_insertions_; }
 
  private:
   std::string path_of(access::Place place, std::size_t known) const;
@@ -45,6 +47,7 @@ class Partition {
   /// Whether the first refused write is blind, and whether any is.
   bool is_blind_ = false;
   bool has_blind_writes_ = false;
+  bool rejects_allowed_insertions_ = false;
 };
 
 }  // namespace syncline::room

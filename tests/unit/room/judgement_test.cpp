@@ -139,6 +139,49 @@ TEST_F(JudgementTest, KeepsNothingOfAWholeUpdateWithADeniedWrite) {
   EXPECT_FALSE(judged(two_.set("b", 1), kBob).refusal);
 }
 
+class DeniedInsertionTest : public JudgementTest {
+ protected:
+  DeniedInsertionTest() {
+    const Value rules = Value::parse(R"({"version": 2, "rules": [
+        {"effect": "allow", "actions": "write", "who": "*"},
+        {"effect": "deny", "actions": "add", "who": "*", "path": "/*/*/s", "when": {"new": "bad"}}]})");
+    head_.rules = access::Rules::parse(rules).value();
+    whole_ = true;
+    take(judged(one_.all(), kBob), kBob);
+  }
+
+  static crdt::Input row(const char* s) { return crdt::NewType{.entries = {{"s", s}}}; }
+
+  /// Expects that the room records the IDs of the new insertions, or nothing.
+  void expect_correction(bus::Correction correction) {
+    const Judgement judgement = judged(one_.all(), kBob);
+    ASSERT_TRUE(judgement.refusal);
+    EXPECT_EQ(judgement.refusal->reason, "denied");
+    EXPECT_EQ(judgement.refusal->correction, correction);
+    EXPECT_EQ(judgement.refused.empty(), correction == bus::Correction::kRebuild);
+  }
+
+  crdt::Map data_{*one_.doc.root("data", crdt::TypeKind::kMap).value()};
+  crdt::Array rows_{*data_.set("rows", crdt::NewType{.kind = crdt::TypeKind::kArray})};
+  crdt::Text text_{*data_.set("text", crdt::NewType{.kind = crdt::TypeKind::kText})};
+};
+
+TEST_F(DeniedInsertionTest, RecordsTheIdsOfElementsOnlyIfAllAreDenied) {
+  ASSERT_TRUE(rows_.push({row("bad"), row("bad")}).ok());
+  expect_correction(bus::Correction::kDeletes);
+  ASSERT_TRUE(rows_.push({row("good")}).ok());
+  expect_correction(bus::Correction::kRebuild);
+  whole_ = false;
+  expect_correction(bus::Correction::kDeletes);
+}
+
+TEST_F(DeniedInsertionTest, RecordsNoIdsOfCharactersBesideADeniedEmbed) {
+  ASSERT_TRUE(text_.insert_embed(0, row("bad")).ok());
+  expect_correction(bus::Correction::kDeletes);
+  text_.insert(1, "good");
+  expect_correction(bus::Correction::kRebuild);
+}
+
 TEST_F(JudgementTest, WhoeverMayWriteEverythingBringsBackWhatTheRoomLost) {
   take(judged(one_.set("a", 1), kAlice), kAlice);
   const crdt::Update lost = one_.set("b", 2);

@@ -121,6 +121,8 @@ TEST_P(RecoveryTest, FollowsTheSharedTable) {
     for (const Value& step : example["hub"].items()) {
       if (const Value* const edit = step.find("edit")) make(*hers_, *edit);
       if (const Value* const rule = step.find("deny")) deny((*rule)[0], (*rule)[1]);
+      if (const Value* const access = step.find("access"))
+        done([&](auto then) { alice_->syncer->set_access(kBoard, *access, 0, then); }).or_throw();
       if (step.find("compact") != nullptr)
         ask<Value>([&](auto then) { alice_->syncer->compact(kBoard, then); }).take_or_throw();
       settle();
