@@ -77,6 +77,28 @@ for (const [name, write] of Object.entries(IMPORTS)) {
   });
 }
 
+const BETWEEN_REJECTIONS = {
+  moves: ({ rows }) => rows.push(rows.shift()),
+  removals: ({ rows }) => rows.shift(),
+  "moves of changed rows": async ({ rows }) => {
+    rows[0].title = "moved";
+    await new Promise(setImmediate);
+    rows.push(rows.shift());
+  },
+};
+for (const [name, write] of Object.entries(BETWEEN_REJECTIONS)) {
+  test(`rejections between ${name} do not build the document for each`, async () => {
+    const [ours] = await openOffline({ rows: records(1000) });
+    for (let n = 0; n < 10; ++n) {
+      ours.value.rows[500].title = null;
+      await write(ours.value);
+    }
+    const built = await callsOf(Y.Item.prototype, "integrate", writer.goOnline);
+    assert.ok(built >= 2900 && built < 7000, `${built} items were built`);
+    assert.deepEqual([ours.rejected.length, ours.value.rows[0].id, ours.toJSON()], [10, "r10", await owner.read(ours.url)]);
+  });
+}
+
 test("a rejection does not pass over the queue", async () => {
   await assertLinear(async (count) => {
     const [ours] = await openOffline({ rows: [] });

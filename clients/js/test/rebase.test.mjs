@@ -151,14 +151,16 @@ test("the confirmed state has the accepted edits and no rejected one, and the re
   assert.ok(Y.equalSnapshots(Y.snapshot(documentOf(state)), Y.snapshot(doc)));
 });
 
-test("a trial is not taken back if it has deleted a container or counted", () => {
-  for (const write of [(data) => data.delete("map"), (data) => data.get("map").set("counter:0123456789ab", 1)]) {
+test("a trial is taken back if it has deleted a container, but not if it has counted", () => {
+  const resultOf = (write) => {
     const given = scene();
     given.data.set("map", new Y.Map([["a", 1]]));
     given.data.set("bad", true);
     write(given.data);
-    assert.equal(answer(given, [3]), null);
-  }
+    return answer(given, [3]);
+  };
+  assert.deepEqual(contentOf(resultOf((data) => data.delete("map")).doc), { n: 1 });
+  assert.equal(resultOf((data) => data.get("map").set("counter:0123456789ab", 1)), null);
 });
 
 test("a document whose savepoints were taken back equals one that never had their changes", () => {
@@ -170,6 +172,9 @@ test("a document whose savepoints were taken back equals one that never had thei
     () => map.set(prng.oneOf(random, ["a", "b"]), prng.word(random)),
     () => map.delete("a"),
     () => (map.set("c", new Y.Map([["a", 1]])), map.delete("c")),
+    () => map.set("d", new Y.Map([["a", 1], ["list", Y.Array.from([1, 2])]])),
+    () => map.get("d")?.get("list").insert(1, [new Y.Map([["a", 1]])]),
+    () => (map.get("d")?.set("a", new Y.Text("new")), map.get("d")?.get("list").push([3]), map.delete("d")),
     () => list.push([1, 2]),
     () => list.insert(anyIn(list), [prng.word(random)]),
     () => list.length > 0 && list.delete(anyIn(list)),
@@ -178,7 +183,7 @@ test("a document whose savepoints were taken back equals one that never had thei
   ];
   const shown = (each) => [each.getMap("map").toJSON(), each.getArray("list").toJSON(), each.getText("text").toDelta(), each.getArray("list").length, each.getText("text").length];
   const stored = (each) => Y.encodeStateAsUpdate(documentOf([Y.encodeStateAsUpdate(each)]));
-  for (let round = 0; round < 100; ++round) {
+  for (let round = 0; round < 200; ++round) {
     const accepted = prng.int32(random, 0, 3);
     const savepoints = Array.from({ length: 6 }, (_, at) => {
       if (at === accepted) Y.applyUpdate(twin, Y.encodeStateAsUpdate(doc));

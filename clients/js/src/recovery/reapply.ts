@@ -390,7 +390,7 @@ export class Reapplier {
     for (const struct of structs) {
       const { id, content } = struct;
       // The target of a struct that the old document lacks leads to those of later ones.
-      if (!itemAt(this.before, id) && this.targetOf(struct, id, edit)) ++this.notes;
+      if (!itemAt(this.before, id)) this.targetOf(struct, id, edit);
       if (edit.marks.length === 0 || !this.isAbsent(struct)) continue;
       const creation = creations.get(idKey(id));
       const target = creation || Y.isDeleted(replacements, id) ? this.targetOf(struct, id, edit) : null;
@@ -443,7 +443,7 @@ export class Reapplier {
     if (!edit.relayed && structs.some((struct) => this.buriesUnseen(struct))) return false;
     // The hub has GC structs in the place of what it rejected in part.
     // A partial copy also has them for what it does not get, where the hub may accept the edit.
-    const isIntact = (each: Units): boolean => (this.context.views.now !== "" && edit.setbacks === 0) || structsIn(doc, each).every((struct) => struct instanceof Y.Item);
+    const isIntact = (each: Units): boolean => (this.context.views.now !== "" && edit.setbacks === 0) || structsIn(doc, each).every(hasContainer);
     const needed = structs.flatMap(needs).flatMap((id) => (id ? [unitAt(id)] : []));
     const deleted = unitsIn(ds);
     return [...units, ...needed].every(isIntact) && [...needed, ...deleted].every(isUnmoved) && deleted.every((each) => this.originalsOf(each).length === 0);
@@ -640,6 +640,9 @@ export class Reapplier {
     return this.targets.of(struct, id, places?.get(idKey(struct.id)));
   }
 }
+
+/** Yjs collects the structs of a deleted container, but a savepoint keeps them. */
+const hasContainer = (struct: Struct): boolean => struct instanceof Y.Item && !(struct.parent as Type)._item?.deleted;
 
 function isInside({ parent }: Y.Item, containers: Deletions): boolean {
   const holder = (parent as Type)._item;

@@ -190,6 +190,7 @@ export class Rebase {
     if (first < 0 || !this.keepsIds || !failed.every(({ savepoint }) => savepoint.isReversible)) return false;
     for (const { step, savepoint } of failed) {
       savepoint.takeBack();
+      for (const ids of idsOf(step.item.update)) this.reapplier().targets.forget(ids);
       this.rest.push(step.item);
     }
     this.steps.length -= failed.length;

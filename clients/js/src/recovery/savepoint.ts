@@ -1,13 +1,13 @@
 // Lets a rebase take an edit back out of its new document, until the hub has accepted it.
 // That document has no observers yet, and nothing outside the rebase refers to its items.
 import * as Y from "yjs";
-import { resize, unlink } from "../draft.js";
+import { parentOf, resize, unlink } from "../draft.js";
 import { cutsCharacter } from "../sequences.js";
 import { deletionsFrom, rangeOf, tailsSince } from "../updates.js";
 import type { Units } from "../updates.js";
 
 export class Savepoint {
-  /** False if the change has deleted a container, whose content Yjs collects, or has done something else that is final. */
+  /** False if the change has done something final, such as cutting a character in two. */
   isReversible = true;
   /** Those before the change. Unset if there was none. */
   private clocks: Map<number, number> | undefined;
@@ -24,9 +24,13 @@ export class Savepoint {
       this.clocks ??= transaction.beforeState;
       this.isReversible &&= !cutsCharacter(transaction) && transaction.subdocsAdded.size + transaction.subdocsRemoved.size === 0;
       Y.iterateDeletedStructs(transaction, transaction.deleteSet, (item) => {
-        if (!(item instanceof Y.Item) || !isEarlier(item)) return;
-        this.deleted.push(rangeOf(item));
-        if (item.content instanceof Y.ContentType) this.isReversible = false;
+        if (!(item instanceof Y.Item)) return;
+        if (isEarlier(item)) return void this.deleted.push(rangeOf(item));
+        // An earlier container stays for now, but what is new in it must be sent as if Yjs had collected both.
+        const holder = parentOf(item)._item;
+        if (!holder?.deleted || !isEarlier(holder) || !doc.gc || !gcFilter(holder)) return;
+        unlink(item);
+        item.gc(doc.store, true);
       });
     };
     doc.on("afterTransaction", note);

@@ -3,6 +3,7 @@ import * as Y from "yjs";
 import { idKey, placeOf } from "../insertions.js";
 import type { Place } from "../insertions.js";
 import { firstEndingAfter, itemAt } from "../updates.js";
+import type { Ids } from "../updates.js";
 import type { Translation } from "./translation.js";
 
 export type Type = Y.AbstractType<unknown>;
@@ -82,6 +83,13 @@ export class Targets {
     if (typeof parent === "string") return this.doc.get(parent) as Type;
     const item = this.item(parent);
     return item && !item.deleted && item.content instanceof Y.ContentType ? (item.content.type as Type) : null;
+  }
+
+  /** Drops the targets for an edit that was taken back. */
+  forget({ client, from, to }: Ids): void {
+    const structs = this.known.get(client) ?? [];
+    const first = firstEndingAfter(structs, from);
+    structs.splice(first, firstEndingAfter(structs, to) - first);
   }
 
   /** Visits the old items on one side of `id`. Yields for each the new ID of its nearest unit in `parent`, or null. */
