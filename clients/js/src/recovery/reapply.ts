@@ -155,8 +155,10 @@ export class Reapplier {
         return { transaction, masked, wholes, madeIn: edit.madeIn ?? (masked.length > 0 ? this.context.views.before : undefined) };
       });
     if (this.fits(edit, structs, ds)) {
+      // An edit without values may still use up clocks, which the next one continues.
+      const hasUnits = structs.length > 0 || decoded.structs.some(({ id, length }) => id.clock + length > Y.getState(this.doc.store, id.client));
       const { transaction, wholes, madeIn } = transact(() => Y.applyUpdate(this.doc, edit.update));
-      const isNeeded = transaction.deleteSet.clients.size > 0 || structs.length > 0 || this.isNarrowed;
+      const isNeeded = transaction.deleteSet.clients.size > 0 || hasUnits || this.isNarrowed;
       return { edit: isNeeded ? remade({ wholes, madeIn }) : null, lost: [], gaveWay: !isNeeded };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
