@@ -469,7 +469,11 @@ export class Reapplier {
 
   /** Returns whether the new document has all of the content of `struct` now. */
   private insert(struct: Y.Item, edit: Edit, transaction: Y.Transaction): boolean {
-    if (struct.content instanceof Y.ContentDeleted) return true;
+    if (struct.content instanceof Y.ContentDeleted) {
+      // A tombstone is not made, but its target leads to that of the value behind it. Its container may be new.
+      if (!itemAt(this.before, struct.id)) this.targetOf(struct, struct.id, edit);
+      return true;
+    }
     recreateDerived(struct, () => (this.isAbsent(struct) ? this.targetOf(struct, struct.id, edit) : null));
     const { ids, doc } = this;
     let [rest, restClock, complete] = [struct.content, struct.id.clock, true];
