@@ -24,7 +24,7 @@ import type { Compactions } from "./recovery/compaction.js";
 import { deletesUsedRecord } from "./recovery/lost_denials.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
-import { meetsRival, reactionTo } from "./recovery/reaction.js";
+import { hasDependents, meetsRival, reactionTo } from "./recovery/reaction.js";
 import type { Reaction } from "./recovery/reaction.js";
 import type { Rebased, Trial } from "./recovery/rebase.js";
 import { Recovery } from "./recovery/recovery.js";
@@ -538,7 +538,8 @@ export class Replica {
     const needsOthers = item.relayed && (reason === "client_id_taken" || reason === "gap") && message.channel === this.channel.id;
     const waitsForOthers = needsOthers ? this.channel.waitForOthers(reason) : undefined;
     const { rebuilding, mayWrite } = this;
-    const reaction = reactionTo(message, item, { waitsForOthers, rebuilding, mayWrite, hasStorage: this.journal !== null, wholeUpdates: this.wire.wholeUpdates });
+    const situation = { waitsForOthers, rebuilding, mayWrite, hasStorage: this.journal !== null, wholeUpdates: this.wire.wholeUpdates };
+    const reaction = reactionTo(message, item, { ...situation, hasDependents: hasDependents(item.update, this.doc) });
     if (reaction === "retry") return message.channel === this.channel.id ? this.channel.retryLater() : undefined;
     const error = new SynclineError(code, reason, message.message, message.rule);
     if (reaction !== "delete in place") return this.reject(item, error, paths, reaction);

@@ -15,6 +15,7 @@ const TABLE = [
   [{ correction: deletes }, "delete in place"],
   [{ correction: deletes, viaView: true }, "reject in part"],
   [{ correction: deletes, hasStorage: true }, "reject in part"],
+  [{ correction: deletes, hasDependents: true }, "reject in part"],
   [{ correction: deletes, rebuilding: true }, "reject in part"],
   [{ correction: deletes, reason: "depends_on_refused" }, "rebuild"],
   [{ code: 409, reason: "created_meanwhile", setbacks: 7 }, "rebuild"],

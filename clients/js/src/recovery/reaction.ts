@@ -1,7 +1,10 @@
 // Decides what the hub's rejection of a queued update calls for.
+import * as Y from "yjs";
 import { CORRECTION } from "../codec.js";
 import type { MessageOf } from "../codec.js";
+import { itemsIn } from "../insertions.js";
 import type { Queued } from "../queue/queue.js";
+import { contains, idsOf, structsIn } from "../updates.js";
 
 /** An edit is rejected if this many rebuilds have not removed the cause that the hub names. */
 const SETBACKS_MAX = 8;
@@ -26,6 +29,8 @@ export interface Situation {
   /** Given if the update needs content that other clients must restore: whether to go on waiting for them. */
   waitsForOthers?: boolean | undefined;
   hasStorage: boolean;
+  /** A later edit has written into what the update inserts. Deleting that would leave nothing to report. */
+  hasDependents: boolean;
   rebuilding: boolean;
   /** The hub accepts or rejects an update whole. */
   wholeUpdates: boolean;
@@ -35,9 +40,17 @@ export interface Situation {
 /** Whether the hub has a container in the place of one that the update creates. A rebuild merges the two. */
 export const meetsRival = (reason: string): boolean => reason === "created_meanwhile" || reason === "deletion_rejected";
 
+/** Whether `doc` has other content inside a container that `update` inserts. */
+export function hasDependents(update: Uint8Array, doc: Y.Doc): boolean {
+  const own = idsOf(update);
+  return own
+    .flatMap(({ client, from, to }) => structsIn(doc, { client, clock: from, len: to - from }))
+    .some((struct) => struct instanceof Y.Item && struct.content instanceof Y.ContentType && [...itemsIn(struct.content.type)].some(({ lastId }) => !contains(own, lastId)));
+}
+
 export function reactionTo({ code, reason, correction }: Answer, update: Update, situation: Situation): Reaction {
   if (situation.waitsForOthers ?? correction === CORRECTION.none) return "retry";
-  const needsRebuild = update.viaView || situation.hasStorage || situation.rebuilding || reason === "depends_on_refused";
+  const needsRebuild = update.viaView || situation.hasStorage || situation.hasDependents || situation.rebuilding || reason === "depends_on_refused";
   if (correction === CORRECTION.deletes && !needsRebuild) return "delete in place";
   const isPassing = meetsRival(reason) || reason === "depends_on_refused";
   if (isPassing && !update.restores && update.setbacks < SETBACKS_MAX) return "rebuild";

@@ -191,7 +191,8 @@ export class Reapplier {
   /** The writes of `edits` inside records that another client has moved or removed. */
   overtaken(edits: Queued[]): Write[] {
     const { views } = this.context;
-    const isGone = (id: Y.ID): boolean => (id.clock < this.ids.end(id.client) || this.ids.find(id) !== null) && this.targets.item(id)?.deleted !== false;
+    const wasAccepted = (id: Y.ID): boolean => (id.clock < this.ids.end(id.client) || this.ids.find(id) !== null) && !this.unmade.has(idKey(id));
+    const isGone = (id: Y.ID): boolean => wasAccepted(id) && this.targets.item(id)?.deleted !== false;
     // Another view may lack the whole list. A hidden element stays in it.
     const hasList = (id: Y.ID): boolean => {
       const { parent } = placeOf(itemAt(this.before, id));
@@ -255,7 +256,9 @@ export class Reapplier {
     if (invalid) for (const struct of absent) if (!totals.includes(struct)) this.undone.add(idKey(struct.lastId));
     if (absent.length === 0) return false;
     ++this.notes;
-    const containers = this.sourcesOf(edit) ? [] : absent.filter(({ content }) => content instanceof Y.ContentType);
+    // The hub keeps a denied element as a tombstone.
+    const isUnmade = (struct: Y.Item): boolean => this.isAbsent(struct) || (invalid && this.targets.item(struct.id)?.deleted === true);
+    const containers = this.sourcesOf(edit) ? [] : structs.filter((struct) => struct.content instanceof Y.ContentType && isUnmade(struct));
     for (const { id } of containers) this.unmade.add(idKey(id));
     if (containers.length > 0) this.unmadeEdits.add(edit);
     if (totals.some((total) => this.isAbsent(total))) {
@@ -310,7 +313,7 @@ export class Reapplier {
     const wasKept = (id: Y.ID): boolean => isLive(this.before, id) || (isRepeated && !Y.isDeleted(this.context.queue.deleted, id));
     // A later description must not see the sources that stand for the copies by then.
     const missing = new Map<string, boolean>();
-    const inserted = (id: Y.ID): boolean => missing.get(idKey(id)) ?? missing.set(idKey(id), !isThere(id) && (wasKept(id) || !this.ids.find(id))).get(idKey(id))!;
+    const inserted = (id: Y.ID): boolean => missing.get(idKey(id)) ?? missing.set(idKey(id), !isThere(id) && (wasKept(id) || !this.ids.find(id) || this.unmade.has(idKey(id)))).get(idKey(id))!;
     const lost: Write[] = [];
     const describe = (): void => {
       const back: Y.ID[] = [];
