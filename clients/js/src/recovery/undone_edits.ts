@@ -93,15 +93,18 @@ export class UndoneEdits {
   leaveOut(item: Queued): Queued {
     const { ids } = this;
     const { structs, ds } = Y.decodeUpdate(item.update);
+    const deleted = outside(unitsIn(ds), this.spared);
+    const replacements = deletionsFrom(item.marks.filter(({ kind }) => kind === "replacement"));
     for (const copy of inside(structs.map(rangeOf), this.copies).flatMap(idsIn)) {
       const source = this.sources.get(idKey(copy))!;
       const [now, yields] = [ids.find(source), ids.yields(source.client, source.clock)];
-      // The copy of an unsent source that was not made is an ordinary write.
+      // The copy of an unsent source that was not made is an ordinary write. It replaces what that would have replaced.
       if (now || yields || source.clock < ids.end(source.client)) this.give(copy, now);
+      else if (Y.isDeleted(replacements, copy)) deleted.push({ ...source, len: 1 });
       if (now && !yields) this.cancelled.push({ ...copy, len: 1 });
     }
     const moves = item.declared?.moves.filter(({ from, to }) => !ids.yields(to.client, to.clock) && !Y.isDeleted(this.withdrawn, from));
-    return { ...item, update: updateOf(structs, deletionsFrom(outside(unitsIn(ds), this.spared))), declared: moves && { ...item.declared!, moves }, restored: undefined, hollow: true };
+    return { ...item, update: updateOf(structs, deletionsFrom(deleted)), declared: moves && { ...item.declared!, moves }, restored: undefined, hollow: true };
   }
 
   /** The spared units that no later edit deletes through their copies. */
