@@ -15,7 +15,7 @@ const TABLE = [
   [{ correction: deletes }, "delete in place"],
   [{ correction: deletes, viaView: true }, "reject in part"],
   [{ correction: deletes, hasStorage: true }, "reject in part"],
-  [{ correction: deletes, hasDependents: true }, "reject in part"],
+  [{ correction: deletes, isBuiltOn: true }, "reject in part"],
   [{ correction: deletes, rebuilding: true }, "reject in part"],
   [{ correction: deletes, reason: "depends_on_refused" }, "rebuild"],
   [{ code: 409, reason: "created_meanwhile", setbacks: 7 }, "rebuild"],
@@ -32,6 +32,6 @@ const TABLE = [
 for (const [differences, reaction] of TABLE) {
   test(`${JSON.stringify(differences)}: ${reaction}`, () => {
     const facts = { ...DENIED, ...differences };
-    assert.equal(reactionTo(facts, facts, facts), reaction);
+    assert.equal(reactionTo(facts, facts, { ...facts, hasDependents: () => facts.isBuiltOn }), reaction);
   });
 }

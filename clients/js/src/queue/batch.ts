@@ -5,7 +5,7 @@ import { idKey } from "../insertions.js";
 import type { Move } from "../moves/move_log.js";
 import { MarkIndex, mergeMarks } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
-import { deletionsFrom, inside, mergeUpdates, outside, rangeOf, unitsIn, updateOf } from "../updates.js";
+import { deleteSetOf, deletionsFrom, inside, mergeUpdates, outside, rangeOf, unitsIn, updateOf } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import { partsOf } from "./parts.js";
 import { queued } from "./queue.js";
@@ -94,7 +94,7 @@ export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
     setbacks: 0,
   }));
   // The copy had all that the turn deleted, also what no part names.
-  return items(edits, [...(item.arrived ?? []), ...(item.relayed ? [] : unitsIn(Y.decodeUpdate(item.update).ds))]);
+  return items(edits, [...(item.arrived ?? []), ...(item.relayed ? [] : unitsIn(deleteSetOf(item.update)))]);
 }
 
 /** A member, with the units that it leaves in the document and the earlier ones that it deletes. */

@@ -29,8 +29,8 @@ export interface Situation {
   /** Given if the update needs content that other clients must restore: whether to go on waiting for them. */
   waitsForOthers?: boolean | undefined;
   hasStorage: boolean;
-  /** A later edit has written into what the update inserts. Deleting that would leave nothing to report. */
-  hasDependents: boolean;
+  /** Whether a later edit has written into what the update inserts. Deleting that would leave nothing to report. */
+  hasDependents(): boolean;
   rebuilding: boolean;
   /** The hub accepts or rejects an update whole. */
   wholeUpdates: boolean;
@@ -50,8 +50,8 @@ export function hasDependents(update: Uint8Array, doc: Y.Doc): boolean {
 
 export function reactionTo({ code, reason, correction }: Answer, update: Update, situation: Situation): Reaction {
   if (situation.waitsForOthers ?? correction === CORRECTION.none) return "retry";
-  const needsRebuild = update.viaView || situation.hasStorage || situation.hasDependents || situation.rebuilding || reason === "depends_on_refused";
-  if (correction === CORRECTION.deletes && !needsRebuild) return "delete in place";
+  const needsRebuild = update.viaView || situation.hasStorage || situation.rebuilding || reason === "depends_on_refused";
+  if (correction === CORRECTION.deletes && !needsRebuild && !situation.hasDependents()) return "delete in place";
   const isPassing = meetsRival(reason) || reason === "depends_on_refused";
   if (isPassing && !update.restores && update.setbacks < SETBACKS_MAX) return "rebuild";
   if (!situation.mayWrite) return "reject";
