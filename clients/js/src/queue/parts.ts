@@ -54,13 +54,16 @@ export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean | null,
   return parts;
 }
 
+/** A place is unknown if a later edit has deleted its container. */
+const mayBeMember = (place?: Place): boolean => place !== undefined && (place.key !== null || place.parent === null);
+
 /** A part for each value. The elements of one struct are one run of parts. */
 function valuesOf(structs: Struct[], places: Map<Struct, Place>): Part[][] {
   const runs: Part[][] = [];
   let containers = new Set<string>();
   let tombstones: Struct[] = [];
   const begin = (head: Y.Item | null, place?: Place): Part => {
-    const hollow = tombstones.some((struct) => (places.get(struct)?.key ?? null) !== null);
+    const hollow = tombstones.some((struct) => mayBeMember(places.get(struct)));
     const part = { head, place, structs: head ? [...tombstones, head] : tombstones, deletes: [], hollow };
     tombstones = [];
     return part;
