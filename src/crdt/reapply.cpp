@@ -165,6 +165,7 @@ Bytes Reapplier::reapply(Update update) {
 void Reapplier::skip(Update update, const IdSet& except) {
   skipped_deletes_.add(update.deletes);
   for (const Struct& item : in_causal_order(update)) {
+    note_target(item);
     if (!item.origin || !skipped_deletes_.contains(*item.origin) || except.contains(item.id))
       continue;
     const ID last{item.id.client, item.id.clock + item.length - 1};
@@ -257,6 +258,7 @@ ID Reapplier::standing_for(ID old) const {
 }
 
 void Reapplier::insert_unless_yielding(Struct item, const DeleteSet& deleted) {
+  note_target(item);
   if (const std::optional<Clock> length = recreate_derived(item, before_, doc_))
     add({.from = item.id, .length = *length, .to = item.id});
   const bool is_unsent = item.id.clock >= ids_.clocks().get(item.id.client);
@@ -459,11 +461,11 @@ std::optional<Reapplier::Target> Reapplier::target_in_deleted_type(const Struct&
     if (parent == nullptr) return std::nullopt;
     return Target{parent, std::optional<std::string>(item.key()), std::nullopt};
   }
-  const std::optional<ID> beside =
-      new_id(standing_for(item.origin ? *item.origin : *item.right_origin));
+  const ID old = item.origin ? *item.origin : *item.right_origin;
+  const std::optional<ID> beside = new_id(standing_for(old));
   const Item* const neighbour = find_item(doc_, beside);
-  if (neighbour == nullptr || engine.is_deleted(engine.type(neighbour->parent)))
-    return std::nullopt;
+  if (neighbour == nullptr) return noted_target(old);
+  if (engine.is_deleted(engine.type(neighbour->parent))) return std::nullopt;
   Target target{&engine.type(neighbour->parent), std::nullopt, std::nullopt};
   if (neighbour->key() != kNone) {
     target.key = engine.key_text(neighbour->key());
@@ -471,6 +473,25 @@ std::optional<Reapplier::Target> Reapplier::target_in_deleted_type(const Struct&
     target.left = beside;
   }
   return target;
+}
+
+void Reapplier::note_target(const Struct& item) {
+  if (find_item(before_, item.id) != nullptr) return;
+  if (std::optional<Target> target = target_in_deleted_type(item))
+    noted_.insert_or_assign(item.id, NotedTarget{.end = item.id.clock + item.length,
+                                                 .holder = as_it_is(*target->parent).holder_id,
+                                                 .key = std::move(target->key),
+                                                 .left = target->left});
+}
+
+std::optional<Reapplier::Target> Reapplier::noted_target(ID old) {
+  const auto next = noted_.upper_bound(old);
+  if (next == noted_.begin()) return std::nullopt;
+  const auto& [first, noted] = *std::prev(next);
+  if (first.client != old.client || old.clock >= noted.end) return std::nullopt;
+  SharedType* const parent = live_type_at(doc_, noted.holder);
+  if (parent == nullptr) return std::nullopt;
+  return Target{parent, noted.key, noted.left};
 }
 
 std::optional<ID> Reapplier::nearest_left(ID id, const SharedType& list) const {

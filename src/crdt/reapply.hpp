@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "crdt/doc.hpp"
@@ -75,6 +76,13 @@ class Reapplier {
 
  private:
   struct Target;
+  /// The target of a struct that ends before the clock `end`. `holder` and `left` are new IDs.
+  struct NotedTarget {
+    Clock end = 0;
+    ID holder;
+    std::optional<std::string> key;
+    std::optional<ID> left;
+  };
 
   ClientId derived_client(ClientId old) const;
 
@@ -96,6 +104,9 @@ class Reapplier {
   /// The same where a later edit has deleted the type around `item`. Until that edit, a schema may
   /// require its content.
   std::optional<Target> target_in_deleted_type(const Struct& item);
+  /// Keeps that target for the items beside `item`, which may not be made.
+  void note_target(const Struct& item);
+  std::optional<Target> noted_target(ID old);
   /// Returns the new ID of the nearest unit to the left of `id` that the new `list` has.
   std::optional<ID> nearest_left(ID id, const SharedType& list) const;
   /// Returns the live type in `doc` for the old ID of a type's item, or null.
@@ -117,6 +128,8 @@ class Reapplier {
   IdSet returned_;
   /// By the last unit of a rejected value: the old ID of the value that still has its place.
   std::map<ID, ID> replaced_;
+  /// By the first unit of each struct whose type a later edit has deleted.
+  std::map<ID, NotedTarget> noted_;
   /// What the rejected updates would have deleted.
   IdSet skipped_deletes_;
 };
