@@ -142,6 +142,31 @@ def test_resuming_all_reports_of_an_import_gives_each_row_once(session, seed):
     assert resumed == expected
 
 
+def move(his, index):
+    with his.transaction():
+        his["rows"].append(his["rows"].pop(index))
+
+
+@pytest.mark.parametrize("moves", [1, 2, 3])
+def test_denied_rows_that_are_moved_and_edited_are_resumed_once(session, moves):
+    with session():
+        pass
+    with absent_hub() as nowhere, session(hub=nowhere) as (_, his):
+        for key in (1, 2, 3):
+            his["rows"].append(record(key, -1))
+        move(his, 2)
+        for _ in range(moves - 1):
+            move(his, -1)
+        his["rows"][2]["note"] = "x"
+        his["other"] = 1
+        his["rows"][2]["n"] = 2
+        expected = sorted(his["rows"].to_py()[1:], key=lambda row: row["id"])
+    with session() as (bob, his):
+        reasons, resumed = resume_all(bob, his)
+    assert set(reasons) <= {"denied", "refused_before"}
+    assert resumed == expected
+
+
 @pytest.mark.parametrize("is_changed", [False, True])
 def test_resuming_a_move_of_an_edited_row_never_doubles_it(session, ann, hers, is_changed):
     with session() as (bob, his):

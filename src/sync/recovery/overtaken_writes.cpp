@@ -53,6 +53,19 @@ crdt::IdSet units_of_kind(const crdt::Update& update, crdt::StructKind kind) {
 struct RecordedIds {
   crdt::IdSet elements;
   crdt::IdSet contents;
+  /// The elements of each update.
+  std::vector<crdt::IdSet> updates;
+
+  /// Returns the elements that the hub may have got together with the edit that removes them.
+  /// It logs those in the same way.
+  crdt::IdSet removed_with(const crdt::Update& edit) const {
+    const crdt::IdSet removed = common(edit.deletes, elements);
+    const crdt::IdSet units = units_of(edit);
+    if (removed.empty() || units.empty()) return removed;
+    const auto same = std::ranges::find_if(
+        updates, [&](const crdt::IdSet& update) { return overlap(units, update); });
+    return same != updates.end() ? common(removed, *same) : crdt::IdSet();
+  }
 };
 
 /// The hub logs such IDs without content, and then their deletion, both in their author's name.
@@ -70,6 +83,7 @@ RecordedIds recorded_in(const std::vector<bus::Part>& log) {
       continue;
     all.elements.add(elements);
     all.contents.add(contents);
+    all.updates.push_back(elements);
   }
   return all;
 }
@@ -230,8 +244,8 @@ SharedRejection mark_logged_rejections(Queue& queue, const bus::Subscribed& answ
   for (auto entry = queue.rbegin(); entry != queue.rend(); ++entry) {
     const crdt::Update update = decoded(*entry->update);
     const crdt::IdSet units = units_of(update);
-    // The queue's own removal looks the same in the log, and so does a creation that has lost.
-    doubtful.add(update.deletes);
+    doubtful.add(recorded.removed_with(update));
+    // A creation that has lost looks the same in the log.
     doubtful.add(entry->tentative.units);
     if (!entry->refused && overlap(units, recorded.elements)) {
       rejected.push_back(&*entry);

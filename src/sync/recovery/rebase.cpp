@@ -172,12 +172,10 @@ class Rebaser {
                               : minus(units_below(old_clocks_), units_below(known_));
     for (Outbox::Entry* entry : rest) {
       crdt::Update update = decoded(*entry->update);
+      amounts_.note_removals(update);
       const bool is_cancelled = leave_out_undone(*entry, update);
       std::vector<crdt::Move>& moves = entry->tentative.moves;
-      // Moving a record whose insertion was rejected only inserts it.
-      std::erase_if(moves, [&](const crdt::Move& move) {
-        return rejected_.contains(move.from) && !copies_.contains(move.from);
-      });
+      std::erase_if(moves, [this](const crdt::Move& move) { return only_inserts(move); });
       const bool is_outdated =
           !has_reached(update, known_) && reapplier_->has_outdated_move(update, moves);
       if (is_outdated && !std::exchange(entry->refused, true)) entry->rejection = options_.outdated;
@@ -347,12 +345,19 @@ class Rebaser {
         return true;
       });
     rejected_.add(minus(units_of(update), units_below(known_)));
-    if (!entry.tentative.moves.empty()) copies_.add(units_of(update));
+    if (!std::ranges::all_of(entry.tentative.moves,
+                             [this](const crdt::Move& move) { return only_inserts(move); }))
+      copies_.add(units_of(update));
     while (note_contents(update)) continue;
     if (!has_reached(update, known_)) undeleted_.add(update.deletes);
     if (overlap(update.deletes, moved_) || is_any_live(elements_among(update.deletes)))
       moved_.add(minus(minus(elements_among(units_of(update)), contents_), entry.tentative.units));
     return true;
+  }
+
+  /// Moving a record whose insertion was rejected only inserts it.
+  bool only_inserts(const crdt::Move& move) const {
+    return rejected_.contains(move.from) && !copies_.contains(move.from);
   }
 
   /// Whether the new document shows one of these old units.
