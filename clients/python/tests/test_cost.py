@@ -159,6 +159,19 @@ def test_denials_by_value_share_one_rebuild_and_keep_their_reports(offline, key_
     assert offline(initial, work, "foreseen") == (expected, 1)
 
 
+def test_denials_between_moves_share_one_rebuild(offline):
+    def work(rows):
+        for n in range(10):
+            rows[n]["sum"] = -1
+            with rows.transaction():
+                rows.append(rows.pop(20))
+
+    initial = [{"id": n, "sum": 0} for n in range(40)]
+    expected, slowly = offline(initial, work, "asked", on_conflict=keep)
+    assert len(expected[2]) == slowly == 10
+    assert offline(initial, work, "foreseen") == (expected, 1)
+
+
 def test_no_denial_follows_from_a_rejected_edit(offline):
     def work(rows):
         rows[0]["sum"] = -1

@@ -56,8 +56,8 @@ void mark_foreseen_denials(Queue& queue, const crdt::Doc& hub, const access::For
     if (has_reached(update, accepted)) continue;
     if (entry.refused && &entry == &queue.back()) return;
     if (!doc) doc = without(hub, {});
-    if (entry.tentative.stays_alone() || !doc->unmet(update).empty() || stands_on(update, undone) ||
-        overlap(update.deletes, undone) ||
+    if (!entry.tentative.restored.empty() || !doc->unmet(update).empty() ||
+        stands_on(update, undone) || overlap(update.deletes, undone) ||
         crdt::has_rival_creation(*doc, update, entry.tentative.units))
       return;
     if (!entry.refused) {
