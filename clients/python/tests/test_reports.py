@@ -188,6 +188,20 @@ def test_resuming_a_move_of_an_edited_row_never_doubles_it(session, ann, hers, i
         assert rows == ([(0, 0), (1, 1)] if is_changed else [(1, 1), (0, -1)])
 
 
+def test_an_undone_addition_is_not_subtracted_again_when_it_is_denied(session):
+    with session() as (bob, his):
+        his["likes"] = {}
+        bob.flush()
+        history, likes = syncline.UndoHistory(his), syncline.Counter(his, "likes")
+        with his.transaction():
+            likes.add(5)
+            his["rows"][0]["n"] = -1
+        history.undo()
+        likes.add(1)
+        bob.flush()
+        assert likes.value == 1
+
+
 def test_resumed_typing_stays_beside_its_neighbours(session, ann, hers):
     hers.text("notes").insert(0, "Task one, end")
     ann.flush()

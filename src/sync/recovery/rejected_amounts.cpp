@@ -27,6 +27,19 @@ std::optional<RejectedAmounts::Part> RejectedAmounts::part_of(const crdt::Struct
   return part;
 }
 
+void RejectedAmounts::note_removals(const crdt::Update& update) {
+  if (amounts_.empty() || update.deletes.empty()) return;
+  for (const auto& [client, structs] : update.structs)
+    for (const crdt::Struct& item : structs)
+      if (const std::optional<Part> part = part_of(item); part && amounts_.contains(*part))
+        amounts_[*part].last = {client, item.id.clock + item.length - 1};
+  for (auto& [part, amount] : amounts_)
+    if (update.deletes.contains(amount.last)) {
+      amount.rejected = 0;
+      amount.is_subtracted = false;
+    }
+}
+
 void RejectedAmounts::reject(const crdt::Update& update, const crdt::IdSet& totals) {
   for (const auto& [client, structs] : update.structs)
     for (const crdt::Struct& item : structs) {
@@ -38,6 +51,7 @@ void RejectedAmounts::reject(const crdt::Update& update, const crdt::IdSet& tota
       Amount& amount = amounts_[*part];
       amount.rejected = total_in(item) - (accepted.is_number() ? accepted.number() : 0);
       amount.is_subtracted = false;
+      amount.last = {client, item.id.clock + item.length - 1};
       amount.shares[total_in(item)] = amount.rejected;
     }
 }
@@ -50,6 +64,7 @@ void RejectedAmounts::correct(crdt::Update& update, const crdt::IdSet& totals) {
       const auto found = part ? amounts_.find(*part) : amounts_.end();
       if (found == amounts_.end()) continue;
       Amount& amount = found->second;
+      amount.last = {client, item.id.clock + item.length - 1};
       // Only an undo or a redo writes a part without adding to it.
       double& share = amount.shares[total_in(item)];
       totals.contains(item.id) ? share = amount.rejected : amount.rejected = share;

@@ -23,6 +23,9 @@ class RejectedAmounts {
                   std::function<std::optional<crdt::ID>(crdt::ID)> new_id)
       : before_(before), doc_(doc), new_id_(std::move(new_id)) {}
 
+  /// Call it first for each update. An undo of a writer's first addition deletes its total, so the
+  /// next one counts from zero.
+  void note_removals(const crdt::Update& update);
   /// Notes what a rejected update has added.
   void reject(const crdt::Update& update, const crdt::IdSet& totals);
   /// Subtracts the rejected amounts from the totals in an update that is about to be reapplied.
@@ -43,6 +46,8 @@ class RejectedAmounts {
   struct Amount {
     double rejected = 0;
     bool is_subtracted = false;
+    /// The old ID of the latest total.
+    crdt::ID last = {};
     /// The rejected share of each total so far, for an undo or a redo that restores one.
     std::map<double, double> shares = {};
   };

@@ -406,7 +406,7 @@ export class Reapplier {
       else if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
       else if (target.key === null && rival !== undefined) this.ids.give(id, null);
     }
-    const totals = this.amounts.correct(edit, structs, (struct) => this.targetOf(struct, struct.id, edit));
+    const totals = this.amounts.correct(edit, structs, decoded.ds, (struct) => this.targetOf(struct, struct.id, edit));
     this.notes += totals.length;
     return { structs, ds: decoded.ds, totals };
   }

@@ -4,6 +4,7 @@ import * as Y from "yjs";
 import { isTotal } from "../collections/counter.js";
 import type { Edit } from "../queue/queue.js";
 import { memberOf } from "../tentative/rivals.js";
+import type { Deletions } from "../updates.js";
 import type { Target, Type } from "./targets.js";
 
 /** One writer's member of one counter. */
@@ -13,6 +14,8 @@ interface Part {
   rejected: number;
   /** That sum for each total so far, for an undo or a redo that restores one. */
   shares: Map<number, number>;
+  /** The old ID of that total. */
+  id?: Y.ID;
 }
 
 /** Sees the edits of one rebase in their order. */
@@ -21,10 +24,10 @@ export class RejectedAmounts {
   private readonly amounts = new Map<Edit, [Part, number][]>();
 
   /** Subtracts the rejected amounts from the totals among `structs`, which are decoded from `edit`. Returns those totals. */
-  correct(edit: Edit, structs: Y.Item[], targetOf: (struct: Y.Item) => Target | null): Y.Item[] {
+  correct(edit: Edit, structs: Y.Item[], deleted: Deletions, targetOf: (struct: Y.Item) => Target | null): Y.Item[] {
     const isFirst = !this.amounts.has(edit);
     if (isFirst) this.amounts.set(edit, []);
-    return structs.filter((struct) => {
+    const totals = structs.filter((struct) => {
       const { content } = struct;
       const total: unknown = content instanceof Y.ContentAny && content.arr.at(-1);
       const target = typeof total === "number" ? targetOf(struct) : null;
@@ -32,13 +35,22 @@ export class RejectedAmounts {
       const part = this.partAt(target.parent, target.key);
       if (isFirst) {
         this.amounts.get(edit)!.push([part, (total as number) - part.total]);
-        part.total = total as number;
+        Object.assign(part, { total, id: struct.lastId });
         if (edit.isUndo) part.rejected = part.shares.get(part.total) ?? 0;
         part.shares.set(part.total, part.rejected);
       }
       struct.content = new Y.ContentAny(content.getContent().map((each: number) => each - part.rejected));
       return true;
     });
+    if (isFirst && deleted.clients.size > 0) this.restart(deleted);
+    return totals;
+  }
+
+  /** An undo of a writer's first addition deletes its total, so the next one counts from zero. */
+  private restart(deleted: Deletions): void {
+    for (const parts of this.parts.values()) {
+      for (const part of parts.values()) if (part.id && Y.isDeleted(deleted, part.id)) part.total = part.rejected = 0;
+    }
   }
 
   reject(edit: Edit): void {
