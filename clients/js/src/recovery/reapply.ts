@@ -11,6 +11,7 @@ import { deletedBy, Paths, removalsIn } from "../paths.js";
 import { recreateDerived } from "../peers/derived_containers.js";
 import { partsOf } from "../queue/parts.js";
 import type { Edit, Queued } from "../queue/queue.js";
+import { mergeWholes } from "../queue/wholes.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
 import { meetsRemovedRival, memberOf, sameKind } from "../tentative/rivals.js";
@@ -151,10 +152,11 @@ export class Reapplier {
         change(transaction);
         // Yjs collects the content of deleted containers when the transaction ends.
         const masked = this.maskedAmong(transaction.deleteSet, edit, structs, ds);
-        const wholes = edit.wholes?.map((whole) => this.translated(whole));
+        // Wholes may overlap only in units that are not made, such as the first copy of a record that was moved twice.
+        const wholes = edit.wholes && mergeWholes(edit.wholes).map((whole) => this.translated(whole));
         return { transaction, masked, wholes, madeIn: edit.madeIn ?? (masked.length > 0 ? this.context.views.before : undefined) };
       });
-    if (this.fits(edit, structs, ds)) {
+    if (!decoded.structs.some((struct) => this.coversMade(struct)) && this.fits(edit, structs, ds)) {
       // An edit without values may still use up clocks, which the next one continues.
       const hasUnits = structs.length > 0 || decoded.structs.some(({ id, length }) => id.clock + length > Y.getState(this.doc.store, id.client));
       const { transaction, wholes, madeIn } = transact(() => Y.applyUpdate(this.doc, edit.update));
@@ -454,6 +456,12 @@ export class Reapplier {
     return [...units, ...needed].every(isIntact) && [...needed, ...deleted].every(isUnmoved) && deleted.every((each) => this.originalsOf(each).length === 0);
   }
 
+  /** Whether `struct` fills a gap in which this rebase has made units. If the hub rejects those, it must not get the filler instead. */
+  private coversMade(struct: Struct): boolean {
+    const { client, clock } = struct.id;
+    return struct instanceof Y.GC && clock < Y.getState(this.doc.store, client) && this.context.made.has(Y.createID(client, clock + struct.length - 1));
+  }
+
   /** Whether `struct` sets a member that its author has removed since, and that has a value which she has not seen. */
   private buriesUnseen(struct: Y.Item): boolean {
     const old = itemAt(this.before, struct.id);
@@ -536,10 +544,13 @@ export class Reapplier {
   /** Notes the values of `edit` that the new document lacks. Returns the units that they would have replaced. */
   private noteAbsent(edit: Edit): Units[] {
     const marked = deletionsFrom(edit.marks);
+    const moves = edit.declared?.moves ?? [];
+    const [sources, copies] = [deletionsFrom(moves.map(({ from }) => unitAt(from))), deletionsFrom(moves.map(({ to }) => unitAt(to)))];
     return partsOf(edit.update, this.before, edit.viaView).flatMap(({ head, deletes }) => {
       if (!head || !this.isAbsent(head)) return [];
-      const originals = deletes.length > 0 ? deletes : this.deletedUnder(head);
-      if (originals.length === 0) return [];
+      // A new element does not replace a neighbour that has moved away.
+      const originals = deletes.length === 0 ? this.deletedUnder(head) : Y.isDeleted(copies, head.id) ? deletes : outside(deletes, sources);
+      if (originals.length === 0) return deletes;
       const { client, clock } = head.lastId;
       const isElementOfUndo = edit.isUndo && itemAt(this.before, head.id)?.parentSub === null && !Y.isDeleted(marked, head.id);
       if (head.content instanceof Y.ContentString || isElementOfUndo) return deletes;
