@@ -12,7 +12,7 @@ import { divide } from "../queue/batch.js";
 import { deletionOf, queued } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
-import { deleteUnits, deletionsFrom, idsOf, outside, rangeOf, unitsIn } from "../updates.js";
+import { deleteUnits, deletionsFrom, idsOf, inside, outside, rangeOf, unitsIn } from "../updates.js";
 import type { Deletions, Struct, Units } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
@@ -299,7 +299,8 @@ export class Rebase {
       return invalid !== undefined && !item.incarnation && !(outcome?.kind === "rejected" && outcome.partly);
     };
     const edits = this.steps.filter(isWhollyRejected).map(({ item }) => Y.decodeUpdate(item.update));
-    const rejected = deletionsFrom(edits.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item).map(rangeOf)));
+    // A GC struct is an edit's own value if the edit deletes it, and otherwise fills a gap.
+    const rejected = deletionsFrom(edits.flatMap(({ structs, ds }) => structs.flatMap((struct) => (struct instanceof Y.Item ? [rangeOf(struct)] : inside([rangeOf(struct)], ds)))));
     return {
       before,
       doc,

@@ -220,7 +220,8 @@ export class Recovery {
     this.cause = "refused";
     this.awaited = -1;
     this.attempt = this.former = this.earlier = null;
-    this.outcomes.clear();
+    // The attempt may share the old map, and its succession is still to be read.
+    this.outcomes = new Map();
     this.sent.clear();
     return cause;
   }

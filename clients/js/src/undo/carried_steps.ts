@@ -18,12 +18,18 @@ export function carriedSteps(steps: Step[], succession: Succession): Step[] {
   return (carried.slice(carried.lastIndexOf(null) + 1) as Step[]).filter(({ insertions, deletions }) => insertions.clients.size + deletions.clients.size > 0);
 }
 
+const isRestorable = (item: Y.Item): boolean => item.deleted && !(item.content instanceof Y.ContentDeleted);
+
 /** Translates the steps of one stack, oldest first. */
 class StepCarrier {
   /** By each old value that the new document lacks: what it would have replaced. */
   private readonly replaced = new Map<string, Units[]>();
+  /** The new units whose deletion was rejected, and that were deleted after all. */
+  private readonly spared: Deletions;
 
-  constructor(private readonly succession: Succession) {}
+  constructor(private readonly succession: Succession) {
+    this.spared = this.itemsFor(unitsIn(succession.undeleted), isRestorable);
+  }
 
   /** Returns null if undoing the step would remove values without restoring the former ones. */
   carry(step: Step): Step | null {
@@ -41,12 +47,25 @@ class StepCarrier {
       const former = origin && Y.isDeleted(step.deletions, origin) ? inside(this.withContent(origin), step.deletions) : [];
       // A turn that moves a record twice makes only the second copy, but still deletes the source.
       if (now || !source || Y.isDeleted(undeleted, source)) stayed.push(former);
-      if (!now) this.replaced.set(idKey(id), source ? [] : this.standingFor(former));
+      // A member of a rejected copy stands for a value that the new document no longer knows.
+      const isUnknown = item.parentSub !== null && Y.isDeleted(yielded, id);
+      if (!now && !isUnknown) this.replaced.set(idKey(id), source ? [] : this.standingFor(former));
     }
-    const deleted = outside(outside(unitsIn(step.deletions), undeleted), deletionsFrom(stayed.flat()));
+    const deleted = this.standingFor(outside(outside(unitsIn(step.deletions), undeleted), deletionsFrom(stayed.flat())));
     const insertions = this.itemsFor(outside(unitsIn(step.insertions), yielded), () => true);
-    const deletions = this.itemsFor(this.standingFor(deleted), (item) => item.deleted && !(item.content instanceof Y.ContentDeleted));
+    const named = this.itemsFor(deleted, isRestorable);
+    const deletions = this.withLeftovers(named, [this.spared, this.itemsFor(stayed.flat(), isRestorable)]);
     return insertions.clients.size > 0 && this.lacksValue(deleted) ? null : { ...step, insertions, deletions };
+  }
+
+  /** Adds the `spared` units inside the containers among `deleted`. The author no longer saw them, but they went with those. */
+  private withLeftovers(deleted: Deletions, spared: Deletions[]): Deletions {
+    if (spared.every(({ clients }) => clients.size === 0)) return deleted;
+    const items = unitsIn(deleted).flatMap((units) => structsIn(this.succession.doc, units));
+    const within = items.flatMap((item) => (item instanceof Y.Item ? unitsWithin(item) : []));
+    const isOverwritten = (item: Y.Item | null): boolean => item?.parentSub != null && item.right !== null;
+    const leftovers = spared.flatMap((each) => inside(within, each)).filter((units) => !isOverwritten(itemAt(this.succession.doc, units)));
+    return deletionsFrom([...unitsIn(deleted), ...leftovers]);
   }
 
   /** The new ID of an old unit, if it has an item. */
