@@ -344,7 +344,8 @@ export class Replica {
     const item = this.outbox.add(edit);
     this.journal?.queued(item, this.doc);
     if (!this.channel.isOpen && !this.rebuilding) {
-      this.outbox.mergeBacklog(this.doc, this.channel.bytesMax, this.rights.metadata.schema !== null, (merged) => this.journal?.merged(merged, this.doc));
+      const { schema, mayWrite } = this.rights.metadata;
+      this.outbox.mergeBacklog(this.doc, this.channel.bytesMax, schema !== null || mayWrite === "paths", (merged) => this.journal?.merged(merged, this.doc));
     }
     this.host.emit("pending", this.pending);
     this.sendQueue();

@@ -18,8 +18,8 @@ const BACKLOG_MERGE_BYTES = 4 * MERGE_BYTES;
 const BACKLOG_BYTES = 4 * 1024;
 /** The same after a merge that found nothing overwritten. Each merge reads and stores the whole batch again. */
 const BACKLOG_BYTES_WITHOUT_GAIN = 64 * 1024;
-/** The same under a schema, where a merge costs precision if the hub rejects a write. */
-const BACKLOG_BYTES_WITH_SCHEMA = 256 * 1024;
+/** The same under a schema or path rules. A merge drops the overwritten values, although the hub may reject the overwrite. */
+const BACKLOG_BYTES_GUARDED = 256 * 1024;
 
 /** What an item may begin with, besides its edit. */
 type ItemState = Partial<Pick<Queued, "number" | "fixed" | "unapplied" | "incarnation" | "inOtherView">>;
@@ -180,10 +180,10 @@ export class Outbox {
    * Called for each update that is queued offline. Merges this session's updates whenever they have
    * grown by a quarter, and reports each merge.
    */
-  mergeBacklog(doc: Y.Doc, bytesMax: number, schema: boolean, report: (item: Queued) => void): void {
+  mergeBacklog(doc: Y.Doc, bytesMax: number, isGuarded: boolean, report: (item: Queued) => void): void {
     const { backlog } = this;
     backlog.added += this.queue.at(-1)!.update.length;
-    if (backlog.added < Math.max(schema ? BACKLOG_BYTES_WITH_SCHEMA : 0, backlog.due)) return;
+    if (backlog.added < Math.max(isGuarded ? BACKLOG_BYTES_GUARDED : 0, backlog.due)) return;
     const countEdits = (): number => this.queue.reduce((sum, { members }) => sum + (members?.length ?? 1), 0);
     const edits = countEdits();
     const runs = runsOf(this.queue, Math.min(bytesMax, BACKLOG_MERGE_BYTES), ({ writer }) => !writer);
