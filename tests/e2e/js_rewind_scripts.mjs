@@ -1,13 +1,17 @@
 // Draws and runs the scripts of js_rewind.mjs.
 import assert from "node:assert/strict";
-import { unique } from "./support.mjs";
+import { join } from "node:path";
+import { UndoHistory } from "@syncline/client";
+import { fileStorage } from "@syncline/client/file-storage";
+import { offlineSyncer } from "./js_support.mjs";
+import { temporaryDirectory, unique } from "./support.mjs";
 
 const LISTS = ["todo", "done"];
 const card = (id, title = id) => ({ id, title, tags: [id], style: { colour: "red" } });
 const newBoard = () => ({ todo: ["a", "b", "c", "d"].map((id) => card(id)), done: ["e", "f"].map((id) => card(id)) });
 
 const cards = { items: { properties: { title: { not: { pattern: "^bad" } } } } };
-const allow = { effect: "allow", actions: ["read", "subscribe", "write"], who: "*" };
+const allow = { effect: "allow", actions: ["read", "subscribe", "write", "administer"], who: "*" };
 const deny = { effect: "deny", actions: ["add", "change"], who: "*", path: "/*/*/title", when: { "at:/isLocked": true, new: { like: "bad*" } } };
 /** Both reject a title that starts with "bad". */
 const GUARDS = { schema: { access: "open", schema: { properties: { todo: cards, done: cards } } }, rule: { access: { version: 2, rules: [allow, deny] } } };
@@ -33,6 +37,7 @@ function apply(board, write) {
 
 export function drawScript(chance) {
   const board = newBoard();
+  const undoes = chance.chance(0.3);
   const drawTurn = (_, turn) => {
     let id;
     const writes = Array.from({ length: chance.from(1, 4) }, (_, at) => {
@@ -42,46 +47,79 @@ export function drawScript(chance) {
       apply(board, write);
       return write;
     });
-    return { isTransaction: chance.chance(0.3), writes };
+    return { isTransaction: chance.chance(0.3), writes, isUndone: undoes && chance.chance(0.2) };
   };
   const theirs = ["note", "remove"].filter(() => chance.chance(0.3)).map((kind) => `${kind} ${chance.pick(["a", "b", "c"])} todo theirs`);
-  return { guard: chance.pick(Object.keys(GUARDS)), theirs, turns: Array.from({ length: chance.from(4, 16) }, drawTurn) };
+  const meanwhile = chance.pick([undefined, undefined, "restart", "compaction"]);
+  const laterUndos = undoes && !meanwhile ? chance.from(0, 16) : 0;
+  return { guard: chance.pick(Object.keys(GUARDS)), theirs, meanwhile, laterUndos, turns: Array.from({ length: chance.from(4, 16) }, drawTurn) };
 }
 
+const cardsIn = (board) => LISTS.flatMap((list) => board[list]);
+const idsIn = (board) => cardsIn(board).map(({ id }) => id);
 const tokensIn = (value) => new Set(JSON.stringify(value).match(/t\d+\.\d/g));
 
-/** `writer` makes the turns offline, while `owner` makes `theirs`. Checks the end, and returns its content and reports. */
-export async function runScript(script, owner, writer) {
-  const theirs = await owner.create(unique(), newBoard(), GUARDS[script.guard]);
-  await writer.goOnline();
-  const ours = await writer.subscribe(theirs.url);
+/** Returns a writer with its copy of `url`. */
+async function open(hub, url, storage, { isOnline }) {
+  const writer = offlineSyncer(hub, "writer", storage);
+  if (isOnline) await writer.goOnline();
+  const ours = await writer.subscribe(url);
   ours.on("refused", () => {});
+  return { writer, ours };
+}
+
+/**
+ * A writer makes the turns offline, while `owner` makes `theirs`. The writer then reconnects, and undoes `laterUndos` steps.
+ * Checks the result, and returns its content and the reports of the reconnection.
+ */
+export async function runScript(script, hub, owner) {
+  const theirs = await owner.create(unique(), newBoard(), GUARDS[script.guard]);
+  const storage = script.meanwhile === "restart" ? fileStorage(join(temporaryDirectory(), "client.db")) : undefined;
+  let { writer, ours } = await open(hub, theirs.url, storage, { isOnline: true });
   await writer.goOffline();
-  for (const { isTransaction, writes } of script.turns) {
+  const history = script.laterUndos > 0 || script.turns.some(({ isUndone }) => isUndone) ? new UndoHistory(ours) : null;
+  for (const { isTransaction, writes, isUndone } of script.turns) {
     const edit = () => writes.forEach((write) => apply(ours.value, write));
     if (isTransaction) ours.transact(edit);
     else edit();
     await new Promise(setImmediate);
+    history?.endStep();
+    if (isUndone) history.undo();
   }
+  const [written, kept] = [tokensIn(ours.toJSON()), idsIn(ours.toJSON())];
   theirs.value.isLocked = true;
   for (const write of script.theirs) apply(theirs.value, write);
+  const originals = idsIn(theirs.toJSON()).filter((id) => kept.includes(id));
   await theirs.flush();
-  const written = tokensIn(ours.toJSON());
-  await writer.goOnline();
+  if (script.meanwhile === "compaction") await owner.compact(theirs.url);
+  if (storage) {
+    await writer.close();
+    ({ writer, ours } = await open(hub, theirs.url, storage, { isOnline: false }));
+  }
+  await writer.goOnline().catch((error) => writer.close().then(() => assert.fail(`${error.message}: \n${JSON.stringify(script)}`)));
 
-  const [content, stored] = [ours.toJSON(), await owner.read(ours.url)];
+  const content = ours.toJSON();
   const reports = ours.rejected.map(({ error, writes }) => ({ reason: error.reason, writes }));
-  await Promise.all([writer.unsubscribe(ours.url), owner.unsubscribe(ours.url)]);
-  assert.deepEqual(content, stored);
-  const [known, all] = [tokensIn([content, reports]), LISTS.flatMap((list) => content[list])];
+  for (let left = script.laterUndos; left > 0 && history.canUndo; --left) {
+    history.undo();
+    await writer.flush();
+  }
+  const [undone, stored] = [ours.toJSON(), await owner.read(ours.url)];
+  await Promise.all([writer.close(), owner.unsubscribe(ours.url)]);
+  assert.deepEqual(undone, stored);
+
+  const known = tokensIn([content, reports]);
+  const cardsThat = (isFaulty) => [content, undone].flatMap((board) => cardsIn(board).filter(isFaulty));
   const faults = {
     "lost without a report": [...written].filter((token) => !known.has(token)),
-    "without a title": all.filter(({ title }) => !title),
-    "stored although forbidden": all.filter(({ title }) => title?.startsWith("bad")),
-    doubled: all.filter(({ id }, at) => all.findIndex((each) => each.id === id) < at),
+    vanished: originals.filter((id) => !idsIn(content).includes(id)),
+    "back without a report": reports.length > 0 ? [] : idsIn(content).filter((id) => !kept.includes(id)),
+    "without a title or its first tag": cardsThat(({ id, title, tags }) => !title || tags?.[0] !== id),
+    "stored although forbidden": cardsThat(({ title }) => title?.startsWith("bad")),
+    doubled: cardsThat(({ id }, at, all) => all.findIndex((each) => each.id === id) < at),
   };
   for (const [fault, values] of Object.entries(faults)) {
-    assert.ok(values.length === 0, `${fault}: ${[values, script, content, reports].map((each) => JSON.stringify(each)).join("\n")}`);
+    assert.ok(values.length === 0, `${fault}: ${[values, script, undone, reports].map((each) => JSON.stringify(each)).join("\n")}`);
   }
-  return { content, reports };
+  return { content: undone, reports };
 }
