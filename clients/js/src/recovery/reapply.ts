@@ -153,7 +153,7 @@ export class Reapplier {
         // Yjs collects the content of deleted containers when the transaction ends.
         const masked = this.maskedAmong(transaction.deleteSet, edit, structs, ds);
         // Wholes may overlap only in units that are not made, such as the first copy of a record that was moved twice.
-        const wholes = edit.wholes && mergeWholes(edit.wholes).map((whole) => this.translated(whole));
+        const wholes = (edit.wholes && edit.wholes.length > 1 ? mergeWholes(edit.wholes) : edit.wholes)?.map((whole) => this.translated(whole));
         return { transaction, masked, wholes, madeIn: edit.madeIn ?? (masked.length > 0 ? this.context.views.before : undefined) };
       });
     if (!decoded.structs.some((struct) => this.coversMade(struct)) && this.fits(edit, structs, ds)) {
