@@ -59,7 +59,7 @@ struct RecordedIds {
   /// Returns the elements that the hub may have got together with the edit that removes them.
   /// It logs those in the same way.
   crdt::IdSet removed_with(const crdt::Update& edit) const {
-    const crdt::IdSet removed = common(edit.deletes, elements);
+    crdt::IdSet removed = common(edit.deletes, elements);
     const crdt::IdSet units = units_of(edit);
     if (removed.empty() || units.empty()) return removed;
     const auto same = std::ranges::find_if(
