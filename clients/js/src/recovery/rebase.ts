@@ -95,7 +95,7 @@ export interface Rebased {
   crossings: Crossing[];
 }
 
-/** The edits of the first trial. Each one that the hub accepts doubles the next. */
+/** The edits of the first trial. A later one is as long as all that the hub has accepted in a row. */
 const TRIAL_FIRST = 16;
 
 /** The tab and incarnation of an edit. An undo cancels only their own removal, although another tab may have made the same. */
@@ -123,6 +123,8 @@ export class Rebase {
   private trial: { step: Step; savepoint: Savepoint }[] = [];
   private trialMax = TRIAL_FIRST;
   private rewinds = 0;
+  /** The edits of the trials since the last rejection. */
+  private unbroken = 0;
   /** The number of the last edit that the hub may have denied in an earlier session. */
   private lastInDoubt = -1;
   /** How many of `updates` the document has. */
@@ -198,6 +200,7 @@ export class Rebase {
     context.made = new Made();
     // A rejection wastes the edits behind it, so a trial is at first as long as the mean distance between two.
     this.trialMax = Math.min(TRIAL_FIRST, Math.ceil((this.steps.length + 1) / ++this.rewinds));
+    this.unbroken = 0;
     for (const update of missing) this.updates.push(update);
     this.catchUp();
     for (const { step } of failed) this.revise(step.item);
@@ -265,7 +268,7 @@ export class Rebase {
       this.trial.push({ step, savepoint });
       if (step.edit) steps.push(step);
     }
-    this.trialMax *= 2;
+    this.trialMax = Math.max(this.trialMax, (this.unbroken += steps.length));
     return steps.length > 0 ? { items: this.known?.items ?? this.steps.map(({ item }) => item).concat(rest.reverse()), steps } : null;
   }
 
