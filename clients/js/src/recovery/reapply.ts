@@ -171,8 +171,9 @@ export class Reapplier {
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
     this.isBlind = false;
     let gaveWay = structs.some((struct) => this.ids.yieldsAny(rangeOf(struct))) || this.removesInVain(edit, structs, ds);
+    let complete = true;
     const { transaction, masked, wholes, madeIn } = transact((transaction) => {
-      const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
+      complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
       if (!complete) ++this.notes;
       gaveWay ||= !complete && structs.some((struct) => this.isUnsent(struct) && !this.targetOf(struct, struct.id, edit));
       this.delete(complete ? unitsIn(ds) : this.standingDeletions(edit, structs, ds), edit, transaction);
@@ -182,7 +183,8 @@ export class Reapplier {
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
     const made = update && remade({ update, marks, wholes, relayed: false, blind: edit.blind || this.isBlind, madeIn });
     if (made) this.context.made.addEdit(transaction, marks);
-    return { edit: made, lost: [...this.lostOf(edit, structs), ...unmade], gaveWay };
+    const lost = complete && transaction.deleteSet.clients.size === 0 ? [] : this.lostOf(edit, structs);
+    return { edit: made, lost: [...lost, ...unmade], gaveWay };
   }
 
   /** Whether the hub lacks a move of `edit` whose source is gone, or has changes that the mover lacked. */

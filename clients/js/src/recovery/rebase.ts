@@ -13,7 +13,7 @@ import { deletionOf, queued } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
 import { deleteUnits, deletionsFrom, idsOf, inside, outside, rangeOf, unitsIn } from "../updates.js";
-import type { Deletions, Struct, Units } from "../updates.js";
+import type { Decoded, Deletions, Struct, Units } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import { repeatedInsertion } from "./lost_denials.js";
@@ -119,6 +119,8 @@ export class Rebase {
   private known: { items: readonly Queued[]; length: number } | null = null;
   /** The items that `context.queue` covers. */
   private readonly covered = new Set<Queued>();
+  /** The updates that were decoded before their step, which uses them up. */
+  private readonly decoded = new Map<Queued, Decoded>();
   /** The last steps, whose edits the hub may still reject. */
   private trial: { step: Step; savepoint: Savepoint }[] = [];
   private trialMax = TRIAL_FIRST;
@@ -222,7 +224,7 @@ export class Rebase {
   private cover(items: Queued[]): void {
     if (items.length === 0) return;
     const { queue } = this.context;
-    const decoded = items.map(({ update }) => Y.decodeUpdate(update));
+    const decoded = items.map((item) => this.decode(item));
     const structs = decoded.flatMap((each) => each.structs);
     const union = (set: Deletions, more: Units[]): Deletions => deletionsFrom([...unitsIn(set), ...more]);
     queue.written = union(queue.written, structs.map(rangeOf));
@@ -234,6 +236,10 @@ export class Rebase {
       this.covered.add(item);
       if (this.repetitionOf(item, decoded[at]!.structs)) this.lastInDoubt = item.number;
     });
+  }
+
+  private decode(item: Queued): Decoded {
+    return this.decoded.get(item) ?? this.decoded.set(item, Y.decodeUpdate(item.update)).get(item)!;
   }
 
   /** What a trial sends for `item` if the hub has it, and may have denied it. */
@@ -328,7 +334,7 @@ export class Rebase {
     if (outcome?.kind === "taken" && outcome.into && outcome.into !== this.hub.incarnation) outcomes.delete(item);
     // The other tab may have cancelled an undo while its removal was on the way from this one.
     if (outcome?.kind === "taken" && item.restored && item.wasSent) outcomes.delete(item);
-    if (outcomes.has(item) || item.restores || item.setbacks > 0 || !keptAgainst(item.update, doc).some(({ parentSub }) => parentSub !== null)) return;
+    if (outcomes.has(item) || item.restores || item.setbacks > 0 || !keptAgainst(this.decode(item).structs, doc).some(({ parentSub }) => parentSub !== null)) return;
     outcomes.set(item, { kind: "rejected", error: new SynclineError(403, "refused_before", "the hub rejected this edit on an earlier connection"), paths: [], partly: true });
   }
 
@@ -375,7 +381,8 @@ export class Rebase {
       reapplier.mergedEdits.add(item);
       if (!outcomes.has(item)) return this.add({ ...reapplier.reapply(rest), gaveWay: false, item });
     }
-    const decoded = outcomes.has(item) ? undefined : Y.decodeUpdate(item.update);
+    const decoded = outcomes.has(item) ? undefined : this.decode(item);
+    this.decoded.delete(item);
     const repetition = decoded && isTrial ? this.repetitionOf(item, decoded.structs) : null;
     if (decoded) {
       const dropsParts = !item.relayed && !item.incarnation && this.unseen?.areDroppedBy(item, this.doc, (old) => reapplier.ids.find(old));

@@ -64,6 +64,12 @@ export class Translation {
 
   /** The new ID of a unit, or null if the new document has no item for it. */
   find({ client, clock }: Y.ID): Y.ID | null {
+    const { lanes, predecessors } = this.clientsFor(client);
+    // Most units have one item at most, under their own clock.
+    if (!this.map && predecessors.length === 0 && !this.yields(client, clock)) {
+      const ids = lanes.map((lane) => Y.createID(lane.client, clock)).filter((id) => itemAt(this.doc, id));
+      if (ids.length < 2) return ids[0] ?? null;
+    }
     const runs = this.runsIn({ client, clock, len: 1 });
     // Of a doubled unit, only the copy stays.
     const live = runs.length > 1 ? runs.find(({ to }) => !itemAt(this.doc, to)!.deleted) : undefined;

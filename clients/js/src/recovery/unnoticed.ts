@@ -4,6 +4,7 @@ import * as Y from "yjs";
 import type { MessageOf } from "../codec.js";
 import type { Edit } from "../queue/queue.js";
 import { contains, idsOf, itemAt, structsIn, unitsIn } from "../updates.js";
+import type { Struct } from "../updates.js";
 
 /** Whether the hub may have rejected a member's value in `doc`, which has not applied `missing` yet. */
 export function holdsRejected(doc: Y.Doc, queue: readonly Edit[], { missing, complete, state_vector }: MessageOf<"subscribed">): boolean {
@@ -23,10 +24,10 @@ export function holdsRejected(doc: Y.Doc, queue: readonly Edit[], { missing, com
   );
 }
 
-/** The live items of `doc` that `update` would have replaced, had the hub not rejected it. Applying it would delete them, and set no value. */
-export function keptAgainst(update: Uint8Array, doc: Y.Doc): Y.Item[] {
+/** The live items of `doc` that `structs` would have replaced, had the hub not rejected them. Applying them would delete them, and set no value. */
+export function keptAgainst(structs: Struct[], doc: Y.Doc): Y.Item[] {
   const isGone = (id: Y.ID): boolean => id.clock < Y.getState(doc.store, id.client) && !itemAt(doc, id);
-  return Y.decodeUpdate(update).structs.flatMap((struct) => {
+  return structs.flatMap((struct) => {
     const old = struct instanceof Y.Item && struct.origin && isGone(struct.id) ? itemAt(doc, struct.origin) : null;
     return old && !old.deleted ? [old] : [];
   });

@@ -125,7 +125,7 @@ function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]):
   const fits = ({ edit, incarnation: its }: StoredEdit): boolean =>
     (its === "" || its === incarnation) &&
     standsOn(edit.update, doc) &&
-    keptAgainst(edit.update, doc).length === 0 &&
+    keptAgainst(Y.decodeUpdate(edit.update).structs, doc).length === 0 &&
     !meetsRival(edit.update, doc, edit.marks) &&
     !overtakes(edit, outbox.items, doc) &&
     !isReapplied(edit.update, (client) => doc.store.clients.has(client)) &&
