@@ -167,6 +167,46 @@ def test_denied_rows_that_are_moved_and_edited_are_resumed_once(session, moves):
     assert resumed == expected
 
 
+def resumed_after(session, *edits):
+    """Makes each edit in a transaction, offline. Returns Bob's IDs then, and after `resume_all`."""
+    with session():
+        pass
+    with absent_hub() as nowhere, session(hub=nowhere) as (_, his):
+        for edit in edits:
+            with his.transaction():
+                edit(his["rows"])
+        intended = sorted(row["id"] for row in his["rows"])
+    with session() as (bob, his):
+        resume_all(bob, his)
+        return intended, sorted(row["id"] for row in his["rows"])
+
+
+def test_a_row_that_was_denied_beside_a_move_is_resumed_after_its_own_move(session):
+    intended, resumed = resumed_after(
+        session,
+        lambda rows: (rows.append(record(1, -1)), rows.append(rows.pop(0))),
+        lambda rows: rows.append(rows.pop(0)),
+    )
+    assert resumed == intended == [0, 1]
+
+
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_a_report_has_the_removal_of_a_reapplied_row(session, is_moved):
+    def edit(rows):
+        rows[1]["note"] = "x"
+        row = rows.pop(2)
+        if is_moved:
+            rows.insert(0, row)
+
+    intended, resumed = resumed_after(
+        session,
+        lambda rows: (rows[0].update(note="x"), rows.append(record(1, -1))),
+        lambda rows: rows.append(record(2, 2)),
+        edit,
+    )
+    assert resumed == intended == ([0, 1, 2] if is_moved else [0, 1])
+
+
 @pytest.mark.parametrize("is_changed", [False, True])
 def test_resuming_a_move_of_an_edited_row_never_doubles_it(session, ann, hers, is_changed):
     with session() as (bob, his):

@@ -53,6 +53,8 @@ class Outbox {
     SharedRejection rejection = nullptr;
     /// It is a rejected move that the client cannot make again.
     bool has_lost_source = false;
+    /// What it removes of the edits that were reapplied before it was rejected. It is not stored.
+    crdt::DeleteSet reapplied_removals = {};
   };
 
   /// Appends what this replica made; a long run of unsent entries is merged, and in a large queue

@@ -98,11 +98,13 @@ std::vector<RejectedEdits> describe_groups(const std::vector<RejectionGroup>& gr
 
 /// Marks the removals among `changes` that belong to a move of `group`.
 void mark_move_sources(Changes& changes, const RejectionGroup& group, const Queue& queue,
-                       const crdt::Doc& hub) {
+                       const Rebased& now) {
   for (const std::size_t index : group.entries)
-    for (const crdt::Move& move : queue[index].tentative.moves)
-      if (const std::optional<crdt::Element> source = crdt::live_element_at(hub, move.from))
+    for (const crdt::Move& move : queue[index].tentative.moves) {
+      const std::optional<crdt::ID> id = now.translate ? now.translate(move.from) : move.from;
+      if (const auto source = id ? crdt::live_element_at(*now.doc, *id) : std::nullopt)
         object::mark_move_source(changes, to_json(*source));
+    }
 }
 
 /// One run of rebase(). It lives as long as the translation of IDs.
@@ -180,7 +182,8 @@ class Rebaser {
           !has_reached(update, known_) && reapplier_->has_outdated_move(update, moves);
       if (is_outdated && !std::exchange(entry->refused, true)) entry->rejection = options_.outdated;
       if (!is_cancelled && rejects(*entry, update)) {
-        entry->has_lost_source = is_outdated || has_reapplied_source(moves);
+        entry->has_lost_source = is_outdated;
+        if (options_.has_same_ids) entry->reapplied_removals = reapplied_removals(update);
         amounts_.reject(update, entry->tentative.totals);
         return_to_sources(update, moves);
         reapplier_->skip(std::move(update), contents_);
@@ -345,14 +348,26 @@ class Rebaser {
         return true;
       });
     rejected_.add(minus(units_of(update), units_below(known_)));
-    if (!std::ranges::all_of(entry.tentative.moves,
-                             [this](const crdt::Move& move) { return only_inserts(move); }))
-      copies_.add(units_of(update));
+    note_copies(units_of(update), entry.tentative.moves);
     while (note_contents(update)) continue;
     if (!has_reached(update, known_)) undeleted_.add(update.deletes);
     if (overlap(update.deletes, moved_) || is_any_live(elements_among(update.deletes)))
       moved_.add(minus(minus(elements_among(units_of(update)), contents_), entry.tentative.units));
     return true;
+  }
+
+  /// Adds the `units` of a rejected edit to `copies_` if it has moves, except its new elements.
+  void note_copies(const crdt::IdSet& units, std::span<const crdt::Move> moves) {
+    crdt::IdSet copies;
+    for (const crdt::Move& move : moves)
+      if (!only_inserts(move)) copies.add(move.to.client, move.to.clock, 1);
+    if (copies.empty()) return;
+    crdt::all_parts(before_, units, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+      if (unit == nullptr || unit->is_gc() || is_among(unit->parent.holder, units))
+        copies.add(part.client, part.clock, part.length);
+      return true;
+    });
+    copies_.add(copies);
   }
 
   /// Moving a record whose insertion was rejected only inserts it.
@@ -369,12 +384,18 @@ class Rebaser {
     return !crdt::all_parts(doc_, reapplier_ ? reapplier_->translate(units) : units, is_gone);
   }
 
-  /// Whether a source has got a new ID, under which describe_rejected() would miss its removal.
-  bool has_reapplied_source(std::span<const crdt::Move> moves) const {
-    return options_.has_same_ids && std::ranges::any_of(moves, [this](const crdt::Move& move) {
-             return !copies_.contains(move.from) &&
-                    new_id(move.from).value_or(move.from) != move.from;
-           });
+  /// Returns the new IDs of the units that `update` removes, except of overwritten members.
+  crdt::IdSet reapplied_removals(const crdt::Update& update) const {
+    crdt::IdSet removed;
+    const crdt::IdSet own =
+        minus(minus(update.deletes, units_below(known_)), reapplier_->yielded());
+    crdt::all_parts(before_, own, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+      if (unit == nullptr || unit->is_gc()) return true;
+      if (!unit->key || crdt::value_at(before_, unit->parent, *unit->key)->deleted)
+        removed.add(part.client, part.clock, part.length);
+      return true;
+    });
+    return reapplier_->translate(removed);
   }
 
   /// Lets later edits in the copies of a rejected update go to their sources.
@@ -502,7 +523,7 @@ class Rebaser {
   /// The rejected units that leave no place for a later write: the content of containers, and the
   /// members that the hub has denied by their path.
   crdt::IdSet contents_;
-  /// The units of the rejected edits that have moves.
+  /// The rejected units that may belong to the copy of a moved element.
   crdt::IdSet copies_;
   /// The list elements of rejected edits that also removed some. Those are back, so an edit that
   /// moves one of these again would double it.
@@ -559,7 +580,7 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     edits.why = group.why;
     out.has_lost_source |= group.has_lost_source;
     if (group.has_lost_source) object::mark_outdated_move(edits.changes);
-    if (options.has_same_ids) mark_move_sources(edits.changes, group, queue, *out.doc);
+    if (options.has_same_ids) mark_move_sources(edits.changes, group, queue, out);
     if (group.has_totals)
       std::ranges::move(rebaser->amounts().subtracted(), std::back_inserter(edits.changes));
   }

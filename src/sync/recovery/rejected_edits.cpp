@@ -264,6 +264,7 @@ RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt:
   for (const Outbox::Entry& entry : queue) {
     crdt::Update update = decoded(*entry.update);
     if (entry.refused) {
+      update.deletes.add(entry.reapplied_removals);
       // The hub deletes rejected units, and that may have arrived without its answer.
       untaken.add(update, base && !entry.relayed ? emptied(update, room) : entry.refused_units,
                   room);
