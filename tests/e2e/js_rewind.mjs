@@ -71,6 +71,11 @@ for (const guard of ["schema", "rule"]) {
     }
   });
 
+  test(`${guard}: undo reports a removed record whose forbidden value the hub has never had`, async () => {
+    const { content, reports, laterReports } = await runScript({ guard, theirs: [], turns: [turn("title b - badt1.0"), turn("remove b - -")], laterUndos: 1 }, hub, owner);
+    assert.deepEqual([titlesIn(content.todo), reports, summaryOf(laterReports)], ["a c d", [], [[reason, "badt1.0"]]]);
+  });
+
   test(`${guard}: undo takes no member from a record whose move was rejected`, async () => {
     const overwritten = [transaction("move b todo -", "push - todo badt1.0"), turn("title b - t2.0"), turn("push - done badt3.0")];
     const undone = { ...turn("move d todo -"), isUndone: true };
@@ -94,6 +99,31 @@ test("rule: a long queue keeps a value whose overwrite is denied", async () => {
   const others = Array.from({ length: 300 }, (_, n) => turn(`note f - other${n}`));
   const { content } = await run("rule", turn("title a - t1.0"), turn("title a - badt2.0"), turn("title a - badt3.0"), ...others);
   assert.equal(titlesIn(content.todo), "t1.0 b c d");
+});
+
+const RESUMABLE = {
+  "a denied write and the move of its record": [turn("title b - badt1.0"), turn("move b done -")],
+  "the same, and a later write": [turn("title b - badt1.0"), turn("move b done -"), turn("tag b - t3.0")],
+  "a denied move and a later write": [transaction("move a done -", "title b - badt1.1"), turn("title a - t2.0")],
+  "a denied record and its move": [transaction("push - done badt1.0"), turn("move t1.0 todo -")],
+  "the same beside another move": [transaction("push - done badt1.0", "move e todo -"), turn("move t1.0 todo -")],
+  "two denied writes, of which one is in a removed record": [turn("title e - badt1.0"), turn("title c - badt2.0"), turn("remove e - -")],
+  "a denied move of a removed record, with another write": [transaction("push - todo badt1.0", "move d done -"), turn("remove d - -")],
+};
+
+for (const [name, turns] of Object.entries(RESUMABLE)) {
+  test(`resume: ${name}`, async () => {
+    const { resumed, intended } = await run("rule", ...turns);
+    assert.deepEqual(resumed.errors, []);
+    for (const list of ["todo", "done"]) assert.deepEqual(new Set(resumed.content[list]), new Set(intended[list]));
+  });
+}
+
+test("a denied write names a record that its author has since moved or removed", async () => {
+  for (const last of ["move b done -", "remove b - -"]) {
+    const { reports } = await run("rule", turn("title b - badt1.0"), turn("move a done -"), turn(last));
+    assert.deepEqual(reports[0].writes[0].record, { key: "b", path: ["title"] });
+  }
 });
 
 let rewinds = 0;

@@ -57,6 +57,7 @@ export function drawScript(chance) {
 
 const cardsIn = (board) => LISTS.flatMap((list) => board[list]);
 const idsIn = (board) => cardsIn(board).map(({ id }) => id);
+const reportsOf = (object) => object.rejected.map(({ error, writes }) => ({ reason: error.reason, writes }));
 const tokensIn = (value) => new Set(JSON.stringify(value).match(/t\d+\.\d/g));
 
 /** Returns a writer with its copy of `url`. */
@@ -68,9 +69,20 @@ async function open(hub, url, storage, { isOnline }) {
   return { writer, ours };
 }
 
+/** Lifts the rule, and resumes the rejected edits in order. */
+async function resumeAll(writer, ours, theirs) {
+  theirs.value.isLocked = false;
+  await theirs.flush();
+  await writer.ping();
+  const errors = [];
+  for (const edit of ours.rejected) await writer.resume(edit).catch(({ reason }) => errors.push(reason));
+  await writer.flush();
+  return { errors, content: ours.toJSON() };
+}
+
 /**
  * A writer makes the turns offline, while `owner` makes `theirs`. The writer then reconnects, and undoes `laterUndos` steps.
- * Checks the result, and returns its content and the reports of the reconnection.
+ * Checks the result. Returns its content, the reports of the reconnection and of the undos, and the result of resuming them.
  */
 export async function runScript(script, hub, owner) {
   const theirs = await owner.create(unique(), newBoard(), GUARDS[script.guard]);
@@ -86,7 +98,8 @@ export async function runScript(script, hub, owner) {
     history?.endStep();
     if (isUndone) history.undo();
   }
-  const [written, kept] = [tokensIn(ours.toJSON()), idsIn(ours.toJSON())];
+  const intended = ours.toJSON();
+  const [written, kept] = [tokensIn(intended), idsIn(intended)];
   theirs.value.isLocked = true;
   for (const write of script.theirs) apply(theirs.value, write);
   const originals = idsIn(theirs.toJSON()).filter((id) => kept.includes(id));
@@ -99,27 +112,31 @@ export async function runScript(script, hub, owner) {
   await writer.goOnline().catch((error) => writer.close().then(() => assert.fail(`${error.message}: \n${JSON.stringify(script)}`)));
 
   const content = ours.toJSON();
-  const reports = ours.rejected.map(({ error, writes }) => ({ reason: error.reason, writes }));
+  const reports = reportsOf(ours);
   for (let left = script.laterUndos; left > 0 && history.canUndo; --left) {
     history.undo();
     await writer.flush();
   }
   const [undone, stored] = [ours.toJSON(), await owner.read(ours.url)];
+  const laterReports = reportsOf(ours).slice(reports.length);
+  const isResumable = script.guard === "rule" && script.theirs.length === 0 && !script.laterUndos;
+  const resumed = isResumable ? await resumeAll(writer, ours, theirs) : { errors: [], content: intended };
   await Promise.all([writer.close(), owner.unsubscribe(ours.url)]);
   assert.deepEqual(undone, stored);
 
   const known = tokensIn([content, reports]);
-  const cardsThat = (isFaulty) => [content, undone].flatMap((board) => cardsIn(board).filter(isFaulty));
+  const cardsThat = (isFaulty) => [content, undone, resumed.content].flatMap((board) => cardsIn(board).filter(isFaulty));
   const faults = {
     "lost without a report": [...written].filter((token) => !known.has(token)),
     vanished: originals.filter((id) => !idsIn(content).includes(id)),
     "back without a report": reports.length > 0 ? [] : idsIn(content).filter((id) => !kept.includes(id)),
     "without a title or its first tag": cardsThat(({ id, title, tags }) => !title || tags?.[0] !== id),
-    "stored although forbidden": cardsThat(({ title }) => title?.startsWith("bad")),
+    "stored although forbidden": [content, undone].flatMap(cardsIn).filter(({ title }) => title?.startsWith("bad")),
     doubled: cardsThat(({ id }, at, all) => all.findIndex((each) => each.id === id) < at),
+    "misplaced after resuming": resumed.errors.length > 0 ? [] : LISTS.flatMap((list) => intended[list].filter(({ id }) => !resumed.content[list].some((each) => each.id === id))),
   };
   for (const [fault, values] of Object.entries(faults)) {
     assert.ok(values.length === 0, `${fault}: ${[values, script, undone, reports].map((each) => JSON.stringify(each)).join("\n")}`);
   }
-  return { content: undone, reports };
+  return { content: undone, reports, laterReports, intended, resumed };
 }

@@ -540,7 +540,7 @@ export class Replica {
     const waitsForOthers = needsOthers ? this.channel.waitForOthers(reason) : undefined;
     const { rebuilding, mayWrite } = this;
     const situation = { waitsForOthers, rebuilding, mayWrite, hasStorage: this.journal !== null, wholeUpdates: this.wire.wholeUpdates };
-    const reaction = reactionTo(message, item, { ...situation, hasDependents: () => hasDependents(item.update, this.doc) });
+    const reaction = reactionTo(message, item, { ...situation, hasDependents: () => hasDependents(item.update, this.doc, this.outbox.items) });
     if (reaction === "retry") return message.channel === this.channel.id ? this.channel.retryLater() : undefined;
     const error = new SynclineError(code, reason, message.message, message.rule);
     if (reaction !== "delete in place") return this.reject(item, error, paths, reaction);

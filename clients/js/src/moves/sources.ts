@@ -3,6 +3,7 @@ import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
 import { idKey, insertionsOf, itemsIn, unitsOf } from "../insertions.js";
 import type { Insertion } from "../insertions.js";
+import type { Edit } from "../queue/queue.js";
 import type { Translation } from "../recovery/translation.js";
 import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Deletions } from "../updates.js";
@@ -31,6 +32,15 @@ function earliestPlaces(some: Unit[], all: Unit[]): Unit[] {
     if (next && (!("value" in next) || equalityDeep(next.value, unit.value))) places.push(unit);
   }
   return places;
+}
+
+/** The containers among the `structs` of `edit` that are no part of a copy. Moving a source that `isUnmade`, or the edit's own, makes none. */
+export function newContainers({ update, declared }: Edit, structs: Y.Item[], doc: Y.Doc, isUnmade: (source: Y.ID) => boolean): Y.Item[] {
+  const own = deletionsFrom(declared?.moves.length ? structs.map(rangeOf) : []);
+  const copied = new Set<string>();
+  for (const { from, to } of declared?.moves ?? []) if (copied.has(idKey(from)) || !(isUnmade(from) || Y.isDeleted(own, from))) copied.add(idKey(to));
+  for (const { struct, parent } of copied.size > 0 ? insertionsOf(update, doc) : []) if (parent instanceof Y.ID && copied.has(idKey(parent))) copied.add(idKey(struct.id));
+  return structs.filter(({ id, content }) => content instanceof Y.ContentType && !copied.has(idKey(id)));
 }
 
 export class Sources {

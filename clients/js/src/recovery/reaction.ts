@@ -29,7 +29,7 @@ export interface Situation {
   /** Given if the update needs content that other clients must restore: whether to go on waiting for them. */
   waitsForOthers?: boolean | undefined;
   hasStorage: boolean;
-  /** Whether a later edit has written into what the update inserts. Deleting that would leave nothing to report. */
+  /** Whether a later edit has written into what the update inserts, or moved it. Deleting that would leave too little to report. */
   hasDependents(): boolean;
   rebuilding: boolean;
   /** The hub accepts or rejects an update whole. */
@@ -40,9 +40,10 @@ export interface Situation {
 /** Whether the hub has a container in the place of one that the update creates. A rebuild merges the two. */
 export const meetsRival = (reason: string): boolean => reason === "created_meanwhile" || reason === "deletion_rejected";
 
-/** Whether `doc` has other content inside a container that `update` inserts. */
-export function hasDependents(update: Uint8Array, doc: Y.Doc): boolean {
+/** Whether `doc` has other content inside a container that `update` inserts, or the `queue` moves one of its elements. */
+export function hasDependents(update: Uint8Array, doc: Y.Doc, queue: readonly Queued[]): boolean {
   const own = idsOf(update);
+  if (queue.some(({ declared }) => declared?.moves.some(({ from }) => contains(own, from)))) return true;
   return own
     .flatMap(({ client, from, to }) => structsIn(doc, { client, clock: from, len: to - from }))
     .some((struct) => struct instanceof Y.Item && struct.content instanceof Y.ContentType && [...itemsIn(struct.content.type)].some(({ lastId }) => !contains(own, lastId)));

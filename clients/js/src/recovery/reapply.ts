@@ -6,7 +6,7 @@ import type { Foresight } from "../foresight.js";
 import { clocksOf } from "../incarnation.js";
 import { idKey, insertionsOf, isLive, placeIn, placeOf, valueAt } from "../insertions.js";
 import { writesOvertaken } from "../moves/overtaken.js";
-import { Sources } from "../moves/sources.js";
+import { newContainers, Sources } from "../moves/sources.js";
 import { deletedBy, Paths, removalsIn } from "../paths.js";
 import { recreateDerived } from "../peers/derived_containers.js";
 import { partsOf } from "../queue/parts.js";
@@ -84,7 +84,7 @@ export class Reapplier {
   private readonly amounts = new RejectedAmounts();
   /** The last IDs of the values that were rejected or must not be made. */
   private readonly undone = new Set<string>();
-  /** The records of absent edits without moves. Moving such a record only inserts it. */
+  /** The records of absent edits, except the copies of moved ones. Moving such a record only inserts it. */
   private readonly unmade = new Set<string>();
   /** The edits that have those. */
   readonly unmadeEdits = new Set<Edit>();
@@ -262,7 +262,7 @@ export class Reapplier {
     ++this.notes;
     // The hub keeps a denied element as a tombstone.
     const isUnmade = (struct: Y.Item): boolean => this.isAbsent(struct) || (invalid && this.targets.item(struct.id)?.deleted === true);
-    const containers = this.sourcesOf(edit) ? [] : structs.filter((struct) => struct.content instanceof Y.ContentType && isUnmade(struct));
+    const containers = newContainers(edit, structs, this.before, (source) => this.unmade.has(idKey(source))).filter(isUnmade);
     for (const { id } of containers) this.unmade.add(idKey(id));
     if (containers.length > 0) this.unmadeEdits.add(edit);
     if (totals.some((total) => this.isAbsent(total))) {

@@ -80,8 +80,8 @@ export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere
   const writes: Write[] = [];
   const described = new Set<string>();
   const add = (write: Write, place: Place, id: Y.ID): void => {
-    const record = recordAround(place, write.path, doc);
-    writes.push(record ? Object.assign(write, { record }) : write);
+    nameRecord(write, place, doc);
+    writes.push(write);
     origins.set(write, { source, id });
     described.add(placeKey(place));
   };
@@ -116,14 +116,14 @@ export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere
   return writes;
 }
 
-/** The innermost list element with a key around a place that has `path`. */
-function recordAround({ parent, key }: Place, path: Path, doc: Y.Doc): RecordPath | undefined {
+/** @internal Sets the `record` of a write at a place of `doc`, if it has one. */
+export function nameRecord(write: Write, { parent, key }: Place, doc: Y.Doc, version = CURRENT): void {
+  const { path } = write;
   let depth = path.length - (key === null ? 0 : 1);
   for (let item = parent instanceof Y.ID ? itemAt(doc, parent) : null; item; item = (item.parent as Type)._item, --depth) {
-    const member = item.parentSub === null && keyMemberOf(valueOf(item), CURRENT);
-    if (member) return { key: member[1], path: path.slice(depth) };
+    const member = item.parentSub === null && keyMemberOf(valueOf(item), version);
+    if (member) return void (write.record = { key: member[1], path: path.slice(depth) });
   }
-  return undefined;
 }
 
 /** The values of an insertion as its update wrote them. */

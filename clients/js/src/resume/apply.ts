@@ -11,7 +11,7 @@ import { itemAt, structsIn } from "../updates.js";
 import type { MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
 import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
 import { CURRENT, hashOf, valueOf } from "./version.js";
-import type { Type } from "./version.js";
+import type { Element, Type } from "./version.js";
 
 /** The new IDs of both halves of each move. */
 type Halves = Record<"from" | "to", Map<string, Y.ID>>;
@@ -24,6 +24,7 @@ export function applyPatch(patch: Patch, doc: Y.Doc): void {
   const halves: Halves = { from: new Map(), to: new Map() };
   const visit = (node: PatchNode, parent?: Target): void => {
     const target = new Target(doc, node, parent);
+    if (node.isWithdrawn && target.isMissing) return;
     for (const edit of node.members ?? []) editMember(edit, target);
     for (const splice of node.splices ?? []) editList(splice, target, halves);
     for (const edit of node.text ?? []) editText(edit, target);
@@ -80,8 +81,10 @@ function editList({ index, left, removed, inserted }: Splice, target: Target, ha
   const replaces = removed.length === inserted.length && !isXml;
   // The numbers of a position are overwritten, whatever they are now.
   const isPosition = replaces && index + removed.length <= elements.length && [elements, inserted].every((each) => isTuple(each.map(({ value }) => value)));
-  for (const { hash, move } of removed) {
-    const found = isPosition && !move ? at : nearest(elements, at, ({ value }) => hashOf(CURRENT.json(value)) === hash);
+  for (const { hash, move, moved } of removed) {
+    // The writer's later edits of a copy have gone to its source, which may then equal the copy.
+    const matches = ({ value }: Element): boolean => (moved ? moved.includes(hashOf(CURRENT.typed(value))) : hashOf(CURRENT.json(value)) === hash);
+    const found = isPosition && !move ? at : nearest(elements, at, matches);
     if (found < 0 && move) throw outdatedMove();
     if (found < 0 && replaces) throw new SynclineError(404, "not_found", `${CANNOT} the element that it replaces in ${target.pointer} was changed or removed`);
     if (found < 0) continue;

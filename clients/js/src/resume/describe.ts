@@ -1,13 +1,15 @@
 // Leads from the writes of reports to their patches.
 import type { SynclineError } from "../error.js";
+import { placeOf } from "../insertions.js";
 import { groupBy } from "../moves/overtaken_groups.js";
-import { origins } from "../recovery/writes.js";
+import { nameRecord, origins } from "../recovery/writes.js";
 import type { Write, WriteSource } from "../recovery/writes.js";
 import { deleteSetOf, itemAt, unitsIn } from "../updates.js";
 import type { Patch } from "./patch.js";
 import { PatchBuilder, surroundingsOf } from "./patch_builder.js";
 import { Timeline } from "./timeline.js";
 import type { History } from "./timeline.js";
+import { Version } from "./version.js";
 
 type Report = { error: SynclineError; writes: Write[] };
 
@@ -16,6 +18,8 @@ export interface Described {
   writes: Write[];
   patch: Patch | null;
 }
+
+const WITH_DELETED = new Version(() => true);
 
 /** The edits of another incarnation are described with an empty document. */
 const sourcesOf = ({ writes }: Report): WriteSource[] => [...new Set(writes.flatMap((write) => origins.get(write)?.source ?? []))].filter(({ doc }) => doc.store.clients.size > 0);
@@ -46,7 +50,7 @@ function describeInOneDocument(reports: Report[], history: () => History): Descr
   const effects = sources.map((all) => ({ inserted: all.flatMap(({ inserted }) => inserted), deleted: all.flatMap(({ deleted }) => deleted) }));
   const withdrawn = past.queue.flatMap(({ update }) => unitsIn(deleteSetOf(update)));
   const timeline = new Timeline(local, past, effects, withdrawn, sources.flat().flatMap((source) => source.updates));
-  const surroundings = surroundingsOf(timeline.after(0), past.queue.flatMap(({ declared }) => declared?.moves ?? []));
+  const surroundings = surroundingsOf(timeline.after(0), past.queue.flatMap(({ declared }) => declared?.moves ?? []), timeline.isWithdrawn);
   // Another client may bring back what the hub has lost, and then it would be there twice.
   const resent = new Set(past.queue.filter(({ restores }) => restores).map(({ update }) => update));
   return reports.map(({ error, writes }, at) => {
@@ -54,7 +58,13 @@ function describeInOneDocument(reports: Report[], history: () => History): Descr
     const [before, after, gone] = [timeline.after(at), timeline.after(at + 1), new Set(sources[at]!.flatMap((source) => source.gone ?? []))];
     return groupsOf(writes).map((group) => {
       const builder = new PatchBuilder(before, after, surroundings, gone);
-      for (const origin of group.map((write) => origins.get(write))) builder.add(origin?.source.doc === local ? itemAt(timeline.doc, origin.id) : null);
+      for (const write of group) {
+        const origin = origins.get(write);
+        const item = origin?.source.doc === local ? itemAt(timeline.doc, origin.id) : null;
+        builder.add(item);
+        // The local document has forgotten the key of a record that was moved or removed since.
+        if (item && !write.record && write.root !== "") nameRecord(write, placeOf(item), timeline.doc, WITH_DELETED);
+      }
       return { writes: group, patch: builder.finish(timeline.doc, error.reason === "moved_meanwhile") };
     });
   });

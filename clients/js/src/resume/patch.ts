@@ -29,6 +29,8 @@ export interface PatchNode {
   outline?: string;
   /** It was moved or removed before the edit reached the hub. */
   isGone?: boolean;
+  /** The edit's author has since removed it, or moved it with its changes. If it is missing, those are left out. */
+  isWithdrawn?: boolean;
   /** If it may be put back: its content without the edit, and the identities of the unique records in it. */
   restore?: { content: unknown; holds: string[] };
   /** Of a text or XML inside a record: the hash of its content without the edit. */
@@ -56,8 +58,8 @@ export interface Splice {
   index: number;
   /** The element before it. */
   left: StoredId | null;
-  /** `hash` is that of the JSON. `move` is equal in both halves of a move. */
-  removed: { hash: string; move?: string | undefined }[];
+  /** `hash` is that of the JSON. `move` is equal in both halves of a move, and `moved` has the hashes of their typed forms. */
+  removed: { hash: string; move?: string | undefined; moved?: string[] }[];
   inserted: { value: unknown; move?: string | undefined }[];
 }
 

@@ -2,7 +2,7 @@
 import * as Y from "yjs";
 import type { Members } from "../assign/content.js";
 import { isTotal } from "../collections/counter.js";
-import { idKey } from "../insertions.js";
+import { idKey, itemsIn, valueAt } from "../insertions.js";
 import { ElementIndex, identityOf, keyMemberOf, memberNamesOf, recordsWithKey } from "../moves/element_index.js";
 import type { Move } from "../moves/move_log.js";
 import { itemAt } from "../updates.js";
@@ -12,19 +12,24 @@ import type { Element, Type, Version } from "./version.js";
 
 /** What the edits of one timeline share. */
 export interface Surroundings {
+  /** The version before the first edit. */
+  first: Version;
   /** The elements of a root before the first edit. */
   indexOf(root: Type): ElementIndex;
   /** Those of them that have the identity of `value` in `version`. */
   namesakes(root: Type, value: unknown, version: Version): Element[];
   /** The queued moves, by the IDs of their copies. */
   moves: Map<string, Move>;
+  isWithdrawn(container: Y.Item): boolean;
 }
 
-export function surroundingsOf(first: Version, moves: Move[] = []): Surroundings {
+export function surroundingsOf(first: Version, moves: Move[] = [], isWithdrawn: Surroundings["isWithdrawn"] = () => false): Surroundings {
   const indexes = new Map<Type, ElementIndex>();
   const indexOf = (root: Type): ElementIndex => indexes.get(root) ?? indexes.set(root, new ElementIndex(root, first)).get(root)!;
   let searches = 0;
   return {
+    isWithdrawn,
+    first,
     indexOf,
     namesakes(root, value, version) {
       // Most timelines have one patch, in one record.
@@ -45,9 +50,9 @@ export class PatchBuilder {
   private readonly roots: PatchNode[] = [];
   private readonly nodes = new Map<Type, PatchNode>();
   private readonly places = new Map<Type, Set<string | null>>();
-  /** The removed elements, by their IDs, and the sources of the inserted ones. */
+  /** The removed elements, by their IDs, and the moves that made the inserted ones. */
   private readonly removed = new Map<string, Splice["removed"][number]>();
-  private readonly sources: Y.ID[] = [];
+  private readonly moves: Move[] = [];
   private isComplete = true;
 
   /** `gone` has the IDs of the records that another client has moved or removed. */
@@ -79,15 +84,22 @@ export class PatchBuilder {
   /** Returns null if content is missing. `isOvertaken`: the edit was rejected for another client's change. */
   finish(doc: Y.Doc, isOvertaken: boolean): Patch | null {
     let isOutdated = false;
-    for (const source of this.sources) {
-      this.add(itemAt(doc, source));
-      const removal = this.removed.get(idKey(source));
-      if (removal) removal.move = idKey(source);
-      isOutdated ||= isOvertaken && !this.isGone(itemAt(doc, source)?.parent as Type | undefined);
+    for (const { from, to } of this.moves) {
+      const source = itemAt(doc, from);
+      this.add(source);
+      const removal = this.removed.get(idKey(from));
+      if (removal) Object.assign(removal, { move: idKey(from), moved: [this.before.typed(valueAt(doc, from)), this.after.typed(valueAt(doc, to))].map(hashOf) });
+      isOutdated ||= isOvertaken && !(source && (this.isGone(source.parent as Type) || this.isChangedEarlier(source)));
     }
     for (const { children } of this.nodes.values()) children.sort((a, b) => (a.step < b.step ? -1 : 1));
     if (isOutdated) return { roots: [], isOutdated };
     return this.isComplete ? { roots: this.roots } : null;
+  }
+
+  /** Whether an earlier rejected edit has changed `item`. Undoing that outdates its move too, until both are resumed. */
+  private isChangedEarlier(item: Y.Item): boolean {
+    const { content } = item;
+    return this.surroundings.first.shows(item) !== this.before.shows(item) || (content instanceof Y.ContentType && [...itemsIn(content.type)].some((each) => this.isChangedEarlier(each)));
   }
 
   private isChangedWhole({ _item: item }: Type): boolean {
@@ -109,14 +121,15 @@ export class PatchBuilder {
     return node;
   }
 
-  private identify(node: PatchNode, type: Type, { id, parentSub }: Y.Item): void {
-    const { before } = this;
+  private identify(node: PatchNode, type: Type, item: Y.Item): void {
+    const [{ before }, { id, parentSub }] = [this, item];
     if (parentSub === null) {
       node.id = stored(id);
       node.lookup = keyMemberOf(type, before) && this.lookupOf(type, type.parent!);
       if (!node.lookup) node.outline = before.outline(type);
     }
     if (this.isGone(type)) node.isGone = true;
+    else if (this.surroundings.isWithdrawn(item)) node.isWithdrawn = true;
     const isContainer = (each: Type): boolean => ["map", "array"].includes(kindOf(each));
     const isInList = ({ _item: item }: Type): boolean => item !== null && (item.parentSub === null || isInList(item.parent as Type));
     if (!isContainer(type) && isContainer(type.parent!) && (node.isGone || isInList(type))) node.base = hashOf(before.typed(type));
@@ -171,9 +184,9 @@ export class PatchBuilder {
   }
 
   private noteMove(copy: Y.ID): string | undefined {
-    const source = this.surroundings.moves.get(idKey(copy))?.from;
-    if (source) this.sources.push(source);
-    return source && idKey(source);
+    const move = this.surroundings.moves.get(idKey(copy));
+    if (move) this.moves.push(move);
+    return move && idKey(move.from);
   }
 
   private splices(list: Type): Splice[] {

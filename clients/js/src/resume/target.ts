@@ -41,6 +41,10 @@ export class Target {
     this.type = parent ? this.find(parent.type) : doc.get(step as string, (isOpen() ? Y.AbstractType : KINDS[kind]) as typeof Y.AbstractType);
   }
 
+  get isMissing(): boolean {
+    return this.type === null;
+  }
+
   /** Returns the type, and puts a removed record back for that. `mayCreate`: a missing list is made. Throws 404 and 409. */
   require(mayCreate = false): Type {
     if (this.type) return this.type;

@@ -4,7 +4,7 @@ import * as Y from "yjs";
 import { idKey, itemsIn, placeOf } from "../insertions.js";
 import type { Move } from "../moves/move_log.js";
 import type { Edit } from "../queue/queue.js";
-import { deletionsFrom, inOrder, inside, outside, rangeOf, sliceOf, structsIn, unitAt, unitsIn } from "../updates.js";
+import { deletionsFrom, inOrder, inside, itemAt, outside, rangeOf, sliceOf, structsIn, unitAt, unitsIn } from "../updates.js";
 import type { Deletions, Struct, Units } from "../updates.js";
 import { Ancestors } from "./ancestors.js";
 import { Version } from "./version.js";
@@ -67,7 +67,7 @@ export class Timeline {
 
     const labels: [Units[], (item: unknown) => unknown][] = [[outside(allUnits(doc), live), (item) => this.dead.add(item)]];
     labels.push([withdrawn, (item) => this.withdrawn.add(item)]);
-    const superseded = supersededSources(edits, moves);
+    const superseded = supersededSources(edits, moves, withdrawn, doc);
     edits.forEach(({ inserted, deleted }, at) => labels.push([inserted, (item) => this.insertedBy.set(item, at)], [outside(deleted, superseded), (item) => this.deletedBy.set(item, at)]));
     // The first pass splits the items. The transaction never ends, so Yjs does not merge them again.
     const transaction = new Y.Transaction(this.doc, null, true);
@@ -91,6 +91,9 @@ export class Timeline {
       return inserted === undefined ? !this.dead.has(item) : !this.isTakenOut(item);
     });
   }
+
+  /** Whether an edit that was not rejected has moved or removed `item` itself, and not a container around it. */
+  readonly isWithdrawn = (item: Y.Item): boolean => this.withdrawn.has(item) && !this.deletedBy.has(item) && !this.withdrawn.has((item.parent as Type)._item);
 
   /** Removing rejected characters or elements has no effect, and so no report. They must not come back. */
   private isTakenOut(item: Y.Item): boolean {
@@ -116,13 +119,19 @@ function changedTypes(edits: Effect[], sources: Units[], local: Y.Doc, rebuilt: 
   return new Set(structs.flatMap((struct) => (struct instanceof Y.Item ? [struct.parent as Type] : [])));
 }
 
-/** The sources of the `edits`' moves whose copy a valid edit has moved on. The copy is taken out, so its source's removal must be too. */
-function supersededSources(edits: Effect[], moves: Move[]): Deletions {
+/** The sources of the `edits`' moves whose copy a valid edit has moved on or removed. The copy is taken out, so its source's removal must be too. */
+function supersededSources(edits: Effect[], moves: Move[], withdrawn: Units[], doc: Y.Doc): Deletions {
+  if (moves.length === 0) return deletionsFrom([]);
   const [inserted, deleted] = [deletionsFrom(edits.flatMap((edit) => edit.inserted)), deletionsFrom(edits.flatMap((edit) => edit.deleted))];
   const movedOn = new Set(moves.filter(({ from }) => !Y.isDeleted(deleted, from)).map(({ from }) => idKey(from)));
+  const removed = deletionsFrom(outside(withdrawn, deleted));
+  const isRemovedAlone = (id: Y.ID): boolean => {
+    const holder = (itemAt(doc, id)?.parent as Type | undefined)?._item;
+    return Y.isDeleted(removed, id) && !(holder && Y.isDeleted(removed, holder.id));
+  };
   const sources: Units[] = [];
   for (const { from, to } of [...moves].reverse()) {
-    if (!movedOn.has(idKey(to)) || !Y.isDeleted(inserted, to)) continue;
+    if (!(movedOn.has(idKey(to)) || isRemovedAlone(to)) || !Y.isDeleted(inserted, to)) continue;
     movedOn.add(idKey(from));
     sources.push(unitAt(from));
   }
