@@ -65,15 +65,10 @@ for (const guard of ["schema", "rule"]) {
 
   test(`${guard}: undo restores a removed record with the value that a rejected write has left`, async () => {
     const apart = [turn("title b - badt1.0"), turn("move b done -"), turn("remove b - -")];
-    for (const turns of [apart, [turn("title b - badt1.0", "remove b - -", "push - done badt1.1")]]) {
+    for (const turns of [apart, apart.toSpliced(1, 1), [turn("title b - badt1.0", "remove b - -", "push - done badt1.1")]]) {
       const { content } = await runScript({ guard, theirs: [], turns, laterUndos: 1 }, hub, owner);
       assert.equal(titlesIn(content.todo), "a b c d");
     }
-  });
-
-  test(`${guard}: undo reports a removed record whose forbidden value the hub has never had`, async () => {
-    const { content, reports, laterReports } = await runScript({ guard, theirs: [], turns: [turn("title b - badt1.0"), turn("remove b - -")], laterUndos: 1 }, hub, owner);
-    assert.deepEqual([titlesIn(content.todo), reports, summaryOf(laterReports)], ["a c d", [], [[reason, "badt1.0"]]]);
   });
 
   test(`${guard}: undo takes no member from a record whose move was rejected`, async () => {

@@ -57,7 +57,6 @@ export function drawScript(chance) {
 
 const cardsIn = (board) => LISTS.flatMap((list) => board[list]);
 const idsIn = (board) => cardsIn(board).map(({ id }) => id);
-const reportsOf = (object) => object.rejected.map(({ error, writes }) => ({ reason: error.reason, writes }));
 const tokensIn = (value) => new Set(JSON.stringify(value).match(/t\d+\.\d/g));
 
 /** Returns a writer with its copy of `url`. */
@@ -82,7 +81,7 @@ async function resumeAll(writer, ours, theirs) {
 
 /**
  * A writer makes the turns offline, while `owner` makes `theirs`. The writer then reconnects, and undoes `laterUndos` steps.
- * Checks the result. Returns its content, the reports of the reconnection and of the undos, and the result of resuming them.
+ * Checks the result. Returns its content, the reports of the reconnection, and the result of resuming those.
  */
 export async function runScript(script, hub, owner) {
   const theirs = await owner.create(unique(), newBoard(), GUARDS[script.guard]);
@@ -112,13 +111,12 @@ export async function runScript(script, hub, owner) {
   await writer.goOnline().catch((error) => writer.close().then(() => assert.fail(`${error.message}: \n${JSON.stringify(script)}`)));
 
   const content = ours.toJSON();
-  const reports = reportsOf(ours);
+  const reports = ours.rejected.map(({ error, writes }) => ({ reason: error.reason, writes }));
   for (let left = script.laterUndos; left > 0 && history.canUndo; --left) {
     history.undo();
     await writer.flush();
   }
   const [undone, stored] = [ours.toJSON(), await owner.read(ours.url)];
-  const laterReports = reportsOf(ours).slice(reports.length);
   const isResumable = script.guard === "rule" && script.theirs.length === 0 && !script.laterUndos;
   const resumed = isResumable ? await resumeAll(writer, ours, theirs) : { errors: [], content: intended };
   await Promise.all([writer.close(), owner.unsubscribe(ours.url)]);
@@ -138,5 +136,5 @@ export async function runScript(script, hub, owner) {
   for (const [fault, values] of Object.entries(faults)) {
     assert.ok(values.length === 0, `${fault}: ${[values, script, undone, reports].map((each) => JSON.stringify(each)).join("\n")}`);
   }
-  return { content: undone, reports, laterReports, intended, resumed };
+  return { content: undone, reports, intended, resumed };
 }

@@ -364,7 +364,7 @@ export class Replica {
     // The hub has answered what a provisional edit was waiting for.
     if (this.outbox.items[0]?.original) return this.rebuild({ wait: false });
     // A schema validates only the result of an update, so there each edit is sent by itself.
-    if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.channel.bytesMax)) this.host.emit("pending", this.pending);
+    if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.channel.bytesMax, this.rights.foresight.judges ? this.doc : undefined)) this.host.emit("pending", this.pending);
     // A listener's write may send the queue meanwhile.
     for (const item of this.outbox.unsent) if (item.sequence === 0 && (this.rebuilding || item.original || !this.post(item, item))) return;
   }

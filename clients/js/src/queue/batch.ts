@@ -5,8 +5,8 @@ import { idKey } from "../insertions.js";
 import type { Move } from "../moves/move_log.js";
 import { MarkIndex, mergeMarks } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
-import { deleteSetOf, deletionsFrom, inside, mergeUpdates, outside, rangeOf, unitsIn, updateOf } from "../updates.js";
-import type { Deletions, Units } from "../updates.js";
+import { deleteSetOf, deletionsFrom, idsOf, inside, mergeUpdates, outside, rangeOf, structsIn, unitsIn, updateOf } from "../updates.js";
+import type { Deletions, Struct, Units } from "../updates.js";
 import { partsOf } from "./parts.js";
 import { queued } from "./queue.js";
 import type { Member, Queued } from "./queue.js";
@@ -30,6 +30,19 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
     }
   }
   return runs;
+}
+
+/**
+ * The `items` that remove an older container in which they have written. In one batch with such a removal, the hub
+ * would not check those writes, and an undo would later restore a forbidden one. `doc` has applied the items.
+ */
+export function removalsOfEdited(items: Queued[], doc: Y.Doc): Queued[] {
+  const written = deletionsFrom(items.flatMap(({ update }) => idsOf(update)).map(({ client, from, to }) => ({ client, clock: from, len: to - from })));
+  const lacksContainer = (struct: Struct): boolean => !(struct instanceof Y.Item) || !!(struct.parent as Y.AbstractType<unknown>)._item?.deleted;
+  return items.filter(({ update }) => {
+    const deleted = unitsIn(deleteSetOf(update));
+    return outside(deleted, written).length > 0 && inside(deleted, written).some((units) => structsIn(doc, units).some(lacksContainer));
+  });
 }
 
 /** One item that does what a run of them does. With `doc`, which has applied them, it drops overwritten values. */

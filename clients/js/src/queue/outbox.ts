@@ -4,7 +4,7 @@ import { documentOf, pieces, rangeOf } from "../updates.js";
 import type { Units } from "../updates.js";
 import { viewOfUpdate, withoutView } from "../view_mark.js";
 import type { Views } from "../view_mark.js";
-import { batchOf, divide, runsOf } from "./batch.js";
+import { batchOf, divide, removalsOfEdited, runsOf } from "./batch.js";
 import { beyond, hasMore, incarnationOf, lacking, queued } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
 import { QueueIndex } from "./queue_index.js";
@@ -166,10 +166,11 @@ export class Outbox {
     return taken;
   }
 
-  /** Merges the unsent updates. Returns whether there are fewer now. */
-  mergeUnsent(bytesMax: number): boolean {
+  /** Merges the unsent updates. Returns whether there are fewer now. `guarded` is their document, if it has path rules. */
+  mergeUnsent(bytesMax: number, guarded?: Y.Doc): boolean {
     const { unsent } = this;
-    const runs = runsOf(unsent, Math.min(bytesMax, MERGE_BYTES), () => true);
+    const apart = new Set(guarded && unsent.length > 1 ? removalsOfEdited(unsent, guarded) : []);
+    const runs = runsOf(unsent, Math.min(bytesMax, MERGE_BYTES), (item) => !apart.has(item));
     if (runs.length === unsent.length) return false;
     // `mergeBacklog` has left few overwritten values. They stay, so that a rejected edit lists them.
     this.queue = [...this.queue.slice(0, -unsent.length), ...runs.map((run) => batchOf(run))];
