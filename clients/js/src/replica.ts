@@ -14,6 +14,7 @@ import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
 import { Inbox } from "./inbox.js";
 import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
+import { clocksAlong } from "./moves/overtaken.js";
 import { DoublingWarning } from "./peers/doubling_warning.js";
 import { editOf } from "./queue/capture.js";
 import type { Capture } from "./queue/capture.js";
@@ -464,7 +465,7 @@ export class Replica {
     this.journal?.select(this.selection.held, this.selection.view);
     this.journal?.described(this.rights.metadata, position.incarnation);
     // The hub rejects all edits of a reader, who would be told twice.
-    this.apply(missing, this.mayWrite ? clocks : undefined);
+    this.apply(missing, this.mayWrite ? clocksAlong(missing.map(({ update }) => update), clocks, this.outbox.items) : []);
   }
 
   /** Whether the hub may lack deletions, which state vectors do not show: after a restore, or of a document from elsewhere. */
@@ -473,15 +474,15 @@ export class Replica {
     return !this.journal || deletedAlone(this.doc, [...missing, ...this.outbox.items].map(({ update }) => update)) !== null;
   }
 
-  /** `accepted`: the hub's clocks, at a catch-up. */
-  private apply(parts: Part[], accepted?: Map<number, number>): void {
-    for (const { by, update } of parts) {
+  /** `accepted`: the hub's clocks with each part, at a catch-up. */
+  private apply(parts: Part[], accepted: Map<number, number>[] = []): void {
+    for (const [at, { by, update }] of parts.entries()) {
       this.trace("bus", "syncer", "post report change", by);
       this.trace("syncer", "object", "change", by);
       this.rights.foresight.noteAuthor(update, by, this.doc);
       const content = unmarked(update);
       this.journal?.received(content);
-      this.inbox.applyRemote([content], by, accepted);
+      this.inbox.applyRemote([content], by, accepted[at]);
     }
   }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <ranges>
 
 #include "crdt/inspect.hpp"
 #include "sync/recovery/overtaken_removals.hpp"
@@ -86,6 +87,38 @@ RecordedIds recorded_in(const std::vector<bus::Part>& log) {
     all.updates.push_back(elements);
   }
   return all;
+}
+
+/// Records that were removed while the hub had the queued edits below `accepted`.
+struct Stage {
+  crdt::StateVector accepted;
+  crdt::IdSet records;
+};
+
+/// Divides the `records` that `log` removes by the queued edits that precede their removal, oldest
+/// first. `accepted` holds at its end. The answers to those edits were lost.
+std::vector<Stage> stages_of(crdt::IdSet records, const std::vector<bus::Part>& log,
+                             const Queue& queue, const crdt::StateVector& accepted) {
+  crdt::IdSet sent;
+  for (const Outbox::Entry& entry : queue)
+    if (!accepted.clocks().empty()) sent.add(units_of(decoded(*entry.update)));
+  sent = common(sent, units_below(accepted));
+  if (sent.empty()) return {{accepted, std::move(records)}};
+  std::vector<Stage> stages = {{accepted, {}}};
+  for (const bus::Part& part : std::views::reverse(log)) {
+    const Result<crdt::Update> update = crdt::decode_update_v1(*part.update);
+    if (!update.ok()) continue;
+    stages.back().records.add(common(update->deletes, records));
+    // The log has a write into a removed record as a GC struct.
+    if (!overlap(units_of(*update), sent) &&
+        !overlap(units_of_kind(*update, crdt::StructKind::kGC), sent))
+      continue;
+    if (!stages.back().records.empty()) stages.push_back({stages.back().accepted, {}});
+    for (const auto& [client, structs] : update->structs)
+      stages.back().accepted.set(client, structs.front().id.clock);
+  }
+  std::ranges::reverse(stages);
+  return stages;
 }
 
 /// Returns the `units` that have a matching container, at any depth.
@@ -210,10 +243,17 @@ Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
   const Queue queue = edits.outbox().edits();
   for (const Outbox::Entry& entry : queue) records = minus(std::move(records), entry.refused_units);
   if (records.empty() && removed_twice.empty()) return {};
-  const auto is_gone = [&](crdt::ID record) { return records.contains(record); };
-  Overtaken overtaken = find_overtaken(
-      local, [&] { return edits.confirmed(); }, queue, is_gone, accepted,
-      initial_content(queue, local, is_gone));
+  crdt::IdSet left_out =
+      initial_content(queue, local, [&](crdt::ID record) { return records.contains(record); });
+  Overtaken overtaken;
+  for (const Stage& stage : stages_of(records, parts, queue, accepted)) {
+    Overtaken found = find_overtaken(
+        local, [&] { return edits.confirmed(); }, queue,
+        [&](crdt::ID record) { return stage.records.contains(record); }, stage.accepted, left_out);
+    std::ranges::move(found.changes, std::back_inserter(overtaken.changes));
+    overtaken.units.add(found.units);
+    left_out.add(found.units);
+  }
   if (removed_twice.empty() || !overlap(removed_elements(queue, local), removed_twice))
     return overtaken;
   const Kept confirmed = edits.confirmed();

@@ -41,7 +41,8 @@ Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const 
                          const crdt::IdSet& initial = {});
 
 /// Returns the queued writes and removals that `parts`, which `local` lacks, overtake. The
-/// hub's deletion of a record that it has rejected overtakes nothing.
+/// hub's deletion of a record that it has rejected overtakes nothing. Neither does a removal that
+/// follows the edit in the hub's log.
 Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
                        const PendingEdits& edits, Removals which,
                        const crdt::StateVector& accepted);

@@ -82,6 +82,21 @@ export function hasReached({ update }: Edit, clocks: Map<number, number>): boole
 }
 
 /**
+ * For each update of the hub's `log`, which ends at `clocks`: how much of the `queue` the hub had with that update.
+ * The log has queued edits if their answers were lost.
+ */
+export function clocksAlong(log: Uint8Array[], clocks: Map<number, number>, queue: readonly Edit[]): Map<number, number>[] {
+  const sent = new Set(queue.flatMap(({ update }) => idsOf(update)).filter(({ client, from }) => from < (clocks.get(client) ?? 0)).map(({ client }) => client));
+  const all = log.map(() => clocks);
+  let earlier = new Map(Array.from(sent, (client) => [client, clocks.get(client)!]));
+  for (let at = sent.size > 0 ? log.length - 1 : 0; at > 0; --at) {
+    for (const { client, from } of idsOf(log[at]!)) if (sent.has(client)) earlier = new Map(earlier).set(client, from);
+    all[at - 1] = earlier;
+  }
+  return all;
+}
+
+/**
  * The queued writes inside the records that `updates`, which the document lacks, remove, and the removals that both make.
  * `accepted` has the hub's clocks at a catch-up. Otherwise only possible moves count:
  * more would fill the rejected edits of a game that removes its entities.
