@@ -103,11 +103,12 @@ export const SCHEMA = {
   properties: { title: valid, point: { properties: { label: valid } }, tags: { items: valid }, seats: { maxItems: SEATS_MAX } },
 };
 
-/** The rules of a run with the feature "rules". Only the hub knows the group, so it rejects an addition to the archive late. */
+/** The rules of a run with the feature "rules". Only the hub knows the group, so it rejects an addition to the archive or an invalid row late. */
 export const RULES = [
   { effect: "allow", actions: ["read", "subscribe", "presence", "write"], who: "*" },
   { effect: "allow", actions: ["delete", "administer"], who: "owner" },
   { effect: "deny", actions: "write", who: "group:writers", path: "/archive" },
+  { effect: "deny", actions: "write", who: "group:writers", path: "/rows/*/name", when: { new: { like: "!*" } } },
 ];
 
 export const isWithin = (place, container) => place === container || place.startsWith(`${container}/`);

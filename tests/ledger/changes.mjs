@@ -234,6 +234,15 @@ export const CHANGES = {
     like: "append",
     plan: ({ value }, { token }) => ({ index: value.length, element: { id: token }, next: [...value, { id: token }] }),
   },
+  // The rule denies it by its value, so the rows that are sent with it must stay.
+  "append a denied row": {
+    on: ({ place }) => place === "rows",
+    needs: "rules",
+    risky: true,
+    weight: 2,
+    like: "append",
+    plan: (node, { token }) => insert(node, { token: `!${token}` }),
+  },
   // A user drags a card to a column that he may not add to.
   "move to the archive": {
     on: ({ place }) => place === "cards",

@@ -18,7 +18,7 @@ const someFrames = (chance) => chance.pick([1, 2, undefined, undefined]);
 const LOCK = { effect: "deny", actions: "write", who: "hyperty://example.org/*", path: "/budget" };
 
 async function lockBudget({ hub, ledger }, isLocked) {
-  await hub.ok("PUT", "/access", { body: { rules: isLocked ? [...RULES, LOCK] : RULES } });
+  await hub.ok("PUT", "/access", { body: { version: 2, rules: isLocked ? [...RULES, LOCK] : RULES } });
   if (isLocked) ledger.lock("budget");
   else ledger.unlock();
 }
@@ -127,6 +127,17 @@ export const EVENTS = {
     weight: 8,
     for: isClient,
     async perform(_run, writer) {
+      await writer.link.cut();
+      await writer.settle();
+    },
+  },
+  // The hub gets the writer's edits, and the connection breaks before the writer learns which are denied.
+  "lose the answers": {
+    needs: "rules",
+    weight: 12,
+    for: isClient,
+    async perform(run, writer) {
+      await run.push(writer);
       await writer.link.cut();
       await writer.settle();
     },

@@ -32,7 +32,7 @@ export const PROFILES = {
 };
 
 /** The members on which a feature acts. */
-const MEMBERS_OF = { schema: ["title", "point", "point", "tags", "seats"], rules: ["budget", "budget", "cards"] };
+const MEMBERS_OF = { schema: ["title", "point", "point", "tags", "seats"], rules: ["budget", "budget", "cards", "rows", "rows"] };
 
 /** `without` lists the kinds of writer to leave out. */
 export function setupOf(profile, seed, without = []) {

@@ -4,7 +4,7 @@ import { atOnce, only } from "./idiom.mjs";
 
 const isShapes = ({ path }) => path[0] === "shapes";
 /** It is not told of a rejection, so it writes only what the hub accepts. */
-const isSafe = ({ guarded, next, element }) => !guarded && ![next, element].some((value) => typeof value === "string" && isInvalid(value));
+const isSafe = ({ guarded, next, element }) => !guarded && ![next, element, element?.name].some((value) => typeof value === "string" && isInvalid(value));
 const isOrdinary = (edit) => isSafe(edit) && !isShapes(edit);
 
 const insert = only(isOrdinary, ({ stored, layout, index, element }) => stored.insert(index, [toYjs(layout.of, element)]));

@@ -59,7 +59,7 @@ export class Hub {
   async create(doc, { schema, rules }) {
     if (this.room) await this.request("DELETE", "");
     this.room = `board-${++this.#rooms}`;
-    await this.ok("POST", "", { objects: "", body: { url: this.room, access: rules ? { rules } : "open", schema } });
+    await this.ok("POST", "", { objects: "", body: { url: this.room, access: rules ? { version: 2, rules } : "open", schema } });
     await this.ok("POST", "/update", { body: Y.encodeStateAsUpdate(doc) });
   }
 
