@@ -86,7 +86,7 @@ export class Reapplier {
   private readonly undone = new Set<string>();
   /** The records of absent edits, except the copies of moved ones. Moving such a record only inserts it. */
   private readonly unmade = new Set<string>();
-  /** The edits that have those. */
+  /** The edits that have those, or copies for which their sources stand. */
   readonly unmadeEdits = new Set<Edit>();
   /** By ID, for each value that was not made: what it had replaced. Deleting the value deletes that instead. */
   private readonly replaced = new Map<number, Map<number, Units[]>>();
@@ -288,7 +288,9 @@ export class Reapplier {
       this.targets.returned.add(idKey(copy));
       returned.push(unitAt(copy));
     }
-    if (returned.length > 0) this.moved = deletionsFrom(outside(unitsIn(this.moved), deletionsFrom(returned)));
+    if (returned.length === 0) return;
+    this.moved = deletionsFrom(outside(unitsIn(this.moved), deletionsFrom(returned)));
+    this.unmadeEdits.add(edit);
   }
 
   private sourcesOf({ update, declared }: Edit): Sources | null {
@@ -416,8 +418,9 @@ export class Reapplier {
   }
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
-    // A creation that a later edit only deletes or moves still merges, since the hub may reject that edit.
-    const isReplaced = isOverwritten(itemAt(this.before, creation)) && !Y.isDeleted(this.surviving, creation);
+    // A creation that a later edit deletes, moves or overwrites for good still merges, since the hub may reject that edit.
+    const old = itemAt(this.before, creation);
+    const isReplaced = isOverwritten(old) && this.leavesRival(old!, true) && !Y.isDeleted(this.surviving, creation);
     const pairs: [ours: Y.ID, theirs: Y.ID | null][] = [];
     const merges = !isReplaced && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       // Another tab has already added this unit to the rival, so it would be paired with its own copy.
@@ -538,9 +541,13 @@ export class Reapplier {
     // A concurrent value that has won stays, unless it is another tab's and may still be rejected.
     const winner = this.ids.find(last.lastId);
     if (winner ? !this.context.made.has(winner) : this.ids.isDropped(last.lastId)) return false;
-    // A value that a later edit deletes must not take another client's value along.
-    const isCreatedAgain = last !== old && struct.content instanceof Y.ContentType && Y.isDeleted(this.context.queue.tentative, last.id);
-    return !isSet || !(last.deleted || isCreatedAgain);
+    return !isSet || !this.leavesRival(old!, struct.content instanceof Y.ContentType);
+  }
+
+  /** Whether a later edit has deleted the member that `old` sets, or created it again. Then `old` must not take another client's value along. */
+  private leavesRival(old: Y.Item, isContainer: boolean): boolean {
+    const last = old.parentSub === null ? old : (old.parent as Type)._map.get(old.parentSub)!;
+    return last.deleted || (last !== old && isContainer && Y.isDeleted(this.context.queue.tentative, last.id));
   }
 
   /** Notes the values of `edit` that the new document lacks. Returns the units that they would have replaced. */
