@@ -23,6 +23,10 @@ Value key_members(SharedType& map) {
   return keys;
 }
 
+bool are_positions(const Value& a, const Value& b) {
+  return a.items().size() > 1 && a.items().size() == b.items().size() && is_tuple(a) && is_tuple(b);
+}
+
 /// Returns the ID of the first character, if `text` began as `string`. A compaction hides that.
 std::optional<ID> start_of_copy(SharedType& text, const std::string& string) {
   const crdt::TypeState& state = crdt::state_of(text);
@@ -52,12 +56,16 @@ std::optional<ID> start_of_copy(SharedType& text, const std::string& string) {
 
 class Yielding {
  public:
-  Yielding(const Doc& before, const crdt::Tentative& marks) : before_(before), marks_(marks) {}
+  Yielding(const Doc& before, const crdt::Tentative& marks, bool was_deleted)
+      : before_(before), marks_(marks), was_deleted_(was_deleted) {}
 
   void container(ID id, SharedType& rival) {
     SharedType* const ours = crdt::live_type_at(before_, id);
     if (ours != nullptr && rival.kind() == TypeKind::kMap &&
         has_other_key(key_members(*ours), key_members(rival)))
+      return;
+    if (was_deleted_ && ours != nullptr && rival.kind() == TypeKind::kArray &&
+        are_positions(ours->to_json(), rival.to_json()))
       return;
     aliases_.push_back({.from = id, .to = rival.id(), .is_container = true});
     const auto conversion =
@@ -91,7 +99,8 @@ class Yielding {
 
   void members(Map ours, Map rival) {
     for (const std::string& key : ours.keys())
-      if (const ID id = *ours.entry_id(key); marks_.units.contains(id) && rival.has(key))
+      if (const ID id = *ours.entry_id(key); marks_.units.contains(id) && rival.has(key) &&
+                                             (!was_deleted_ || type_in(*ours.get(key)) != nullptr))
         value(id, *ours.get(key), *rival.entry_id(key), *rival.get(key));
   }
 
@@ -105,8 +114,7 @@ class Yielding {
       initial.items().push_back(to_json(Array(ours).get(i)));
     }
     const Value theirs = rival.to_json();
-    const std::size_t size = initial.items().size();
-    if (size > 1 && is_tuple(initial) && is_tuple(theirs) && size == theirs.items().size()) {
+    if (are_positions(initial, theirs)) {
       for (std::size_t n = 0; n < indexes.size(); ++n) unit(ids[indexes[n]], element_id(rival, n));
       return;
     }
@@ -160,14 +168,15 @@ class Yielding {
 
   const Doc& before_;
   const crdt::Tentative& marks_;
+  const bool was_deleted_;
   std::vector<crdt::Alias> aliases_;
 };
 
 }  // namespace
 
 std::vector<crdt::Alias> yield_to(SharedType& rival, const Doc& before, ID ours,
-                                  const crdt::Tentative& marks) {
-  Yielding yielding(before, marks);
+                                  const crdt::Tentative& marks, bool was_deleted) {
+  Yielding yielding(before, marks, was_deleted);
   yielding.container(ours, rival);
   return std::move(yielding).take();
 }

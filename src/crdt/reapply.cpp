@@ -152,6 +152,7 @@ std::optional<ID> Reapplier::new_id(ID old) const {
 
 Bytes Reapplier::reapply(Update update) {
   Bytes made;
+  recreated_ = {};
   const Handle listening =
       doc_.on_update([&made](const Bytes& bytes, Transaction&) { made = bytes; });
   doc_.transact([&](Transaction&) {
@@ -296,7 +297,13 @@ void Reapplier::look_for_rival(const Struct& item, const DeleteSet& deleted) {
                   .to = std::nullopt});
   }
   if (item.kind != StructKind::kType || rival == nullptr || rival->kind() != item.type) return;
-  for (const Alias& alias : yield_(item.id, *rival)) add(alias);
+  const bool was_deleted =
+      item.origin ? !yielded_.contains(*item.origin) && new_id(*item.origin) == rival->id()
+                  : item.holder && recreated_.contains(*item.holder);
+  for (const Alias& alias : yield_(item.id, *rival, was_deleted)) {
+    add(alias);
+    if (was_deleted) recreated_.add(alias.from.client, alias.from.clock, alias.length);
+  }
 }
 
 const Item* Reapplier::rival_element(const Struct& item, const SharedType& list) const {

@@ -36,7 +36,8 @@ struct Alias {
 class Reapplier {
  public:
   /// Returns what yields, if the container with the old ID `ours` does so to `rival`.
-  using Yield = std::function<std::vector<Alias>(ID ours, SharedType& rival)>;
+  /// `was_deleted`: the writer had deleted the rival, and the hub has rejected that.
+  using Yield = std::function<std::vector<Alias>(ID ours, SharedType& rival, bool was_deleted)>;
 
   /// `before` has applied all updates, and `tentative` are their marks. `doc` has the hub's state,
   /// and `ids` leads from one to the other. All four must outlive this. `shift`: see
@@ -120,6 +121,8 @@ class Reapplier {
   const Yield yield_;
   /// By their first old unit.
   std::map<ID, Alias> aliases_;
+  /// The units of the current update that yield to a rival which their writer had deleted.
+  IdSet recreated_;
   /// The units of all aliases.
   IdSet yielded_;
   /// The containers that stand for a tentative one.

@@ -1,6 +1,7 @@
 #include "sync/recovery/rebase.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <utility>
@@ -161,9 +162,8 @@ class Rebaser {
   void reapply(const std::vector<Outbox::Entry*>& rest, Queue& out) {
     if (options_.has_same_ids) identity_ = crdt::IdMap::identity(known_);
     const crdt::IdMap& ids = options_.has_same_ids ? identity_ : *options_.ids;
-    reapplier_.emplace(
-        before_, doc_, ids, unused_shift(), marks_.units,
-        [this](crdt::ID ours, crdt::SharedType& rival) { return yield(ours, rival); });
+    reapplier_.emplace(before_, doc_, ids, unused_shift(), marks_.units,
+                       std::bind_front(&Rebaser::yield, this));
     reapplier_->withdraw(undone_.withdrawn);
     if (view_ != old_view_ && view_ != access::kWholeView)
       for (Outbox::Entry* entry : rest)
@@ -284,9 +284,9 @@ class Rebaser {
 
   /// A creation does not merge if it would lose a member that its writer may not change. It then
   /// replaces the rival, and the hub rejects that with its reason.
-  std::vector<crdt::Alias> yield(crdt::ID ours, crdt::SharedType& rival) {
+  std::vector<crdt::Alias> yield(crdt::ID ours, crdt::SharedType& rival, bool was_deleted) {
     const crdt::Doc& source = undone_.surviving.contains(ours) ? as_created(ours) : before_;
-    std::vector<crdt::Alias> aliases = content::yield_to(rival, source, ours, marks_);
+    std::vector<crdt::Alias> aliases = content::yield_to(rival, source, ours, marks_, was_deleted);
     const auto may_change = [this](const crdt::UnitView* unit, const crdt::IdRange&) {
       if (unit == nullptr || !unit->key || !options_.may_edit) return true;
       return options_

@@ -409,7 +409,7 @@ export class Reapplier {
       const rival = target.key === null ? this.rivals.ofElement(struct, target.parent, tombstones) : this.rivals.ofMember(target, unitsIn(decoded.ds).flatMap((each) => [each, ...this.originalsOf(each)]));
       if (rival !== undefined) ++this.notes;
       if (rival === UNPLACED) this.undone.add(idKey(id));
-      else if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
+      else if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, struct.origin, edit, rival as Type);
       else if (target.key === null && rival !== undefined) this.ids.give(id, null);
     }
     const totals = this.amounts.correct(edit, structs, decoded.ds, (struct) => this.targetOf(struct, struct.id, edit));
@@ -417,12 +417,13 @@ export class Reapplier {
     return { structs, ds: decoded.ds, totals };
   }
 
-  private merge(creation: Creation, edit: Edit, rival: Type): void {
+  private merge(creation: Creation, origin: Y.ID | null, edit: Edit, rival: Type): void {
     // A creation that a later edit deletes, moves or overwrites for good still merges, since the hub may reject that edit.
     const old = itemAt(this.before, creation);
     const isReplaced = isOverwritten(old) && this.leavesRival(old!, true) && !Y.isDeleted(this.surviving, creation);
     const pairs: [ours: Y.ID, theirs: Y.ID | null][] = [];
-    const merges = !isReplaced && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
+    const wasDeleted = origin !== null && !this.ids.yields(origin.client, origin.clock) && Y.compareIDs(this.ids.find(origin), rival._item!.id);
+    const merges = !isReplaced && mergeCreation(creation, edit.update, rival, wasDeleted, (ours, theirs) => {
       // Another tab has already added this unit to the rival, so it would be paired with its own copy.
       if (!this.ids.find(ours) || this.ids.yields(ours.client, ours.clock)) pairs.push([ours, theirs]);
     });

@@ -16,13 +16,16 @@ type List = Y.Array<unknown> | Y.XmlFragment;
 /** Receives each unit that yields, with the rival's unit that stands for it, or null if there is none. */
 export type Yield = (ours: Y.ID, theirs: Y.ID | null) => void;
 
-/** Makes a creation yield to `rival`, and returns false if that is another record. `update` has the creation. */
-export function mergeCreation(mark: Creation, update: Uint8Array, rival: Type, give: Yield): boolean {
+/**
+ * Makes a creation yield to `rival`, and returns false if it replaces that instead. `update` has the creation.
+ * Plain members and positions do not yield to a rival that `wasDeleted` by their writer, since they are newer.
+ */
+export function mergeCreation(mark: Creation, update: Uint8Array, rival: Type, wasDeleted: boolean, give: Yield): boolean {
   const { client, clock } = mark.content;
   const initial = mark.was === undefined ? initialValue(mark, update) : undefined;
-  if (areOtherRecords(initial, rival)) return false;
+  if (areOtherRecords(initial, rival) || (wasDeleted && arePositions(initial, rival))) return false;
   give(Y.createID(mark.client, mark.clock), rival._item!.id);
-  if (mark.was === undefined) mergeContent(initial, rival, give);
+  if (mark.was === undefined) mergeContent(initial, rival, give, wasDeleted);
   else mergeString(mark.was, (at) => Y.createID(client, clock + at), rival as unknown as Y.Text, give);
   return true;
 }
@@ -32,29 +35,34 @@ function areOtherRecords(ours: unknown, theirs: unknown): boolean {
   return ours instanceof Y.Map && theirs instanceof Y.Map && sameKey(keysOf(ours), keysOf(theirs)) === false;
 }
 
+function arePositions(ours: unknown, theirs: unknown): boolean {
+  return ours instanceof Y.Array && theirs instanceof Y.Array && ours.length > 1 && ours.length === theirs.length && isTuple(ours.toArray()) && isTuple(theirs.toArray());
+}
+
 /** Makes the content of `ours` yield to that of `theirs`, if they are containers of one kind. */
-export function mergeContent(ours: unknown, theirs: unknown, give: Yield): void {
+export function mergeContent(ours: unknown, theirs: unknown, give: Yield, wasDeleted = false): void {
   if (!sameKind(ours, theirs)) return;
-  if (ours instanceof Y.Map) mergeMembers(ours, theirs as Type, give);
-  else if (ours instanceof Y.Array || ours instanceof Y.XmlFragment) mergeElements(ours, theirs as List, give);
+  if (ours instanceof Y.Map) mergeMembers(ours, theirs as Type, give, wasDeleted);
+  else if (ours instanceof Y.Array || ours instanceof Y.XmlFragment) mergeElements(ours, theirs as List, give, wasDeleted);
   else if (ours instanceof Y.Text) mergeText(ours, theirs as Y.Text, give);
 }
 
-function mergeMembers(ours: Y.Map<unknown>, theirs: Type, give: Yield): void {
+function mergeMembers(ours: Y.Map<unknown>, theirs: Type, give: Yield, wasDeleted: boolean): void {
   for (const [key, value] of ours) {
     const other = memberOf(theirs, key);
     if (other === undefined || (other === null && value instanceof Y.AbstractType) || areOtherRecords(value, other)) continue;
-    pair(ours._map.get(key)!.lastId, value, theirs._map.get(key)!.lastId, other, give);
+    if (wasDeleted && (!sameKind(value, other) || arePositions(value, other))) continue;
+    pair(ours._map.get(key)!.lastId, value, theirs._map.get(key)!.lastId, other, give, wasDeleted);
   }
 }
 
-function mergeElements(ours: List, theirs: List, give: Yield): void {
+function mergeElements(ours: List, theirs: List, give: Yield, wasDeleted: boolean): void {
   const [values, others] = [ours.toArray(), theirs.toArray()];
   const [ids, otherIds] = [liveIds(ours), liveIds(theirs)];
-  if (values.length > 1 && values.length === others.length && isTuple(values) && isTuple(others)) return ids.forEach((id, at) => give(id, otherIds[at]!));
+  if (arePositions(ours, theirs)) return ids.forEach((id, at) => give(id, otherIds[at]!));
   const identities = (list: unknown[]): string[] => list.map(plain).map(identityOf);
   pairInOrder(identities(others), identities(values)).forEach((other, at) => {
-    if (other >= 0) pair(ids[at]!, values[at], otherIds[other]!, others[other], give);
+    if (other >= 0) pair(ids[at]!, values[at], otherIds[other]!, others[other], give, wasDeleted);
   });
 }
 
@@ -75,9 +83,9 @@ function mergeString(was: string, idAt: (index: number) => Y.ID, theirs: Y.Text,
   });
 }
 
-function pair(id: Y.ID, value: unknown, otherId: Y.ID, other: unknown, give: Yield): void {
+function pair(id: Y.ID, value: unknown, otherId: Y.ID, other: unknown, give: Yield, wasDeleted: boolean): void {
   give(id, otherId);
-  if (sameKind(value, other)) return mergeContent(value, other, give);
+  if (sameKind(value, other)) return mergeContent(value, other, give, wasDeleted);
   if (value instanceof Y.AbstractType) dropContent(value, give);
 }
 
