@@ -118,6 +118,10 @@ std::vector<Stage> stages_of(crdt::IdSet records, const std::vector<bus::Part>& 
       stages.back().accepted.set(client, structs.front().id.clock);
   }
   std::ranges::reverse(stages);
+  for (Stage& stage : stages) {
+    stage.records = common(stage.records, records);
+    records = minus(std::move(records), stage.records);
+  }
   return stages;
 }
 
