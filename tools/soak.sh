@@ -30,7 +30,7 @@ rm -rf build/soak
 mkdir -p build/soak build/fuzz/corpus
 plan=build/soak/plan
 # The release that the upgrade jobs start from.
-released=f9685c9
+released=d91775e
 sed -n 's/^syncline_fuzz(\(\w*\).*/fuzz_\1/p' fuzz/CMakeLists.txt | while read -r name; do
   fuzzer=build/fuzz/fuzz/$name
   mkdir -p "build/fuzz/corpus/$name"

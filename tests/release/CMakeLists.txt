@@ -15,18 +15,20 @@ syncline_release_test(2d07478.cli "" bash ${here}/2d07478/cli.sh ${command})
 syncline_release_test(2d07478.stored "" bash ${here}/2d07478/stored.sh ${command})
 syncline_release_test(2d07478.client client_js ${SYNCLINE_NODE} ${here}/2d07478/client.mjs ${command})
 
-foreach(commit e2d1f60 6f027db f9685c9)
+foreach(commit e2d1f60 6f027db f9685c9 d91775e)
   syncline_release_test(${commit}.surface client_js bash ${here}/${commit}/surface.sh ${command})
   syncline_release_test(${commit}.stored nats_server bash ${here}/with_nats.sh bash ${here}/${commit}/stored.sh ${command})
   syncline_release_test(${commit}.client_storage client_js ${SYNCLINE_NODE} ${here}/${commit}/stored.mjs ${command})
 endforeach()
 
-foreach(commit 6f027db f9685c9)
+foreach(commit 6f027db f9685c9 d91775e)
   syncline_release_test(${commit}.api client_js ${SYNCLINE_NODE} ${here}/api.mjs ${command} ${here}/${commit})
   syncline_release_test(${commit}.python client_python ${PROJECT_SOURCE_DIR}/build/python/bin/python ${here}/${commit}/api.py ${command})
 endforeach()
-syncline_release_test(f9685c9.client client_js ${SYNCLINE_NODE} --no-warnings --loader ${here}/client_react.mjs
-                      ${here}/f9685c9/client.mjs ${command})
+foreach(commit f9685c9 d91775e)
+  syncline_release_test(${commit}.client client_js ${SYNCLINE_NODE} --no-warnings --loader ${here}/client_react.mjs
+                        ${here}/${commit}/client.mjs ${command})
+endforeach()
 
 # The C++ tests of the releases that own_tests.mjs has unpacked: those that include no internal header themselves,
 # and implement no executor.
