@@ -9,15 +9,17 @@
 namespace syncline::cluster {
 
 template <typename T>
-void Streams::run(Lane& lane, std::function<void(Done<T>)> attempt, Done<T> done) {
+void Streams::run(Lane& lane, Duration patience, std::function<void(Done<T>)> attempt,
+                  Done<T> done) {
   ++open_;
-  enqueue(std::make_shared<Operation<T>>(Operation<T>{lane, std::move(attempt), std::move(done)}));
+  enqueue(std::make_shared<Operation<T>>(
+      Operation<T>{lane, patience, std::move(attempt), std::move(done)}));
 }
 
 template <typename T>
 void Streams::enqueue(std::shared_ptr<Operation<T>> operation) {
   operation->lane.waiting.push_back([this, operation] {
-    if (!operation->deadline) operation->deadline = clock_.now() + kPatience;
+    if (!operation->deadline) operation->deadline = clock_.now() + operation->patience;
     operation->attempt(scope_.bind(
         [this, operation](Result<T> result) { attempted(operation, std::move(result)); }));
   });
@@ -67,8 +69,9 @@ void Streams::append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expe
              std::move(bytes),
              {.expected = expected, .id = name_ + '-' + std::to_string(++last_id_)},
              clock_.now()});
+  // NATS detects a repeated ID only within kPatience. Later, only `expected` prevents a duplicate.
   run<std::uint64_t>(
-      appends_,
+      appends_, expected ? patience_ : kPatience,
       [this, append, if_full](Done<std::uint64_t> attempt_done) {
         if (if_full != IfFull::kUseReserve && append->attempts == 0)
           if (const Result<void> spent = spend(append->bytes.size(), if_full); !spent.ok())
@@ -113,7 +116,7 @@ Result<void> Streams::spend(std::size_t bytes, IfFull if_full) {
 
 void Streams::last(Topic topic, Done<std::optional<StreamEntry>> done) {
   run<std::optional<StreamEntry>>(
-      lookups_,
+      lookups_, patience_,
       [this, topic = std::move(topic)](Done<std::optional<StreamEntry>> attempt_done) {
         broker_.last(topic, std::move(attempt_done));
       },
@@ -126,7 +129,7 @@ void Streams::purge(Topic topic, std::uint64_t below) {
 
 void Streams::purge(Topic topic, std::uint64_t below, Done<void> done) {
   run<void>(
-      lookups_,
+      lookups_, patience_,
       [this, topic = std::move(topic), below](Done<void> attempt_done) {
         broker_.purge(topic, below, std::move(attempt_done));
       },
@@ -140,7 +143,7 @@ void Streams::read(Topic topic, std::uint64_t from, std::uint64_t upto,
 
 void Streams::read_more(const std::shared_ptr<Reading>& reading) {
   run<EntryBatch>(
-      reads_,
+      reads_, patience_,
       [this, reading](Done<EntryBatch> attempt_done) {
         read_batch(reading->topic, reading->from, std::move(attempt_done));
       },

@@ -33,14 +33,19 @@ struct FileSpace {
   std::uint64_t allowance = std::numeric_limits<std::uint64_t>::max();
 };
 
-/// Every operation is retried for kPatience, and then fails with fault(). Thread: the executor.
+/// Every operation is retried for `patience`, and then fails with fault(). Thread: the executor.
 class Streams {
  public:
   using OnFull = std::function<void(const std::string& stream, std::size_t bytes, const Error&)>;
 
   /// The references must outlive it. `name` must be unique in the cluster, and never be reused.
-  Streams(Executor& executor, const Clock& clock, Broker& broker, std::string name)
-      : executor_(executor), clock_(clock), broker_(broker), name_(std::move(name)) {}
+  Streams(Executor& executor, const Clock& clock, Broker& broker, std::string name,
+          Duration patience = kPatience)
+      : executor_(executor),
+        clock_(clock),
+        broker_(broker),
+        name_(std::move(name)),
+        patience_(patience) {}
 
   Executor& executor() { return executor_; }
   ObjectTopics topics_of(const std::string& url) const { return ObjectTopics(broker_.digest(url)); }
@@ -82,6 +87,7 @@ class Streams {
   template <typename T>
   struct Operation {
     Lane& lane;
+    Duration patience;
     std::function<void(Done<T>)> attempt;
     Done<T> done;
     std::optional<Duration> deadline = {};
@@ -95,7 +101,7 @@ class Streams {
   };
 
   template <typename T>
-  void run(Lane& lane, std::function<void(Done<T>)> attempt, Done<T> done);
+  void run(Lane& lane, Duration patience, std::function<void(Done<T>)> attempt, Done<T> done);
   template <typename T>
   void enqueue(std::shared_ptr<Operation<T>> operation);
   template <typename T>
@@ -111,6 +117,7 @@ class Streams {
   const Clock& clock_;
   Broker& broker_;
   const std::string name_;
+  const Duration patience_;
   Lane appends_{kAppendsInFlight};
   Lane lookups_{kLookupsInFlight};
   Lane reads_{kReadsInFlight};

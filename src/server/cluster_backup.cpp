@@ -44,12 +44,13 @@ bool is_of_deleted_file(ClusterCopier& copier, const std::string& key) {
 void require_readable(ClusterCopier& copier, const std::string& name) {
   const std::string failure = "cannot read the cluster \"" + name + "\": ";
   // A mistyped name must not replace a good backup with an empty one.
-  const auto hubs = copier.await<std::optional<cluster::StreamEntry>>(
-      [&](auto done) { copier.broker().last({cluster::kHubsStream, cluster::Topic::kAll}, done); });
+  const auto hubs = copier.ask<std::optional<cluster::StreamEntry>>([&](auto& broker, auto done) {
+    broker.last({cluster::kHubsStream, cluster::Topic::kAll}, done);
+  });
   if (!hubs.ok()) throw Error(hubs.error().code(), failure + hubs.error().message());
   for (const cluster::StreamSpec& stream : cluster::all_streams()) {
-    const auto checked =
-        copier.await<cluster::StreamUsage>([&](auto done) { copier.broker().check(stream, done); });
+    const auto checked = copier.ask<cluster::StreamUsage>(
+        [&](auto& broker, auto done) { broker.check(stream, done); });
     if (!checked.ok() && checked.error().code() == Code::kNotFound)
       throw Error(Code::kNotFound, failure + checked.error().message());
   }

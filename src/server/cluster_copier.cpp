@@ -9,12 +9,19 @@ namespace {
 
 /// Objects that are copied at the same time.
 constexpr std::size_t kCopiesInFlight = 16;
+/// For one attempt. A dead server is noticed after 1.5 times this, which must be within kPatience.
+constexpr std::chrono::seconds kCopyTimeout{8};
+
+adapters::NatsOptions with_copy_timeout(adapters::NatsOptions nats) {
+  nats.timeout = kCopyTimeout;
+  return nats;
+}
 
 }  // namespace
 
 ClusterCopier::ClusterCopier(const adapters::NatsOptions& nats)
     : self_{cluster::draw_process_name(random_), 0},
-      broker_(executor_, executor_, nats, self_.inbox()) {
+      broker_(executor_, executor_, with_copy_timeout(nats), self_.inbox()) {
   executor_.run_until([this] { return !broker_.starting(); }, Duration::max());
   broker_.status().or_throw();
   storage_.set_self(self_);

@@ -14,6 +14,9 @@
 
 namespace syncline::server {
 
+/// How long a copy waits for NATS. Unlike a hub, it has no lease to keep and no client that waits.
+inline constexpr Duration kCopyPatience = std::chrono::minutes(1);
+
 /// Its calls block, and run the executor meanwhile. Thread: one.
 class ClusterCopier {
  public:
@@ -21,7 +24,6 @@ class ClusterCopier {
   explicit ClusterCopier(const adapters::NatsOptions& nats);
 
   adapters::PollExecutor& executor() { return executor_; }
-  cluster::Broker& broker() { return broker_; }
   cluster::Streams& streams() { return streams_; }
   storage::Storage& storage() { return storage_; }
 
@@ -32,6 +34,20 @@ class ClusterCopier {
     start([&result](Result<T> answer) { result.emplace(std::move(answer)); });
     executor_.run_until([&] { return result.has_value(); }, Duration::max());
     return *std::move(result);
+  }
+
+  /// Like await(), for a call of the broker, which `start` gets too. Repeats the call while NATS
+  /// leaves it unanswered, for up to kCopyPatience.
+  template <typename T, typename Start>
+  Result<T> ask(Start start) {
+    const Duration deadline = executor_.now() + kCopyPatience;
+    for (;;) {
+      const std::uint64_t unanswered = broker_.unanswered();
+      Result<T> result = await<T>([&](auto done) { start(broker_, done); });
+      if (result.ok() || broker_.unanswered() == unanswered || executor_.now() >= deadline)
+        return result;
+      executor_.run_until([] { return false; }, cluster::kRetryDelay);
+    }
   }
 
   /// These two throw Error.
@@ -49,7 +65,7 @@ class ClusterCopier {
   /// It has no lease, so any hub takes its objects over at once.
   const cluster::Endpoint self_;
   adapters::NatsBroker broker_;
-  cluster::Streams streams_{executor_, executor_, broker_, self_.inbox()};
+  cluster::Streams streams_{executor_, executor_, broker_, self_.inbox(), kCopyPatience};
   cluster::ClusterStorage storage_{
       streams_, {.is_alive = [](const std::string&, const auto& done) { done(false); }}};
   std::size_t copies_ = 0;

@@ -60,12 +60,12 @@ BackupSummary verify_backup(const std::string& backup) {
 
 /// Clustered NATS servers stop altogether at their limit. Throws.
 void require_space(ClusterCopier& copier, std::uint64_t bytes) {
-  const auto log = copier.await<cluster::StreamUsage>(
-      [&](auto done) { copier.broker().check(cluster::all_streams().back(), done); });
+  const auto log = copier.ask<cluster::StreamUsage>(
+      [&](auto& broker, auto done) { broker.check(cluster::all_streams().back(), done); });
   // A stream with a limit of its own rejects what does not fit.
   if (log.ok() && log->limit) return;
-  const auto free = copier.await<std::optional<std::uint64_t>>(
-      [&](auto done) { copier.broker().measure_free_space(done); });
+  const auto free = copier.ask<std::optional<std::uint64_t>>(
+      [&](auto& broker, auto done) { broker.measure_free_space(done); });
   if (free.ok() && *free && **free < bytes)
     throw Error(Code::kTooLarge, "the backup needs about " + std::to_string(bytes) +
                                      " bytes, but NATS has " + std::to_string(**free) +
@@ -111,7 +111,7 @@ std::uint64_t begin_restore(ClusterCopier& copier, const std::string& name,
   // Checked after the marker is stored, so that no hub can join unnoticed.
   if (!has_running_hubs(copier)) return sequence;
   if (!earlier)
-    copier.await<void>([&](auto done) { copier.broker().purge(topic, sequence + 1, done); })
+    copier.ask<void>([&](auto& broker, auto done) { broker.purge(topic, sequence + 1, done); })
         .or_throw();
   throw conflict("running hubs", "stop them first");
 }
@@ -131,7 +131,7 @@ ClusterRestore copy_to_cluster(const adapters::NatsOptions& nats, const std::str
                                const CopyProgress& progress) {
   const BackupSummary summary = verify_backup(backup);
   ClusterCopier copier(nats);
-  copier.await<void>([&](auto done) { copier.broker().prepare(cluster::all_streams(), done); })
+  copier.ask<void>([&](auto& broker, auto done) { broker.prepare(cluster::all_streams(), done); })
       .or_throw();
   const Existing existing =
       copier.last(cluster::restore_marker()) ? Existing::kDiscard : Existing::kNone;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, it } from "node:test";
 import { openRoom } from "./login_support.mjs";
 import { NatsServer, ready, RECOVERY, startMember, startNats, urlsOf } from "./nats.mjs";
-import { until } from "./providers.mjs";
+import { slowLink, until } from "./providers.mjs";
 import { run, Running, startHub, temporaryDirectory } from "./support.mjs";
 
 const ALICE = "identity=hyperty://example.org/alice";
@@ -108,6 +108,33 @@ describe("a cluster", { concurrency: true }, () => {
     const [nats, backup] = await Promise.all([server(t, { storage: "max_file_store: 3MB" }), makeBackup(1500)]);
     assert.match((await run(["restore", backup.file, "--cluster", nats.url])).stderr, /NATS has \d+ left, so nothing was restored/);
     await survivesFullStorage(t, nats.url);
+  });
+
+  it("restores and backs up although answers are slow, or lost with their connection", async (t) => {
+    const [nats, backup] = await Promise.all([server(t), makeBackup(3)]);
+    // The first answer of each kind: a lookup, a created stream, a stored entry and a batch of entries.
+    const kinds = [/stream_msg_get_response/, /stream_create_response/, /"stream":.*"seq":/, /Nats-Sequence/];
+    const met = [];
+    const disturbed = async (disturb) => {
+      const left = new Set(kinds);
+      const url = await slowLink(t, nats, (_, link, chunk) => {
+        const kind = [...left].find((pattern) => pattern.test(chunk.toString("latin1")));
+        if (!left.delete(kind)) return 0;
+        met.push(kinds.indexOf(kind));
+        return disturb(link);
+      });
+      return url.replace("ws", "nats");
+    };
+    // A hub gives up on an answer after 2 s.
+    for (const [name, disturb] of Object.entries({ slow: () => 3500, lost: (link) => link.cut() })) {
+      const command = async (...words) => run([...words, "--cluster", await disturbed(disturb), "--cluster-name", name]);
+      met.length = 0;
+      const restored = await command("restore", backup.file);
+      assert.match(restored.stdout, /^restored 3 objects/, restored.stderr);
+      const copied = await command("backup", join(temporaryDirectory(), "b.db"));
+      assert.match(copied.stdout, /^backed up 3 objects/, copied.stderr);
+      assert.equal(new Set(met).size, kinds.length);
+    }
   });
 
   it("frees the space of an object that did not fit", async (t) => {

@@ -83,17 +83,17 @@ export function tokenIssuer() {
 }
 
 /**
- * A proxy in front of a hub. `delay(bytes, link)` returns the milliseconds for which a chunk from
+ * A proxy in front of a hub. `delay(bytes, link, chunk)` returns the milliseconds for which a chunk from
  * the hub is held; `link.passed` counts the bytes so far, and `link.cut()` breaks the connection.
  */
 export async function slowLink(t, hub, delay) {
   const server = createServer(async (client) => {
-    const upstream = connect(hub.port, "127.0.0.1");
+    const upstream = connect(hub.port, hub.host ?? "127.0.0.1");
     const link = { passed: 0, cut: () => [client, upstream].forEach((socket) => socket.destroy()) };
     client.on("error", link.cut).on("close", link.cut).pipe(upstream);
     try {
       for await (const chunk of upstream) {
-        const ms = delay(chunk.length, link);
+        const ms = delay(chunk.length, link, chunk);
         if (ms > 0) await sleep(ms);
         link.passed += chunk.length;
         client.write(chunk);

@@ -19,12 +19,8 @@ namespace {
 
 using Socket = std::shared_ptr<natsConnection>;
 
-constexpr std::int64_t kConnectTimeoutMs = 2000;
-/// A server that misses so many pings is given up for the next one.
-constexpr std::int64_t kPingIntervalMs = 1000;
+/// A server gets so many pings within the timeout. If it misses them all, the next server is tried.
 constexpr int kPingsMissedMax = 2;
-/// The longest that a server which does not read can block the executor.
-constexpr std::int64_t kWriteDeadlineMs = 2000;
 constexpr auto kRedialDelay = std::chrono::milliseconds(500);
 /// A chunk, its header, and the URL in an index entry.
 constexpr std::int64_t kPayloadBytesMin = cluster::kChunkBytes + (16 << 10);
@@ -104,10 +100,10 @@ Result<Socket> connect_to(const NatsOptions& options, const NatsServer& server,
   if (status == NATS_OK) {
     natsOptions_SetName(made, (tunnel ? "syncline " + tunnel->password() : "syncline").c_str());
     natsOptions_SetAllowReconnect(made, false);
-    natsOptions_SetTimeout(made, kConnectTimeoutMs);
-    natsOptions_SetPingInterval(made, kPingIntervalMs);
+    natsOptions_SetTimeout(made, options.timeout.count());
+    natsOptions_SetPingInterval(made, options.timeout.count() / kPingsMissedMax);
     natsOptions_SetMaxPingsOut(made, kPingsMissedMax);
-    natsOptions_SetWriteDeadline(made, kWriteDeadlineMs);
+    natsOptions_SetWriteDeadline(made, options.timeout.count());
     // Otherwise a flusher thread delays each message by a millisecond.
     natsOptions_SetSendAsap(made, true);
     natsOptions_SetErrorHandler(made, log_server_error, nullptr);
@@ -138,7 +134,7 @@ Result<Socket> connect_to(const NatsOptions& options, const NatsServer& server,
 }
 
 Result<Socket> connect_with_tls_first(const NatsOptions& options, const NatsServer& server) {
-  auto tunnel = TlsTunnel::open(options, server, std::chrono::milliseconds(kConnectTimeoutMs));
+  auto tunnel = TlsTunnel::open(options, server, options.timeout);
   if (tunnel.ok()) return connect_to(options, server, *std::move(tunnel));
   const Error& error = tunnel.error();
   return Error(error.code(), std::string(error.reason()),

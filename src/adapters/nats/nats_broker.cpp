@@ -20,8 +20,6 @@ using cluster::Done;
 using cluster::fault;
 using jetstream::Reply;
 
-/// For one attempt. A request that reaches a dying leader is never answered.
-constexpr Duration kRequestTimeout = std::chrono::seconds(2);
 constexpr int kReplicas = 3;
 /// The limits of one read.
 constexpr int kBatchEntries = 2000;
@@ -51,6 +49,7 @@ NatsBroker::NatsBroker(Executor& executor, const Clock& clock, NatsOptions optio
                        const std::string& inbox)
     : executor_(executor),
       clock_(clock),
+      timeout_(options.timeout),
       cluster_name_(options.cluster_name),
       prefix_("syncline." + cluster_name_ + '.'),
       reply_prefix_(prefix_ + "to." + inbox + '.'),
@@ -89,11 +88,11 @@ void NatsBroker::request(const std::string& subject, const NatsConnection::Heade
   const Result<void> sent =
       connection_.publish(subject, reply_prefix_ + std::to_string(id), headers, bytes);
   if (!sent.ok()) {
+    ++unanswered_;
     const Error error = connection_.status().ok() ? sent.error() : no_connection();
     return executor_.post(scope_.bind([done = std::move(done), error] { done(error); }));
   }
-  pending_.emplace(id,
-                   Pending{clock_.now() + kRequestTimeout, std::move(done), std::move(on_entry)});
+  pending_.emplace(id, Pending{clock_.now() + timeout_, std::move(done), std::move(on_entry)});
   if (!deadline_timer_) watch_deadlines();
 }
 
@@ -106,8 +105,10 @@ void NatsBroker::watch_deadlines() {
 
 void NatsBroker::fail_requests(Duration time, const Error& error) {
   const auto alive = scope_.watch();
-  while (!alive.expired() && !pending_.empty() && pending_.begin()->second.deadline < time)
+  while (!alive.expired() && !pending_.empty() && pending_.begin()->second.deadline < time) {
+    ++unanswered_;
     pending_.extract(pending_.begin()).mapped().done(error);
+  }
 }
 
 void NatsBroker::receive(NatsMessage message) {

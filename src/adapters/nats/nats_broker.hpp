@@ -43,6 +43,9 @@ class NatsBroker final : public cluster::Broker {
     receiver_ = std::move(receiver);
   }
 
+  /// The number of requests that have failed because of a timeout or a lost connection.
+  std::uint64_t unanswered() const { return unanswered_; }
+
   using OnReply = std::function<void(const jetstream::Reply&)>;
   /// Sends the request `$JS.API.STREAM.OPERATION` for one of the cluster's streams.
   void call(const std::string& operation, const std::string& stream, const Value& body,
@@ -76,6 +79,7 @@ class NatsBroker final : public cluster::Broker {
 
   Executor& executor_;
   const Clock& clock_;
+  const Duration timeout_;
   const std::string cluster_name_;
   /// Begins all subjects of this cluster.
   const std::string prefix_;
@@ -88,6 +92,7 @@ class NatsBroker final : public cluster::Broker {
   bool warned_of_stream_limit_ = false;
   std::map<std::uint64_t, Pending> pending_;
   std::uint64_t last_request_ = 0;
+  std::uint64_t unanswered_ = 0;
   Handle deadline_timer_;
   CallbackScope scope_;
   NatsConnection connection_;

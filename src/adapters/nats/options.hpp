@@ -1,6 +1,7 @@
 // How to reach the NATS servers of a cluster.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,6 +28,9 @@ struct NatsOptions {
   std::string ca_file = {};
   std::string certificate_file = {};
   std::string key_file = {};
+  /// How long a server may take to accept a connection, to read, or to answer one request. A
+  /// request that reaches a dying leader is never answered, so a hub soon tries again.
+  std::chrono::milliseconds timeout = std::chrono::seconds(2);
 };
 
 /// Parses `nats://[USER:PASSWORD@|TOKEN@]HOST[:PORT]` or `tls://…`, separated by commas. A server
