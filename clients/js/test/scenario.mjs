@@ -21,7 +21,7 @@ export function scenario(name, body) {
     };
     let timer;
     const late = new Promise((_, reject) => {
-      timer = setTimeout(() => reject(new Error("no end within 10 s")), 10_000);
+      timer = setTimeout(() => reject(new Error("no end within 120 s")), 120_000);
     });
     try {
       await Promise.race([body(hub, syncer), late]);

@@ -1,9 +1,12 @@
 // The undo history behind useUndo, with a second user.
 import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
+import { setTime } from "../../../tests/conformance/virtual_time.mjs";
 import { History } from "../dist/bindings/history.js";
 import { liveText } from "../dist/index.js";
 import { pair } from "./pair.mjs";
+
+// Edits belong to one step until a test advances the clock.
+setTime(Date.now());
 
 function historyOf(object) {
   History.watch(object, () => {});
@@ -58,7 +61,7 @@ pair("undoing the first edit of a string as a text leaves another user's typing"
 pair("an undo keeps a converted string live, until the string itself is undone", { note: "old" }, async ({ alice, mine }) => {
   const { undo } = historyOf(alice);
   mine.note = "one";
-  await sleep(600); // begins another step
+  setTime(Date.now() + 600); // begins another step
   mine.note = liveText(mine.note);
   mine.note = "one two";
   undo();

@@ -23,7 +23,7 @@ def numbers_in(board):
 @pytest.mark.parametrize("kind", ADDITIONS)
 def test_undoing_a_first_use_leaves_an_addition_that_is_on_its_way(pair, kind, initial):
     users = pair(initial)
-    history = UndoHistory(users.ours)
+    history = UndoHistory(users.ours, capture_timeout=3600)
     ADDITIONS[kind](users.ours, 1)
     users.sync()
     ADDITIONS[kind](users.theirs, 2)
@@ -65,7 +65,7 @@ def test_two_devices_that_seed_a_node_get_one_and_their_lines_stay_together(pair
 
 def test_undoing_a_seed_leaves_the_node_that_another_device_has_seeded(pair):
     users = pair({"nodes": {}})
-    history = UndoHistory(users.theirs)
+    history = UndoHistory(users.theirs, capture_timeout=3600)
     for board, name in (users.ours, "Mail"), (users.theirs, "Inbox"):
         Tree(board, "nodes").insert(None, 0, {"name": name}, id="inbox")
     history.undo()
@@ -80,7 +80,7 @@ def seed(board):
 
 def test_undoing_a_seed_removes_its_node_until_another_user_has_written_in_it(pair):
     users = pair({})
-    history = UndoHistory(users.ours)
+    history = UndoHistory(users.ours, capture_timeout=3600)
     seed(users.ours)
     history.undo()
     assert users.ours == {"nodes": {}}
@@ -93,7 +93,10 @@ def test_undoing_a_seed_removes_its_node_until_another_user_has_written_in_it(pa
 
 def test_undoing_a_seed_leaves_its_node_for_another_users_redo(pair):
     users = pair({})
-    ours, theirs = UndoHistory(users.ours), UndoHistory(users.theirs)
+    ours, theirs = (
+        UndoHistory(users.ours, capture_timeout=3600),
+        UndoHistory(users.theirs, capture_timeout=3600),
+    )
     seed(users.ours)
     users.sync()
     seed(users.theirs).text("note").insert(5, " of Bob")
@@ -107,7 +110,7 @@ def test_undoing_a_seed_leaves_its_node_for_another_users_redo(pair):
 @pytest.mark.parametrize("unsent", [0, 1, 2])
 def test_a_merged_seed_keeps_one_text_after_undo_and_redo(pair, initial, unsent):
     users = pair(initial)
-    history = UndoHistory(users.theirs)
+    history = UndoHistory(users.theirs, capture_timeout=3600)
     seed(users.ours)
     seed(users.theirs)
     steps = [history.undo, history.redo]

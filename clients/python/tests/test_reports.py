@@ -120,7 +120,7 @@ def test_a_rebuild_does_not_report_the_members_of_a_row_whose_denial_was_lost(se
     lose_answer(record(1, -1), lambda _: None)
     with session() as (bob, his):
         # An undone removal makes the catch-up a rebuild.
-        history = syncline.UndoHistory(his)
+        history = syncline.UndoHistory(his, capture_timeout=3600)
         del his["rows"][0]
         history.undo()
         assert resume_all(bob, his) == (["refused_before"], [record(1, -1)])
@@ -232,7 +232,10 @@ def test_an_undone_addition_is_not_subtracted_again_when_it_is_denied(session):
     with session() as (bob, his):
         his["likes"] = {}
         bob.flush()
-        history, likes = syncline.UndoHistory(his), syncline.Counter(his, "likes")
+        history, likes = (
+            syncline.UndoHistory(his, capture_timeout=3600),
+            syncline.Counter(his, "likes"),
+        )
         with his.transaction():
             likes.add(5)
             his["rows"][0]["n"] = -1

@@ -89,7 +89,7 @@ def test_first_uses_merge(peers):
 
 def test_undoing_a_first_use_keeps_the_work_of_the_other_peer(peers):
     def edit(board, name):
-        history = syncline.UndoHistory(board)
+        history = syncline.UndoHistory(board, capture_timeout=3600)
         use_all(board, name)
         while name == "ann" and history.undo():
             pass

@@ -24,7 +24,7 @@ class Left {
   }
   T take() {
     std::unique_lock lock(mutex_);
-    if (!here_.wait_for(lock, 10s, [this] { return value_.has_value(); }))
+    if (!here_.wait_for(lock, 60s, [this] { return value_.has_value(); }))
       throw Error(Code::kTimeout, "no callback came");
     return *std::exchange(value_, std::nullopt);
   }

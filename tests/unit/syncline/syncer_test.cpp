@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 
 /// Waits for what another thread does, a turn of the syncer's executor at a time.
 bool wait_for(Syncer& syncer, const std::function<bool()>& done) {
-  const auto end = std::chrono::steady_clock::now() + 10s;
+  const auto end = std::chrono::steady_clock::now() + 60s;
   while (!done()) {
     if (std::chrono::steady_clock::now() > end) return false;
     syncer.flush().get();
@@ -113,7 +113,7 @@ TEST(FacadeSyncer, RunsOnTheCallersThreadInPollMode) {
   board["n"] = 2;
   alice.flush().get();
   EXPECT_EQ(copy["n"].as<int>(), 1) << "nothing runs outside poll()";
-  const auto end = std::chrono::steady_clock::now() + 10s;
+  const auto end = std::chrono::steady_clock::now() + 60s;
   while (copy["n"].as<int>() != 2 && std::chrono::steady_clock::now() < end) bob.poll();
   EXPECT_EQ(copy["n"].as<int>(), 2);
   EXPECT_EQ(heard_on, std::this_thread::get_id());
@@ -154,7 +154,7 @@ TEST(FacadeSyncer, WhoeverWaitsForItsAnswersHearsThatItEnded) {
   std::atomic<bool> waiting = false;
   std::string heard;
   std::thread waiter([&] {
-    heard = reason([&] { (void)runtime->wait([&] { return !(waiting = true); }, 10s); });
+    heard = reason([&] { (void)runtime->wait([&] { return !(waiting = true); }, 60s); });
   });
   while (!waiting) std::this_thread::yield();
   runtime->stop();

@@ -32,7 +32,7 @@ class SharedUndo : public ::testing::TestWithParam<crdt::ClientId> {
   Replica bob_{"bob", 2};
   const DataObject hers_ = alice_.object;
   const DataObject his_ = bob_.object;
-  UndoHistory history_{hers_};
+  UndoHistory history_{hers_, {.capture_timeout = std::chrono::hours(1)}};
 };
 
 TEST_P(SharedUndo, ARacedOverwriteLeavesAValue) {
