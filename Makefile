@@ -38,14 +38,29 @@ examples: build
 docs: setup-docs
 	@docs/api/build.sh build/docs
 
-## test: build and run every test; ends in `N passed, N failed` (make test ARGS=PATTERN: only the matching tests)
-test sanitize: export PATTERN := $(value ARGS)
-test: setup-test build/web/index.html
+## test: the unit, property, simulation and conformance tests, and the main job from end to end (ARGS=PATTERN: any tests that match)
+## test-all: those and all others, which need NATS, nginx, Chromium, Qt and Valgrind; both end in `N passed, N failed`
+# test-rest is what test-all adds. It runs after `make test`, whose builds of the clients it uses.
+BASIC_LABELS := '^(unit|property|sim|main)$$'
+test: setup-test
+test: PROGRAMS := basic_tests
+test: SELECTION := -L $(BASIC_LABELS)
+test-all test-rest: setup-test-all
+test-all test-rest: PROGRAMS := all
+test-rest: SELECTION := -LE $(BASIC_LABELS) -FA ^client_
+test test-all sanitize: export PATTERN := $(value ARGS)
+# The same sources meet the same seeds on every machine, however fast it is. New commits meet new ones.
+ifeq ($(SYNCLINE_PROPERTY_SECONDS)$(SYNCLINE_SIM_SECONDS),)
+test test-all test-rest sanitize: export SYNCLINE_SEEDS ?= 30
+endif
+test test-all test-rest sanitize: export SYNCLINE_FIRST_SEED ?= $(shell echo $$((16#$$(git rev-parse HEAD: 2>/dev/null | grep -oE '^[0-9a-f]{7}' || echo 1))))
+test test-all test-rest: build/web/index.html
 	@cmake --preset test >/dev/null
 ifeq ($(value ARGS),)
 	@$(STAGE) "build product" cmake --build build/release -j $(JOBS) --target syncline_command
-	@$(STAGE) "build tests" cmake --build build/release -j $(JOBS)
-	@$(STAGE) "tests" tools/run_tests.sh build/release -j $(TEST_JOBS)
+	@$(STAGE) "build tests" cmake --build build/release -j $(JOBS) --target $(PROGRAMS)
+	@echo "seeds from $$SYNCLINE_FIRST_SEED"
+	@$(STAGE) "tests" tools/run_tests.sh build/release -j $(TEST_JOBS) $(SELECTION)
 else
 	@$(SELECT) build/release "$$PATTERN"
 	@tools/run_tests.sh build/release/selected -j $(TEST_JOBS)
@@ -77,7 +92,7 @@ bench-hub: setup-bench release
 	@bench/hub/run.sh $(ARGS)
 
 ## instructions: note the instructions that the engine's main jobs take now (bench/instructions.json), which a test compares
-instructions: setup-test release
+instructions: setup-test-all release
 	@node bench/instructions.mjs build/release/syncline --renew
 
 ## soak: the randomized tests and fuzzers for long (docs/internals/testing.md)
@@ -85,7 +100,7 @@ soak: setup-sanitize
 	tools/soak.sh $(ARGS)
 
 ## ports: build for Windows, ARM and macOS, with other compilers, Conan and pip, in fresh Debian roots, and test (make ports ARGS=windows)
-ports: setup-test release
+ports: setup-test-all release
 	@tools/ports/run.sh $(ARGS)
 
 ## build-time: the CPU time of a cold `make build`, beside that of another commit (make build-time ARGS=COMMIT)
@@ -109,7 +124,7 @@ build/web/index.html: $(WEB_SOURCES) package-lock.json
 	npm run --silent build --workspace clients/js
 	npm run --silent build --workspace web
 
-setup-build setup-package setup-docs setup-test setup-check setup-sanitize setup-bench:
+setup-build setup-package setup-docs setup-test setup-test-all setup-check setup-sanitize setup-bench:
 	@tools/setup.sh $(@:setup-%=%)
 
 help:
@@ -118,5 +133,5 @@ help:
 
 # The set-up must finish before a build starts, also under make -j. The builds run in parallel by themselves.
 .NOTPARALLEL:
-.PHONY: demo build install package examples docs test sanitize check format bench bench-hub instructions soak ports build-time clean \
-        release dev help setup-build setup-package setup-docs setup-test setup-check setup-sanitize setup-bench
+.PHONY: demo build install package examples docs test test-all test-rest sanitize check format bench bench-hub instructions soak ports build-time clean \
+        release dev help setup-build setup-package setup-docs setup-test setup-test-all setup-check setup-sanitize setup-bench

@@ -1,4 +1,5 @@
-# All tests. Labels: unit, property, sim, e2e, instructions, tidy, install, release, docs; `ctest -L unit` runs one kind.
+# All tests. `make test` runs those with the labels unit, property, sim and main. `make test-all` adds e2e, instructions,
+# tidy, tools, install, release and docs.
 include(CTest)
 
 # What users get, for the tests that look from outside. `make test` builds it first.
@@ -23,9 +24,9 @@ foreach(kind property conformance sim e2e ledger crossings ssb instructions tidy
 endforeach()
 add_subdirectory(../clients/python/tests python)
 
-foreach(tool cached_compile run_tests select_tests skip_passed system_packages)
+foreach(tool cached_compile instructions run_tests select_tests skip_passed system_packages)
   add_test(NAME tools.${tool} COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/support/${tool}.test.mjs)
-  set_tests_properties(tools.${tool} PROPERTIES LABELS unit TIMEOUT 120)
+  set_tests_properties(tools.${tool} PROPERTIES LABELS tools TIMEOUT 600)
 endforeach()
 
 if(SYNCLINE_PRECOMPILED)

@@ -2,7 +2,7 @@
 # Prints the path of a NATS server for the cluster's tests, demo and benchmark.
 #
 #   tools/nats_server.sh         2.14 or later: from the PATH, or built with Go in build/nats
-#   tools/nats_server.sh --old   Debian's, which hubs must reject: unpacked there, not installed
+#   tools/nats_server.sh --old   Debian's, which hubs must reject
 #
 # Exits with 77 if there is no way to get it.
 set -euo pipefail
@@ -14,14 +14,7 @@ unavailable() { printf 'nats-server: %s\n' "$*" >&2; exit 77; }
 recent() { [[ $("$1" --version 2>/dev/null) =~ v([0-9]+)\.([0-9]+) ]] && ((BASH_REMATCH[1] * 1000 + BASH_REMATCH[2] >= 2014)); }
 
 if [ "${1:-}" = --old ]; then
-  server=$folder/old/usr/sbin/nats-server
-  if [ ! -x "$server" ]; then
-    mkdir -p "$folder/old"
-    unpack() { (cd "$folder/old" && apt-get download -qq nats-server && dpkg-deb -x nats-server_*.deb .); }
-    # The package lists may be old or absent.
-    { unpack || { apt-get update -qq && unpack; }; } >/dev/null 2>&1 ||
-      unavailable "cannot download Debian's package: run apt-get update"
-  fi
+  server=$(tools/debian_server.sh nats-server)
   if recent "$server"; then unavailable "this system's package is not older than 2.14"; fi
 elif server=$(command -v nats-server) && recent "$server"; then
   :

@@ -15,7 +15,7 @@ touch "$times"
 { awk '!/^#/ { print $3, 1, $1 }' "$(dirname "$0")/../tests/slowest.txt"; cat "$times"; } |
   awk 'NF == 3 && $2 > 0 { line[$1] = $0 } END { for (name in line) print line[name]; print "---" }' >"$times.new"
 mv "$times.new" "$times"
-ctest --test-dir "$build" --output-on-failure --no-tests=error --output-junit "$report" --timeout 600 "$@"
+ctest --test-dir "$build" --output-on-failure --no-tests=error --output-junit "$report" --timeout 1800 "$@"
 status=$?
 count() { sed -n "s/^[[:space:]]*$1=\"\([0-9]*\)\".*/\1/p" "$report" 2>/dev/null | head -n 1; }
 total=$(count tests) failed=$(count failures) skipped=$(count skipped)

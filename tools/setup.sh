@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Provides what a target of the Makefile needs. It does nothing, and needs no network, if all is there.
 #
-#   tools/setup.sh build|package|docs|test|check|sanitize|bench
+#   tools/setup.sh build|package|docs|test|test-all|check|sanitize|bench
 #   tools/setup.sh browsers       Firefox and WebKit, for one job of `make soak`
 #   tools/setup.sh generators     openapi-generator and what its Go and Python clients need, for another
 #   tools/setup.sh ports-TARGET   the system's part of one target of `make ports` (tools/ports/setup.sh)
@@ -27,6 +27,14 @@ scuttlebutt_peers() {
   npm ci --prefix tests/ssb --ignore-scripts --no-audit --no-fund --loglevel=error >&2 ||
     fail "npm ci failed in tests/ssb (is the npm registry reachable?)"
   cp tests/ssb/package-lock.json "$stamp"
+}
+
+# Provides the servers that tests start, in build/. If one is missing, its tests say so.
+servers() {
+  # The cluster tests need a newer NATS server than Debian's, and check that hubs reject that one.
+  tools/nats_server.sh >/dev/null || true
+  tools/nats_server.sh --old >/dev/null 2>&1 || true
+  tools/nginx.sh -v >/dev/null 2>&1 || true
 }
 
 # Provides build/generators/openapi-generator-cli.jar, and the Go module that its clients import.
@@ -71,15 +79,12 @@ case $1 in
     python_requirements tests/requirements.txt .installed
     npm_packages build ;;
   docs) npm_packages test ;;
-  test | sanitize)
-    # The cluster tests need a newer NATS server than Debian's. Its build takes minutes, so it runs
-    # beside the rest, on idle cores, and the tests wait for it.
-    nice -n 19 tools/nats_server.sh </dev/null >/dev/null 2>&1 &
-    # A test checks that hubs reject Debian's NATS server, and says so if this fails.
-    tools/nats_server.sh --old >/dev/null 2>&1 || true
+  test | test-all | sanitize)
     python_requirements tests/requirements.txt .installed
+    # The unit tests read its test vectors.
     scuttlebutt_peers
-    npm_packages test ;;
+    npm_packages test
+    [ "$1" = test ] || servers ;;
   check)
     python_requirements tests/requirements.txt .installed
     python_requirements tools/lint/requirements.txt .installed-lint

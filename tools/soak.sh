@@ -67,6 +67,7 @@ printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/inspector_sc
 printf 'browsers node tests/e2e/js_browsers.mjs build/release/syncline\n' >>"$plan"
 printf 'release_tests node tests/release/own_tests.mjs build/release/syncline\n' >>"$plan"
 printf 'install_jest node tests/install/client_jest.mjs build/release/syncline\n' >>"$plan"
+printf 'oldest_yjs env SYNCLINE_SEEDS=30 node tests/install/oldest_yjs.mjs build/release/syncline\n' >>"$plan"
 printf 'nextjs node tests/e2e/js_nextjs.mjs build/release/syncline\n' >>"$plan"
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
 printf 'job_queue env SYNCLINE_OUTAGE_SECONDS=40 node tests/docs/job_queue.test.mjs build/release/syncline\n' >>"$plan"

@@ -3,6 +3,7 @@
 #
 # Each check tries the thing itself, so it does not matter where that came from. With apt, the script installs what is
 # missing. Otherwise it names it. CXX, CXXFLAGS and CMAKE_PREFIX_PATH apply, as they do in the build.
+# It installs no package that starts a service: see tools/debian_server.sh.
 set -euo pipefail
 PATH=$PATH:/usr/sbin
 
@@ -37,12 +38,16 @@ import ensurepip, os, sys, sysconfig
 sys.exit(sys.version_info < (3, 10) or not os.path.exists(sysconfig.get_path("include") + "/Python.h"))'
 }
 
-# What the sources of the tests include, and the programs that both the tests and the linter run.
-test_sources() {
+basic_tests() {
   product
   python_development
   need GoogleTest libgtest-dev header gtest/gtest.h
   need 'nlohmann JSON' nlohmann-json3-dev header nlohmann/json.hpp
+}
+
+# What the sources of all tests include, and the programs that both they and the linter run.
+test_sources() {
+  basic_tests
   want 'Qt 6' qt6-base-dev pkg-config --exists Qt6Widgets Qt6Test
   programs want git jq pkg-config
 }
@@ -51,9 +56,9 @@ browser() {
   want Chromium 'chromium-headless-shell | chromium' program chromium-headless-shell chromium chromium-browser google-chrome
 }
 
-tests() {
+all_tests() {
   test_sources
-  programs want ccache curl doxygen mold nginx openssl valgrind
+  programs want ccache curl doxygen mold openssl valgrind
   browser
   want dpkg-shlibdeps dpkg-dev program dpkg-shlibdeps
   want ip iproute2 program ip
@@ -83,9 +88,10 @@ target() {
     docs)
       product
       programs need doxygen ;;
-    test) tests ;;
+    test) basic_tests ;;
+    test-all) all_tests ;;
     sanitize)
-      tests
+      all_tests
       clang_19
       need "clang's sanitizers" libclang-rt-19-dev with_clang '' header sanitizer/asan_interface.h ;;
     check)
@@ -97,7 +103,8 @@ target() {
       product
       python_development
       browser
-      programs want redis-server ;;
+      # It has the server's program and libraries, but not its service.
+      want Redis redis-tools program redis-server redis-check-rdb ;;
     browsers)
       programs want firefox-esr
       want WebKitWebDriver webkit2gtk-driver program WebKitWebDriver
@@ -119,7 +126,7 @@ target() {
     ports-macos | ports-gcc | ports-conan | ports-pip) python_development ;;
     ports-container) programs need buildah debootstrap ;;
     ports-debian12 | ports-debian13) programs need debootstrap ;;
-    *) printf 'usage: tools/setup.sh build|package|docs|test|check|sanitize|bench\n' >&2; exit 2 ;;
+    *) printf 'usage: tools/setup.sh build|package|docs|test|test-all|check|sanitize|bench\n' >&2; exit 2 ;;
   esac
 }
 

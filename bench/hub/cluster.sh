@@ -4,5 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 bench/hub/prepare.sh
 nats=$(tools/nats_server.sh)
+redis=$(command -v redis-server || tools/debian_server.sh redis-server redis-tools)
+PATH=${redis%/*}:$PATH
 ulimit -Sn "$(ulimit -Hn)"
 exec node bench/hub/dist/cluster.js --nats "$nats" "$@"

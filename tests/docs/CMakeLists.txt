@@ -25,7 +25,7 @@ syncline_docs_test(migration migration ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(docs.types docs.readme docs.tutorial docs.partial docs.recipes docs.conditions
                      docs.lists docs.files docs.offline docs.design docs.presence docs.migration PROPERTIES FIXTURES_REQUIRED client_js)
 syncline_docs_test(programs programs ${SYNCLINE_RELEASE_TREE}/syncline)
-set_tests_properties(docs.programs PROPERTIES FIXTURES_REQUIRED "client_js;client_python;nats_server")
+set_tests_properties(docs.programs PROPERTIES FIXTURES_REQUIRED "client_js;client_python")
 # These start a browser.
 set_tests_properties(docs.tutorial docs.migration PROPERTIES RESOURCE_LOCK browser)
 syncline_docs_test(job_queue job_queue ${SYNCLINE_RELEASE_TREE}/syncline)

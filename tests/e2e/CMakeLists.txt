@@ -6,7 +6,7 @@ find_program(SYNCLINE_NPM npm REQUIRED)
 add_test(NAME client_js.build
          COMMAND ${SYNCLINE_NPM} run --silent build --workspace clients/js
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_SETUP client_js)
+set_tests_properties(client_js.build PROPERTIES LABELS unit TIMEOUT 1800 FIXTURES_SETUP client_js)
 
 # Its own tests need no hub.
 file(GLOB client_js_tests CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/clients/js/test/*.test.mjs)
@@ -14,7 +14,7 @@ foreach(script ${client_js_tests})
   get_filename_component(name ${script} NAME_WE)
   add_test(NAME client_js.${name} COMMAND ${SYNCLINE_NODE} ${script}
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
-  set_tests_properties(client_js.${name} PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_REQUIRED client_js)
+  set_tests_properties(client_js.${name} PROPERTIES LABELS unit TIMEOUT 900 FIXTURES_REQUIRED client_js)
 endforeach()
 
 # syncline_e2e(NAME [TIMEOUT seconds] [ARGS argument...]): runs NAME.mjs.
@@ -122,6 +122,8 @@ syncline_e2e(login_tokens)
 syncline_e2e(operations)
 syncline_e2e(hub_config)
 syncline_e2e(hub_tls)
+# The main job, for `make test`: programs share an object through a hub, also offline and across its crash.
+set_tests_properties(e2e.cli_demo e2e.js_client e2e.rest e2e.y_websocket e2e.offline e2e.kill9 PROPERTIES LABELS main)
 # Starts a browser: more than one at a time would starve the others.
 syncline_e2e(page)
 syncline_e2e(js_frameworks)

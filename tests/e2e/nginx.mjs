@@ -8,6 +8,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { Readable } from "node:stream";
 import test from "node:test";
+import { fileURLToPath } from "node:url";
 import { setTimeout as pause } from "node:timers/promises";
 import { HocuspocusProvider, HocuspocusProviderWebsocket } from "@hocuspocus/provider";
 import { Syncer } from "@syncline/client";
@@ -65,8 +66,7 @@ writeFileSync(
     }
   }`,
 );
-const nginx = spawn("nginx", ["-p", directory, "-c", "nginx.conf", "-e", "stderr"], {
-  env: { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` },
+const nginx = spawn(fileURLToPath(new URL("../../tools/nginx.sh", import.meta.url)), ["-p", directory, "-c", "nginx.conf", "-e", "stderr"], {
   stdio: ["ignore", "ignore", "inherit"],
 });
 process.on("exit", () => nginx.kill("SIGKILL"));

@@ -17,7 +17,7 @@ syncline_release_test(2d07478.client client_js ${SYNCLINE_NODE} ${here}/2d07478/
 
 foreach(commit e2d1f60 6f027db f9685c9 d91775e)
   syncline_release_test(${commit}.surface client_js bash ${here}/${commit}/surface.sh ${command})
-  syncline_release_test(${commit}.stored nats_server bash ${here}/with_nats.sh bash ${here}/${commit}/stored.sh ${command})
+  syncline_release_test(${commit}.stored "" bash ${here}/with_nats.sh bash ${here}/${commit}/stored.sh ${command})
   syncline_release_test(${commit}.client_storage client_js ${SYNCLINE_NODE} ${here}/${commit}/stored.mjs ${command})
 endforeach()
 

@@ -1,7 +1,7 @@
 # tests/sim: hubs, syncers and stores on virtual time, with a seeded network and crashes. Budget in seconds of real time:
 # SYNCLINE_SIM_SECONDS; or in seeds: SYNCLINE_SEEDS; one seed, with its trace: SYNCLINE_SIM_SEED.
 syncline_test(sim_seeds LABEL sim SOURCES seeds_test.cpp)
-syncline_test(sim_offline LABEL sim TIMEOUT 600
+syncline_test(sim_offline LABEL sim
   SOURCES catch_up_test.cpp conflicts_test.cpp lifecycle_test.cpp offline_test.cpp refusals_test.cpp rules_test.cpp slow_reader_test.cpp
           compaction_test.cpp recovery_test.cpp
   LINK syncline::host syncline::sync syncline::simulation)

@@ -55,10 +55,23 @@ test("a missing compiler does not make the libraries seem missing", (t) => {
 });
 
 test("a program that only single tests use is named, and the set-up goes on", (t) => {
-  const { status, output } = system(t).setUp("test");
+  const { status, output } = system(t).setUp("test-all");
   assert.equal(status, 0);
   assert.match(output, /^ {2}Chromium$/m);
   assert.doesNotMatch(output, /clang|MinGW/);
+});
+
+test("make test needs nothing but the build's dependencies, GoogleTest and Python", (t) => {
+  assert.deepEqual(system(t).setUp("test"), { status: 0, output: "" });
+});
+
+test("no target installs a package that starts a server", (t) => {
+  const { root, program, setUp } = system(t);
+  program("apt-get", 'echo "$@" >>calls');
+  for (const target of ["sanitize", "bench"]) setUp(target);
+  const calls = readFileSync(join(root, "calls"), "utf8");
+  assert.match(calls, /valgrind[^]*redis-tools/);
+  assert.doesNotMatch(calls, /nginx|-server/);
 });
 
 test("apt is asked only for what is missing, under any release's name", (t) => {

@@ -59,5 +59,5 @@ if [ $# -gt 0 ]; then
 else
   create
   inside tools/stage.sh "make demo" make demo ARGS=--headless
-  inside tools/stage.sh "make test" make test
+  inside tools/stage.sh "make test-all" make test-all
 fi

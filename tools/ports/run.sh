@@ -95,7 +95,7 @@ conan() {
   "$deps/python/bin/conan" create packaging/conan --no-remote --build=missing -s compiler.cppstd=20
 }
 
-# The install from source. `make test` covers the wheel.
+# The install from source. `make test-all` covers the wheel.
 pip() {
   rm -rf "$work/clone" "$work/environment"
   git clone -q . "$work/clone"
