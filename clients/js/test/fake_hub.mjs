@@ -110,8 +110,11 @@ export class FakeHub {
     for (let at = 0; at < frame.length; at += this.pieceBytes) {
       const last = at + this.pieceBytes >= frame.length;
       socket.send(encode({ type: "piece", request: 0, last, bytes: frame.slice(at, at + this.pieceBytes) }));
-      await new Promise((resolve) => setTimeout(resolve, 20));
+      await this.afterPiece();
     }
+  }
+  afterPiece() {
+    return new Promise((resolve) => setTimeout(resolve, 20));
   }
 
   refuse(session, { request }, code, reason) {

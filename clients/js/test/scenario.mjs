@@ -1,5 +1,6 @@
 // What the client's tests share: a hub and syncers that end with the test, and how to wait.
 import test from "node:test";
+import FakeTimers from "@sinonjs/fake-timers";
 import { WebSocket } from "ws";
 import { Syncer } from "../dist/index.js";
 import { FakeHub } from "./fake_hub.mjs";
@@ -79,3 +80,13 @@ export const connected = (syncer) =>
     const off = syncer.on("state", ({ state }) => state === "connected" && (off(), resolve()));
     if (syncer.state === "connected") (off(), resolve());
   });
+
+/** Runs `body` while new timers stand still, so that no short timeout expires. It can advance them with its argument. */
+export async function withoutTimeouts(body) {
+  const clock = FakeTimers.install({ toFake: ["setTimeout", "clearTimeout"], shouldClearNativeTimers: true });
+  try {
+    return await body(clock);
+  } finally {
+    clock.uninstall();
+  }
+}

@@ -1,12 +1,13 @@
 // The Syncer against a fake hub on a real WebSocket: the flows of docs/reference/protocol.md, and what goes
 // wrong on the way.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import test from "node:test";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { rewrite, Syncer, SynclineError, toShared } from "../dist/index.js";
 import { FakeHub } from "./fake_hub.mjs";
-import { ALICE, BOARD, BOB, connected, repeat, scenario, uncaught, until } from "./scenario.mjs";
+import { ALICE, BOARD, BOB, connected, repeat, scenario, uncaught, until, withoutTimeouts } from "./scenario.mjs";
 
 scenario("a change made in one copy appears in the other, with its author", async (_, syncer) => {
   const alice = await syncer(ALICE).create(BOARD, { title: "Plan", steps: [{ text: "wood", done: false }] });
@@ -351,7 +352,7 @@ scenario("a copy ends once the hub has what was written to it, or says what is l
   assert.deepEqual(hub.rooms.get(BOARD).doc.getMap("data").toJSON(), { offline: true });
 
   const bobs = syncer(ALICE, { timeout: 50 });
-  const bob = await bobs.subscribe(BOARD);
+  const bob = await withoutTimeouts(() => bobs.subscribe(BOARD));
   hub.silent = true;
   bob.transact((data) => data.set("late", true));
   await assert.rejects(bobs.unsubscribe(BOARD), { code: 408, reason: "timeout" });
@@ -361,8 +362,16 @@ scenario("a copy ends once the hub has what was written to it, or says what is l
 scenario("a large object may take longer to arrive than an answer may", async (hub, syncer) => {
   await syncer(ALICE).create(BOARD, { text: "long ".repeat(100) });
   hub.pieceBytes = 100;
-  const bobs = syncer(BOB, { timeout: 50 });
-  const bob = await bobs.subscribe(BOARD);
+  let socket;
+  class Watched extends WebSocket {
+    constructor(...all) {
+      socket = super(...all);
+    }
+  }
+  const bob = await withoutTimeouts((clock) => {
+    hub.afterPiece = () => once(socket, "message").then(() => clock.tick(60));
+    return syncer(BOB, { WebSocket: Watched, timeout: 50 }).subscribe(BOARD);
+  });
   assert.equal(bob.toJSON().text.length, 500);
   assert.equal(hub.count("subscribe"), 1);
 });
@@ -494,7 +503,9 @@ scenario("one object is one copy, however its URL is spelt", async (_, syncer) =
 scenario("an object begins with what it was given: bytes stay bytes, what would change is refused", async (_, syncer) => {
   const alices = syncer(ALICE);
   const bytes = new Uint8Array([1, 2, 3]);
-  const given = { bytes, buffer: Buffer.from(bytes), list: [bytes], none: null, large: 2n ** 60n };
+  const given = { bytes, buffer: Buffer.from(bytes), list: [bytes], none: null };
+  // Yjs holds a bigint from 13.6.27 on, and install/oldest_yjs.mjs runs an earlier one.
+  if (!process.env.SYNCLINE_YJS) given.large = 2n ** 60n;
   await alices.create(BOARD, given);
   const seen = await syncer(BOB).subscribe(BOARD);
   assert.deepEqual(seen.toJSON(), { ...given, buffer: bytes });

@@ -17,6 +17,7 @@ import { successorsOf } from "../successors.js";
 import { carriedSteps } from "../undo/carried_steps.js";
 import { carryKeptContent, ownRuns } from "../undo/kept_content.js";
 import { noteOvertaken, overtakenRemovals, restorations } from "../undo/restorations.js";
+import { relinkRestoredMembers } from "../undo/older_yjs.js";
 import { isSharedRecord, sharedRecords, spareSharedRecords } from "../undo/shared_records.js";
 import { deletionsFrom, inside, itemAt, outside, tailsSince, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
@@ -92,15 +93,20 @@ export class SharedUndoManager extends Y.UndoManager {
   }
 
   /** Yjs pops steps, inside its transaction, until one changes something. */
-  private amending(state: "undoing" | "redoing", body: () => Step | null): Step | null {
+  private amending(state: "undoing" | "redoing", body: () => void): Step | null {
     const stack = state === "undoing" ? this.undoStack : this.redoStack;
     stack.pop = () => {
       this.amend(stack.at(-1)!);
       return Array.prototype.pop.call(stack);
     };
+    // Yjs 13.6.16 and 13.6.17 return null instead of the step.
+    let step: Step | null = null;
+    const popped = ({ stackItem }: { stackItem: Step }): void => void (step = stackItem);
+    this.on("stack-item-popped", popped);
     try {
       return this.doc.transact((transaction) => {
-        const step = body();
+        body();
+        relinkRestoredMembers(transaction);
         // Yjs reads this when the transaction ends.
         this[state] = true;
         this.movesBack?.finish();
@@ -108,6 +114,7 @@ export class SharedUndoManager extends Y.UndoManager {
         return step;
       }, this);
     } finally {
+      this.off("stack-item-popped", popped);
       this[state] = false;
       this.movesBack = null;
       Reflect.deleteProperty(stack, "pop");
