@@ -57,13 +57,6 @@ void Streams::cancel() {
 
 void Streams::append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expected,
                      IfFull if_full, Done<std::uint64_t> done) {
-  struct Append {
-    Topic topic;
-    Bytes bytes;
-    AppendOptions options;
-    Duration started;
-    int attempts = 0;
-  };
   const auto append = std::make_shared<Append>(
       Append{std::move(topic),
              std::move(bytes),
@@ -76,8 +69,10 @@ void Streams::append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expe
         if (if_full != IfFull::kUseReserve && append->attempts == 0)
           if (const Result<void> spent = spend(append->bytes.size(), if_full); !spent.ok())
             return executor_.post([done = std::move(attempt_done), spent] { done(spent.error()); });
-        ++append->attempts;
-        broker_.append(append->topic, append->bytes, append->options, std::move(attempt_done));
+        if (++append->attempts == 1)
+          return broker_.append(append->topic, append->bytes, append->options,
+                                std::move(attempt_done));
+        repeat(append, std::move(attempt_done));
       },
       [this, append, if_full, done = std::move(done)](Result<std::uint64_t> stored) {
         if (if_full == IfFull::kRejectEarly && append->attempts > 0)
@@ -89,6 +84,18 @@ void Streams::append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expe
         // An attempt that timed out may be what filled the stream.
         done(append->attempts == 1 ? stored.error() : fault(stored.error().message()));
       });
+}
+
+void Streams::repeat(const std::shared_ptr<Append>& append, const Done<std::uint64_t>& done) {
+  const auto on_stored = [this, append, done](const Result<std::uint64_t>& stored) {
+    if (stored.ok() || stored.error().code() != Code::kConflict) return done(stored);
+    // A server may check `expected` before the ID, so the conflict may be with an earlier attempt.
+    broker_.last(append->topic, [append, done, stored](const auto& newest) {
+      if (!newest.ok()) return done(newest.error());
+      *newest && (*newest)->bytes == append->bytes ? done((*newest)->sequence) : done(stored);
+    });
+  };
+  broker_.append(append->topic, append->bytes, append->options, scope_.bind(on_stored));
 }
 
 void Streams::set_file_space(FileSpace space) {

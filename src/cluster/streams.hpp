@@ -92,6 +92,13 @@ class Streams {
     Done<T> done;
     std::optional<Duration> deadline = {};
   };
+  struct Append {
+    Topic topic;
+    Bytes bytes;
+    AppendOptions options;
+    Duration started;
+    int attempts = 0;
+  };
   struct Reading {
     Topic topic;
     std::uint64_t from;
@@ -107,6 +114,8 @@ class Streams {
   template <typename T>
   void attempted(const std::shared_ptr<Operation<T>>& operation, Result<T> result);
   static void start_waiting(Lane& lane);
+  /// Makes a further attempt, which also succeeds if an earlier one has stored the newest entry.
+  void repeat(const std::shared_ptr<Append>& append, const Done<std::uint64_t>& done);
   /// Takes `bytes` from the allowance. Error: fault() if that is used up.
   Result<void> spend(std::size_t bytes, IfFull if_full);
   void read_more(const std::shared_ptr<Reading>& reading);
