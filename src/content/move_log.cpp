@@ -75,7 +75,7 @@ void MoveLog::note_removal(Array list, std::size_t index, std::size_t count) {
 }
 
 SharedSource MoveLog::removed_record(const RecordKey& key) const {
-  const SharedSource* const found = removed_.find(key, &RecordKey::has_all_of);
+  const SharedSource* const found = removed_.find(key);
   return found != nullptr ? *found : nullptr;
 }
 

@@ -65,8 +65,7 @@ class MoveLog {
   /// Notes that elements of `list` are about to be removed.
   void note_removal(Array list, std::size_t index, std::size_t count);
   bool has_removed_records() const { return !removed_.empty(); }
-  /// Returns the record with this key that an earlier write of the edit has removed, or null. `key`
-  /// must have all of its members: a note such as {"id": 7} is another record.
+  /// Returns the record with this key that an earlier write of the edit has removed, or null.
   SharedSource removed_record(const RecordKey& key) const;
 
   /// Returns the moves that were found so far.

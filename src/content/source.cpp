@@ -91,12 +91,9 @@ std::optional<RecordKey> RecordKey::of(const Element& stored) {
   return std::nullopt;
 }
 
-bool RecordKey::fits(const RecordKey& other) const {
-  return has_all_of(other) || other.has_all_of(*this);
-}
-
-bool RecordKey::has_all_of(const RecordKey& other) const {
-  return std::ranges::includes(names, other.names);
+bool RecordKey::fits(const RecordKey& inserted) const {
+  return std::ranges::includes(inserted.names, names) ||
+         (inserted.names.size() > 1 && std::ranges::includes(names, inserted.names));
 }
 
 }  // namespace syncline::content

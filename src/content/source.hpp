@@ -50,9 +50,9 @@ struct RecordKey {
   static std::optional<RecordKey> of(const Value& json);
   static std::optional<RecordKey> of(const Element& stored);
 
-  /// Lists have keys of their own, so one record must also have all members of the other.
-  bool fits(const RecordKey& other) const;
-  bool has_all_of(const RecordKey& other) const;
+  /// Whether `inserted`, which has the same key, is this record. Lists have keys of their own, so
+  /// one must have all members of the other. A note such as {"id": 7} is another record.
+  bool fits(const RecordKey& inserted) const;
 
   std::string key;
   /// Sorted.
@@ -73,14 +73,13 @@ class RecordsByKey {
     if (const auto named = records_.find(key.key); named != records_.end())
       std::erase_if(named->second, [&](const auto& record) { return is_stale(record.second); });
   }
-  /// Returns the only record that `key` matches, or null.
-  const T* find(const RecordKey& key,
-                bool (RecordKey::*matches)(const RecordKey&) const = &RecordKey::fits) const {
+  /// Returns the only record that fits `key`, or null.
+  const T* find(const RecordKey& key) const {
     const auto named = records_.find(key.key);
     if (named == records_.end() || named->second.size() > kNamesakesMax) return nullptr;
     const T* found = nullptr;
     for (const auto& [other, value] : named->second) {
-      if (!(key.*matches)(other)) continue;
+      if (!other.fits(key)) continue;
       if (found != nullptr) return nullptr;
       found = &value;
     }

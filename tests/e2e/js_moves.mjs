@@ -100,6 +100,24 @@ for (const [name, move] of Object.entries(MOVES)) {
   });
 }
 
+const withoutTitle = ({ title, ...rest }) => rest;
+const MOVES_WITHOUT_A_MEMBER = {
+  "after its removal": ({ todo, done }) => done.push(withoutTitle(todo.shift())),
+  "as a plain copy": (_, object) => {
+    const { todo: [first, ...rest] } = object.toJSON().board;
+    object.value.board = { done: [withoutTitle(first)], todo: rest };
+  },
+};
+for (const [name, move] of Object.entries(MOVES_WITHOUT_A_MEMBER)) {
+  test(`a card that is inserted without a member, ${name}, is moved`, async () => {
+    const { hers, his, sync } = await share();
+    for (const object of [hers, his]) move(object.value.board, object);
+    assert.equal("title" in (await sync()).done[0], false);
+    for (const object of [hers, his]) assertKinds(object);
+    assert.deepEqual([...reasons(hers), ...reasons(his)], ["409 moved_meanwhile"]);
+  });
+}
+
 test("an undo neither doubles nor loses a card that another user has dealt with", async () => {
   const { hers, his, sync } = await share();
   const history = new UndoHistory(hers);
@@ -215,6 +233,14 @@ test("a REST write-back keeps the kinds of the cards that it moves", async () =>
     assertKinds(hers);
   }
   assert.deepEqual(ids(hers.value.board.done), [1, 2]);
+});
+
+test("a REST edit moves a card without one of its members", async () => {
+  const { url, hers, sync } = await share();
+  const { id, notes } = hers.toJSON().board.todo[0];
+  await bob.edit(url, [{ op: "delete", pointer: "/board/todo/0" }, { op: "set", pointer: "/board/done/-", value: { id, notes } }]);
+  await sync();
+  assert.deepEqual(hers.data.get("board").get("done").get(0).get("notes").toDelta(), DELTA);
 });
 
 test("a rejected addition is not counted with the later ones", async () => {

@@ -45,6 +45,7 @@ MOVES = [
     "done.append(todo[0]); del todo[0]",
     "card = todo[0]; del todo[0]; done.append(card)",
     "card = todo[0]; todo.remove(card); done.append({**card, 'title': 'x'})",
+    "card = todo[0].to_py(); del todo[0], card['title']; done.append({**card})",
     "done.extend(todo); todo.clear()",
     "board['done'] = [todo.pop(0)]",
     "board['later'] = {'cards': [todo.pop(0)]}",
@@ -82,6 +83,13 @@ def test_the_second_of_two_moves_is_rejected(pair, statement):
             run(statement, board)
     assert sorted(ids(cards_in(deliver_first(users, users.syncers[0])))) == [1, 2, 3]
     assert [(error.code, error.reason) for error in refusals] == [(409, "moved_meanwhile")]
+
+
+def test_a_note_of_an_id_in_one_assignment_is_no_move(pair):
+    users = pair({"board": board_of(1)})
+    users.theirs["board"]["todo"][0]["title"] = "His"
+    users.ours["board"] = noted = {"todo": [], "done": [{"id": 1}]}
+    assert deliver_first(users, users.syncers[1]) == {"board": noted}
 
 
 @pytest.mark.parametrize(

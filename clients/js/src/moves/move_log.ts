@@ -6,7 +6,7 @@ import type { Whole } from "../queue/wholes.js";
 import { contains, idsOf, inside, itemAt, rangeOf } from "../updates.js";
 import type { Units } from "../updates.js";
 import type { ViewNode } from "../view/node.js";
-import { hasAllOf, RecordsByKey } from "./record_keys.js";
+import { RecordsByKey } from "./record_keys.js";
 
 type Type = Y.AbstractType<unknown>;
 
@@ -81,9 +81,9 @@ export class MoveLog {
     if (lastType?._item) this.contents.set(idKey(lastType._item.id), unitsWithin(lastType as Type, []));
   }
 
-  /** The removed record whose key and members `given` has. A note such as `{id: 7}` is another record. */
+  /** The removed record that has the key of `given`. */
   removedRecord(given: object): ViewNode | undefined {
-    const record = this.removed.find(given, hasAllOf);
+    const record = this.removed.find(given);
     return record?.attached ? undefined : record;
   }
 
