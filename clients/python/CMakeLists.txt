@@ -34,7 +34,8 @@ set(hot_sources
   native/log_queue.cpp
   native/place.cpp
   native/popped.cpp
-  native/session.cpp)
+  native/session.cpp
+  native/swaps.cpp)
 set(warm_sources
   native/bind_collections.cpp
   native/bind_lists.cpp

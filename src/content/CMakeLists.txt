@@ -28,5 +28,4 @@ syncline_layer(content SOURCES
   node_merge.cpp
   value_merge.cpp
   place_errors.cpp
-  source.cpp
-  swaps.cpp)
+  source.cpp)

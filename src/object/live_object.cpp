@@ -11,7 +11,6 @@
 #include "base/check.hpp"
 #include "base/last_resort.hpp"
 #include "base/log.hpp"
-#include "content/swaps.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/rollback.hpp"
 #include "crdt/succession.hpp"
@@ -59,7 +58,6 @@ struct LiveObject::Attempt {
   bool is_strict = true;
   bool has_rejected_write = false;
   std::uint64_t writes = 0;
-  content::Swaps swaps;
 };
 
 LiveObject::LiveObject(std::string url, std::string identity, std::unique_ptr<crdt::Doc> doc,
@@ -229,10 +227,6 @@ void LiveObject::begin_attempt() {
 
 void LiveObject::end_attempt(std::exception_ptr failure) {
   if (!failure) failure = attempt_->failure;
-  if (const Result<void> checked = attempt_->swaps.check(); !checked.ok()) {
-    attempt_->has_rejected_write = true;
-    if (!failure) failure = std::make_exception_ptr(checked.error());
-  }
   if (failure && (attempt_->is_strict || attempt_->has_rejected_write)) {
     restored_ = attempt_->rollback.earlier_copy();
     is_rolling_back_ = restored_ != nullptr;
@@ -377,18 +371,6 @@ Result<void> LiveObject::assign(content::Tree& tree, const detail::Target& targe
                                 const Value& value, content::AssignOptions options,
                                 const void* holder) {
   SYNCLINE_TRY(check_size(tree, path, value));
-  // A draft writes the members that the program has changed.
-  if ((value.is_object() || value.is_array()) && options.grain == content::Grain::kFine &&
-      !options.is_draft && events_ != nullptr && events_->is_partial_copy()) {
-    const auto is_partial = [this](crdt::SharedType& map, const Path& record) {
-      return events_->may_lack_part_of({.type = &map, .key = std::get<std::string>(record.back())});
-    };
-    const content::Found stored = tree.find(path);
-    SYNCLINE_TRY(content::check_sibling_view(stored, value, options.sources, is_partial));
-    content::Swaps alone;
-    (attempt_ != nullptr ? attempt_->swaps : alone).note(stored, value, is_partial);
-    SYNCLINE_TRY(alone.check());
-  }
   if (options.grain == content::Grain::kFine && !options.is_draft && events_ != nullptr &&
       events_->forbids_fine_edits())
     options.grain = options.coarse();

@@ -112,6 +112,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// With nullptr the syncer lets go of the object for good: reads go on, under the executor's
   /// lock, and writes are refused with kUnavailable.
   void set_events(LiveObjectEvents* events);
+  /// May be null. Needs the executor's lock.
+  const LiveObjectEvents* events() const { return events_; }
   /// Lets go of the events and callbacks of a copy that has ended. It still reports why, and its
   /// owner. REQUIRES: ended(), and no callback of it is running.
   void retire();

@@ -9,6 +9,7 @@ import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { nodeOf } from "../../clients/js/dist/view/node.js";
 import { as, holds, run, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
 
 const id = (name) => `hyperty://example.org/${name}`;
@@ -170,19 +171,20 @@ test("records of a map do not change places without their hidden members", async
   const seen = { a: { name: "Ann", tags: ["x"] }, b: { name: "Bea", tags: ["y", "z"], room: { floor: 1 } }, c: { name: "Cy" } };
   const initial = { shifts: { a: { ...seen.a, name: { $type: "text", text: "Ann" }, salary: 1 }, b: { ...seen.b, salary: 9 }, c: seen.c, d: plain({ name: "Di" }) } };
   const swap = (x, y) => ({ shifts }) => ([shifts[x], shifts[y]] = [shifts[y], shifts[x]]);
-  const rotated = { a: seen.b, b: seen.c, c: seen.a, d: { name: "Di" } };
+  const exchanged = ({ a, b, ...rest }) => ({ a: b, b: a, ...rest });
   const edits = [
     [(url) => accepts(url, (value, his) => his.transact(() => swap("a", "b")(value))), false],
     [(url) => accepts(url, swap("a", "b")), false],
     [(url) => accepts(url, swap("c", "b")), false],
     [(url) => accepts(url, (value) => (swap("a", "b")(value), (value.shifts.a.name = "Beatrix"))), false],
     [(url) => accepts(url, swap("b", "d")), false],
-    [(url) => accepts(url, ({ shifts }) => ([shifts.a, shifts.b] = [{ ...shifts.b }, { ...shifts.a }])), false],
-    [(url) => accepts(url, (value) => (value.shifts = rotated)), false],
-    [async (url) => (await request(url, "edit", { ops: [{ op: "set", pointer: "/shifts", value: rotated }] })).ok, false],
     [(url) => accepts(url, swap("c", "d")), false], // A client cannot know that neither has a salary.
-    [(url) => accepts(url, ({ shifts }, his) => his.transact(() => Object.assign(shifts, rotated))), false],
-    [async (url) => (await request(url, "edit", { ops: Object.entries(rotated).map(([key, value]) => ({ op: "set", pointer: `/shifts/${key}`, value })) })).ok, false],
+    [(url) => accepts(url, ({ shifts: s }) => ([s.a, s.b, s.c] = [s.b, s.c, s.a])), false],
+    [(url) => accepts(url, ({ shifts: s }) => ([s.a, s.b, s.c] = [s.c, s.a, s.b])), false],
+    [(url) => accepts(url, ({ shifts }) => Object.assign(shifts, exchanged(nodeOf(shifts).snapshot()))), false],
+    [(url) => accepts(url, (value) => (value.shifts = exchanged(value.shifts))), false],
+    [(url) => accepts(url, ({ shifts }) => (shifts.a = shifts.b)), true],
+    [(url) => accepts(url, ({ shifts }) => ((shifts.c = shifts.a), (shifts.a.name = "Al"), (shifts.a = shifts.c))), true],
     [(url) => accepts(url, ({ shifts }) => (shifts.a = { ...seen.c })), true],
     [(url) => accepts(url, ({ shifts: { a, b } }, his) => his.transact(() => ([a.name, b.name] = [b.name, a.name]))), true],
   ];
@@ -206,6 +208,24 @@ test("writes of single members are no swap", async () => {
     const { url } = await owner.create(unique(), { a: { turn: true, hand: 1 }, b: { turn: false, hand: 2 } }, { access });
     await edit(url);
     assert.deepEqual(await owner.read(url), { a: { turn: false, hand: 1 }, b: { turn: true, hand: 2 } }, String(edit));
+  }
+});
+
+test("changed copies of records are no swap", async () => {
+  const access = rules(deny(["read", "write"], "/players/*/hand"), allow("write"));
+  const passed = { a: { turn: false }, b: { turn: true } };
+  const pass = ({ players }) => ([players.a, players.b] = [{ ...players.a, turn: false }, { ...players.b, turn: true }]);
+  const edits = [
+    (url) => accepts(url, pass),
+    (url) => accepts(url, (value, his) => his.transact(() => pass(value))),
+    (url) => accepts(url, (value) => (value.players = passed)),
+    (url) => request(url, "edit", { ops: [{ op: "set", pointer: "/players", value: passed }] }),
+    (url) => bob.edit(url, Object.entries(passed).map(([key, value]) => ({ op: "set", pointer: `/players/${key}`, value }))),
+  ];
+  for (const edit of edits) {
+    const { url } = await owner.create(unique(), { players: { a: { turn: true, hand: 1 }, b: { turn: false, hand: 2 } } }, { access });
+    await edit(url);
+    assert.deepEqual(await owner.read(url, "/players"), { a: { turn: false, hand: 1 }, b: { turn: true, hand: 2 } }, String(edit));
   }
 });
 
@@ -250,13 +270,15 @@ test("a hub-wide rule stops the swaps that it reaches into, also offline after a
   await hiding.stop();
 });
 
-test("a removed record's view does not take over another's hidden members", async () => {
+test("a sibling's view edits the visible members of a record", async () => {
   const { url } = await owner.create(unique(), { a: { n: 1, pay: 1 }, b: { n: 2, pay: 2 } }, { access: rules(deny("read", "/*/pay"), allow("write")) });
-  const { value } = await bob.subscribe(url);
+  const his = await bob.subscribe(url);
+  const { value } = his;
   const { b } = value;
   delete value.b;
-  assert.throws(() => (value.a = b), { code: 403, reason: "hidden" });
-  assert.equal(value.a.n, 1);
+  value.a = b;
+  await his.flush();
+  assert.deepEqual(await owner.read(url), { a: { n: 2, pay: 1 } });
 });
 
 const BANS = rules(deny("write", null, { who: "at:/banned" }), allow("write"));

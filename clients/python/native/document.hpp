@@ -10,6 +10,7 @@
 
 #include "object/live_object.hpp"
 #include "session.hpp"
+#include "swaps.hpp"
 #include "syncline/data_object.hpp"
 
 namespace syncline::python {
@@ -43,6 +44,7 @@ class Document {
 
   /// The places of the roots, by name and by whether they are lists.
   std::map<std::pair<std::string, bool>, std::weak_ptr<Place>> roots;
+  Swaps swaps;
 
  private:
   /// Calls `finish`, which ends the outermost transaction, and then undoes or forgets the journal.

@@ -173,6 +173,7 @@ void assign(Place& container, const Step& step, Incoming incoming, bool is_whole
   }
   // `board["steps"] += [step]` assigns the list back to its key.
   if (old && old.get() == incoming.whole() && !is_whole) return;
+  if (!is_whole) container.document()->swaps.check(container, step, value, incoming.views);
 
   const ElementIds ids = old && !is_whole ? ids_of_views(*old, incoming) : ElementIds();
   content::AssignOptions options{

@@ -97,17 +97,73 @@ def test_records_do_not_swap_without_their_hidden_members(shared):
 
     assert not changes(swap)
     assert not changes(swap, in_transaction=False)
-    assert not changes(lambda plan: plan.update(day={"name": "Bea"}, night={"name": "Ann"}))
-
-    def swap_copies(plan):
-        plan["day"], plan["night"] = dict(plan["night"]), dict(plan["day"])
+    assert not changes(lambda plan: plan.update(day=plan["night"], night=plan["day"]), False)
 
     def swap_names(plan):
         plan["day"]["name"], plan["night"]["name"] = "Bea", "Ann"
 
-    assert not changes(swap_copies)
     assert changes(swap_names)
     assert changes(lambda plan: plan.update(day={"name": "Ann"}))
+
+
+@pytest.fixture
+def planner(ann, connect, url):
+    """Returns a function that runs Bob's statement on records whose pay is hidden from him."""
+
+    def run(statement, records):
+        rules = [
+            rule("allow", ["read", "write", "administer"], who="owner"),
+            rule("deny", ["read", "write"], "/staff/*/pay"),
+            rule("allow", ["read", "subscribe", "write"]),
+        ]
+        access = {"version": 2, "combine": "first-applicable", "rules": rules}
+        ann.create(url, {"staff": records}, access=access)
+        bob = connect("bob")
+        plan, reason = bob.subscribe(url), None
+        try:
+            exec(statement, {"plan": plan, "s": plan["staff"]})  # noqa: S102
+        except syncline.DeniedError as error:
+            reason = error.reason
+        bob.flush()
+        return reason, ann.read(url, "/staff")
+
+    return run
+
+
+def staff(*names):
+    return {key: {"name": name, "pay": key} for key, name in zip("abc", names)}
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        "s['a'], s['b'], s['c'] = s['b'], s['c'], s['a']",
+        "s['a'], s['b'], s['c'] = s['c'], s['a'], s['b']",
+        "old = s['a']; s['a'] = s['b']; plan['n'] = 1; s['b'] = old",
+        "plan['staff'] = {'a': s['b'], 'b': s['a'], 'c': s['c']}",
+    ],
+)
+def test_views_that_go_round_are_a_swap(planner, statement):
+    assert planner(statement, staff(*"ABC")) == ("hidden", staff(*"ABC"))
+
+
+def test_half_a_swap_does_not_replace_a_record_with_a_key(planner):
+    records = {"a": {"id": 1}, "b": {"id": 2, "pay": 2}}
+    assert planner("s['a'], s['b'] = s['b'], s['a']", records) == ("hidden", records)
+
+
+@pytest.mark.parametrize(
+    ("statement", "names"),
+    [
+        ("s['a'] = s['b']", "BBC"),
+        ("old = s['a']; s['a'] = s['b']; s['b'] = s['a']", "BBC"),
+        ("old = s['c']; s['c'] = s['a']; s['a']['name'] = 'X'; s['a'] = s['c']", "ABA"),
+        ("s.update(a={**s['a'], 'name': 'B'}, b={**s['b'], 'name': 'A'})", "BAC"),
+        ("plan['staff'] = {'a': {'name': 'B'}, 'b': {'name': 'A'}, 'c': s['c']}", "BAC"),
+    ],
+)
+def test_a_copy_or_a_single_view_is_no_swap(planner, statement, names):
+    assert planner(statement, staff(*"ABC")) == (None, staff(*names))
 
 
 def test_whole_records_of_a_partial_copy_swap(shared):

@@ -10,7 +10,6 @@
 #include "content/json_fidelity.hpp"
 #include "content/node_merge.hpp"
 #include "content/place_errors.hpp"
-#include "content/swaps.hpp"
 #include "content/tree.hpp"
 #include "content/value_merge.hpp"
 #include "crdt/inspect.hpp"
@@ -122,8 +121,6 @@ class Operations {
     return Value();
   }
 
-  const content::Swaps& swaps() const { return swaps_; }
-
  private:
   Result<void> run_without_result(std::string_view verb, const bus::EditOp& op, const Path& path) {
     if (verb == "set") return op.base ? set_from_base(path, op) : set(path, op.value);
@@ -219,10 +216,6 @@ class Operations {
       if (const Found stored = tree().find(path); stored.found()) {
         SYNCLINE_TRY(check_json_size(stored.element, options_.memory_max, content::kValueCosts));
         if (is_conditional_) SYNCLINE_TRY(count(stored.element, reads_));
-        const auto is_partial = [this](crdt::SharedType&, const Path& record) {
-          return !may_read(*path_of(to_pointer(record)), ReadRights::Extent::kAll, "").ok();
-        };
-        if (options_.rights != nullptr) swaps_.note(stored, value, is_partial);
       }
     return tree().set(path, value, {.grain = options_.grain, .likeness = Likeness::kJson});
   }
@@ -325,7 +318,6 @@ class Operations {
   const bool is_conditional_;
   content::Budget reads_;
   content::Budget copies_;
-  content::Swaps swaps_;
   // Of the running operation.
   const bus::EditOp* written_ = nullptr;
   TypedForms typed_forms_ = TypedForms::kKinds;
@@ -376,7 +368,6 @@ Result<void> run_operations(crdt::SharedType& root, std::span<const bus::EditOp>
       error = Error(Code::kNotFound, bus::kNoValue, error.message());
     return is_conditional || ops.size() > 1 ? bus::in_operation(i, ops.size(), error) : error;
   }
-  SYNCLINE_TRY(operations.swaps().check());
   if (options.results != nullptr) *options.results = std::move(results);
   return {};
 }

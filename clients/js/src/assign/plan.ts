@@ -56,7 +56,7 @@ export class Plan {
   readonly lists = new Map<object, ListPlan>();
   /** The views of the values that it removes or replaces. */
   readonly removed: ViewNode[] = [];
-  /** The records of maps that it changes, except into one with another key. */
+  /** The records of maps that it assigns a view or a snapshot over, except one with another key. */
   readonly records: AssignedRecord[] = [];
   /** Whether the program only adds one element to a list. */
   addsOneElement = false;
@@ -89,7 +89,8 @@ export class Plan {
     else {
       const steps = this.steps.length;
       shared = this.value(stored, shown, given, at, base);
-      if (isPlain(given) && isPlain(shown) && (shared !== stored || this.steps.length > steps)) this.records.push({ node, key, given });
+      const source = isPlain(shown) && isPlain(given) && (nodeOf(given) ?? readings.sourceOf(given));
+      if (source) this.records.push({ node, key, given, source, changes: shared !== stored || this.steps.length > steps });
     }
     if (had && Object.is(shared, stored)) return stored;
     this.noteRemoved(shown);

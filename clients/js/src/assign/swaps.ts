@@ -1,19 +1,22 @@
-// Finds the assignments that make records of one map change places in a partial copy. An assignment edits a
-// record member by member, so each absent part would stay with the other record's content.
-// src/content/swaps.hpp does the same.
+// Finds the assignments that make the views of one map's records change places. An assignment edits a record
+// member by member, so in a partial copy each absent part would stay with the other record's content. Only views
+// and snapshots show a swap: a copy may be an edit of either record. clients/python/native/swaps.hpp does the same.
 import * as Y from "yjs";
 import { SynclineError } from "../error.js";
 import type { MapNode } from "../view/map_node.js";
 import { nodeOf } from "../view/node.js";
-import { readings } from "../view/readings.js";
-import { fingerprint, sameKey } from "./content.js";
+import type { ViewNode } from "../view/node.js";
+import { fingerprint } from "./content.js";
 import { open } from "./kinds.js";
 
-/** A record that a plan assigns over a member of `node`. */
+/** A view or snapshot of `source` that a plan assigns over a record in `node`. */
 export interface AssignedRecord {
   node: MapNode;
   key: string;
   given: unknown;
+  source: ViewNode;
+  /** Whether the visible content changes. */
+  changes: boolean;
 }
 
 export interface AbsentParts {
@@ -21,89 +24,67 @@ export interface AbsentParts {
   mayLackPartOf(map: Y.Map<unknown>, key: string): boolean;
 }
 
-interface Change {
-  key: string;
-  /** The view from before the turn, which keeps its content. */
-  old: unknown;
-  /** Fingerprints. */
-  before: string;
+interface Assignment extends AssignedRecord {
+  map: Y.Map<unknown>;
+  /** The record's view until then, which keeps its content. */
+  old: ViewNode;
+  /** The fingerprint of `given`. */
   after: string;
 }
 
-/** What one turn has assigned in a map. */
-class MapChanges {
-  readonly byKey = new Map<string, Change>();
-  private readonly befores = new Set<string>();
-  private readonly afters = new Set<string>();
-
-  /** Returns whether the assignment may close a cycle. */
-  note({ node, key, given }: AssignedRecord): boolean {
-    const { old = node.target[key], before = fingerprint(old, open) } = this.byKey.get(key) ?? {};
-    const after = fingerprint(given, open);
-    this.byKey.set(key, { key, old, before, after });
-    this.befores.add(before);
-    this.afters.add(after);
-    return before !== after && this.befores.has(after) && this.afters.has(before);
-  }
-}
-
 export class Swaps {
-  private readonly turn = new Map<Y.Map<unknown>, MapChanges>();
+  /** This turn's assignments by their `old`, and their sources. */
+  private readonly turn = new Map<ViewNode, Assignment>();
+  private readonly sources = new Set<ViewNode>();
 
   constructor(private readonly absent: AbsentParts) {}
 
-  /** Throws 403 if `records` begin or complete a swap. Its earlier assignments get their old content back. */
+  /** Throws 403 if `records` complete a swap. Its earlier assignments get their old content back. */
   check(records: AssignedRecord[]): void {
     if (records.length === 0 || !this.absent.isPartial()) return;
-    if (this.turn.size === 0) queueMicrotask(() => this.turn.clear());
-    const suspects = new Set<MapNode>();
+    if (this.turn.size === 0) queueMicrotask(() => this.forget());
+    const planned = new Set<Assignment>();
     for (const record of records) {
-      const map = record.node.type!;
-      if (!this.turn.has(map)) this.turn.set(map, new MapChanges());
-      if (this.turn.get(map)!.note(record)) suspects.add(record.node);
+      const { node, key, given, source } = record;
+      const old = nodeOf(node.target[key]);
+      if (!old || old === source) continue;
+      const made = { ...record, map: node.type!, old, after: fingerprint(given, open) };
+      this.turn.set(old, made);
+      this.sources.add(source);
+      planned.add(made);
+      if (this.sources.has(old)) this.rejectIfSwapped(this.cycleAt(made), planned);
     }
-    for (const node of suspects) this.checkCycles(node, new Set(records.filter((each) => each.node === node).map(({ key }) => key)));
-    const half = records.find((record) => this.isViewOfSibling(record));
-    if (half) throw swapError(half.node, half.key);
   }
 
-  private checkCycles(node: MapNode, planned: Set<string>): void {
-    const map = node.type!;
-    // An earlier assignment may have failed, or have been rolled back.
-    const stands = ({ key, before, after }: Change): boolean => before !== after && (planned.has(key) || after === fingerprint(node.target[key], open));
-    const swapped = rotating([...this.turn.get(map)!.byKey.values()].filter(stands));
-    const partial = swapped.find(({ key }) => map.get(key) instanceof Y.Map && this.absent.mayLackPartOf(map, key));
+  /** The assignments in which views go round from `last` on, or none. */
+  private cycleAt(last: Assignment): Assignment[] {
+    const cycle = [last];
+    for (let next = this.turn.get(last.source); next?.map === last.map && cycle.length <= this.turn.size; next = this.turn.get(next.source)) {
+      if (next === last) return cycle;
+      cycle.push(next);
+    }
+    return [];
+  }
+
+  private rejectIfSwapped(cycle: Assignment[], planned: Set<Assignment>): void {
+    const earlier = cycle.filter((each) => !planned.has(each));
+    const node = cycle[0]?.node;
+    // An earlier assignment may have failed, or the record may have changed since.
+    if (!node || earlier.some(({ key, after }) => after !== fingerprint(node.target[key], open))) return;
+    const partial = cycle.find(({ map, key, changes }) => changes && map.get(key) instanceof Y.Map && this.absent.mayLackPartOf(map, key));
     if (!partial) return;
-    this.turn.delete(map);
-    for (const { key, old } of swapped) if (!planned.has(key)) node.assign(key, old);
-    this.turn.delete(map);
+    for (const { key, old } of earlier) {
+      this.forget();
+      node.assign(key, old.object);
+    }
+    this.forget();
     throw swapError(node, partial.key);
   }
 
-  private isViewOfSibling({ node, key, given }: AssignedRecord): boolean {
-    const source = nodeOf(given) ?? readings.sourceOf(given);
-    if (!source || (source.parent ?? source.former?.parent) !== node || sameKey(open(node.target[key]), open(given))) return false;
-    const from = source.parent ? (node.keyOf(source) as string) : source.former!.key!;
-    return from !== key && [key, from].some((each) => this.absent.mayLackPartOf(node.type!, each));
+  private forget(): void {
+    this.turn.clear();
+    this.sources.clear();
   }
-}
-
-/** The records that each get the old content of another, and pass on their own. */
-function rotating(changes: Change[]): Change[] {
-  const contents = new Map(changes.flatMap(({ before, after }) => [before, after]).map((content) => [content, { had: new Set<Change>(), get: new Set<Change>() }]));
-  for (const change of changes) {
-    contents.get(change.before)!.had.add(change);
-    contents.get(change.after)!.get.add(change);
-  }
-  const pending = changes.slice();
-  for (const change of pending) {
-    const [before, after] = [contents.get(change.before)!, contents.get(change.after)!];
-    if ((before.get.size > 0 && after.had.size > 0) || !before.had.delete(change)) continue;
-    after.get.delete(change);
-    if (before.had.size === 0) for (const other of before.get) pending.push(other);
-    if (after.get.size === 0) for (const other of after.had) pending.push(other);
-  }
-  return changes.filter((change) => contents.get(change.before)!.had.has(change));
 }
 
 function swapError(node: MapNode, key: string): SynclineError {
