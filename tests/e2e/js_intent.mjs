@@ -4,7 +4,7 @@ import test from "node:test";
 import { Counter, liveText, OrderedList, replace, SharedSet, Tree, UndoHistory } from "@syncline/client";
 import * as Y from "yjs";
 import { denying, offlineSyncer } from "./js_support.mjs";
-import { startHub, syncer, unique } from "./support.mjs";
+import { holds, startHub, syncer, unique } from "./support.mjs";
 
 const hub = await startHub();
 const ann = syncer(hub, "ann");
@@ -48,6 +48,13 @@ for (const [name, [write, content]] of Object.entries(NO_MOVES)) {
     assert.deepEqual(await merged(), content);
   });
 }
+
+test("noting a removed record's ID in one assignment is no move", async (t) => {
+  const { hers, his, merged } = await apart(t, { board: { cards: [card(1)], log: [] } });
+  hers.value.board.cards[0].votes = 2;
+  his.value.board = { cards: [], log: [{ id: 7 }] };
+  assert.deepEqual(await merged(), { board: { cards: [], log: [{ id: 7 }] } });
+});
 
 test("edit stores the data members of class instances", async () => {
   class Order {
@@ -204,6 +211,65 @@ for (const [name, [slip, work]] of Object.entries(SLIPS)) {
     });
   }
 }
+
+for (const [name, [slip]] of Object.entries(SLIPS)) {
+  test(`${name.split(" beside")[0]} that is undone offline keeps the document if no other client writes`, async (t) => {
+    const initial = { title: "Plan", todo: cards(1, 2, 3), done: [] };
+    const { his, merged } = await apart(t, { ...initial, body: liveText("hi") });
+    const [history, bound] = [new UndoHistory(his), his.data.get("body")];
+    slip(his.value);
+    history.undo();
+    await merged();
+    bound.insert(2, "!");
+    assert.deepEqual(await merged(), { ...initial, body: "hi!" });
+  });
+}
+
+test("an undo keeps the document if only the acknowledgement of its removal was lost", async (t) => {
+  const { hers, his, merged, bob } = await apart(t, { todo: cards(1) });
+  await merged();
+  const [history, { doc }] = [new UndoHistory(his), his];
+  bob.socket.pause();
+  his.value.todo.pop();
+  await holds(hers, ({ todo }) => todo.length === 0, "the removal");
+  await bob.goOffline();
+  history.undo();
+  assert.deepEqual([await merged(), his.doc === doc], [{ todo: cards(1) }, true]);
+});
+
+test("an offline undo spares a mere deletion in its record", async (t) => {
+  const { hers, his, merged } = await apart(t, { todo: cards(1) });
+  const history = new UndoHistory(his);
+  his.value.todo.pop();
+  history.undo();
+  delete hers.value.todo[0].votes;
+  assert.deepEqual(await merged(), { todo: [{ id: 1 }] });
+});
+
+test("an offline undo spares a write that arrived before the connection broke", async (t) => {
+  const { hers, his, merged, bob } = await apart(t, { todo: cards(1) });
+  await merged();
+  const history = new UndoHistory(his);
+  bob.socket.send = () => {};
+  his.value.todo.pop();
+  hers.transact(() => (hers.value.todo[0].votes = hers.value.seen = 1));
+  await holds(his, ({ seen }) => seen, "her write");
+  await bob.goOffline();
+  history.undo();
+  assert.deepEqual(await merged(), { todo: [{ id: 1, votes: 1 }], seen: 1 });
+});
+
+test("an offline undo in a partial copy spares the absent parts of its record", async (t) => {
+  const { hers, his, bob } = await apart(t, { title: "Plan", todo: cards(1) }, ["read", "/todo/*/votes"]);
+  const [history, { doc }] = [new UndoHistory(his), his];
+  for (const [slip, keepsDocument] of [[(board) => (board.title = "His"), true], [({ todo }) => todo.pop(), false]]) {
+    await bob.goOffline();
+    slip(his.value);
+    history.undo();
+    await bob.goOnline();
+    assert.deepEqual([await ann.read(hers.url), his.doc === doc], [{ title: "Plan", todo: cards(1) }, keepsDocument]);
+  }
+});
 
 test("a write in a restored record reaches the original, and a removal that the hub has is still undone", async (t) => {
   const { hers, his, merged } = await apart(t, { todo: cards(1, 2) });

@@ -30,7 +30,7 @@ import type { Reaction } from "./recovery/reaction.js";
 import type { Rebased, Trial } from "./recovery/rebase.js";
 import { Recovery } from "./recovery/recovery.js";
 import type { RebuildOptions } from "./recovery/recovery.js";
-import { hasUndoneEdit, meetsUnsentTombstone } from "./recovery/undone_edits.js";
+import { endangersOthers, hasUndoneEdit, meetsUnsentTombstone } from "./recovery/undone_edits.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
 import { ReportedUnits } from "./recovery/reported.js";
 import { Rights } from "./rights.js";
@@ -283,7 +283,8 @@ export class Replica {
     // The document may hold what the hub rejected before a session could rebuild it.
     const tainted = mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
     const updates = message.missing.map(({ update }) => update);
-    const isUndone = this.pending > 0 && (hasUndoneEdit(outbox.items, clocks) || meetsUnsentTombstone(updates, doc, clocks));
+    const state = (): Uint8Array[] => [...confirmed.updates, ...updates.map(unmarked)];
+    const isUndone = this.pending > 0 && ((hasUndoneEdit(outbox.items, clocks) && endangersOthers(outbox.items, doc, clocks, state)) || meetsUnsentTombstone(updates, doc, clocks));
     const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing, true) || isUndone || deletesUsedRecord(updates, outbox.items, doc, clocks);
     // A hub that was restored from a backup may have lost a part of the confirmed state.
     if (tainted || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();

@@ -27,6 +27,16 @@ Error why_outdated(const std::string& url, bool view_changed) {
               " has parts that its author did not see"};
 }
 
+/// Whether the undone `edits` are worth a rebuild, which detaches editors. `clocks` are the hub's.
+bool must_cancel(const crdt::Doc& doc, const PendingEdits& edits, const bus::Subscribed& answer,
+                 const crdt::StateVector& clocks) {
+  if (!doc.state_vector().covers(clocks)) return true;
+  const std::unique_ptr<crdt::Doc> hub = base_document(edits.confirmed(), 0);
+  for (const bus::Part& part : answer.missing)
+    if (!hub->apply_update_v1(*part.update).ok()) return true;
+  return endangers_others(edits.outbox().entries(), doc, *hub);
+}
+
 }  // namespace
 
 void Recovery::note_rejection(Outbox::Entry& entry, const bus::UpdateRefused& why,
@@ -107,7 +117,8 @@ Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
     return update.ok() && meets_unsent_tombstone(*update, copy.doc, hub);
   };
   has_undone_edit_ = !replaced && copy.position && !edits.empty() &&
-                     (has_undone_edit(edits.outbox().entries(), hub) ||
+                     ((has_undone_edit(edits.outbox().entries(), hub) &&
+                       (is_whole || must_cancel(copy.doc, edits, answer, hub))) ||
                       std::ranges::any_of(answer.missing, meets_tombstone));
   if (compacted_ || (is_whole && !copy.is_empty)) return Step::kRebase;
   if (replaced || has_rival_ || has_undone_edit_ || view_changed_) return Step::kAskWhole;

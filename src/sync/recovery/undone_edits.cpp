@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "access/view_mark.hpp"
 #include "crdt/inspect.hpp"
 #include "object/element_index.hpp"
 #include "sync/trees.hpp"
@@ -184,6 +185,31 @@ bool has_undone_edit(const Queue& queue, const crdt::StateVector& clocks) {
   return !sources.empty() && std::ranges::any_of(queue, [&](const Outbox::Entry& entry) {
     return !entry.relayed && overlap(decoded(*entry.update).deletes, sources);
   });
+}
+
+bool endangers_others(const Queue& queue, const crdt::Doc& doc, const crdt::Doc& hub) {
+  const crdt::StateVector clocks = hub.state_vector();
+  const crdt::DeleteSet deleted = hub.delete_set();
+  const bool is_partial = access::view_of_copy(clocks) != access::kWholeView;
+  const auto has_container = [](const auto& of) {
+    return std::ranges::count(of.second, crdt::StructKind::kType, &crdt::Struct::kind) > 0;
+  };
+  crdt::DeleteSet named = deleted;
+  for (const Outbox::Entry& entry : queue) {
+    const crdt::Update update = decoded(*entry.update);
+    named.add(update.deletes);
+    // Only its effect shows whether the hub has a mere deletion.
+    if (entry.relayed || has_reached(update, clocks) ||
+        (update.structs.empty() && minus(update.deletes, deleted).empty()))
+      continue;
+    if (overlap(update.deletes, deleted)) return true;
+    // In a partial copy, a restored container lacks its absent parts.
+    if (is_partial && !entry.tentative.restored.empty() &&
+        std::ranges::any_of(update.structs, has_container))
+      return true;
+  }
+  // A write that has arrived in a removed value is deleted here, although no edit names it.
+  return overlap(minus(doc.delete_set(), named), units_below(clocks));
 }
 
 bool meets_unsent_tombstone(const crdt::Update& update, const crdt::Doc& doc,

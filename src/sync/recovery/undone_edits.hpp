@@ -14,6 +14,9 @@ namespace syncline::sync {
 
 /// Whether an undo, which a hub with these `clocks` lacks, restores what a queued edit deletes.
 bool has_undone_edit(const Queue& queue, const crdt::StateVector& clocks);
+/// Whether sending the undone edits in `queue` as they are might erase other clients' work. `doc`
+/// has applied the queue, and has every unit of the `hub`'s state.
+bool endangers_others(const Queue& queue, const crdt::Doc& doc, const crdt::Doc& hub);
 
 /// Whether the hub's `update` sets a member that `doc` has set and removed beyond the hub's
 /// `clocks`. Yjs may let that tombstone win.

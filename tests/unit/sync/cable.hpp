@@ -38,6 +38,8 @@ class Cable final : public transport::Connector {
 
   /// Whether the host's messages are lost.
   bool is_deaf = false;
+  /// Whether the syncer's messages are lost.
+  bool is_mute = false;
   std::size_t received_bytes = 0;
 
  private:
@@ -50,7 +52,9 @@ class Cable final : public transport::Connector {
     ~End() override { cable_.ends_.erase(this); }
 
     void set_events(ConnectionEvents* events) override { events_ = events; }
-    void send(SharedBytes message) override { inner_->send(std::move(message)); }
+    void send(SharedBytes message) override {
+      if (!cable_.is_mute) inner_->send(std::move(message));
+    }
     std::size_t queued_bytes() const override { return inner_->queued_bytes(); }
     void close(std::uint16_t code, std::string reason) override {
       inner_->close(code, std::move(reason));

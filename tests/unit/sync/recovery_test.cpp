@@ -14,6 +14,7 @@
 #include "sync/tuning.hpp"
 #include "syncline/counter.hpp"
 #include "syncline/live_xml.hpp"
+#include "syncline/undo_history.hpp"
 
 namespace syncline::sync {
 namespace {
@@ -57,7 +58,7 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
       start_bob();
       bob_->refused = std::move(told);
     }
-    cable_.is_deaf = false;
+    cable_.is_deaf = cable_.is_mute = false;
     cable_.plug();
     executor_.advance(std::chrono::minutes(1));
     EXPECT_EQ(his_->get(), hers_->get());
@@ -464,6 +465,63 @@ TEST_P(RecoveryTest, TwoCreationsOfAnXmlFragmentKeepBothContents) {
 
   EXPECT_EQ((*hers_)["page"].xml().size(), 2U);
   EXPECT_TRUE(bob_->refused.empty());
+}
+
+constexpr const char* kCards = R"({"todo": [{"id": 1, "votes": 0}]})";
+
+TEST_P(RecoveryTest, AnOfflineUndoRebuildsNothingIfNoOtherClientHasWritten) {
+  for (const bool has_hub_the_removal : {false, true}) {
+    begin(Value::parse(kCards));
+    UndoHistory history(*his_);
+    cable_.is_deaf = true;
+    cable_.is_mute = !has_hub_the_removal;
+    his_->at("/todo/0").remove();
+    settle();
+    go_offline();
+    history.undo();
+    const std::ptrdiff_t before = subscriptions_of_bob();
+    go_online();
+    EXPECT_EQ(hers_->get(), Value::parse(kCards));
+    EXPECT_EQ(subscriptions_of_bob() - before, 1) << "a rebuild subscribes again";
+  }
+}
+
+TEST_P(RecoveryTest, AnOfflineUndoSparesAMereDeletionInItsRecord) {
+  begin(Value::parse(kCards));
+  UndoHistory history(*his_);
+  go_offline();
+  his_->at("/todo/0").remove();
+  history.undo();
+  hers_->at("/todo/0/votes").remove();
+  go_online();
+  EXPECT_EQ(hers_->get(), Value::parse(R"({"todo": [{"id": 1}]})"));
+}
+
+TEST_P(RecoveryTest, AnOfflineUndoSparesAWriteThatArrivedBeforeTheConnectionBroke) {
+  begin(Value::parse(kCards));
+  UndoHistory history(*his_);
+  cable_.is_mute = true;
+  his_->at("/todo/0").remove();
+  hers_->at("/todo/0/votes") = 1;
+  settle();
+  go_offline();
+  history.undo();
+  go_online();
+  EXPECT_EQ(hers_->at("/todo/0/votes").get(), Value(1));
+}
+
+TEST_P(RecoveryTest, AnOfflineUndoSparesTheHiddenPartsOfItsRecord) {
+  begin(Value::parse(kCards));
+  deny("read", "/todo/*/votes");
+  settle();
+  UndoHistory history(*his_);
+  go_offline();
+  his_->at("/todo/0").remove();
+  history.undo();
+  cable_.plug();
+  executor_.advance(std::chrono::minutes(1));
+  EXPECT_EQ(his_->unacknowledged(), 0U);
+  EXPECT_EQ(hers_->get(), Value::parse(kCards));
 }
 
 TEST_P(RecoveryTest, PresenceOutlastsARejectionAndDropsThoseWhoLeft) {

@@ -9,8 +9,9 @@ import { identityOf } from "../moves/element_index.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { CURRENT } from "../resume/version.js";
 import type { Restoration } from "../undo/restorations.js";
-import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, tailsSince, unitsIn, updateOf } from "../updates.js";
+import { deletionsFrom, documentOf, inside, itemAt, outside, rangeOf, structsIn, tailsSince, unitsIn, updateOf } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
+import { viewOf } from "../view_mark.js";
 import type { Context } from "./reapply.js";
 import type { Targets } from "./targets.js";
 import type { Translation } from "./translation.js";
@@ -19,6 +20,28 @@ import type { Translation } from "./translation.js";
 export function hasUndoneEdit(queue: readonly Edit[], clocks: Map<number, number>): boolean {
   const sources = deletionsFrom(queue.flatMap(({ restored }) => restored ?? []).filter(({ copy }) => copy.clock >= (clocks.get(copy.client) ?? 0)));
   return sources.clients.size > 0 && queue.some(({ update, relayed }) => !relayed && inside(unitsIn(Y.decodeUpdate(update).ds), sources).length > 0);
+}
+
+/**
+ * Whether sending the undone edits in `queue` as they are might erase other clients' work. `doc` has applied the queue.
+ * The hub has `clocks`, and `state` returns the updates that lead there.
+ */
+export function endangersOthers(queue: readonly Edit[], doc: Y.Doc, clocks: Map<number, number>, state: () => Uint8Array[]): boolean {
+  if ([...clocks].some(([client, clock]) => clock > Y.getState(doc.store, client))) return true;
+  const hub = documentOf(state());
+  const deleted = Y.createDeleteSetFromStructStore(hub.store);
+  const edits = queue.map((edit) => ({ edit, ...Y.decodeUpdate(edit.update) }));
+  const isUnsent = ({ id }: { id: Y.ID }): boolean => id.clock >= (clocks.get(id.client) ?? 0);
+  for (const { edit, structs, ds } of edits) {
+    // Only its effect shows whether the hub has a mere deletion.
+    if (edit.relayed || !(structs.length > 0 ? structs.some(isUnsent) : outside(unitsIn(ds), deleted).length > 0)) continue;
+    if (inside(unitsIn(ds), deleted).length > 0) return true;
+    // In a partial copy, a restored container lacks its absent parts.
+    if (viewOf(clocks) && edit.restored?.length && structs.some((struct) => struct instanceof Y.Item && struct.content instanceof Y.ContentType)) return true;
+  }
+  // A write that has arrived in a removed value is deleted here, although no edit names it.
+  const unnamed = outside(unitsIn(Y.createDeleteSetFromStructStore(doc.store)), Y.mergeDeleteSets([deleted, ...edits.map(({ ds }) => ds)]));
+  return unnamed.some(({ client, clock }) => clock < Y.getState(hub.store, client));
 }
 
 /** Whether the hub's `updates` set a member that `doc` has set and removed beyond the hub's `clocks`. Yjs may let that tombstone win. */
