@@ -146,6 +146,25 @@ test("a late write finds its path, although the next component selects another",
   await holds(theirs, (board) => board.card.n === 1, "the write");
 });
 
+test("without a gracePeriod, a copy has the paths of the mounted components", async (t) => {
+  const [{ url }, seen] = [await newBoard(), {}];
+  const app = (...paths) => paths.map((path, key) => h(Title, { key, url, options: { only: [path] }, seen }));
+  const page = mount(t, app("/title", "/card"));
+  const keys = () => Object.keys(seen.object?.value ?? {}).sort().join();
+  await becomes(keys, "card,title");
+  // The default grace period would end by itself, so the check is what the hub is asked for.
+  const subscribe = t.mock.method(alice, "subscribe");
+  for (const [path, key] of [["/title", "title"], ["/card", "card"]]) {
+    page.render(app(path));
+    await pause();
+    assert.deepEqual(subscribe.mock.calls.at(-1)?.arguments[1].only, [path]);
+    await becomes(keys, key);
+  }
+  page.render(null);
+  await pause();
+  assert.deepEqual([seen.object.ended, keys()], [null, "card"]);
+});
+
 test("a grace period does not push a selection over the limit of paths", async (t) => {
   const paths = (prefix) => ["/title", ...Array.from({ length: 600 }, (_, at) => `/${prefix}${at}`)];
   const { theirs, page } = await opened(t, { only: paths("a"), gracePeriod: LONG });

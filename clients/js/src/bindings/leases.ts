@@ -1,4 +1,4 @@
-// Tracks the components that use each object. It stays open, with the paths that they all select, until their
+// Tracks the components that use each object. It has the paths that they all select, and stays open until their
 // grace periods have ended (docs/internals/decisions/0117-components-and-servers.md).
 import type { DataObject } from "../data_object.js";
 import { logError, undisturbed } from "../error.js";
@@ -25,6 +25,8 @@ export interface User {
   readonly creation: OpenOptions<object> | undefined;
   readonly only: Only;
   readonly gracePeriod: number;
+  /** Whether `only` stays selected for the grace period. */
+  readonly keepsPaths: boolean;
   /** Whether the component's effects are running. */
   isShown: boolean;
   /** Whether it is known to be mounted, even if it is hidden. */
@@ -43,7 +45,7 @@ export class Lease {
   /** The last call of the syncer, unless it has failed. */
   private request: { only: Only; creates: boolean } | null = null;
   private readonly users = new Set<User>();
-  /** The grace periods of users that have left. Those with equal options share one. */
+  /** The grace periods of users that have left, with the paths that they keep. Those with equal options share one. */
   private readonly leaving = new Map<string, { only: Only; cancel(): void }>();
   private retry: ReturnType<typeof setTimeout> | undefined;
   private unwatch = (): void => {};
@@ -103,7 +105,8 @@ export class Lease {
   }
 
   private remove(user: User): void {
-    const { only, gracePeriod } = user;
+    const { gracePeriod, keepsPaths } = user;
+    const only = keepsPaths ? user.only : [];
     const { object } = user.state;
     this.settleSoon();
     if (user.isShown || user.isKept || !this.users.delete(user) || !object || object.ended) return;

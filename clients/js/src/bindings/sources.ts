@@ -24,7 +24,10 @@ export interface Source<T> {
 
 /** The options of `useObject`. With none but `only` and `gracePeriod`, the object must exist. */
 export interface UseObjectOptions<T extends object = Content> extends OpenOptions<T> {
-  /** Milliseconds that the object stays open after the component has unmounted and the object's requests have ended. 5,000 by default. */
+  /**
+   * Milliseconds that the object stays open after the component has unmounted and the object's requests have ended. 5,000 by
+   * default. If it is set, the copy also keeps the component's former `only` paths for that long.
+   */
   gracePeriod?: number | undefined;
 }
 
@@ -70,6 +73,7 @@ export function objectSource<T extends object>(syncer: Syncer | null, url: strin
     creation: creates ? (opening as OpenOptions<object>) : undefined,
     only,
     gracePeriod: gracePeriodOf(gracePeriod),
+    keepsPaths: gracePeriod !== undefined,
     isShown: false,
     isKept: false,
     state: Lease.stateFor(syncer, canonical, only),
