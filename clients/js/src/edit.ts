@@ -16,6 +16,22 @@ export interface ConditionalEditResult extends EditResult {
   results: (Json | undefined)[];
 }
 
+/**
+ * A `Promise<T>` that also passes for a `Promise<void>`, which `edit` once returned. A program can neither test nor spread
+ * `T & void`, so `Void` is `void` only where the context asks for that. The overloads that take `never` cannot be called.
+ * They make the two types of promise assignable to each other.
+ */
+export interface EditPromise<T> extends Promise<T> {
+  /* eslint-disable @typescript-eslint/no-explicit-any -- as in Promise */
+  then(onResult: never, onError: never): Promise<any>;
+  then<A = T, B = never>(onResult?: ((result: T) => A | PromiseLike<A>) | null, onError?: ((error: any) => B | PromiseLike<B>) | null): Promise<A | B>;
+  catch(onError: never): Promise<any>;
+  catch<B = never, Void = unknown>(onError?: ((error: any) => B | PromiseLike<B>) | null): Promise<(T & Void) | B>;
+  finally(onEnd: never): Promise<any>;
+  finally<Void = unknown>(onEnd?: (() => void) | null): Promise<T & Void>;
+  /* eslint-enable @typescript-eslint/no-explicit-any */
+}
+
 /** An operation that every hub knows. */
 export interface PlainEditOp extends EditOp {
   op: "set" | "delete" | "text" | "replace" | "set_data" | "replace_data";

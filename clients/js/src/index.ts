@@ -2,7 +2,7 @@
 export { Syncer } from "./syncer.js";
 export type { Asked, CompactResult, OpenOptions, SubscribeOptions, SyncerEvents, SyncerOptions } from "./syncer.js";
 export type { DocumentFormat, EditorDescription, EditorPreset, EditorSchema, ReadOptions } from "./place.js";
-export type { ConditionalEditResult, EditResult, PlainEditOp } from "./edit.js";
+export type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from "./edit.js";
 export type { UpdateFunction, UpdateOptions } from "./value_updates.js";
 export type { FileReference, FileUrlOptions, StoredFile, TransferOptions, UploadOptions } from "./files.js";
 export { LiveList } from "./live_list.js";

@@ -11,7 +11,7 @@ import type { CreateOptions, Initial } from "./creation.js";
 import type { Content, DataObject } from "./data_object.js";
 import type { Description } from "./description.js";
 import { isConditional, mayWrite, sendEdit } from "./edit.js";
-import type { ConditionalEditResult, EditResult, PlainEditOp } from "./edit.js";
+import type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from "./edit.js";
 import { Emitter } from "./emitter.js";
 import { logError, refuseUnknown, SynclineError } from "./error.js";
 import { Files } from "./files.js";
@@ -407,7 +407,7 @@ export class Syncer extends Emitter<SyncerEvents> {
    * Its result also passes for a `Promise<void>`.
    */
   edit(url: string, ops: PlainEditOp[], options?: ReadOptions): Promise<EditResult & void>;
-  edit(url: string, ops: EditOp[], options?: ReadOptions): Promise<ConditionalEditResult & void>;
+  edit<Void = unknown>(url: string, ops: EditOp[], options?: ReadOptions): EditPromise<ConditionalEditResult & Void>;
   async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult | ConditionalEditResult> {
     const { results, warnings, seq } = await sendEdit(this.requests, url, placeOf(options), ops, this.wire.typedForms);
     for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);

@@ -1,6 +1,6 @@
 // Typed uses of @syncline/client that the guide mentions without a code block. This file is only compiled.
 import { bindInput, liveText, replace, toShared, writeBack } from "@syncline/client";
-import type { Json, Syncer } from "@syncline/client";
+import type { ConditionalEditResult, EditOp, Json, Syncer } from "@syncline/client";
 import * as react from "@syncline/client/react";
 import * as svelte from "@syncline/client/svelte";
 import * as vue from "@syncline/client/vue";
@@ -52,6 +52,28 @@ export function editWithoutResult(client: Syncer): Promise<void> {
   return client.edit("board", [{ op: "delete", pointer: "/draft" }]);
 }
 
+// The result of a conditional edit can be tested and spread.
+declare const ops: EditOp[];
+const claimed = await syncer.edit(url, [{ op: "test", pointer: "/worker", value: null }]).catch(() => null);
+const counted = await syncer.edit(url, ops);
+export const results: (Json | undefined)[][] = [claimed ? claimed.results : [], counted && { ...counted }.results, { ...(await syncer.edit(url, ops)) }.results];
+export const later: Promise<number> = syncer.edit(url, ops).then((done) => (done ? done.results.length : 0));
+export const all: ConditionalEditResult[] = await Promise.all([syncer.edit(url, ops), syncer.edit(url, ops).finally(() => {})]);
+export let last = syncer.edit(url, ops);
+last = last.then(() => syncer.edit(url, ops));
+// @ts-expect-error The result keeps its type.
+counted.results = 1;
+
+// It also passes for a Promise<void>.
+export const ignored: (() => Promise<void>)[] = [
+  () => last,
+  () => syncer.edit(url, ops),
+  async () => syncer.edit(url, [{ op: "increment", pointer: "/n" }]),
+  async () => await syncer.edit(url, ops),
+  () => syncer.edit(url, ops).catch(() => {}),
+  () => syncer.edit(url, ops).finally(() => {}),
+];
+
 // A snapshot can be written back.
 declare const plan: { title: string; cards: { tags: string[]; at: [number, number]; body: Y.XmlFragment; extra: Json }[] };
 const cards = react.useValue(plan.cards);
@@ -73,6 +95,8 @@ plan.cards = react.useValue(plan, (all) => all.cards);
 export const noTags: react.Snapshot<string[]> = Object.freeze(["none"]);
 export const useCopy = <T extends object>(view: T): react.Snapshot<T> => react.useValue(view);
 react.useValue(plan, (all: react.Snapshot<typeof plan>) => all.title);
+export let tags: react.Snapshot<string[]> = react.useValue(plan.cards[0].tags);
+tags = noTags;
 
 bindInput(document.createElement("textarea"), plan, "title");
 bindInput(document.createElement("input"), (await syncer.subscribe(url)).value, "any");

@@ -36,8 +36,17 @@ export type Snapshot<T> = T extends Uint8Array ? T
   : T extends (infer E)[] ? (E[] extends T ? readonly Snapshot<E>[] : { readonly [K in keyof T]: Snapshot<T[K]> })
   : T extends object ? { readonly [K in keyof T]: Snapshot<T[K]> } : T;
 
-/** The result of `useValue`: a Snapshot that a view accepts. Its arrays are frozen, but not typed `readonly`. */
-export type AssignableSnapshot<T> = WithPlainArrays<T> & Snapshot<T>;
+declare global {
+  /** A program may add `readonlyLists: true`. `useValue` then returns a `Snapshot<T>`. */
+  // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- programs extend it
+  interface SynclineTypes {}
+}
+
+/**
+ * The result of `useValue`: a Snapshot that a view accepts. Its arrays are frozen, but not typed `readonly`. No type can
+ * both accept a read-only array and pass for a mutable one, so `SynclineTypes` chooses.
+ */
+export type AssignableSnapshot<T> = SynclineTypes extends { readonlyLists: true } ? Snapshot<T> : WithPlainArrays<T> & Snapshot<T>;
 
 type WithPlainArrays<T> = T extends Uint8Array | Pick<AbstractType<unknown>, "_item"> ? T
   : T extends (infer E)[] ? (E[] extends T ? WithPlainArrays<E>[] : { [K in keyof T]: WithPlainArrays<T[K]> })
