@@ -197,6 +197,17 @@ test("records of a map do not change places without their hidden members", async
   }
 });
 
+test("a rejected swap restores a live text", async () => {
+  const delta = [{ insert: "A", attributes: { bold: true } }];
+  const hers = await owner.create(unique(), { a: { note: { $type: "text", delta }, pay: 1 }, b: { n: 1 } }, { access: rules(deny("read", "/*/pay"), allow("write")) });
+  const his = await bob.subscribe(hers.url);
+  const { value } = his;
+  assert.throws(() => ([value.a, value.b] = [value.b, value.a]), { code: 403, reason: "hidden" });
+  await his.flush();
+  assert.deepEqual(await owner.read(hers.url), { a: { note: "A", pay: 1 }, b: { n: 1 } });
+  assert.deepEqual(his.data.get("a").get("note").toDelta(), delta);
+});
+
 test("writes of single members are no swap", async () => {
   const access = rules(deny(["read", "write"], "/*/hand"), allow("write"));
   const edits = [

@@ -30,6 +30,18 @@ Value stored_at(object::LiveObject& live, const std::string& root, const Path& p
   return found ? live.take(found) : Value();
 }
 
+/// Adds the source of each member below `path`, so that one that was removed gets its kind back.
+void add_sources(const content::Source& whole, const Value& part, Path& path,
+                 std::vector<content::SourceAt>& sources) {
+  if (!part.is_object()) return;
+  for (const auto& [name, member] : part.members()) {
+    path.emplace_back(name);
+    sources.push_back({path, content::part_of(whole, path)});
+    add_sources(whole, member, path, sources);
+    path.pop_back();
+  }
+}
+
 }  // namespace
 
 void Swaps::check(Place& container, const Step& step, const Value& value,
@@ -112,9 +124,11 @@ void Swaps::reject_if_swapped(Document& document, const std::vector<Address>& cy
     for (const Address& at : cycle) {
       if (planned.contains(at)) continue;
       const Assignment& made = noted.assignments_.at(at);
-      const content::SourceAt source{{}, made.source};
+      Path path;
+      std::vector<content::SourceAt> sources;
+      if (made.source) add_sources(*made.source, made.before, path, sources);
       live.write(*at.first, crdt::TypeKind::kMap, [&](content::Tree& tree) {
-        return live.assign(tree, {}, at.second, made.before, {.sources = {&source, 1}}, nullptr);
+        return live.assign(tree, {}, at.second, made.before, {.sources = sources}, nullptr);
       });
     }
   });

@@ -117,7 +117,7 @@ def planner(ann, connect, url):
             rule("allow", ["read", "subscribe", "write"]),
         ]
         access = {"version": 2, "combine": "first-applicable", "rules": rules}
-        ann.create(url, {"staff": records}, access=access)
+        whole = ann.create(url, {"staff": records}, access=access)
         bob = connect("bob")
         plan, reason = bob.subscribe(url), None
         try:
@@ -125,7 +125,8 @@ def planner(ann, connect, url):
         except syncline.DeniedError as error:
             reason = error.reason
         bob.flush()
-        return reason, ann.read(url, "/staff")
+        ann.catch_up(url)
+        return reason, whole["staff"].to_py()
 
     return run
 
@@ -145,6 +146,18 @@ def staff(*names):
 )
 def test_views_that_go_round_are_a_swap(planner, statement):
     assert planner(statement, staff(*"ABC")) == ("hidden", staff(*"ABC"))
+
+
+@pytest.mark.parametrize("kind", ["map", "value"])
+def test_a_rejected_swap_restores_a_live_text(planner, ann, url, kind):
+    delta = [{"insert": "A", "attributes": {"bold": True}}]
+    records = {
+        "a": {"note": {"$type": "text", "delta": delta}, "pay": 1},
+        "b": {"$type": "value", "value": {"n": 1}} if kind == "value" else {"n": 1},
+    }
+    result = planner("s['a'], s['b'] = s['b'], s['a']", records)
+    assert result == ("hidden", {"a": {"note": "A", "pay": 1}, "b": {"n": 1}})
+    assert ann.subscribe(url)["staff"]["a"].text("note").delta() == delta
 
 
 def test_half_a_swap_does_not_replace_a_record_with_a_key(planner):
