@@ -24,7 +24,10 @@ export interface Source<T> {
 
 /** The options of `useObject`. With none but `only` and `gracePeriod`, the object must exist. */
 export interface UseObjectOptions<T extends object = Content> extends OpenOptions<T> {
-  /** Milliseconds that the object stays open after the component has unmounted and the object's requests have ended. 5,000 by default. */
+  /**
+   * Milliseconds that the object stays open after the component has unmounted and the object's requests have ended. 5,000 by
+   * default. If it is set, the copy also keeps the component's former `only` paths for that long.
+   */
   gracePeriod?: number | undefined;
 }
 
@@ -33,8 +36,17 @@ export type Snapshot<T> = T extends Uint8Array ? T
   : T extends (infer E)[] ? (E[] extends T ? readonly Snapshot<E>[] : { readonly [K in keyof T]: Snapshot<T[K]> })
   : T extends object ? { readonly [K in keyof T]: Snapshot<T[K]> } : T;
 
-/** The result of `useValue`: a Snapshot that a view accepts. Its arrays are frozen, but not typed `readonly`. */
-export type AssignableSnapshot<T> = WithPlainArrays<T> & Snapshot<T>;
+declare global {
+  /** A program may add `readonlyLists: true`. `useValue` then returns a `Snapshot<T>`. */
+  // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- programs extend it
+  interface SynclineTypes {}
+}
+
+/**
+ * The result of `useValue`: a Snapshot that a view accepts. Its arrays are frozen, but not typed `readonly`. No type can
+ * both accept a read-only array and pass for a mutable one, so `SynclineTypes` chooses.
+ */
+export type AssignableSnapshot<T> = SynclineTypes extends { readonlyLists: true } ? Snapshot<T> : WithPlainArrays<T> & Snapshot<T>;
 
 type WithPlainArrays<T> = T extends Uint8Array | Pick<AbstractType<unknown>, "_item"> ? T
   : T extends (infer E)[] ? (E[] extends T ? WithPlainArrays<E>[] : { [K in keyof T]: WithPlainArrays<T[K]> })
@@ -70,6 +82,7 @@ export function objectSource<T extends object>(syncer: Syncer | null, url: strin
     creation: creates ? (opening as OpenOptions<object>) : undefined,
     only,
     gracePeriod: gracePeriodOf(gracePeriod),
+    keepsPaths: gracePeriod !== undefined,
     isShown: false,
     isKept: false,
     state: Lease.stateFor(syncer, canonical, only),
