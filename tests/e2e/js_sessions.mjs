@@ -1,7 +1,5 @@
 // Who a JavaScript client is, and what it finds: users that share a storage, stale tokens, and unused rooms.
 import assert from "node:assert/strict";
-import { createHmac, randomBytes } from "node:crypto";
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { Syncer } from "@syncline/client";
@@ -9,11 +7,11 @@ import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { keyFile, tokenOf } from "./hub_key.mjs";
 import { NoNetwork, offlineSyncer } from "./js_support.mjs";
+import { memoryStorage } from "./memory_storage.mjs";
 import { startHub, syncer, temporaryDirectory, unique, when } from "./support.mjs";
 
-const [secret, keyFile] = [randomBytes(32), join(temporaryDirectory(), "key.json")];
-writeFileSync(keyFile, JSON.stringify({ kty: "oct", k: secret.toString("base64url") }), { mode: 0o600 });
 const [hub, guarded] = [await startHub(), await startHub({ more: ["--auth", keyFile] })];
 const sessions = [];
 const track = (each) => (sessions.push(each), each);
@@ -21,12 +19,6 @@ test.after(async () => {
   await Promise.all(sessions.map((each) => each.close()));
   await Promise.all([hub.stop(), guarded.stop()]);
 });
-
-function tokenOf(name, seconds = 600) {
-  const claims = { sub: `hyperty://example.org/${name}`, exp: Math.floor(Date.now() / 1000) + seconds, syncline: { grants: [{ object: "**", role: "writer" }] } };
-  const text = [{ alg: "HS256" }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
-  return `${text}.${createHmac("sha256", secret).update(text).digest("base64url")}`;
-}
 
 const newStorage = () => fileStorage(join(temporaryDirectory(), "client.db"));
 const start = (options) => track(new Syncer({ url: guarded.url, WebSocket, timeout: 5000, ...options }));
@@ -111,6 +103,155 @@ test("stored edits are not sent when the token function changes to another user"
   name = "alice";
   await object.flush();
   assert.deepEqual(await carol.read(object.url), { by: "alice" });
+});
+
+/** Leaves Alice's copy of a new object in `storage`, with an unsent edit. Returns the object's URL. */
+async function leaveUnsent(storage, options = {}) {
+  const first = start({ storage, token: tokenOf("alice"), ...options });
+  const { url } = await first.open(unique(), { initial: { list: [] }, access: "open" });
+  await first.close();
+  const second = start({ storage, token: tokenOf("alice"), ...options, WebSocket: NoNetwork });
+  (await second.subscribe(url)).value.list.push("unsent");
+  await second.close();
+  return url;
+}
+
+test("a visitor without a token finds nothing offline, also if the user was named by the option identity", async () => {
+  for (const options of [{}, { identity: "hyperty://example.org/alice" }]) {
+    const storage = newStorage();
+    const url = await leaveUnsent(storage, options);
+    const objectsOf = (token) => start({ storage, token, WebSocket: NoNetwork }).objects();
+    for (const token of ["", () => "", () => null]) assert.deepEqual(await objectsOf(token), []);
+    assert.deepEqual(await objectsOf(tokenOf("alice", -600)), [url]);
+  }
+});
+
+test("after a 401, a part that was stored without a subject opens only for its identity or an expired token", async () => {
+  const [storage, url, identity] = [newStorage(), unique(), "hyperty://example.org/alice"];
+  const offline = start({ storage, identity, WebSocket: NoNetwork });
+  await offline.create(url, {});
+  await offline.close();
+  const objectsOf = (options) => start({ storage, ...options }).objects();
+  assert.deepEqual([await objectsOf({}), await objectsOf({ identity }), await objectsOf({ token: tokenOf("alice", -600) })], [[], [url], [url]]);
+});
+
+for (const opensFirst of [false, true]) {
+  test(`a user who signs in later gets her stored edits sent, with${opensFirst ? "" : "out"} the object open`, async () => {
+    const storage = memoryStorage();
+    const url = await leaveUnsent(storage);
+    let token = "";
+    const late = start({ storage, token: () => token });
+    assert.deepEqual(await late.objects(), []);
+    if (opensFirst) (await late.open(url, { initial: { list: [] }, access: "open" })).value.list.push("early");
+    token = tokenOf("alice");
+    await reaches(late, "connected");
+    await late.flush();
+    assert.deepEqual((await late.read(url, "/list")).sort(), opensFirst ? ["early", "unsent"] : ["unsent"]);
+    await late.close();
+    assert.deepEqual([await start({ storage }).objects(), await start({ storage, token }).objects()], [[], [url]]);
+  });
+}
+
+test("stored edits are not sent if the hub names another user while the storage is being read", async () => {
+  const storage = memoryStorage();
+  const url = await leaveUnsent(storage);
+  let token = () => Promise.reject(new Error("no network"));
+  const { read } = storage;
+  // The copy of the list of users is read last, so the last user is already selected by then.
+  storage.lock = async () => {
+    storage.read = async (...all) => {
+      if (all[0] === "" && storage.read.calls++ === 1) {
+        token = () => tokenOf("bob");
+        await reaches(bob, "connected");
+      }
+      return read(...all);
+    };
+    Object.assign(storage, { lock: async () => () => {} }).read.calls = 0;
+    return () => {};
+  };
+  const bob = start({ storage, token: () => token() });
+  await bob.flush();
+  assert.deepEqual([bob.identity, await bob.objects(), await bob.read(url, "/list")], ["hyperty://example.org/bob", [], []]);
+});
+
+test("a syncer without objects may change its user, but sends no waiting edit of the first", async () => {
+  let [name, socket] = ["alice"];
+  const Socket = function (...all) {
+    return (socket = new WebSocket(...all));
+  };
+  const changing = start({ token: () => tokenOf(name), WebSocket: Socket });
+  const { url } = await changing.create(unique(), {}, { access: "open" });
+  await changing.unsubscribe(url);
+  name = "bob";
+  socket.terminate();
+  await reaches(changing, "disconnected");
+  const reading = changing.read(url);
+  await assert.rejects(changing.edit(url, [{ op: "set", pointer: "/by", value: "alice" }]), { code: 401, reason: "other_identity" });
+  assert.deepEqual([await reading, await changing.read(url), changing.identity], [{}, {}, "hyperty://example.org/bob"]);
+});
+
+test("a kick deletes the copy that a closed tab has added to, and another denial keeps it", async () => {
+  const [storage, owner] = [memoryStorage(), start({ token: tokenOf("carol") })];
+  const [kicked, denied] = [await owner.create(unique(), {}, { access: "open" }), await owner.create(unique(), {}, { access: "open" })];
+  const [tab, closed] = [start({ storage, token: tokenOf("alice") }), start({ storage, token: tokenOf("alice") })];
+  const ends = [(await tab.subscribe(kicked.url)).once("ended"), (await tab.subscribe(denied.url)).once("ended")];
+  await closed.subscribe(kicked.url);
+  await closed.flush();
+  kicked.value.text = "secret";
+  await kicked.flush();
+  await closed.read(kicked.url);
+  await closed.close();
+  await Promise.all([owner.kick(kicked.url, tab.identity), owner.setAccess(denied.url, "private"), ...ends]);
+  assert.deepEqual(await tab.objects(), [denied.url]);
+  await tab.close();
+  assert.deepEqual(await storage.read(kicked.url), new Map());
+});
+
+test("objects() lists the open and the stored objects, and no other record", async () => {
+  const alice = track(offlineSyncer(hub, "alice", newStorage()));
+  const [closed, made] = ["comm://example.org/objects/a", "comm://example.org/objects/b"];
+  await alice.goOnline();
+  await alice.create(closed, {});
+  await alice.watchList("comm://example.org/objects/*");
+  await alice.unsubscribe(closed);
+  await alice.goOffline();
+  await alice.create(made, {});
+  alice.subscribe(unique()).catch(() => {});
+  assert.deepEqual(await alice.objects(), [closed, made]);
+});
+
+for (const [kind, storage] of [["watches", newStorage()], ["does not watch", memoryStorage(/^/)]]) {
+  test(`wipe() deletes one user's data at every address, and a tab that ${kind} the storage does not restore it`, async () => {
+    const [url, elsewhere] = [unique(), { url: "ws://elsewhere.invalid" }];
+    const [bob, away, tab, leaving] = [["bob", hub], ["alice", elsewhere], ["alice", hub], ["alice", hub]].map(([name, at]) => track(offlineSyncer(at, name, storage)));
+    await bob.objects();
+    for (const each of [bob, away, tab]) await each.open(url, { initial: { by: each.identity } }).then(() => each.save());
+    await away.close();
+    tab.on("storageError", () => {});
+    await leaving.wipe();
+    await assert.rejects(tab.save(), { code: 503 });
+    assert.deepEqual([leaving.state, tab.state], ["closed", "closed"]);
+    await tab.close();
+    for (const [name, key] of await storage.keys()) assert.doesNotMatch(Buffer.from((await storage.read(name)).get(key)).toString(), /alice/);
+    assert.deepEqual(await bob.objects(), [url]);
+
+    const again = track(offlineSyncer(hub, "alice", storage));
+    assert.deepEqual((await again.open(url)).toJSON(), {});
+    await again.save();
+  });
+}
+
+test("wipe() works on a closed syncer, drops what a closing page has rescued, and reports a failure", async () => {
+  const rescued = [];
+  const storage = { ...memoryStorage(), rescue: (changes) => rescued.push(changes) };
+  const alice = track(offlineSyncer(hub, "alice", storage));
+  await alice.create(unique(), {});
+  await alice.close();
+  storage.failing.add("write");
+  await assert.rejects(alice.wipe(), { code: 500, reason: "storage" });
+  storage.failing.clear();
+  await alice.wipe();
+  assert.deepEqual([rescued.at(-1), await storage.keys()], [[], [["syncline://storage/users", "first"]]]);
 });
 
 test("after a 401 a token function is asked again, and a fixed token is not", async () => {

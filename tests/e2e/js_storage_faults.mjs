@@ -4,6 +4,7 @@ import test from "node:test";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
 import { NoNetwork, offlineSyncer } from "./js_support.mjs";
+import { memoryStorage } from "./memory_storage.mjs";
 import { startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 
 const hub = await startHub();
@@ -13,29 +14,6 @@ test.after(async () => {
   await Promise.all(sessions.map((each) => each.close().catch(() => {})));
   await hub.stop();
 });
-
-/** A storage as a program may write one: by default, it takes only URLs. The methods in `failing` throw. */
-function memoryStorage(urls = /:\/\//) {
-  const [records, failing] = [new Map(), new Set()];
-  const enter = (method, url) => {
-    if (failing.has(method)) throw new DOMException("", "QuotaExceededError");
-    if (url !== undefined) assert.match(url, urls);
-  };
-  return {
-    records,
-    failing,
-    keys: async () => (enter("keys"), [...records.values()].map(({ url, key }) => [url, key])),
-    read: async (url) => (enter("read", url), new Map([...records.values()].filter((one) => one.url === url).map(({ key, value }) => [key, value]))),
-    async write(changes) {
-      for (const change of changes) {
-        enter("write", change.url);
-        records[change.value ? "set" : "delete"](`${change.url} ${change.key}`, change);
-      }
-    },
-    lock: async (url) => (enter("lock", url), () => {}),
-    close: async () => {},
-  };
-}
 
 function start(name, storage, at = hub) {
   const made = offlineSyncer(at, name, storage);
@@ -130,8 +108,8 @@ test("saved edits follow their hub to another name, and never go to another hub"
 });
 
 /** Opens `url` at `address`, appends `items` and closes again. Returns the list as it then is. */
-async function visit(storage, url, address, { online, items = [] }) {
-  const client = new Syncer({ url: address, identity: "hyperty://example.org/alice", WebSocket: online ? WebSocket : NoNetwork, storage });
+async function visit(storage, url, address, { online, items = [], formerUrls }) {
+  const client = new Syncer({ url: address, identity: "hyperty://example.org/alice", WebSocket: online ? WebSocket : NoNetwork, storage, formerUrls });
   const object = await client.open(url, { initial: { list: [] }, access: "open" });
   object.value.list.push(...items);
   if (online) await client.flush();
@@ -165,6 +143,29 @@ test("saved edits follow a hub that first does not answer at its new address", a
   await visit(storage, old, moved, { online: false, items: ["back"] });
   await visit(storage, old, hub.url, { online: true });
   assert.deepEqual(await reader.read(old, "/list"), ["first", "unsent", "back"]);
+});
+
+test("edits under an address that has never answered get a warning, and formerUrls brings them along", async (t) => {
+  const [storage, url, wrong, other] = [memoryStorage(), unique(), ["ws://one.invalid", "ws://two.invalid/hub"], "ws://other.invalid"];
+  const { mock } = t.mock.method(console, "warn", () => {});
+  const warned = () => mock.calls.map(({ arguments: [text] }) => /formerUrls: \["(.*)"\]/.exec(text)[1]).sort();
+  await visit(storage, url, wrong[0], { online: false, items: ["one"] });
+  await visit(storage, `${url}-2`, wrong[1], { online: false, items: ["two"] });
+  await visit(storage, url, other, { online: false, items: ["other"] });
+  mock.resetCalls();
+  assert.deepEqual(await visit(storage, url, hub.url, { online: true }), []);
+  assert.deepEqual(warned(), [...wrong, other].sort());
+
+  mock.resetCalls();
+  assert.deepEqual(await visit(storage, url, hub.url, { online: false, formerUrls: wrong }), ["one"]);
+  assert.deepEqual(warned(), [other]);
+  for (let starts = 0; starts < 2; ++starts) await visit(storage, url, hub.url, { online: true, formerUrls: wrong });
+  assert.deepEqual([await reader.read(url, "/list"), await reader.read(`${url}-2`, "/list")], [["one"], ["two"]]);
+  assert.deepEqual(await visit(storage, url, other, { online: false }), ["other"]);
+});
+
+test("formerUrls must be a list of hub URLs", () => {
+  for (const formerUrls of [hub.url, ["no URL"], [7]]) assert.throws(() => new Syncer({ url: hub.url, formerUrls }), { code: 400 });
 });
 
 test("the list of users is also where the client of 6f027db reads it", async () => {

@@ -144,6 +144,10 @@ export class Connection {
   get url(): string {
     return this.options.url;
   }
+  /** The token of the last hello, or else of the URL. */
+  get token(): string {
+    return this.shown || (new URL(this.options.url).searchParams.get("token") ?? "");
+  }
   /** Whether the session's token may grant more than `writer` on something. */
   get privileged(): boolean {
     return this.mayOwn;
@@ -268,7 +272,7 @@ export class Connection {
     clearTimeout(this.tokenTimer);
     const socket = this.socket;
     const left = (limits as { token_ms?: number } | null)?.token_ms;
-    const token = this.shown || new URL(this.options.url).searchParams.get("token");
+    const { token } = this;
     // One that a proxy added shows only by its end, or by whom it names.
     this.mayOwn = token ? grantsMore(token) : left !== undefined || identity !== (this.options.identity || ANONYMOUS);
     // The hub's configuration may add to the token's grants.

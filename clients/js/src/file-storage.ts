@@ -1,5 +1,5 @@
 // @syncline/client/file-storage: the Storage for Node.
-import { mkdirSync, realpathSync } from "node:fs";
+import { existsSync, mkdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { SynclineError } from "./error.js";
 import { Locks } from "./storage/locks.js";
@@ -7,19 +7,19 @@ import { LogFile } from "./storage/log_file.js";
 import { lockProcess } from "./storage/process_lock.js";
 import type { RecordChange, Storage } from "./storage/storage.js";
 
-/** One instance per file, so that the syncers of a process may share it. */
+/** One instance per file, so that the syncers of a thread may share it. */
 const storages = new Map<string, Storage>();
 
 /**
  * Returns a storage in the file at `path`, which is created if necessary. Each identity and hub has
- * its own part of it. Only one process can use it at a time; in a second one, opening an object fails with 409.
+ * its own part of it. Only one process or thread can use it at a time; in a second one, opening an object fails with 409.
  */
 export function fileStorage(path: string): Storage {
   if (typeof path !== "string" || path === "") {
     throw new SynclineError(400, "malformed", `invalid storage path "${String(path)}": expected a file name`);
   }
   mkdirSync(dirname(path), { recursive: true });
-  const canonical = join(realpathSync(dirname(path)), basename(path));
+  const canonical = existsSync(path) ? realpathSync(path) : join(realpathSync(dirname(path)), basename(path));
   const storage = storages.get(canonical) ?? new FileStorage(canonical);
   storages.set(canonical, storage);
   return storage;
@@ -74,7 +74,7 @@ class FileStorage implements Storage {
   }
 
   private async open(): Promise<{ file: LogFile; unlock(): void }> {
-    const unlock = lockProcess(this.path);
+    const unlock = await lockProcess(this.path);
     try {
       return { file: await LogFile.open(this.path), unlock };
     } catch (error) {

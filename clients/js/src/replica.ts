@@ -249,8 +249,10 @@ export class Replica {
   stop(error: SynclineError): void {
     this.closeChannel();
     this.channel.cancelRetry();
-    if (error.code === 410 || (!this.journal && (error.code === 403 || error.code === 404))) this.notices.add(error, [], this.recovery.abandon(this.doc));
-    if (error.code === 410) this.journal?.clear();
+    // Any other denial may pass, so the stored copy outlives it.
+    const isFinal = error.code === 410 || error.reason === "kicked";
+    if (isFinal || (!this.journal && (error.code === 403 || error.code === 404))) this.notices.add(error, [], this.recovery.abandon(this.doc));
+    if (isFinal) this.journal?.erase();
     this.reportRefusals(({ edit }) => edit !== null);
   }
 

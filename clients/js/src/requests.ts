@@ -112,8 +112,8 @@ export class Requests {
     for (const nonce of [...this.pings.keys()]) this.ponged(nonce, error);
   }
 
-  failAll(error: SynclineError): void {
-    for (const id of [...this.waiting.keys()]) this.settle(id, error);
+  failAll(error: SynclineError, except: MessageName[] = []): void {
+    for (const [id, { message }] of [...this.waiting]) if (!except.includes(message.type)) this.settle(id, error);
   }
 
   ponged(nonce: number, error: SynclineError | null = null): void {

@@ -4,6 +4,7 @@ import { DataObject } from "./data_object.js";
 import { SynclineError } from "./error.js";
 import { REJECTED } from "./recovery/rejected.js";
 import { CREATION, EDIT, Journal } from "./storage/journal.js";
+import { OBJECT } from "./storage/records.js";
 import type { RecordChange } from "./storage/storage.js";
 import type { Store } from "./storage/store.js";
 import { Subscription } from "./subscription.js";
@@ -58,6 +59,14 @@ export class Subscriptions {
     await Promise.allSettled(unsent.map((url) => (this.all.get(url) ?? this.add(url, { creation: null, patient: false, only: null })).opened));
   }
 
+  /** The sorted URLs of the open and the stored objects. */
+  async urls(): Promise<string[]> {
+    await this.store?.save().catch(() => {}); // the store reports that itself
+    const stored = ((await this.store?.keys()) ?? []).filter(([, key]) => key === OBJECT || key === CREATION).map(([url]) => url);
+    const open = this.objects.filter(({ replica }) => replica.confirmed || replica.creation).map(({ url }) => url);
+    return [...new Set([...stored, ...open])].sort();
+  }
+
   /** Ends the copy of `url` at once, and deletes everything that is stored for it. */
   async forget(url: string): Promise<void> {
     const object = this.all.get(url)?.object;
@@ -65,7 +74,9 @@ export class Subscriptions {
     object?.end(new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
     if (channel) this.wire.send({ type: "unsubscribe", request: 0, channel });
     for (const edit of this.wire.rejected.list(url)) this.wire.rejected.discard(edit);
-    for (const key of (await this.store?.read(url))?.keys() ?? []) this.store!.put(url, key, null);
+    // This keeps a running compaction from writing the base again.
+    object?.replica.journal?.clear();
+    await this.store?.deleteAll(url);
     await this.store?.save();
   }
 

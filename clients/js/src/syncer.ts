@@ -26,6 +26,7 @@ import type { RejectedEdit } from "./recovery/rejected.js";
 import { after, atMost, isTransient, Requests } from "./requests.js";
 import type { Request, RequestOptions } from "./requests.js";
 import { applyPatch } from "./resume/apply.js";
+import { ANONYMOUS } from "./rules.js";
 import { selectionOf } from "./selection.js";
 import type { Storage } from "./storage/storage.js";
 import { StorageFailure, Store } from "./storage/store.js";
@@ -47,6 +48,8 @@ export interface SyncerOptions {
   token?: string | (() => string | Promise<string>);
   /** Keeps objects and unsent edits across restarts: `indexedDbStorage()` or `fileStorage()`. */
   storage?: Storage;
+  /** Earlier values of `url` for the same hub. What the storage has for them is used for `url`, also offline. */
+  formerUrls?: readonly string[];
   /** The WebSocket class. Node before 22 has none; pass that of the package `ws`. */
   WebSocket?: WebSocketConstructor;
   /** Milliseconds until a request fails with 408, including the time to connect. 30 s by default; may be Infinity. */
@@ -100,6 +103,8 @@ Reflect.set(globalThis, Symbol.for("syncline.Doc"), Y.Doc);
 
 const NO_WEBSOCKET = 'no global WebSocket: pass the option "WebSocket", for example from the package ws';
 const REPEATABLE: RequestOptions = { repeatable: true };
+/** The requests that may go on as another user. */
+const READS: MessageName[] = ["subscribe", "partial_subscribe", "read", "describe", "list", "watch_list"];
 /** The most entries that the hub returns in one answer. */
 const LIST_PAGE = 1000;
 /** Milliseconds that a connection attempt may delay an object that the storage could open. */
@@ -121,8 +126,14 @@ export class Syncer extends Emitter<SyncerEvents> {
   readonly subscriptions: Subscriptions;
   private readonly lists: LiveLists;
   /** Resolves when the storage has been searched for unsent and rejected edits. */
-  private readonly resumed: Promise<void>;
+  private resumed: Promise<void> = Promise.resolve();
   private identityNow: string;
+  /** The identity of the last connection, unless that was anonymous. */
+  private lastUser = "";
+  /** Whether the hub has rejected the client for good since then, so that no request of that user is waiting. */
+  private wasRefused = false;
+  /** Why the last connection or attempt has ended. Null while connected. */
+  private failure: SynclineError | null = null;
 
   /**
    * Throws 400 for an invalid or unknown option. Without a WebSocket class or with an unavailable storage,
@@ -131,8 +142,10 @@ export class Syncer extends Emitter<SyncerEvents> {
   constructor(options: SyncerOptions) {
     super();
     const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, ...others } = options ?? {};
-    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, ...rest } = others;
+    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], ...rest } = others;
     refuseUnknown(rest);
+    if (!Array.isArray(formerUrls)) throw new SynclineError(400, "malformed", 'invalid option "formerUrls": expected an array of hub URLs');
+    const formerHubs = formerUrls.map(endpoint);
     const hub = endpoint(url);
     this.identityNow = identity && identityUrl(identity);
     this.link = new Connection(
@@ -145,7 +158,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     );
     const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
     this.requests = new Requests(this.link, timeout);
-    this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(storage, hub, token);
+    this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(storage, { hub, formerHubs }, token);
     this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
     const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
     this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
@@ -153,8 +166,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     const session = { requests: this.requests, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
     this.store?.watch((records) => this.subscriptions.storageChanged(records));
-    this.resumed = this.subscriptions.resume().catch((error: unknown) => (error instanceof StorageFailure ? void storageFailed(error) : Promise.reject(error)));
-    this.resumed.catch(storageFailed);
+    this.resumeStored();
     this.link.open();
   }
 
@@ -224,6 +236,12 @@ export class Syncer extends Emitter<SyncerEvents> {
   async forget(url: string): Promise<void> {
     await this.resumed;
     await this.subscriptions.forget(objectUrl(url));
+  }
+
+  /** The sorted URLs of the open objects and of those in the storage. It does not need the hub. Errors: 500, 503 after `close`. */
+  async objects(): Promise<string[]> {
+    if (this.state === "closed") throw closedError();
+    return this.subscriptions.urls();
   }
 
   /** The edits that were undone, of one object or of all, oldest first. This includes objects that are not open. */
@@ -439,7 +457,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** Ends every object and the connection. The objects stay readable. Resolves when the storage is closed. */
   close(): Promise<void> {
-    const error = new SynclineError(503, "unavailable", "the syncer is closed");
+    const error = closedError();
     const { objects } = this.subscriptions;
     for (const object of objects) object.end(error);
     this.lists.close();
@@ -449,27 +467,49 @@ export class Syncer extends Emitter<SyncerEvents> {
     return Promise.allSettled([this.resumed, ...objects.map(({ replica }) => replica.journal?.close())]).then(() => this.store?.close());
   }
 
+  /**
+   * Signs out: closes the syncer, and deletes its user's objects, unsent edits and rejected edits from the
+   * storage, for every hub. That user's other syncers on the storage close too. Errors: 409, 500.
+   */
+  async wipe(): Promise<void> {
+    await this.userStorage?.identified();
+    await this.close();
+    await this.userStorage?.wipe().catch((error: unknown) => Promise.reject(error instanceof SynclineError ? error : new StorageFailure(error)));
+  }
+
+  /** Sends the stored edits, and reads the rejected ones. */
+  private resumeStored(): void {
+    const failed = (error: SynclineError): void => this.store?.failed(error);
+    this.resumed = this.subscriptions.resume().catch((error: unknown) => (error instanceof StorageFailure ? void failed(error) : Promise.reject(error)));
+    this.resumed.catch(failed);
+  }
+
   /** The part of `storage` that belongs to this syncer's identity and hub. */
-  private partOf(storage: Storage, hub: string, token: NonNullable<SyncerOptions["token"]>): UserStorage {
+  private partOf(storage: Storage, { hub, formerHubs }: Pick<Login, "hub" | "formerHubs">, token: NonNullable<SyncerOptions["token"]>): UserStorage {
     if (typeof storage?.write !== "function") {
       throw new SynclineError(400, "malformed", 'invalid option "storage": expected indexedDbStorage(name) or fileStorage(path)');
     }
     const login: Login = {
       hub,
-      identity: () => this.identityNow,
+      formerHubs,
+      identity: this.identityNow,
       token: async () => {
         let fetched: string | null = null;
-        await atMost(CONNECT_WAIT, (async () => (fetched = typeof token === "function" ? await token() : token || (new URL(hub).searchParams.get("token") ?? "")))());
+        await atMost(CONNECT_WAIT, (async () => (fetched = typeof token === "function" ? ((await token()) ?? "") : token || (new URL(hub).searchParams.get("token") ?? "")))());
         return fetched;
       },
-      answered: () => this.offline(this.once("state")),
+      isRejected: () => this.offline(this.once("state")).then(() => this.failure?.code === 401),
       has: async (url, incarnation) => {
         let has: boolean | null = null;
         await this.offline(this.describe(url).then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) || error.code === 401 ? null : false)));
         return has;
       },
     };
-    return new UserStorage(storage, login, () => this.subscriptions.storageCleared());
+    return new UserStorage(storage, login, {
+      cleared: () => this.subscriptions.storageCleared(),
+      wiped: () => void this.close().catch(logError),
+      signedIn: () => this.resumeStored(),
+    });
   }
 
   private makeWire(trace: SyncerOptions["trace"], typedForms: boolean): Wire {
@@ -537,6 +577,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   private stateChanged(state: ConnectionState, error: SynclineError | null): void {
+    if (state !== "connecting") this.failure = error;
+    this.wasRefused ||= state === "refused";
     if (state !== "connected") {
       const why = error ?? new SynclineError(503, "unavailable", "the connection was lost");
       if (state !== "connecting") this.wire.files.disconnected(why);
@@ -549,8 +591,13 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   private welcomed(welcome: MessageOf<"welcome">): void {
     const identity = welcome.identity || this.identityNow;
-    const user = this.userStorage?.confirm(identity);
-    if (user) return this.link.refuse(new SynclineError(401, "other_identity", `the stored objects of ${user} are open, but the hub names ${identity}: use a new Syncer`));
+    const earlier = this.lastUser !== identity && this.lastUser;
+    const hasObjects = earlier && this.subscriptions.objects.some(({ replica }) => replica.confirmed || replica.pending > 0);
+    const user = hasObjects ? earlier : this.userStorage?.confirm(identity, this.link.token);
+    if (user) return this.link.refuse(new SynclineError(401, "other_identity", `the objects of ${user} are open, but the hub names ${identity}: use a new Syncer`));
+    if (earlier && !this.wasRefused) this.requests.failAll(new SynclineError(401, "other_identity", `the request was made as ${earlier}, but the hub now names ${identity}`), READS);
+    this.lastUser = identity === ANONYMOUS ? "" : identity;
+    this.wasRefused = false;
     this.identityNow = identity;
     this.requests.connected();
     this.subscriptions.connected();
@@ -576,6 +623,10 @@ export class Syncer extends Emitter<SyncerEvents> {
       this.emit("throttled", new SynclineError(message.code, message.reason, message.message));
     } else if ("channel" in message) this.wire.channels.get(message.channel)?.received(message);
   }
+}
+
+function closedError(): SynclineError {
+  return new SynclineError(503, "unavailable", "the syncer is closed");
 }
 
 function expect<N extends MessageName>(answer: Message, type: N): MessageOf<N> {

@@ -1,10 +1,13 @@
 // The file behind fileStorage(), and what a syncer does when its storage fails.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import process from "node:process";
 import test from "node:test";
+import { Worker } from "node:worker_threads";
 import { fileStorage } from "../dist/file-storage.js";
 import { ALICE, BOARD, scenario } from "./scenario.mjs";
 
@@ -67,6 +70,66 @@ test("a file is locked while the process that opened it runs", async () => {
   writeFileSync(`${path}.lock`, String(2 ** 31 - 1));
   assert.deepEqual(await fileStorage(path).keys(), []);
   await fileStorage(path).close();
+});
+
+/** A program that opens the file, reports "locked" or its error's code, and runs on. */
+const holder = (path, report) => `import(${JSON.stringify(import.meta.resolve("../dist/file-storage.js"))})
+  .then(({ fileStorage }) => fileStorage(${JSON.stringify(path)}).keys())
+  .then(() => "locked", ({ code }) => code).then(${report}), setInterval(() => {}, 1000)`;
+
+async function inThread(t, path) {
+  const worker = new Worker(holder(path, '(outcome) => require("node:worker_threads").parentPort.postMessage(outcome)'), { eval: true });
+  t.after(() => worker.terminate());
+  return { worker, outcome: (await once(worker, "message"))[0] };
+}
+
+// A socket's address has at most 107 bytes.
+for (const [kind, folder] of [["short", "a"], ["long", "b".repeat(150)]]) {
+  test(`a second thread is kept out of a file with a ${kind} path, until the first has ended`, { skip: kind === "long" && process.platform !== "linux" }, async (t) => {
+    const path = join(directory, folder, "app.db");
+    const { worker, outcome } = await inThread(t, path);
+    assert.equal(outcome, "locked");
+    await assert.rejects(fileStorage(path).keys(), { code: 409, message: new RegExp(`in use by PID ${process.pid}:`) });
+    await worker.terminate();
+    assert.deepEqual(await fileStorage(path).keys(), []);
+    await fileStorage(path).close();
+    assert.deepEqual(readdirSync(dirname(path)), ["app.db"]);
+  });
+}
+
+test("a killed process blocks no start, even if its PID is in use again, and only one successor gets the file", async (t) => {
+  const path = newPath();
+  const child = spawn(process.execPath, ["-e", holder(path, "console.log")]);
+  assert.match(String(await once(child.stdout, "data")), /locked/);
+  child.kill("SIGKILL");
+  await once(child, "exit");
+  writeFileSync(`${path}.lock`, readFileSync(`${path}.lock`, "utf8").replace(child.pid, process.ppid));
+  const threads = await Promise.all([1, 2, 3].map(() => inThread(t, path)));
+  // All may have given way to each other.
+  threads.push(await inThread(t, path));
+  assert.deepEqual(threads.map(({ outcome }) => outcome).sort(), [409, 409, 409, "locked"]);
+});
+
+test("a symbolic link names the same storage as its file", async () => {
+  const [path, link] = [newPath(), newPath()];
+  await fileStorage(path).keys();
+  symlinkSync(path, link);
+  assert.equal(fileStorage(link), fileStorage(path));
+  await fileStorage(path).close();
+});
+
+test("closing removes the bytes of a deleted object, also after a crash, however large the others are", async () => {
+  const [path, crashed] = [newPath(), newPath()];
+  const storage = fileStorage(path);
+  const secret = { url: "comm://example.org/secret", key: "a", value: Buffer.from("diagnosis") };
+  await storage.write([put("large", 100_000), secret]);
+  await storage.write([{ ...secret, value: null }]);
+  writeFileSync(crashed, readFileSync(path));
+  assert.deepEqual(await keysOf(fileStorage(crashed)), ["large"]);
+  for (const each of [path, crashed]) {
+    await fileStorage(each).close();
+    assert.equal(readFileSync(each).includes("diagnosis"), false);
+  }
 });
 
 scenario("a failed write is reported, and written with the next one", async (_, syncer) => {

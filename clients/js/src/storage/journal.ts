@@ -29,7 +29,7 @@ import type { Metadata } from "../rights.js";
 import type { Only } from "../selection.js";
 import { Base, BASE } from "./base.js";
 import { decodeEdit, encodeEdit } from "./edit_record.js";
-import { decodeRecord, encodeRecord } from "./records.js";
+import { decodeRecord, encodeRecord, OBJECT } from "./records.js";
 import { StorageFailure } from "./store.js";
 import type { Store } from "./store.js";
 
@@ -39,7 +39,6 @@ export const EDIT = "edit/";
 const MAPS = "maps";
 const REPORTED = "reported";
 export const MERGED = "merged/";
-export const OBJECT = "object";
 export const REBUILT = "rebuilt";
 
 /** The merged edits that are kept, and the crossings. A write that needs an older one is rejected. */
@@ -265,6 +264,12 @@ export class Journal {
     for (const key of [OBJECT, CREATION, REBUILT, MAPS]) this.delete(key);
     this.forget([...this.edits.keys()]);
     this.base.clear();
+  }
+
+  /** As `clear`, for an object that has ended. It also deletes what other tabs have received. */
+  erase(): void {
+    this.clear();
+    this.store.deleteAll(this.url, BASE).catch(this.store.failed);
   }
 
   private async read(prepare?: (records: Map<string, Uint8Array>, incarnation: string, view: string) => void): Promise<StoredCopy> {

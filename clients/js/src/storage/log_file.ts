@@ -4,7 +4,8 @@
 //   frame = uint32 length, 4 bytes of the SHA-256 of the length, 4 bytes of that of the body, body
 //   body  = varUint count, then per change: string url, string key, flag, bytes if the flag is 1
 //
-// A frame is one transaction. A crash can leave the last one incomplete; it is ignored.
+// A frame is one transaction. A crash can leave the last one incomplete; it is ignored. Deleted records
+// stay in the file until it is rewritten.
 import { createHash } from "node:crypto";
 import { open, readFile, rename } from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
@@ -12,6 +13,7 @@ import { dirname } from "node:path";
 import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
 import { SynclineError } from "../error.js";
+import { OBJECT } from "./records.js";
 import type { RecordChange } from "./storage.js";
 
 const HEADER = Buffer.from("syncline-js 1\n");
@@ -29,6 +31,8 @@ export class LogFile {
   /** The end of the last complete frame. */
   private size = 0;
   private recordBytes = 0;
+  /** Whether the file still has the bytes of an object that has left it. */
+  private hasRemains = false;
 
   private constructor(private readonly path: string) {}
 
@@ -54,8 +58,10 @@ export class LogFile {
   }
 
   async close(): Promise<void> {
-    // If this fails, the file only stays larger.
-    if (this.size > 1.25 * this.recordBytes + CLOSING_SLACK_BYTES) await this.rewrite().catch(() => {});
+    if (this.hasRemains || this.size > 1.25 * this.recordBytes + CLOSING_SLACK_BYTES) {
+      // No record is lost by a failure, and the next closing tries again.
+      await this.rewrite().catch((error) => this.hasRemains && console.warn(`syncline: ${this.path} still has the bytes of deleted objects: ${String(error)}`));
+    }
     await this.handle.close();
   }
 
@@ -83,7 +89,7 @@ export class LogFile {
     const sizeOf = (bytes: Uint8Array | null | undefined): number => (bytes ? url.length + key.length + bytes.length : 0);
     this.recordBytes += sizeOf(value) - sizeOf(records.get(key));
     if (value) records.set(key, value);
-    else records.delete(key);
+    else if (records.delete(key)) this.hasRemains ||= key === OBJECT || records.size === 0;
     if (records.size > 0) this.records.set(url, records);
     else this.records.delete(url);
   }
@@ -104,6 +110,7 @@ export class LogFile {
     const old = this.handle as FileHandle | undefined;
     this.handle = handle;
     this.size = bytes.length;
+    this.hasRemains = false;
     await old?.close();
     if (process.platform === "win32") return; // it cannot open a directory
     const directory = await open(dirname(this.path), "r");

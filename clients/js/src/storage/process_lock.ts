@@ -1,29 +1,60 @@
-// Keeps a second process out of a storage file. Node has no flock(), so the lock is a file with a PID.
+// Keeps a second writer out of a storage file. A socket decides (lock_socket.ts).
+//
+// The file PATH.lock names the holder's PID. Clients before 0.5 know only that file, and it also
+// decides where no socket can be bound. A newline after the PID says that the holder has a socket.
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { SynclineError } from "../error.js";
+import { lockSocket } from "./lock_socket.js";
 
-/** Takes the lock for `path`, and returns its release. The lock of a process that has ended is taken over. */
-export function lockProcess(path: string): () => void {
+/** Takes the lock for `path`, and resolves to its release. The lock of a holder that has ended is taken over. */
+export async function lockProcess(path: string): Promise<() => void> {
   const lock = `${path}.lock`;
-  for (;;) {
-    try {
-      writeFileSync(lock, String(process.pid), { flag: "wx" });
-      return () => rmSync(lock, { force: true });
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+  const socket = await lockSocket(path);
+  if (socket === "in use") throw inUse(path, holderIn(lock));
+  try {
+    while (!create(lock, `${process.pid}${socket ? "\n" : ""}`)) {
+      const holder = holderIn(lock);
+      // A restarted container often gets the PID of the process that crashed.
+      if (!holder.endsWith("\n") && Number(holder) !== process.pid && isRunning(Number(holder))) throw inUse(path, holder);
+      rmSync(lock, { force: true });
     }
-    const holder = Number(readFileSync(lock, "utf8"));
-    // A restarted container often gets the PID of the process that crashed.
-    if (holder > 0 && holder !== process.pid && isRunning(holder)) {
-      throw new SynclineError(409, "storage", `${path} is in use by PID ${holder}: stop that process, or use another file`);
-    }
+  } catch (error) {
+    socket?.release();
+    throw error;
+  }
+  return () => {
     rmSync(lock, { force: true });
+    socket?.release();
+  };
+}
+
+function inUse(path: string, holder: string): SynclineError {
+  return new SynclineError(409, "storage", `${path} is in use by PID ${holder.trim() || "?"}: stop that process or thread, or use another file`);
+}
+
+/** Returns false if the file exists. */
+function create(lock: string, content: string): boolean {
+  try {
+    writeFileSync(lock, content, { flag: "wx" });
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
+    throw error;
+  }
+}
+
+function holderIn(lock: string): string {
+  try {
+    return readFileSync(lock, "utf8");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
+    throw error;
   }
 }
 
 function isRunning(pid: number): boolean {
   try {
-    return process.kill(pid, 0);
+    return pid > 0 && process.kill(pid, 0);
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === "EPERM";
   }

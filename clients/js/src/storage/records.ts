@@ -3,6 +3,9 @@ import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
 import { SynclineError } from "../error.js";
 
+/** The key of the record that every confirmed copy has (journal.ts). */
+export const OBJECT = "object";
+
 const FORMAT = 1;
 /** Most records fit in here. An encoder would otherwise allocate several buffers for each. */
 const scratch = new Uint8Array(4096);

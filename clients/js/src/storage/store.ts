@@ -32,6 +32,8 @@ export class Store {
   private next: Promise<void> | null = null;
   private last: Promise<void> = Promise.resolve();
   private retry: ReturnType<typeof setTimeout> | undefined;
+  /** Settles when the calls of `deleteAll` so far have found their records. */
+  private deleting: Promise<unknown> = Promise.resolve();
   private rescuing = false;
   private unwatch: (() => void) | undefined;
 
@@ -57,6 +59,15 @@ export class Store {
   add(url: string, key: string, value: Uint8Array): void {
     this.put(url, key, value);
     this.additions.add(this.waiting.get(`${url} ${key}`)!);
+  }
+
+  /** Deletes the records of an object whose keys begin with `prefix`. They are durable after the next `save`. */
+  deleteAll(url: string, prefix = ""): Promise<void> {
+    const deleted = this.read(url).then((records) => {
+      for (const key of records.keys()) if (key.startsWith(prefix)) this.put(url, key, null);
+    });
+    this.deleting = Promise.allSettled([this.deleting, deleted]).then(() => {});
+    return deleted;
   }
 
   /** Resolves when every change so far is durable. */
@@ -100,6 +111,7 @@ export class Store {
 
   async close(): Promise<void> {
     this.unwatch?.();
+    await this.deleting;
     await this.save().catch(() => {}); // `failed` has reported it
     clearTimeout(this.retry);
     for (const name of PAGE_EVENTS) globalThis.removeEventListener?.(name, this.pageChanged);

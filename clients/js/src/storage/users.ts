@@ -3,17 +3,17 @@
 // A list in the storage names the users. The first user's URLs have no prefix, so a storage that
 // predates the list belongs to the first one that opens it.
 import { equalityDeep } from "lib0/function";
+import { SynclineError } from "../error.js";
 import { randomId } from "../random.js";
-import { OBJECT } from "./journal.js";
+import { ANONYMOUS } from "../rules.js";
 import { movesBetween } from "./moved_part.js";
-import { decodeRecord, encodeRecord } from "./records.js";
+import { copiesOf, deletionsOf, FIRST, isStranded, keysIn, LIST, prefixOf, urlIn } from "./parts.js";
+import { decodeRecord, encodeRecord, OBJECT } from "./records.js";
 import type { RecordChange, Storage } from "./storage.js";
 import { LISTS } from "./stored_lists.js";
 
-const LIST = "syncline://storage/users";
 /** Where earlier clients have the list. A copy there keeps their users apart after a downgrade. Not every Storage accepts this URL. */
 const EARLIER_LIST = "";
-const FIRST = "first";
 /** In place of a part's ID: the hub has not answered yet, so any other part of the user may belong to it. */
 const UNIDENTIFIED = "?";
 /** How many stored objects a hub at a new address is asked for at once. */
@@ -33,7 +33,12 @@ interface User {
   mark?: string;
   /** The part that still has its records from another address of the hub, or UNIDENTIFIED. */
   earlier?: string | undefined;
+  /** Set in the nameless record that `wipe` leaves. Without it, other tabs would take the storage for cleared, and write their objects again. */
+  wiped?: true;
 }
+
+/** A user with the ID of its part. */
+type Entry = [id: string, user: User];
 
 interface Part {
   id: string;
@@ -51,6 +56,8 @@ interface Claim {
   subject: string | null;
   /** The part that it had at another address of the hub, or UNIDENTIFIED. */
   movedId: string | undefined;
+  /** Whether the hub has rejected a token that names no user. */
+  isVisitor: boolean;
 }
 
 /** Ends a call that found the user's records gone. The call may be repeated once they are written again. */
@@ -62,44 +69,91 @@ export class Cleared extends Error {
 export interface Login {
   /** The URL of the hub. */
   hub: string;
-  /** Empty while it is not known. */
-  identity(): string;
+  /** The URLs that it had earlier. */
+  formerHubs: string[];
+  /** The identity in the syncer's options, or "". */
+  identity: string;
   /** Resolves to "" if there is no token, and to null if it cannot be fetched now. */
   token(): Promise<string | null>;
-  /** Resolves when the hub has confirmed the identity, or cannot be reached. */
-  answered(): Promise<void>;
+  /** Resolves when the hub has answered the token, or cannot be reached. Resolves to true after a 401. */
+  isRejected(): Promise<boolean>;
   /** Whether the hub has this object. Resolves to null if it cannot be reached. */
   has(url: string, incarnation: string): Promise<boolean | null>;
+}
+
+export interface UserHandlers {
+  /** The user's records are found to be gone. */
+  cleared(): void;
+  /** Another syncer has wiped the user's records. */
+  wiped(): void;
+  /** The hub has named the user of a syncer that began without one. That user may have further records. */
+  signedIn(): void;
 }
 
 export class UserStorage implements Storage {
   private claim: Claim | null = null;
   private choosing: Promise<Part> | null = null;
   private chosen: Part | null = null;
+  /** The user of the last connection. */
+  private confirmed: Pick<User, "identity" | "subject"> | null = null;
+  /** Settles when the last write has ended. */
+  private writing: Promise<void> = Promise.resolve();
+  private isWiped = false;
 
-  /** `cleared` is called when the user's records are found to be gone. */
   constructor(
     private readonly storage: Storage,
     private readonly login: Login,
-    private readonly cleared: () => void,
+    private readonly handlers: UserHandlers,
   ) {}
 
-  /** Notes the identity that the hub has confirmed. Returns the user's, if that is another one. */
-  confirm(identity: string): string | null {
-    const { chosen } = this;
-    if (!chosen || chosen.user.identity === identity) return null;
-    if (chosen.user.identity) return chosen.user.identity;
-    chosen.user.identity = identity;
-    // If this fails, the next connection of a later syncer repeats it.
-    if (!chosen.failure) this.verify(chosen).then(() => this.storage.write([recordOf(chosen)])).then(() => this.copyList(chosen.list)).catch(() => {});
+  /** Notes the identity that the hub has confirmed for `token`. Returns the user's, if that is another one. */
+  confirm(identity: string, token: string): string | null {
+    const user = this.chosen?.user;
+    if (user?.identity && user.identity !== identity) return user.identity;
+    const subject = subjectOf(token);
+    this.confirmed = { identity, subject };
+    if (!user || (user.identity && (!subject || subject === user.subject))) return null;
+    const wasNameless = !user.identity;
+    // At once, so that no later connection can name another identity.
+    user.identity = identity;
+    // If this fails, the next call repeats it.
+    this.chooseAfter(Promise.allSettled([this.choosing, this.writing])).catch(() => {});
+    if (wasNameless) this.handlers.signedIn();
     return null;
+  }
+
+  /** Resolves when it is known whose records these are, or that the storage fails. */
+  async identified(): Promise<void> {
+    await this.part().catch(() => {});
+  }
+
+  /** Deletes the user's records at every hub, and closes the storage. REQUIRES: no other call follows. */
+  async wipe(): Promise<void> {
+    if (this.isWiped) return;
+    try {
+      const { id, user, list } = await this.part();
+      const isSame = (other: User): boolean => (user.identity && other.identity ? user.identity === other.identity : user.subject !== "" && user.subject === other.subject);
+      this.storage.rescue?.([]);
+      await this.locked(list, async () => {
+        const changes: RecordChange[] = [];
+        for (const [each, { mark = "" }] of (await this.users(list)).filter(([each, other]) => each === id || isSame(other))) {
+          const marker = recordOf({ list, id: each, user: { hub: "", identity: "", subject: "", time: 0, mark, wiped: true } });
+          changes.push(...(await deletionsOf(this.storage, prefixOf(each))), marker);
+        }
+        await this.storage.write(changes);
+        await this.copyList(list);
+      });
+      this.isWiped = true;
+    } finally {
+      await this.storage.close();
+    }
   }
 
   async keys(): Promise<[string, string][]> {
     const part = await this.part();
-    const keys = await this.storage.keys();
+    const keys = await keysIn(this.storage, part.prefix);
     await this.verify(part);
-    return keys.flatMap(([url, key]): [string, string][] => (urlIn(part, url) ? [[urlIn(part, url), key]] : []));
+    return keys;
   }
 
   async read(url: string): Promise<Map<string, Uint8Array>> {
@@ -109,12 +163,14 @@ export class UserStorage implements Storage {
     return records;
   }
 
-  async write(changes: RecordChange[]): Promise<void> {
+  write(changes: RecordChange[]): Promise<void> {
+    if (this.isWiped) return Promise.reject(wipedError());
     if (this.chosen?.failure) this.choosing = null;
-    const part = await this.part();
-    if (part.failure) throw part.failure.cause;
-    await this.verify(part);
-    if (changes.length > 0) await this.storage.write(prefixed(part, changes));
+    return (this.writing = this.part().then(async (part) => {
+      if (part.failure) throw part.failure.cause;
+      await this.verify(part);
+      if (changes.length > 0) await this.storage.write(prefixed(part, changes));
+    }));
   }
 
   async lock(url: string): Promise<() => void> {
@@ -124,7 +180,9 @@ export class UserStorage implements Storage {
   watch(listener: (records: Pick<RecordChange, "url" | "key">[]) => void): () => void {
     const forward = (records: Pick<RecordChange, "url" | "key">[]): void => {
       const { chosen } = this;
-      if (chosen) listener(records.map(({ url, key }) => ({ url: urlIn(chosen, url), key })).filter(({ url }) => url));
+      if (!chosen) return;
+      if (records.some(({ url, key }) => url === chosen.list && key === chosen.id)) this.part().then((part) => this.verify(part)).catch(() => {});
+      listener(records.map(({ url, key }) => ({ url: urlIn(chosen.prefix, url), key })).filter(({ url }) => url));
     };
     return this.storage.watch?.(forward) ?? (() => {});
   }
@@ -137,26 +195,46 @@ export class UserStorage implements Storage {
     this.storage.rescue?.(changes.length > 0 ? [...prefixed(chosen, changes), user] : []);
   }
 
-  close(): Promise<void> {
-    return this.storage.close();
+  async close(): Promise<void> {
+    await Promise.allSettled([this.choosing, this.writing]);
+    await this.storage.close();
   }
 
-  /** Throws Cleared unless the storage still has `part`. */
+  /** Throws Cleared unless the storage still has `part`, and 503 if it was wiped. */
   private async verify(part: Part): Promise<void> {
-    if (part.failure?.cause instanceof Cleared) throw part.failure.cause;
+    if (part.failure && (this.isWiped || part.failure.cause instanceof Cleared)) throw part.failure.cause;
     if (part.failure) return;
     const record = (await this.storage.read(part.list, part.id)).get(part.id);
-    if (record && decodeRecord<User>(record).mark === part.user.mark) return;
+    const user = record && decodeRecord<User>(record);
+    if (user?.wiped && user.mark === part.user.mark) this.noteWipe(part);
+    // Another tab may have given a part without a user to the one who has signed in there.
+    if (user && user.mark === part.user.mark && ["", part.user.identity].includes(user.identity)) return;
     if (!part.failure) {
       part.failure = { cause: new Cleared() };
       this.choosing = null;
-      this.cleared();
+      this.handlers.cleared();
     }
     throw new Cleared();
   }
 
+  private noteWipe(part: Part): never {
+    const cause = wipedError();
+    part.failure = { cause };
+    if (this.isWiped) throw cause;
+    this.isWiped = true;
+    // A write may have passed its check just before the wipe.
+    const sweep = async (): Promise<void> => this.storage.write(await deletionsOf(this.storage, part.prefix));
+    this.writing = this.writing.then(sweep, sweep).catch(() => {});
+    this.handlers.wiped();
+    throw cause;
+  }
+
   private part(): Promise<Part> {
-    return (this.choosing ??= this.choose().catch((error) => {
+    return this.choosing ?? this.chooseAfter(Promise.resolve());
+  }
+
+  private chooseAfter(earlier: Promise<unknown>): Promise<Part> {
+    return (this.choosing = earlier.then(() => this.choose()).catch((error) => {
       this.choosing = null;
       throw error;
     }));
@@ -164,34 +242,89 @@ export class UserStorage implements Storage {
 
   private async choose(): Promise<Part> {
     const list = await this.listUrl();
-    const { subject, movedId } = (this.claim ??= await this.identify(list));
-    const release = await this.storage.lock(list);
-    try {
-      const users = await this.users(list);
-      const [hub, identity] = [hubOf(this.login.hub), this.login.identity() || (this.chosen?.user.identity ?? "")];
-      const here = users.filter(([, user]) => user.hub === hub);
-      const moved = users.filter(([id]) => id === movedId);
-      const [id, stored] = find(here, identity, subject) ?? find(moved, identity, subject) ?? [users.length === 0 ? FIRST : randomId(), null];
-      const { changes, isComplete } = moved.length > 0 && id !== movedId ? await this.movesInto(id, movedId!) : { changes: [], isComplete: movedId !== UNIDENTIFIED };
-      // The hub may return to its earlier address.
-      if (changes.length > 0) changes.push(recordOf({ list, id: movedId!, user: { ...moved[0]![1], earlier: UNIDENTIFIED } }));
-      const user = { hub, earlier: isComplete ? undefined : movedId, identity: identity || (stored?.identity ?? ""), subject: subject || (stored?.subject ?? ""), time: Date.now(), mark: stored?.mark ?? randomId() };
-      const part: Part = { id, user, prefix: prefixOf(id), list, failure: null };
-      if (here[0]?.[0] !== id || stored?.identity !== user.identity || stored.subject !== user.subject || !stored.mark || stored.earlier !== user.earlier || changes.length > 0) {
-        // A full storage can still be read.
-        await this.storage.write([...changes, recordOf(part)]).catch((cause: unknown) => (part.failure = { cause }));
-      }
+    const claim = (this.claim ??= await this.identify(list));
+    const { confirmed, chosen: before } = this;
+    const part = await this.locked(list, async () => {
+      const part = await this.claimPart(list, claim);
       await this.copyList(list);
-      return (this.chosen = part);
-    } finally {
-      release();
+      return part;
+    });
+    // The hub may have named another user meanwhile.
+    if (!before && confirmed !== this.confirmed) return this.choose();
+    this.chosen = part;
+    if (!before) await this.warnOfStranded(part, claim).catch(() => {});
+    return part;
+  }
+
+  /** Finds or makes the user's part, moves the user's other records into it, and stores the user. REQUIRES: the lock. */
+  private async claimPart(list: string, claim: Claim): Promise<Part> {
+    const { chosen, storage, identity } = this;
+    const [all, hub] = [await this.users(list), hubOf(this.login.hub)];
+    const current = all.find(([id, user]) => id === chosen?.id && user.mark === chosen.user.mark && ["", identity].includes(user.identity));
+    if (current?.[1].wiped) this.noteWipe(chosen!);
+    const userAt = (address: string): Entry | undefined => this.find(all.filter(([, user]) => user.hub === address), claim);
+    const moved = this.find(all.filter(([id]) => id === claim.movedId), claim);
+    const sources = [moved, ...this.login.formerHubs.map((url) => userAt(hubOf(url)))].filter((entry) => entry !== undefined);
+    const [id, stored] = (current?.[1].identity ? current : userAt(hub)) ?? current ?? sources[0] ?? [all.length === 0 ? FIRST : randomId(), null];
+    if (current && current[0] !== id) await this.handOver(list, current, id);
+
+    const subject = [this.confirmed?.subject, claim.subject, stored?.subject].find(Boolean) ?? "";
+    const earlier = claim.movedId === UNIDENTIFIED ? UNIDENTIFIED : undefined;
+    const user: User = { hub, earlier, identity: identity || (stored?.identity ?? ""), subject, time: Date.now(), mark: stored?.mark ?? randomId() };
+    const part: Part = { id, user, prefix: prefixOf(id), list, failure: null };
+    const isLatest = all.find(([, other]) => other.hub === hub)?.[0] === id;
+    try {
+      for (const source of sources.filter(([from]) => from !== id)) if (!(await this.move(list, source, id)) && source === moved) user.earlier = claim.movedId;
+      if (!isLatest || !equalityDeep({ earlier: undefined, ...stored, time: user.time }, user)) await storage.write([recordOf(part)]);
+    } catch (cause) {
+      // A full storage can still be read.
+      part.failure = { cause };
+    }
+    return part;
+  }
+
+  /** Moves the records from another address of the hub into the part `to`. Returns false if some must wait. */
+  private async move(list: string, [id, user]: Entry, to: string): Promise<boolean> {
+    const urls = new Set((await keysIn(this.storage, prefixOf(id))).map(([url]) => url));
+    const { changes, isComplete } = await movesBetween(this.storage, urls, { from: prefixOf(id), to: prefixOf(to) });
+    // The hub may return to its earlier address.
+    if (changes.length > 0) await this.storage.write([...changes, recordOf({ list, id, user: { ...user, earlier: UNIDENTIFIED } })]);
+    return isComplete;
+  }
+
+  /** Moves what the syncer has stored before its user signed in into that user's part `to`. The new mark tells other tabs. */
+  private async handOver(list: string, [id, user]: Entry, to: string): Promise<void> {
+    const { storage } = this;
+    const copies = await copiesOf(storage, { from: prefixOf(id), to: prefixOf(to) });
+    await storage.write([...copies, ...(await deletionsOf(storage, prefixOf(id))), recordOf({ list, id, user: { ...user, mark: randomId() } })]);
+  }
+
+  private async warnOfStranded({ id, user, list }: Part, claim: Claim): Promise<void> {
+    const known = [user.hub, ...this.login.formerHubs.map(hubOf)];
+    for (const [other, { hub }] of (await this.users(list)).filter((each) => each[0] !== id && this.find([each], claim))) {
+      if (known.includes(hub) || !(await isStranded(this.storage, prefixOf(other)))) continue;
+      const url = `${new URL(this.login.hub).protocol}//${hub}`;
+      console.warn(`syncline: the storage has unsent edits for ${url}, which has never confirmed an object. If they belong to this hub, pass formerUrls: ["${url}"]`);
     }
   }
 
-  private async movesInto(id: string, earlierId: string): ReturnType<typeof movesBetween> {
-    const from = prefixOf(earlierId);
-    const urls = (await this.storage.keys()).map(([url]) => urlIn({ prefix: from }, url)).filter(Boolean);
-    return movesBetween(this.storage, new Set(urls), { from, to: prefixOf(id) });
+  private get identity(): string {
+    return this.confirmed?.identity || this.login.identity || (this.chosen?.user.identity ?? "");
+  }
+
+  /** Returns the one of `users` that is this syncer's. */
+  private find(users: Entry[], { subject, isVisitor }: Omit<Claim, "movedId">): Entry | undefined {
+    const { identity } = this;
+    const candidates = users.filter(([, user]) => !user.wiped && (identity || !isVisitor || !user.identity || user.identity === ANONYMOUS));
+    // If the token could not be fetched, no other user can have signed in. So the last one is taken.
+    const bySubject = candidates.filter(([, user]) => subject === null || user.subject === subject);
+    if (identity) return candidates.find(([, user]) => user.identity === identity) ?? bySubject.find(([, user]) => !user.identity);
+    return bySubject[0] ?? candidates.find(([, user]) => user.identity !== "" && subject?.endsWith(` ${user.identity}`));
+  }
+
+  private async locked<T>(list: string, work: () => Promise<T>): Promise<T> {
+    const release = await this.storage.lock(list);
+    return work().finally(release);
   }
 
   private async copyList(list: string): Promise<void> {
@@ -212,26 +345,28 @@ export class UserStorage implements Storage {
 
   private async identify(list: string): Promise<Claim> {
     const { login } = this;
-    const token = login.identity() ? "" : await login.token();
-    const subject = token === null ? null : subjectOf(token);
+    const token = login.identity || this.confirmed ? "" : await login.token();
+    const subject = login.identity ? "" : (this.confirmed?.subject ?? (token === null ? null : subjectOf(token)));
     const isKnown = subject && (await this.users(list)).some(([, user]) => user.subject === subject);
-    if (!login.identity() && !isKnown) await login.answered();
-    const users = (await this.users(list)).filter((user) => find([user], login.identity(), subject));
-    const here = find(users.filter(([, user]) => user.hub === hubOf(login.hub)), login.identity(), subject)?.[1];
-    if (here && here.earlier !== UNIDENTIFIED) return { subject, movedId: here.earlier };
-    for (const [id] of users.filter(([, user]) => user.hub !== here?.hub)) {
+    const isVisitor = !this.identity && !isKnown && (await login.isRejected()) && !subject;
+    const claim = { subject, isVisitor };
+    const users = (await this.users(list)).filter((user) => this.find([user], claim));
+    const here = this.find(users.filter(([, user]) => user.hub === hubOf(login.hub)), claim)?.[1];
+    if (here && here.earlier !== UNIDENTIFIED) return { ...claim, movedId: here.earlier };
+    const known = [here?.hub, ...login.formerHubs.map(hubOf)];
+    for (const [id] of users.filter(([, user]) => !known.includes(user.hub))) {
       const isPresent = await this.probe(prefixOf(id));
-      if (isPresent !== false) return { subject, movedId: isPresent ? id : UNIDENTIFIED };
+      if (isPresent !== false) return { ...claim, movedId: isPresent ? id : UNIDENTIFIED };
     }
-    return { subject, movedId: undefined };
+    return { ...claim, movedId: undefined };
   }
 
   /** Whether the hub has one of a part's objects. Null if it does not answer. */
   private async probe(prefix: string): Promise<boolean | null> {
-    const urls = (await this.storage.keys()).filter(([url, key]) => key === OBJECT && urlIn({ prefix }, url) && url !== prefix + LISTS).map(([url]) => url);
+    const urls = (await keysIn(this.storage, prefix)).filter(([url, key]) => key === OBJECT && url !== LISTS).map(([url]) => url);
     const has = async (url: string): Promise<boolean | null> => {
-      const record = (await this.storage.read(url)).get(OBJECT);
-      return !!record && this.login.has(url.slice(prefix.length), decodeRecord<{ incarnation: string }>(record).incarnation);
+      const record = (await this.storage.read(prefix + url)).get(OBJECT);
+      return !!record && this.login.has(url, decodeRecord<{ incarnation: string }>(record).incarnation);
     };
     for (let at = 0; at < urls.length; at += PROBES_AT_ONCE) {
       const answers = await Promise.all(urls.slice(at, at + PROBES_AT_ONCE).map(has));
@@ -242,11 +377,15 @@ export class UserStorage implements Storage {
   }
 
   /** By ID, the most recent first. An earlier client may have added some to the copy of the list. */
-  private async users(list: string): Promise<[string, User][]> {
+  private async users(list: string): Promise<Entry[]> {
     const readCopy = async (): Promise<Map<string, Uint8Array>> => this.storage.read(EARLIER_LIST);
     const records = new Map([...(await readCopy().catch(() => [])), ...(await this.storage.read(list))]);
-    return [...records].map(([id, bytes]): [string, User] => [id, decodeRecord(bytes)]).sort(([, a], [, b]) => b.time - a.time);
+    return [...records].map(([id, bytes]): Entry => [id, decodeRecord(bytes)]).sort(([, a], [, b]) => b.time - a.time);
   }
+}
+
+function wipedError(): SynclineError {
+  return new SynclineError(503, "unavailable", "the user's stored data was wiped");
 }
 
 function recordOf({ list, id, user }: Pick<Part, "list" | "id" | "user">): RecordChange {
@@ -257,26 +396,9 @@ function prefixed({ prefix }: Part, changes: RecordChange[]): RecordChange[] {
   return prefix ? changes.map((change) => ({ ...change, url: prefix + change.url })) : changes;
 }
 
-/** The object's URL, or "" for a record that is not in the part. An object's URL has no space. */
-function urlIn({ prefix }: Pick<Part, "prefix">, stored: string): string {
-  const start = stored.indexOf(" ") + 1;
-  return stored !== LIST && stored.slice(0, start) === prefix ? stored.slice(start) : "";
-}
-
-/** `subject` is null if the token could not be fetched. No other user can have signed in then, so the last one is taken. */
-function find(users: [string, User][], identity: string, subject: string | null): [string, User] | undefined {
-  const bySubject = users.filter(([, user]) => subject === null || user.subject === subject);
-  if (identity) return users.find(([, user]) => user.identity === identity) ?? bySubject.find(([, user]) => !user.identity);
-  return bySubject[0] ?? users.find(([, user]) => user.identity !== "" && subject?.endsWith(` ${user.identity}`));
-}
-
 function hubOf(url: string): string {
   const { host, pathname } = new URL(url);
   return host + pathname.replace(/\/(sync)?$/, "");
-}
-
-function prefixOf(id: string): string {
-  return id === FIRST ? "" : `${id} `;
 }
 
 function subjectOf(token: string): string {

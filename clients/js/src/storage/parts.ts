@@ -1,0 +1,45 @@
+// The records of one part of a storage. A part's URLs begin with its prefix (users.ts).
+import { CREATION, EDIT } from "./journal.js";
+import { OBJECT } from "./records.js";
+import type { RecordChange, Storage } from "./storage.js";
+
+/** The URL of the list of users, which is in no part. */
+export const LIST = "syncline://storage/users";
+/** The ID of the part without a prefix. */
+export const FIRST = "first";
+
+export function prefixOf(id: string): string {
+  return id === FIRST ? "" : `${id} `;
+}
+
+/** The object's URL, or "" for a record that is not in the part. An object's URL has no space. */
+export function urlIn(prefix: string, stored: string): string {
+  const start = stored.indexOf(" ") + 1;
+  return stored !== LIST && stored.slice(0, start) === prefix ? stored.slice(start) : "";
+}
+
+/** The URL and key of each record of a part. */
+export async function keysIn(storage: Storage, prefix: string): Promise<[string, string][]> {
+  return (await storage.keys()).map(([url, key]): [string, string] => [urlIn(prefix, url), key]).filter(([url]) => url);
+}
+
+/** The changes that delete a part's records. */
+export async function deletionsOf(storage: Storage, prefix: string): Promise<RecordChange[]> {
+  return (await keysIn(storage, prefix)).map(([url, key]) => ({ url: prefix + url, key, value: null }));
+}
+
+/** The changes that add a part's records to another part, as if a second tab had written them there. */
+export async function copiesOf(storage: Storage, { from, to }: { from: string; to: string }): Promise<RecordChange[]> {
+  const changes: RecordChange[] = [];
+  for (const url of new Set((await keysIn(storage, from)).map(([url]) => url))) {
+    const present = await storage.read(to + url);
+    for (const [key, value] of await storage.read(from + url)) if (!present.has(key)) changes.push({ url: to + url, key, value });
+  }
+  return changes;
+}
+
+/** Whether a part has unsent edits, but no confirmed object by which its hub could be recognized at another address. */
+export async function isStranded(storage: Storage, prefix: string): Promise<boolean> {
+  const keys = (await keysIn(storage, prefix)).map(([, key]) => key);
+  return !keys.includes(OBJECT) && keys.some((key) => key === CREATION || key.startsWith(EDIT));
+}
