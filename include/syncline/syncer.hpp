@@ -203,6 +203,10 @@ class Syncer {
   /// With an identity provider's token, and no identity in the options or the data file, it waits
   /// for the hub to name the identity. It then also throws kUnauthenticated, kUnavailable or
   /// kTimeout.
+  ///
+  /// With an identity only in the data file, the token must be that identity's. If the hub is
+  /// needed to tell, it waits up to 3 s. Throws kUnauthenticated if `new_token` returns an empty
+  /// token, and the hub requires one.
   explicit Syncer(SyncerOptions options);
   ~Syncer();
   Syncer(const Syncer&) = delete;
@@ -341,6 +345,10 @@ class Syncer {
   /// Returns the sorted URLs of the subscribed objects, including those in `data`. A hosting syncer
   /// returns all hosted objects that it may read.
   Pending<std::vector<std::string>> objects();
+  /// Signs out: ends this syncer as its destructor does, and deletes the data file with its unsent
+  /// and parked edits. Later calls throw kUnavailable. Throws kMalformed without a hub, kConflict
+  /// "inside" in a callback or transaction, and kInternal "not_writable" if a file stays.
+  void wipe();
   /// Lists the objects that match `glob` and that this identity may read, and keeps that list
   /// current (docs/guides/lists.md). Errors: kMalformed; kUnavailable; kTooFast for too many lists.
   Pending<LiveList> watch_list(const std::string& glob,

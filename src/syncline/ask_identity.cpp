@@ -25,7 +25,8 @@ struct FirstGreeting final : sync::LinkEvents {
 
 }  // namespace
 
-std::string ask_identity(const std::string& hub, const std::string& token) {
+std::string ask_identity(const std::string& hub, const std::string& token,
+                         std::chrono::nanoseconds timeout) {
   const sync::LinkOptions options{.url = sync_url(hub), .identity = {}, .token = token};
   Runtime runtime(false);
   adapters::AsioExecutor& executor = runtime.executor();
@@ -40,7 +41,7 @@ std::string ask_identity(const std::string& hub, const std::string& token) {
     link->start();
   }
   // The link has timeouts of its own.
-  runtime.wait([&] { return greeting.identity.has_value(); }, Duration::max());
+  runtime.wait([&] { return greeting.identity.has_value(); }, timeout);
   {
     const Executor::Guard guard = executor.enter();
     link->stop();
@@ -48,6 +49,7 @@ std::string ask_identity(const std::string& hub, const std::string& token) {
     connector.reset();
   }
   runtime.stop();
+  if (!greeting.identity) throw Error(Code::kTimeout, "the hub did not name the identity in time");
   return std::move(*greeting.identity).take_or_throw();
 }
 

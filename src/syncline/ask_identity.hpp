@@ -1,6 +1,7 @@
 // Finds out as which identity a hub accepts a token.
 #pragma once
 
+#include <chrono>
 #include <string>
 
 namespace syncline {
@@ -8,6 +9,7 @@ namespace syncline {
 /// Connects to `hub` once and returns the identity in its welcome. Only the hub knows the identity
 /// for an identity provider's token. Blocks. Throws kMalformed, kUnauthenticated, kUnavailable or
 /// kTimeout.
-std::string ask_identity(const std::string& hub, const std::string& token);
+std::string ask_identity(const std::string& hub, const std::string& token,
+                         std::chrono::nanoseconds timeout = std::chrono::nanoseconds::max());
 
 }  // namespace syncline

@@ -7,9 +7,12 @@
 
 #include "access/claims.hpp"
 #include "adapters/openssl/hmac.hpp"
+#include "adapters/sqlite/files.hpp"
 #include "adapters/sqlite/sqlite_storage.hpp"
+#include "adapters/sqlite/wipe.hpp"
 #include "base/last_resort.hpp"
 #include "base/log.hpp"
+#include "bus/address.hpp"
 #include "host/loopback_connector.hpp"
 #include "storage/memory.hpp"
 #include "syncline/ask_identity.hpp"
@@ -23,6 +26,8 @@ namespace {
 /// everyone to leave.
 constexpr Duration kFlushTimeout = std::chrono::seconds(2);
 constexpr Duration kStopTimeout = std::chrono::seconds(20);
+/// How long the hub may delay a start that the data file could serve.
+constexpr Duration kUserCheckTimeout = std::chrono::seconds(3);
 
 void check(const SyncerOptions& options) {
   if (options.peer && !(options.hub.empty() && options.identity.empty()))
@@ -76,6 +81,26 @@ std::string identity_of(const SyncerOptions& options) {
   return access::bearer_of(token);
 }
 
+/// Returns the identity that opens a data file of `owner`, if the options name none. It is the
+/// owner unless the token shows otherwise, so that offline starts and expired tokens work.
+std::string user_of_file(const SyncerOptions& options, const std::string& owner) {
+  std::string token = options.token;
+  try {
+    if (options.new_token) token = options.new_token();
+  } catch (...) {
+    return owner;
+  }
+  if (std::string bearer = access::bearer_of(token); bus::identity_url(bearer).ok()) return bearer;
+  if (token.empty() && !options.new_token) return owner;
+  try {
+    const std::string named = ask_identity(options.hub, token, kUserCheckTimeout);
+    return named == bus::kAnonymous ? owner : named;
+  } catch (const Error& error) {
+    if (token.empty() && error.code() == Code::kUnauthenticated) throw;
+    return owner;
+  }
+}
+
 }  // namespace
 
 Syncer::Impl::Impl(SyncerOptions options)
@@ -83,7 +108,8 @@ Syncer::Impl::Impl(SyncerOptions options)
                    ? std::string()
                    : checked_identity(identity_of(options))),
       runtime(std::make_shared<Runtime>(options.poll)),
-      has_data_file_(!options.data.empty()) {
+      has_hub_(!options.hub.empty()),
+      data_file_(options.data.empty() ? "" : adapters::absolute_path(options.data)) {
   try {
     if (!options.data.empty()) open_data(options);
     if (options.peer) start_peer(options);
@@ -115,10 +141,8 @@ void Syncer::Impl::open_data(const SyncerOptions& options) {
     throw Error(Code::kConflict, "other_use",
                 options.data + " is the client data file of " + *known +
                     ": set hub, or choose another file");
-  // A token says whose changes these are, also where the file is somebody else's.
-  const bool token_names = bus::identity_url(access::bearer_of(options.token)).ok();
   if (identity.empty() && !options.peer)
-    identity = checked_identity(known && !token_names ? *known : identity_of(options));
+    identity = checked_identity(known ? user_of_file(options, *known) : identity_of(options));
 }
 
 void Syncer::Impl::start_peer(const SyncerOptions& options) {
@@ -169,6 +193,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
   hooks.on_violation = [this](const std::string& object, const Error& error) {
     violations.call(object, error);
   };
+  hooks.on_ended = [this](const std::string&, const Error&) { has_deleted = true; };
   hooks.on_connection = [this](const Error* down) { note_connection(down); };
   syncer = std::make_unique<sync::Syncer>(
       runtime->executor(), runtime->executor(), runtime->random(), *connector,
@@ -202,7 +227,7 @@ void Syncer::Impl::host_objects(const SyncerOptions& options) {
 }
 
 void Syncer::Impl::destroy(Impl* impl) {
-  if (!impl->runtime->executor().inside()) return delete impl;
+  if (impl->is_wiped_ || !impl->runtime->executor().inside()) return delete impl;
   impl->closed = true;
   impl->runtime->abandon();
   impl->syncer->abandon();
@@ -211,7 +236,7 @@ void Syncer::Impl::destroy(Impl* impl) {
 }
 
 void Syncer::Impl::warn_of_dropped_writes() const {
-  if (has_data_file_) return;
+  if (!data_file_.empty() || is_wiped_) return;
   for (const auto& [url, count] : syncer->unacknowledged())
     log::warning("syncline", url + ": the syncer was destroyed before the hub acknowledged " +
                                  sync::changes_text(count) +
@@ -219,7 +244,7 @@ void Syncer::Impl::warn_of_dropped_writes() const {
 }
 
 void Syncer::Impl::warn_of_idle_save() {
-  if (!has_data_file_ && !std::exchange(has_warned_of_save_, true))
+  if (data_file_.empty() && !std::exchange(has_warned_of_save_, true))
     log::warn_anyway("syncline", "save() stores nothing, because the option \"data\" is not set");
 }
 
@@ -235,7 +260,35 @@ void Syncer::Impl::flush_until(Duration deadline) {
   executor.run_until([flushed] { return *flushed; }, deadline - executor.now());
 }
 
+/// Lets the journals drop the bytes of deleted content. A journal waits for its running fold, and
+/// then reads itself back. The storage answers an empty list after each of those steps, and
+/// finishes the resulting fold before it closes.
+void Syncer::Impl::finish_deletions() {
+  for (int step = 0; step < 2; ++step) {
+    const auto finished = std::make_shared<bool>(false);
+    {
+      const Executor::Guard guard = runtime->enter();
+      if (!has_deleted || !has_hub_ || data_file_.empty()) return;
+      storage->list({}, {}, 0, [finished](const auto&) { *finished = true; });
+    }
+    runtime->executor().run_until([finished] { return *finished; }, kStopTimeout);
+  }
+}
+
+void Syncer::Impl::wipe() {
+  if (!has_hub_)
+    throw Error(Code::kMalformed,
+                "wipe() needs a hub: the data of a hosting syncer or a peer may be the only copy");
+  if (runtime->executor().inside())
+    throw Error(Code::kConflict, "inside",
+                "wipe() cannot be called inside a callback or transaction: call it afterwards");
+  if (is_wiped_.exchange(true)) throw Error(Code::kUnavailable, "the syncer was wiped");
+  stop();
+  if (!data_file_.empty()) adapters::wipe_database(data_file_).or_throw();
+}
+
 void Syncer::Impl::stop() {
+  finish_deletions();
   const Duration deadline = runtime->executor().now() + kFlushTimeout;
   flush_until(deadline);
   // Other threads and callbacks may have written meanwhile, and may go on until the objects end.
@@ -401,6 +454,12 @@ Pending<std::vector<std::string>> Syncer::objects() {
   });
 }
 
+void Syncer::wipe() {
+  // A copy, because a callback may destroy this syncer meanwhile.
+  const Pointer impl = impl_;
+  impl->wipe();
+}
+
 std::vector<Parked> Syncer::parked() const {
   const Executor::Guard guard = impl_->runtime->enter();
   return impl_->syncer->parked();
@@ -412,8 +471,10 @@ Pending<Unit> Syncer::resume(const Parked& parked) {
 }
 
 Pending<Unit> Syncer::drop(const Parked& parked) {
-  return impl_->ask<Unit>(
-      [&](auto done) { impl_->syncer->drop(parked.url, parked.id, unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) {
+    impl_->has_deleted = true;
+    impl_->syncer->drop(parked.url, parked.id, unit(std::move(done)));
+  });
 }
 
 Handle Syncer::on_refused(Callback<void(const std::string& url, const Error&)> callback) {

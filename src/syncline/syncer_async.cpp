@@ -10,9 +10,15 @@ namespace syncline {
 std::string room_url(std::string_view name) { return bus::room_url(name).take_or_throw(); }
 
 Syncer::Impl* Syncer::Pointer::operator->() const {
-  if (get() == nullptr || get()->closed)
-    throw Error(Code::kUnavailable, "the syncer was moved from or destroyed");
+  if (get() == nullptr) throw Error(Code::kUnavailable, "the syncer was moved from or destroyed");
+  get()->require_open();
   return get();
+}
+
+void Syncer::Impl::require_open() const {
+  if (!closed) return;
+  throw Error(Code::kUnavailable,
+              is_wiped_ ? "the syncer was wiped" : "the syncer was moved from or destroyed");
 }
 
 Pending<DataObject> Syncer::open(const std::string& url, const Value& initial,

@@ -94,9 +94,16 @@ class Notices {
 class Syncer::Impl {
  public:
   explicit Impl(SyncerOptions options);
-  ~Impl() { stop(); }
+  ~Impl() {
+    if (!is_wiped_) stop();
+  }
   /// Deletes `impl`: at once, or after the callback or transaction that the calling thread is in.
   static void destroy(Impl* impl);
+
+  /// As Syncer::wipe().
+  void wipe();
+  /// Throws kUnavailable once the syncer is closed.
+  void require_open() const;
 
   /// As syncline::ask, for a request that Pending::cancel() can withdraw.
   template <typename T, typename Start>
@@ -104,7 +111,10 @@ class Syncer::Impl {
     const auto withdrawal = std::make_shared<sync::Withdrawal>();
     return syncline::ask<T>(
         runtime,
-        [&](auto done) { syncer->withdrawably(withdrawal, [&] { start(std::move(done)); }); },
+        [&](auto done) {
+          require_open();  // Another thread may have wiped the syncer.
+          syncer->withdrawably(withdrawal, [&] { start(std::move(done)); });
+        },
         [withdrawal] {
           return withdrawal->withdraw(
               {Code::kUnavailable, sync::Withdrawal::kCancelled, "the request was cancelled"});
@@ -123,6 +133,8 @@ class Syncer::Impl {
   std::optional<ConnectionStatus> connection;
   /// Set before `syncer` is destroyed, so that the callbacks which that runs cannot reach it.
   std::atomic<bool> closed = false;
+  /// Whether a copy has ended or a parked edit was dropped. Under the executor.
+  bool has_deleted = false;
   std::unique_ptr<storage::Storage> storage;
   std::unique_ptr<detail::LocalPeer> peer;
   std::unique_ptr<host::Host> host;
@@ -153,12 +165,16 @@ class Syncer::Impl {
   void open(const SyncerOptions& options);
   void host_objects(const SyncerOptions& options);
   void flush_until(Duration deadline);
+  void finish_deletions();
   void stop();
   void warn_of_dropped_writes() const;
   void end_syncer();
   void tear_down();
 
-  bool has_data_file_ = false;
+  const bool has_hub_;
+  /// An absolute path, or empty.
+  const std::string data_file_;
+  std::atomic<bool> is_wiped_ = false;
   bool has_warned_of_save_ = false;
 };
 

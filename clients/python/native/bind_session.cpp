@@ -118,6 +118,7 @@ void bind_session(nb::module_& module) {
       .def(nb::new_([](nb::handle dispatcher) { return std::make_shared<Session>(dispatcher); }))
       .def("start", start)
       .def("close", &Session::close)
+      .def("wipe", &Session::wipe)
       .def("poll", &Session::poll)
       .def("keep_polling", &Session::keep_polling)
       .def("await_events", &Session::await_events)

@@ -45,6 +45,25 @@ void Session::close() {
   require_own_process();
   require_outside();
   const Entry entry(*this);
+  end();
+}
+
+void Session::wipe() {
+  require_own_process();
+  require_outside();
+  const Entry entry(*this);
+  Syncer& wiped = syncer();
+  try {
+    without_gil([&] { wiped.wipe(); });
+  } catch (const Error& error) {
+    // Only a syncer without a hub is still running.
+    if (error.code() != Code::kMalformed) end();
+    throw;
+  }
+  end();
+}
+
+void Session::end() {
   without_gil([&] {
     wakeups_.reset();
     syncer_.reset();

@@ -47,6 +47,8 @@ class Session {
   void start(SyncerOptions options);
   /// Destroys the syncer, if there is one. Throws kConflict "inside" under the lock.
   void close();
+  /// Wipes the syncer and closes the session. Throws as close(), syncer() and Syncer::wipe() do.
+  void wipe();
   bool is_closed() const { return is_closed_; }
   /// Throws kUnavailable "closed". REQUIRES: the lock.
   Syncer& syncer();
@@ -112,6 +114,8 @@ class Session {
   bool is_inherited() const { return has_syncer_ && forks_ != forks_at_start_; }
   /// Throws kUnavailable "forked" if it is inherited.
   void require_own_process() const;
+  /// Destroys the syncer, and wakes the threads that serve it. REQUIRES: the lock.
+  void end();
   /// Needs no GIL. REQUIRES: the lock.
   void poll_locked();
   /// Returns whether events were posted since the last call. REQUIRES: the lock.

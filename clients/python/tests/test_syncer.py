@@ -1,7 +1,9 @@
 """The calls of Syncer against a real hub: objects, access, data files, talking, history, peers."""
 
+import asyncio
 import base64
 import contextlib
+import hmac
 import json
 import os
 import socket
@@ -303,6 +305,54 @@ def test_a_token_or_a_token_function_names_the_identity(tmp_path, url):
             syncer.open(url)
         with pytest.raises(syncline.UnauthenticatedError, match="must return a str"):
             syncline.Syncer(hub=hub.url, token=lambda: None)
+
+
+def test_a_data_file_opens_for_its_users_provider_token_even_if_that_has_expired(tmp_path):
+    secret = b"s" * 32
+
+    def start(name, expires=2**32):
+        def encoded(data):
+            return base64.urlsafe_b64encode(data).rstrip(b"=")
+
+        parts = ({"alg": "HS256"}, {"sub": name, "exp": expires})
+        text = b".".join(encoded(json.dumps(part).encode()) for part in parts)
+        token = text + b"." + encoded(hmac.digest(secret, text, "sha256"))
+        return syncline.Syncer(hub=hub.url, data=tmp_path / "ann.db", token=token.decode())
+
+    auth = {"secret": secret.decode(), "domain": "example.org"}
+    with Hub(tmp_path, config={"auth": auth}) as hub:
+        for expires in (2**32, 2**32, 1):
+            with start("ann", expires) as syncer:
+                assert syncer.identity == identity("ann")
+        with raises(syncline.ConflictError, "other_identity"):
+            start("bob")
+
+
+def test_wipe_closes_the_syncer_and_deletes_its_data_file(connect, tmp_path, url):
+    ann = connect("ann", data=tmp_path / "ann.db")
+    board = ann.create(url, {"title": "Plan"})
+    with board.transaction(), raises(syncline.ConflictError, "inside"):
+        ann.wipe()
+    ann.wipe()
+    assert (ann.closed, board["title"], os.listdir(tmp_path)) == (True, "Plan", [])
+    with raises(syncline.UnavailableError, "closed"):
+        ann.wipe()
+
+    host = connect("ann", hub=None, data=tmp_path / "host.db")
+    with pytest.raises(syncline.MalformedError, match="needs a hub"):
+        host.wipe()
+    assert host.objects() == []
+
+
+def test_an_async_syncer_is_wiped(hub, tmp_path, url):
+    async def main():
+        data = tmp_path / "ann.db"
+        async with syncline.AsyncSyncer(hub=hub.url, identity=identity("ann"), data=data) as ann:
+            await ann.create(url)
+            await ann.wipe()
+            assert (ann.closed, os.listdir(tmp_path)) == (True, [])
+
+    asyncio.run(main())
 
 
 def test_tls_trusts_the_systems_certificates(tmp_path):

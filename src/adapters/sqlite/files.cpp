@@ -33,6 +33,12 @@ std::string folder_of(const std::string& path) {
   return parent.empty() ? "." : os::to_text(parent);
 }
 
+std::string absolute_path(const std::string& path) {
+  std::error_code failed;
+  const std::filesystem::path absolute = std::filesystem::absolute(os::to_path(path), failed);
+  return failed ? path : os::to_text(absolute);
+}
+
 bool file_exists(const std::string& path) {
   std::error_code ignored;
   return std::filesystem::exists(os::to_path(path), ignored);

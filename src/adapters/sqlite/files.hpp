@@ -24,6 +24,9 @@ std::string database_in(const std::string& directory);
 
 std::string folder_of(const std::string& path);
 
+/// `path`, made independent of the current directory.
+std::string absolute_path(const std::string& path);
+
 bool file_exists(const std::string& path);
 
 /// In bytes; 0 if it does not exist.

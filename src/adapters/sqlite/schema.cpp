@@ -141,6 +141,8 @@ Result<Database> open_for_writing(const std::string& path, const SchemaOptions& 
     return not_writable(path, "its file system does not support SQLite's WAL mode");
   SYNCLINE_TRY(database.execute("PRAGMA synchronous=FULL; PRAGMA journal_size_limit=" +
                                 std::to_string(kBusyWalBytesMax)));
+  // Deleted content is overwritten. The default depends on the build of SQLite.
+  SYNCLINE_TRY(database.execute("PRAGMA secure_delete=ON"));
   if (options.pages_max != 0)
     SYNCLINE_TRY(database.execute("PRAGMA max_page_count=" + std::to_string(options.pages_max)));
   if (options.value_bytes_max != 0) database.set_value_bytes_max(options.value_bytes_max);

@@ -152,8 +152,7 @@ Result<bool> Upkeep::enable_auto_vacuum(std::int64_t used_bytes) {
   const ScratchFile compact(database_.path() + ".tmp");
   make_private(compact.path());
   // An absolute path cannot be mistaken for a URI.
-  const std::string target =
-      os::to_text(std::filesystem::absolute(os::to_path(compact.path()), failed));
+  const std::string target = absolute_path(compact.path());
   SYNCLINE_TRY(database_.execute("PRAGMA auto_vacuum=INCREMENTAL"));
   SYNCLINE_TRY_ASSIGN(vacuum, database_.prepare("VACUUM INTO ?1"));
   SYNCLINE_TRY(vacuum.bind(1, target).run());

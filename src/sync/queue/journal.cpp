@@ -89,6 +89,8 @@ void Journal::stage(std::vector<JournalEntry> entries, Facts facts) {
     if (const auto* came = std::get_if<Came>(&entry)) record.author = came->by;
     tail_bytes_ += record.bytes.size() + kRowBytes;
     if (const auto* reset = std::get_if<Reset>(&entry)) count_reset(reset->state->size());
+    // The object has ended, so no later entry would cause the fold that removes the edit's bytes.
+    if (std::holds_alternative<Released>(entry) && !facts.followed) count_reset(0);
     unsaved_.push_back(std::move(record));
     ++written_;
   }

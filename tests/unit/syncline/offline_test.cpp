@@ -6,7 +6,10 @@
 
 #include <atomic>
 #include <csignal>
+#include <filesystem>
+#include <fstream>
 #include <map>
+#include <set>
 #include <thread>
 
 #include "people.hpp"
@@ -102,6 +105,54 @@ TEST_F(OfflineFile, IsOneProcessesOneIdentitysAndOneUses) {
     host.create(kBoard).get();
   }
   EXPECT_EQ(refused({.identity = kAlice, .hub = kNoHub, .data = hosted}), "other_use");
+}
+
+TEST_F(OfflineFile, WipeEndsTheSyncerAndDeletesOnlyItsOwnFiles) {
+  for (const char* name : {"alice.db.damaged", "alice.db.damaged-2-wal", "alice.db2", "alice.db.bak"})
+    std::ofstream(directory_.file(name)) << "content";
+  Syncer alice(options());
+  const DataObject board = alice.create(kBoard, Value::object({{"title", "Plan"}})).get();
+  board.transact([&] { EXPECT_EQ(reason([&] { alice.wipe(); }), "inside"); });
+  alice.wipe();
+
+  std::set<std::string> left;
+  for (const auto& entry :
+       std::filesystem::directory_iterator(std::filesystem::path(file_).parent_path()))
+    left.insert(entry.path().filename().string());
+  EXPECT_EQ(left, (std::set<std::string>{"alice.db.bak", "alice.db2"}));
+  EXPECT_EQ(board["title"].as<std::string>(), "Plan");
+  EXPECT_EQ(reason([&] { board["title"] = "Plan B"; }), "unavailable");
+  EXPECT_EQ(reason([&] { alice.objects().get(); }), "unavailable");
+  EXPECT_EQ(reason([&] { alice.wipe(); }), "unavailable");
+  EXPECT_EQ(refused({.identity = kBob, .hub = kNoHub, .data = file_}), "none");
+}
+
+TEST_F(OfflineFile, WipeEndsTheCallsOfOtherThreads) {
+  Syncer alice(options());
+  std::atomic<bool> is_calling = false;
+  std::thread caller([&] {
+    while (reason([&] { alice.objects().get(); }) == "none") is_calling = true;
+  });
+  while (!is_calling) std::this_thread::yield();
+  alice.wipe();
+  caller.join();
+  EXPECT_FALSE(std::filesystem::exists(file_));
+}
+
+TEST_F(OfflineFile, AHostIsNotWiped) {
+  Syncer host({.identity = kAlice, .data = file_});
+  host.create(kBoard).get();
+  EXPECT_EQ(reason([&] { host.wipe(); }), "malformed");
+  EXPECT_EQ(host.objects().get(), std::vector<std::string>{kBoard});
+}
+
+TEST_F(OfflineFile, OpensOfflineWhileThereIsNoToken) {
+  EXPECT_EQ(refused(options()), "none");
+  const auto identity_with = [&](std::function<std::string()> new_token) {
+    return Syncer({.hub = kNoHub, .data = file_, .new_token = std::move(new_token)}).identity();
+  };
+  EXPECT_EQ(identity_with([]() -> std::string { throw std::runtime_error("no network"); }), kAlice);
+  EXPECT_EQ(identity_with([] { return std::string(); }), kAlice);
 }
 
 TEST_F(OfflineFile, WhatWasWrittenOfflineGoesUpWhenAHubIsThere) {

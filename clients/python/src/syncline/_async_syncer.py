@@ -6,7 +6,7 @@ import functools
 import math
 import time
 import weakref
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any
 
 from ._calls import Calls
@@ -36,9 +36,19 @@ class AsyncSyncer(Calls, Awaiting):
 
     async def close(self) -> None:
         """Waits up to 2 seconds for acknowledgements, and ends all objects. They stay readable."""
+        await self._end(self._close_session)
+
+    async def wipe(self) -> None:
+        """Signs out: closes the syncer, and deletes the data file with its unsent edits.
+
+        It needs a hub, and a syncer that is still open.
+        """
+        await self._end(self._wipe_session)
+
+    async def _end(self, end_session: Callable[[], None]) -> None:
         self._session.require_outside()
         loop = asyncio.get_running_loop()
-        closing = loop.run_in_executor(None, self._close_session)
+        closing = loop.run_in_executor(None, end_session)
         closing.add_done_callback(lambda _: self._dispatcher.deliver())
         await asyncio.shield(closing)
 

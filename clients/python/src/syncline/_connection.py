@@ -243,6 +243,13 @@ class Connection(ABC):
             self._dispatcher.deliver()
         report_log_records()
 
+    def _wipe_session(self) -> None:
+        try:
+            self._session.wipe()
+        finally:
+            if self.closed:
+                self._close_session()
+
     def _close_at_exit(self) -> None:
         self._session.set_lock_timeout(CLOSE_PATIENCE_SECONDS)
         self._close_session()

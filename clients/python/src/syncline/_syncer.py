@@ -40,6 +40,13 @@ class Syncer(Calls, Blocking):
         """Waits up to 2 seconds for acknowledgements, and ends all objects. They stay readable."""
         self._close_session()
 
+    def wipe(self) -> None:
+        """Signs out: closes the syncer, and deletes the data file with its unsent edits.
+
+        It needs a hub, and a syncer that is still open.
+        """
+        self._wipe_session()
+
     def __enter__(self) -> "Self":
         return self
 
