@@ -152,6 +152,27 @@ for (const opensFirst of [false, true]) {
   });
 }
 
+for (const [who, hasUser, WebSocketOfFirst, expected] of [
+  ["a visitor whom the hub rejects is not", true, WebSocket, ["unsent"]],
+  ["an offline user is", true, NoNetwork, ["early", "unsent"]],
+  ["a device's first visitor is", false, WebSocket, ["early"]],
+]) {
+  test(`an edit without a token by ${who} sent when a user signs in after a reload`, async () => {
+    const storage = memoryStorage();
+    const url = hasUser ? await leaveUnsent(storage) : unique();
+    let token = "";
+    const first = start({ storage, token, WebSocket: WebSocketOfFirst });
+    (await first.open(url, { initial: { list: [] }, access: "open" })).value.list.push("early");
+    await first.close();
+    const reloaded = start({ storage, token: () => token });
+    await reloaded.objects();
+    token = tokenOf("alice");
+    await reaches(reloaded, "connected");
+    await reloaded.flush();
+    assert.deepEqual((await reloaded.read(url, "/list")).sort(), expected);
+  });
+}
+
 test("stored edits are not sent if the hub names another user while the storage is being read", async () => {
   const storage = memoryStorage();
   const url = await leaveUnsent(storage);

@@ -1,6 +1,7 @@
 // The records of one part of a storage. A part's URLs begin with its prefix (users.ts).
+import type { Creation } from "../creation.js";
 import { CREATION, EDIT } from "./journal.js";
-import { OBJECT } from "./records.js";
+import { decodeRecord, OBJECT } from "./records.js";
 import type { RecordChange, Storage } from "./storage.js";
 
 /** The URL of the list of users, which is in no part. */
@@ -36,6 +37,15 @@ export async function copiesOf(storage: Storage, { from, to }: { from: string; t
     for (const [key, value] of await storage.read(from + url)) if (!present.has(key)) changes.push({ url: to + url, key, value });
   }
   return changes;
+}
+
+/** Whether a part has unsent edits. The initial content of `open` is the program's own, and counts as none. */
+export async function hasEdits(storage: Storage, prefix: string): Promise<boolean> {
+  for (const [url, key] of await keysIn(storage, prefix)) {
+    const creation = key === CREATION && (await storage.read(prefix + url, key)).get(key);
+    if (key.startsWith(EDIT) || (creation && !decodeRecord<Creation>(creation).orOpen)) return true;
+  }
+  return false;
 }
 
 /** Whether a part has unsent edits, but no confirmed object by which its hub could be recognized at another address. */

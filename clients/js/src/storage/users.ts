@@ -7,7 +7,7 @@ import { SynclineError } from "../error.js";
 import { randomId } from "../random.js";
 import { ANONYMOUS } from "../rules.js";
 import { movesBetween } from "./moved_part.js";
-import { copiesOf, deletionsOf, FIRST, isStranded, keysIn, LIST, prefixOf, urlIn } from "./parts.js";
+import { copiesOf, deletionsOf, FIRST, hasEdits, isStranded, keysIn, LIST, prefixOf, urlIn } from "./parts.js";
 import { decodeRecord, encodeRecord, OBJECT } from "./records.js";
 import type { RecordChange, Storage } from "./storage.js";
 import { LISTS } from "./stored_lists.js";
@@ -33,6 +33,8 @@ interface User {
   mark?: string;
   /** The part that still has its records from another address of the hub, or UNIDENTIFIED. */
   earlier?: string | undefined;
+  /** Set if all its edits are from a visitor whom the hub had rejected, on a device that has had a user. No other syncer takes such edits. */
+  isVisitor?: boolean;
   /** Set in the nameless record that `wipe` leaves. Without it, other tabs would take the storage for cleared, and write their objects again. */
   wiped?: true;
 }
@@ -259,18 +261,22 @@ export class UserStorage implements Storage {
   /** Finds or makes the user's part, moves the user's other records into it, and stores the user. REQUIRES: the lock. */
   private async claimPart(list: string, claim: Claim): Promise<Part> {
     const { chosen, storage, identity } = this;
-    const [all, hub] = [await this.users(list), hubOf(this.login.hub)];
+    const [everyone, hub] = [await this.users(list), hubOf(this.login.hub)];
+    const all: Entry[] = [];
+    for (const [id, user] of everyone) if (!user.isVisitor || id === chosen?.id || !(await hasEdits(storage, prefixOf(id)))) all.push([id, user]);
     const current = all.find(([id, user]) => id === chosen?.id && user.mark === chosen.user.mark && ["", identity].includes(user.identity));
     if (current?.[1].wiped) this.noteWipe(chosen!);
     const userAt = (address: string): Entry | undefined => this.find(all.filter(([, user]) => user.hub === address), claim);
     const moved = this.find(all.filter(([id]) => id === claim.movedId), claim);
     const sources = [moved, ...this.login.formerHubs.map((url) => userAt(hubOf(url)))].filter((entry) => entry !== undefined);
-    const [id, stored] = (current?.[1].identity ? current : userAt(hub)) ?? current ?? sources[0] ?? [all.length === 0 ? FIRST : randomId(), null];
+    const [id, stored] = (current?.[1].identity ? current : userAt(hub)) ?? current ?? sources[0] ?? [everyone.length === 0 ? FIRST : randomId(), null];
     if (current && current[0] !== id) await this.handOver(list, current, id);
 
     const subject = [this.confirmed?.subject, claim.subject, stored?.subject].find(Boolean) ?? "";
     const earlier = claim.movedId === UNIDENTIFIED ? UNIDENTIFIED : undefined;
     const user: User = { hub, earlier, identity: identity || (stored?.identity ?? ""), subject, time: Date.now(), mark: stored?.mark ?? randomId() };
+    const hasHadUser = everyone.some(([, other]) => other.wiped ?? isNamed(other));
+    if (!identity && claim.isVisitor && hasHadUser && (stored?.isVisitor || !(await hasEdits(storage, prefixOf(id))))) user.isVisitor = true;
     const part: Part = { id, user, prefix: prefixOf(id), list, failure: null };
     const isLatest = all.find(([, other]) => other.hub === hub)?.[0] === id;
     try {
@@ -315,7 +321,7 @@ export class UserStorage implements Storage {
   /** Returns the one of `users` that is this syncer's. */
   private find(users: Entry[], { subject, isVisitor }: Omit<Claim, "movedId">): Entry | undefined {
     const { identity } = this;
-    const candidates = users.filter(([, user]) => !user.wiped && (identity || !isVisitor || !user.identity || user.identity === ANONYMOUS));
+    const candidates = users.filter(([, user]) => !user.wiped && (identity || !isVisitor || !isNamed(user)));
     // If the token could not be fetched, no other user can have signed in. So the last one is taken.
     const bySubject = candidates.filter(([, user]) => subject === null || user.subject === subject);
     if (identity) return candidates.find(([, user]) => user.identity === identity) ?? bySubject.find(([, user]) => !user.identity);
@@ -382,6 +388,10 @@ export class UserStorage implements Storage {
     const records = new Map([...(await readCopy().catch(() => [])), ...(await this.storage.read(list))]);
     return [...records].map(([id, bytes]): Entry => [id, decodeRecord(bytes)]).sort(([, a], [, b]) => b.time - a.time);
   }
+}
+
+function isNamed({ identity }: User): boolean {
+  return identity !== "" && identity !== ANONYMOUS;
 }
 
 function wipedError(): SynclineError {
