@@ -122,7 +122,24 @@ class Warnings {
   Value::Array messages_;
 };
 
-syncline::SyncerOptions options_of(const Value& given) {
+/// A text that the syncer's thread uses too.
+class SharedText {
+ public:
+  void set(std::string text) {
+    const std::lock_guard lock(mutex_);
+    text_ = std::move(text);
+  }
+  std::string get() {
+    const std::lock_guard lock(mutex_);
+    return text_;
+  }
+
+ private:
+  std::mutex mutex_;
+  std::string text_;
+};
+
+syncline::SyncerOptions options_of(const Value& given, SharedText& token) {
   const auto text = [](const Value& from, std::string_view name) {
     return from.find(name) ? from[name].string() : std::string();
   };
@@ -130,6 +147,8 @@ syncline::SyncerOptions options_of(const Value& given) {
                                   .hub = text(given, "hub"),
                                   .data = text(given, "data"),
                                   .listen = text(given, "listen")};
+  token.set(text(given, "token"));
+  if (given.find("token")) options.new_token = [&token] { return token.get(); };
   if (const Value* const peer = given.find("peer"))
     options.peer = {.gossip = text(*peer, "gossip"),
                     .connect = (*peer)["connect"].as<std::vector<std::string>>()};
@@ -139,7 +158,7 @@ syncline::SyncerOptions options_of(const Value& given) {
 /// One syncer, from "start" to "stop".
 class Session {
  public:
-  explicit Session(const Value& options) : syncer_(options_of(options)) {}
+  explicit Session(const Value& options) : syncer_(options_of(options, token_)) {}
 
   Value perform(const Value& request) {
     const std::string& op = request["op"].string();
@@ -147,8 +166,10 @@ class Session {
     const Value& value = request["value"];
     if (op == "address") return syncer_.address();
     if (op == "connected") return syncer_.connected();
+    if (op == "connection error") return connection_error_.get();
     if (op == "warnings") return warnings_.all();
     if (op == "execute") return syncer_.execute(url, value[0].string(), value[1]).get();
+    if (op == "objects") return syncer_.objects().get();
     if (op == "reports") return reports(url);
     if (kReads.contains(op)) return kReads.at(op)(node(request));
 
@@ -160,6 +181,12 @@ class Session {
       syncer_.set_access(url, value).get();
     } else if (op == "catch up") {
       syncer_.catch_up(url).get();
+    } else if (op == "set token") {
+      token_.set(value.string());
+    } else if (op == "forget") {
+      forget(url);
+    } else if (op == "wipe") {
+      syncer_.wipe();
     } else if (op == "save and die") {
       for (const Value& last : value.items()) write(last);
       syncer_.save().get();
@@ -179,6 +206,12 @@ class Session {
   void keep(const std::string& url, const DataObject& object) {
     const syncline::UndoHistory history(object, {.capture_timeout = std::chrono::hours(1)});
     copies_.emplace(url, Copy{object, history});
+  }
+
+  void forget(const std::string& url) {
+    syncer_.unsubscribe(url).get();
+    for (const syncline::Parked& parked : syncer_.parked())
+      if (parked.url == url) syncer_.drop(parked).get();
   }
 
   Node node(const Value& request) const {
@@ -210,7 +243,13 @@ class Session {
   }
 
   Warnings warnings_;
+  SharedText token_;
+  SharedText connection_error_;
   syncline::Syncer syncer_;
+  syncline::Handle watching_ =
+      syncer_.on_connection([this](const syncline::ConnectionStatus& status) {
+        connection_error_.set(status.error ? code_of(*status.error) : "");
+      });
   std::map<std::string, Copy> copies_;
 };
 

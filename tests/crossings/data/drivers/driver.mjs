@@ -2,10 +2,12 @@
 import { inOneInstant } from "./instant.mjs";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { Counter, liveText, OrderedList, SharedSet, Syncer, SynclineError, Tree, UndoHistory } from "@syncline/client";
+import "fake-indexeddb/auto";
+import { Counter, indexedDbStorage, liveText, OrderedList, SharedSet, Syncer, SynclineError, Tree, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { memoryStorage } from "../../../e2e/memory_storage.mjs";
 
 /** The member at `path`, and the value of a write to it. */
 function targetOf(object, { path, value }) {
@@ -60,13 +62,33 @@ const READS = {
 const codeOf = ({ code, reason }) => `${code} ${reason}`;
 
 /** One syncer, from "start" to "stop". */
+const ownStorages = new Map();
+
+/** Each makes the storage with a name. All but the file end with this process. */
+const STORAGES = {
+  fileStorage,
+  IndexedDB: indexedDbStorage,
+  "own storage": (name) => ownStorages.get(name) ?? ownStorages.set(name, memoryStorage()).get(name),
+};
+
+/** All that a storage has, as text. */
+async function contentOf(storage) {
+  const records = await Promise.all((await storage.keys()).map(async ([url, key]) => `${url} ${key} ${Buffer.from((await storage.read(url)).get(key))}`));
+  await storage.close();
+  return records.join("\n");
+}
+
 class Session {
   #copies = new Map();
   #warnings = [];
+  #connectionError = "";
 
-  constructor({ hub, identity, data }) {
+  constructor({ hub, identity, data, storage = "fileStorage", token }) {
     console.warn = (...words) => this.#warnings.push(words.join(" "));
-    this.syncer = new Syncer({ url: hub, identity, storage: fileStorage(data), WebSocket });
+    this.token = token;
+    this.storage = data && STORAGES[storage](data);
+    this.syncer = new Syncer({ url: hub, identity, storage: this.storage, token: token === undefined ? "" : () => this.token, WebSocket });
+    this.syncer.on("state", ({ state, error }) => state === "connecting" || (this.#connectionError = error ? codeOf(error) : ""));
   }
 
   async perform(request) {
@@ -76,6 +98,12 @@ class Session {
     switch (op) {
       case "stop": return syncer.close();
       case "connected": return syncer.state === "connected";
+      case "connection error": return this.#connectionError;
+      case "set token": return void (this.token = value);
+      case "objects": return syncer.objects();
+      case "forget": return syncer.forget(url);
+      case "wipe": return syncer.wipe();
+      case "stored": return contentOf(this.storage);
       case "warnings": return this.#warnings;
       case "execute": return syncer.execute(url, ...value);
       case "reports": return object.rejected.map(({ error }) => codeOf(error));

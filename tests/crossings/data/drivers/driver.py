@@ -105,20 +105,32 @@ class Session:
     def __init__(self, peer: dict[str, Any] | None = None, **options: Any) -> None:
         self.warnings = Warnings()
         logging.getLogger("syncline").handlers = [self.warnings]
+        if "token" in options:
+            self.token = options["token"]
+            options["token"] = lambda: self.token
         self.syncer = syncline.Syncer(
             peer=syncline.PeerOptions(**peer) if peer else None, **options
         )
+        self.connection_error = ""
+        self.syncer.on_connection(self.note_connection)
         self.boards: dict[str, syncline.DataObject] = {}
         self.histories: dict[str, syncline.UndoHistory] = {}
+
+    def note_connection(self, status: syncline.ConnectionStatus) -> None:
+        self.connection_error = code_of(status.error) if status.error else ""
 
     def perform(self, op: str, url: str, path: list[Any], value: Any) -> object:
         match op:
             case "address" | "connected":
                 return getattr(self.syncer, op)
+            case "connection error":
+                return self.connection_error
             case "warnings":
                 return self.warnings.messages
             case "execute":
                 return self.syncer.execute(url, *value)
+            case "objects" | "wipe":
+                return getattr(self.syncer, op)()
             case "reports":
                 return [code_of(parked.why) for parked in self.parked(url)]
             case _ if op in READS:
@@ -131,6 +143,12 @@ class Session:
                 self.syncer.set_access(url, value)
             case "catch up":
                 self.syncer.catch_up(url)
+            case "set token":
+                self.token = value
+            case "forget":
+                self.syncer.unsubscribe(url)
+                for parked in self.parked(url):
+                    self.syncer.drop(parked)
             case "save and die":
                 for last in value:
                     self.write(**last)
