@@ -108,7 +108,8 @@ TEST_F(OfflineFile, IsOneProcessesOneIdentitysAndOneUses) {
 }
 
 TEST_F(OfflineFile, WipeEndsTheSyncerAndDeletesOnlyItsOwnFiles) {
-  for (const char* name : {"alice.db.damaged", "alice.db.damaged-2-wal", "alice.db2", "alice.db.bak"})
+  for (const char* name :
+       {"alice.db.damaged", "alice.db.damaged-2-wal", "alice.db2", "alice.db.bak"})
     std::ofstream(directory_.file(name)) << "content";
   Syncer alice(options());
   const DataObject board = alice.create(kBoard, Value::object({{"title", "Plan"}})).get();

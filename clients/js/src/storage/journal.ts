@@ -17,6 +17,7 @@
 // taken in or written, so no tab can drop another tab's edit unseen.
 import type * as Y from "yjs";
 import type { Creation } from "../creation.js";
+import { baseOf } from "../incarnation.js";
 import { placesOf } from "../paths.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { randomId } from "../random.js";
@@ -266,10 +267,10 @@ export class Journal {
     this.base.clear();
   }
 
-  /** As `clear`, for an object that has ended. It also deletes what other tabs have received. */
+  /** As `clear`, for an object that has ended. It also deletes what other tabs have received of it. */
   erase(): void {
     this.clear();
-    this.store.deleteAll(this.url, BASE).catch(this.store.failed);
+    this.store.deleteAll(this.url, BASE + baseOf(this.incarnation)).catch(this.store.failed);
   }
 
   private async read(prepare?: (records: Map<string, Uint8Array>, incarnation: string, view: string) => void): Promise<StoredCopy> {
