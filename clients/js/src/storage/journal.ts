@@ -17,6 +17,7 @@
 // taken in or written, so no tab can drop another tab's edit unseen.
 import type * as Y from "yjs";
 import type { Creation } from "../creation.js";
+import { baseOf } from "../incarnation.js";
 import { placesOf } from "../paths.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { randomId } from "../random.js";
@@ -29,7 +30,7 @@ import type { Metadata } from "../rights.js";
 import type { Only } from "../selection.js";
 import { Base, BASE } from "./base.js";
 import { decodeEdit, encodeEdit } from "./edit_record.js";
-import { decodeRecord, encodeRecord } from "./records.js";
+import { decodeRecord, encodeRecord, OBJECT } from "./records.js";
 import { StorageFailure } from "./store.js";
 import type { Store } from "./store.js";
 
@@ -39,7 +40,6 @@ export const EDIT = "edit/";
 const MAPS = "maps";
 const REPORTED = "reported";
 export const MERGED = "merged/";
-export const OBJECT = "object";
 export const REBUILT = "rebuilt";
 
 /** The merged edits that are kept, and the crossings. A write that needs an older one is rejected. */
@@ -265,6 +265,12 @@ export class Journal {
     for (const key of [OBJECT, CREATION, REBUILT, MAPS]) this.delete(key);
     this.forget([...this.edits.keys()]);
     this.base.clear();
+  }
+
+  /** As `clear`, for an object that has ended. It also deletes what other tabs have received of it. */
+  erase(): void {
+    this.clear();
+    this.store.deleteAll(this.url, BASE + baseOf(this.incarnation)).catch(this.store.failed);
   }
 
   private async read(prepare?: (records: Map<string, Uint8Array>, incarnation: string, view: string) => void): Promise<StoredCopy> {
