@@ -218,7 +218,6 @@ void Room::create_again(const bus::Message& message, const bus::Create& request)
 }
 
 void Room::answer_created(const bus::Message& message) {
-  const Member& member = join(message);
   // The creator's copy has the first IDs, even if it repeats its request after a compaction.
   const bus::Position created =
       state_.head.is_compacted() ? bus::Position{state_.head.origin().incarnation, 0} : position();
@@ -227,6 +226,9 @@ void Room::answer_created(const bus::Message& message) {
                                             .access = state_.head.rules.print(),
                                             .owner = state_.head.owner,
                                             .position = created});
+  if (!gate_.may(access::Action::kSubscribe, message.identity, message.token.get()))
+    return subscribers_.add_denied_creator(message.from);
+  const Member& member = join(message);
   // The creator has the whole first state, which the rules may not let it keep.
   if (!end_if_view_changed(member)) activate(member.id);
 }
@@ -332,6 +334,7 @@ void Room::activate(MemberId id) {
 }
 
 void Room::leave(const bus::Address& session) {
+  subscribers_.remove_denied_creator(session);
   Member* const member = subscribers_.find(session);
   if (member == nullptr) return;
   writes_.drop_pending(*member);

@@ -98,6 +98,8 @@ void Room::renew_rights() {
       services_.send(session, bus::Lacks{.state_vector = state_.doc->state_vector().encode()});
     member.epoch = head.epoch;
   }
+  if (subscribers_.has_denied_creator())
+    log_.outputs().push(ActionOutput{[this] { subscribers_.end_denied_creator(); }});
   calls_.drop_former_owners();
   watch_the_clock();
 }

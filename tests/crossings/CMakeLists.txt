@@ -15,3 +15,11 @@ foreach(table guards recipes)
            COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${table}.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
   set_tests_properties(crossings.${table} PROPERTIES LABELS e2e TIMEOUT 600 FIXTURES_REQUIRED client_js)
 endforeach()
+
+foreach(host cluster syncer)
+  add_test(NAME crossings.guards_${host}
+           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/guards.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${host})
+  set_tests_properties(crossings.guards_${host} PROPERTIES LABELS e2e TIMEOUT 600)
+endforeach()
+set_tests_properties(crossings.guards_cluster PROPERTIES FIXTURES_REQUIRED "client_js;nats_server" SKIP_RETURN_CODE 77)
+set_tests_properties(crossings.guards_syncer PROPERTIES FIXTURES_REQUIRED "client_js;client_python")

@@ -4,7 +4,8 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
+import { until } from "./providers.mjs";
+import { as, run, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
 
 const id = (name) => `hyperty://example.org/${name}`;
 const hub = await startHub();
@@ -77,4 +78,30 @@ test("the check route and the command say what at: has read", async () => {
     const { status, stderr } = spawnSync(process.argv[2], ["policy", "check", file, ...options], { encoding: "utf8" });
     assert.deepEqual([status === 0, stderr.includes(line)], [allow, true], stderr);
   }
+});
+
+const DROP_BOX = { rules: [{ effect: "allow", actions: ["read", "subscribe"], who: [id("owner"), "invited"] }, { effect: "allow", actions: ["write", "invite"], who: "*" }] };
+
+test("a creator that may not read can create, and its copy ends at the next change", async () => {
+  for (const make of [(url) => bob.create(url, { text: "a" }, { access: DROP_BOX }), (url) => bob.open(url, { initial: { text: "a" }, access: DROP_BOX })]) {
+    const his = await make(unique());
+    await his.flush();
+    const ended = his.once("ended");
+    (await owner.subscribe(his.url)).value.note = "internal";
+    await within(ended, "the end of the copy");
+    assert.equal(his.ended.code, 403);
+    assert.deepEqual(his.toJSON(), { text: "a" });
+  }
+  const rulesFile = join(temporaryDirectory(), "rules.json");
+  writeFileSync(rulesFile, JSON.stringify(DROP_BOX));
+  const { status, stderr } = await run(["create", unique(), "--access", rulesFile, ...as("bob")], hub.env);
+  assert.equal(status, 0, stderr);
+});
+
+test("a creator's copy becomes live once it may read", async () => {
+  const his = await bob.create(unique(), { text: "a" }, { access: DROP_BOX });
+  await owner.invite(his.url, id("bob"));
+  (await owner.subscribe(his.url)).value.note = "shared";
+  await until(() => his.value.note === "shared", "the change");
+  assert.equal(his.value.text, "a");
 });

@@ -82,6 +82,17 @@ void Subscribers::remove_all(const bus::Body& farewell) {
   by_id_.clear();
   for (const auto& [session, member] : std::exchange(members_, {}))
     if (member.active) send(session, farewell);
+  if (const auto creator = std::exchange(denied_creator_, std::nullopt))
+    send(creator->session, farewell);
+}
+
+void Subscribers::end_denied_creator() {
+  if (const auto creator = std::exchange(denied_creator_, std::nullopt))
+    send(creator->session, bus::Unsubscribed{.reason = bus::kViewChanged});
+}
+
+void Subscribers::remove_denied_creator(const bus::Address& session) {
+  if (denied_creator_ && denied_creator_->session == session) denied_creator_.reset();
 }
 
 Member* Subscribers::find(const bus::Address& session) {
@@ -96,6 +107,7 @@ Member* Subscribers::find(MemberId id) const {
 
 void Subscribers::acknowledge(const ChangeOutput& change) {
   if (change.seq != 0) released_ = change.seq;
+  if (denied_creator_ && change.seq > denied_creator_->seq) end_denied_creator();
   Member* const author = find(change.author);
   if (author == nullptr || change.sequence == 0) return;
   author->acks.done(change.sequence);

@@ -29,6 +29,15 @@ class Subscribers {
   /// Removes all members, and sends `farewell` to the active ones.
   void remove_all(const bus::Body& farewell);
 
+  /// Notes the session that has just created the object, but may not subscribe. It is no member and
+  /// gets nothing. Its channel stays open while its copy is current, so that `create` succeeds.
+  void add_denied_creator(const bus::Address& session) { denied_creator_ = {session, state_.seq}; }
+  bool has_denied_creator() const { return denied_creator_.has_value(); }
+  /// Ends that channel, if it is open. The client subscribes again, and the gate decides.
+  void end_denied_creator();
+  /// Forgets the denied creator if it is `session`.
+  void remove_denied_creator(const bus::Address& session);
+
   /// Both return null if there is no such member. An id is never reused, so it tells a member from
   /// an earlier or later subscription of the same session.
   Member* find(const bus::Address& session);
@@ -36,7 +45,7 @@ class Subscribers {
   Members::iterator begin() { return members_.begin(); }
   Members::iterator end() { return members_.end(); }
   std::size_t size() const { return members_.size(); }
-  bool empty() const { return members_.empty(); }
+  bool empty() const { return members_.empty() && !denied_creator_; }
 
   /// The newest sequence number that members may see.
   std::uint64_t released() const { return released_; }
@@ -83,6 +92,12 @@ class Subscribers {
     std::size_t bytes = 0;
   };
 
+  struct DeniedCreator {
+    bus::Address session;
+    /// Of the object's first state.
+    std::uint64_t seq = 0;
+  };
+
   /// Sends the changes after `base` in one message to all members that stand there.
   void fan_out(std::uint64_t base);
   /// The same for partial members. Those who get equal parts share a message.
@@ -96,6 +111,7 @@ class Subscribers {
   Members members_;
   std::map<MemberId, Member*> by_id_;
   MemberId last_id_ = 0;
+  std::optional<DeniedCreator> denied_creator_;
   std::uint64_t released_;
   /// The value of `released_` at the last deliver().
   std::uint64_t delivered_;

@@ -55,16 +55,19 @@ export class User {
   /** All bytes that the hub has sent to this user. */
   received = "";
   #ends = [];
+  #sockets = [];
   #session;
 
-  constructor(hub, token) {
-    Object.assign(this, { hub, token });
+  /** `identity` is what it claims on a hub without tokens. */
+  constructor(hub, token, identity = "") {
+    Object.assign(this, { hub, token, identity });
   }
 
   /** Resolves to the response's JSON or bytes, or throws a Rejection. */
   async http(method, path, body, headers = {}) {
     const authorization = this.token ? { Authorization: `Bearer ${this.token}` } : {};
-    const sent = request({ host: "127.0.0.1", port: this.hub.port, method, path, headers: { ...authorization, ...headers } });
+    const query = this.identity && `?identity=${this.identity}`;
+    const sent = request({ host: "127.0.0.1", port: this.hub.port, method, path: path + query, headers: { ...authorization, ...headers } });
     let response;
     this.#ends.push(() => response ?? sent.destroy());
     await once(sent.on("response", (head) => (response = head)).end(body instanceof Uint8Array ? body : JSON.stringify(body)), "response");
@@ -77,7 +80,7 @@ export class User {
 
   socket(path, protocol) {
     const socket = new WebSocket(this.hub.url + path, protocol, { perMessageDeflate: false });
-    this.#ends.push(() => socket.terminate());
+    this.#sockets.push(socket);
     return socket.on("message", (frame) => (this.received += frame.toString("latin1"))).on("error", () => {});
   }
 
@@ -86,7 +89,7 @@ export class User {
     const socket = this.socket("/sync", "syncline.v1");
     const session = new Session(socket);
     await once(socket, "open");
-    await session.call("hello", { version: 1, token: this.token, identity: "", session: "", features: ["partial", "deadlines"] });
+    await session.call("hello", { version: 1, token: this.token, identity: this.identity, session: "", features: ["partial", "deadlines"] });
     return session;
   }
 
@@ -98,7 +101,14 @@ export class User {
     return (await this.session()).call(...request);
   }
 
+  /** Resolves once each socket has received what the hub has sent so far. */
+  ping() {
+    const open = this.#sockets.filter((socket) => socket.readyState === WebSocket.OPEN);
+    return Promise.all(open.map((socket) => new Promise((resolve) => socket.on("pong", resolve).on("close", resolve).ping())));
+  }
+
   close() {
+    for (const socket of this.#sockets) socket.terminate();
     for (const end of this.#ends) end();
   }
 }

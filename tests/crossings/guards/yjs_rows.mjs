@@ -12,8 +12,8 @@ const syncMessage = (step, bytes) => encoding.encode((out) => {
   encoding.writeVarUint8Array(out, bytes);
 });
 
-function sendUpdate({ bob, room, update }) {
-  const socket = bob.socket(`/y/${room}?token=${bob.token}`);
+export function sendUpdate({ bob, room, update }) {
+  const socket = bob.socket(`/y/${room}?token=${bob.token}&identity=${bob.identity}`);
   return new Promise((resolve, reject) => {
     socket.on("open", () => socket.send(syncMessage(0, Uint8Array.of(0))));
     socket.on("message", ([type, step]) => {
