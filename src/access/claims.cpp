@@ -67,7 +67,8 @@ Result<void> add_grants(const Value& of, std::vector<Grant>& to) {
   return {};
 }
 
-/// Unchecked; null where there is none.
+}  // namespace
+
 Value payload_of(std::string_view token) {
   const std::size_t begin = token.find('.') + 1;
   const std::size_t end = token.find('.', begin);
@@ -77,8 +78,6 @@ Value payload_of(std::string_view token) {
   Result<Value> payload = encoding::parse_json(text_of(*bytes), encoding::LargeNumbers::kBigInt);
   return payload.ok() ? *std::move(payload) : Value();
 }
-
-}  // namespace
 
 bool add_names(const Value& claim, Names kind, std::vector<std::string>& names) {
   if (claim.is_string()) {

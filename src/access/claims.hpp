@@ -53,6 +53,8 @@ std::vector<Grant> read_grants(const Value& holder);
 /// The payload of a token that begins now.
 Value write_claims(const Verified& who, std::int64_t now_ms);
 
+/// Returns a token's claims, or null. Its signature is not checked.
+Value payload_of(std::string_view token);
 /// Whom a token says it is for; empty where it does not. Nothing is checked: for its bearer, who
 /// would like to know their own name.
 std::string bearer_of(std::string_view token);

@@ -97,4 +97,18 @@ Result<std::vector<std::string>> GrantPattern::expand(std::string_view subject,
   return globs;
 }
 
+void GrantPattern::copy_claims_for(std::string_view url, const Value& claims, Value& to) const {
+  for (const Placeholder& placeholder : placeholders_) {
+    if (placeholder.claim.empty()) continue;
+    std::vector<std::string> segments = segments_in(find_claim(claims, placeholder.claim));
+    // A renewed token may list the same values in another order.
+    std::ranges::sort(segments);
+    Value::Array values;
+    for (const std::string& segment : segments)
+      if (url.find(segment) != std::string_view::npos)
+        values.emplace_back(bus::percent_decode(segment).value());
+    if (!values.empty()) to.set(placeholder.claim, std::move(values));
+  }
+}
+
 }  // namespace syncline::access

@@ -20,6 +20,8 @@ class GrantPattern {
   /// value matches only itself. One that is missing, empty or has a "/" gives no glob. Error:
   /// kUnauthenticated, if there would be more than kExpandedGrantsMax.
   Result<std::vector<std::string>> expand(std::string_view subject, const Value& claims) const;
+  /// Copies to the object `to` those values of `claims` with which it could match `url`.
+  void copy_claims_for(std::string_view url, const Value& claims, Value& to) const;
 
  private:
   struct Placeholder {

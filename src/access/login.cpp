@@ -245,6 +245,13 @@ Result<void> Login::add_grants(const std::string& identity, const Value& claims,
   return {};
 }
 
+Value Login::claims_for(std::string_view url, const Value& claims) const {
+  Value needed = Value::object();
+  for (const ConfiguredGrant& configured : grants_)
+    configured.object.copy_claims_for(url, claims, needed);
+  return needed;
+}
+
 std::vector<std::string> Login::warnings() const {
   std::vector<std::string> out;
   if (issuers_.empty() && audiences_.empty() && required_.empty())

@@ -42,6 +42,8 @@ class Login {
   /// `claims` fills the placeholders. Errors: those of GrantPattern::expand().
   Result<void> add_grants(const std::string& identity, const Value& claims, Token& token,
                           const Policy& policy) const;
+  /// Returns the part of `claims` that add_grants() needs to find the role on `url`.
+  Value claims_for(std::string_view url, const Value& claims) const;
 
   /// Describes valid settings that are probably mistakes.
   std::vector<std::string> warnings() const;

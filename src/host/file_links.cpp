@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "access/claims.hpp"
+#include "access/login.hpp"
 #include "base/check.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
@@ -53,19 +55,27 @@ Result<std::string> decompress_link_claims(ByteView frame) {
   return Error(Code::kMalformed, "a link's claims cannot be decompressed");
 }
 
-/// Keeps every group and role, since a later rule may deny any of them.
+/// Keeps every group and role, since a later rule may deny any of them. For a grant that comes from
+/// the configuration, it also keeps what is needed to find that again.
 std::string write_link_claims(const access::Verified& caller, const std::string& url,
-                              std::int64_t expires_ms) {
+                              std::int64_t expires_ms, const access::Policy* policy) {
   Value claims = Value::object({{"sub", caller.identity}, {"until", expires_ms}});
   if (const access::Token* const token = caller.token.get()) {
     claims.set("grant", std::string(access::name(access::role_on(token, url))));
     claims.set("groups", sorted_link_names(token->groups));
     claims.set("roles", sorted_link_names(token->roles));
+    const access::Login* const login = policy != nullptr ? policy->login() : nullptr;
+    const access::Role own = access::role_on(access::grants_of(caller.proof), url);
+    if (login != nullptr && own < access::role_on(token, url)) {
+      claims.set("own", std::string(access::name(own)));
+      claims.set("claims", login->claims_for(url, access::payload_of(caller.proof)));
+    }
   }
   return encoding::to_base64url(compress_link_claims(encoding::write_json(claims)));
 }
 
-Result<access::Verified> read_link_claims(std::string_view text, const std::string& url) try {
+Result<access::Verified> read_link_claims(std::string_view text, const std::string& url,
+                                          const access::Policy* policy) try {
   SYNCLINE_TRY_ASSIGN(frame, encoding::from_base64url(text));
   SYNCLINE_TRY_ASSIGN(json, decompress_link_claims(frame));
   const Value claims = encoding::parse_json(json).take_or_throw();
@@ -73,11 +83,15 @@ Result<access::Verified> read_link_claims(std::string_view text, const std::stri
                           .until_ms = claims["until"].as<std::int64_t>()};
   if (claims.find("grant") == nullptr) return caller;
   access::Token token;
+  const Value* const own = claims.find("own");
   // Without a grant, auth.authorize_url is asked. A canonical URL matches only itself as a glob.
-  if (const auto role = access::role_from(claims["grant"].as<std::string>()))
+  if (const auto role =
+          access::role_from((own != nullptr ? *own : claims["grant"]).as<std::string>()))
     token.grants.push_back({url, *role});
   for (const Value& group : claims["groups"].items()) token.groups.push_back(group.string());
   for (const Value& role : claims["roles"].items()) token.roles.push_back(role.string());
+  if (own != nullptr && policy != nullptr && policy->login() != nullptr)
+    SYNCLINE_TRY(policy->login()->add_grants(caller.identity, claims["claims"], token, *policy));
   caller.token = std::make_shared<const access::Token>(std::move(token));
   return caller;
 } catch (const Error& error) {
@@ -138,7 +152,7 @@ Result<Value> FileLinks::sign(const access::Verified& caller, const LinkedFile& 
   SYNCLINE_TRY(check_download_name(name));
   const std::int64_t now_ms = clock_.wall_ms();
   const std::int64_t expires_ms = link_expiry_ms(caller, now_ms);
-  const std::string claims = write_link_claims(caller, target.url, expires_ms);
+  const std::string claims = write_link_claims(caller, target.url, expires_ms, policy_);
   std::string path = "/api/v1/objects/" + transport::percent_encode(target.url, "") + "/files/" +
                      transport::percent_encode(target.file, "") + "?link=" + claims + "." +
                      signature(claims, target, verifier_.signer_of(caller.proof));
@@ -160,7 +174,7 @@ Result<access::Verified> FileLinks::verify(std::string_view link, const LinkedFi
   if (secret_.empty() || dot == std::string_view::npos ||
       std::ranges::none_of(verifier_.signers(), has_signed))
     return invalid_link();
-  Result<access::Verified> caller = read_link_claims(link.substr(0, dot), target.url);
+  Result<access::Verified> caller = read_link_claims(link.substr(0, dot), target.url, policy_);
   if (!caller.ok()) return invalid_link();
   if (caller->until_ms <= clock_.wall_ms())
     return Error(Code::kUnauthenticated, "link_expired", "the link has expired: ask for a new one");

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "access/policy.hpp"
 #include "access/verifier.hpp"
 #include "base/bytes.hpp"
 #include "base/executor.hpp"
@@ -31,9 +32,9 @@ class FileLinks {
  public:
   using Hmac = Bytes (*)(ByteView key, ByteView message);
 
-  /// Both must outlive it.
-  FileLinks(const Clock& clock, const access::Verifier& verifier)
-      : clock_(clock), verifier_(verifier) {}
+  /// All must outlive it. `policy` may be null.
+  FileLinks(const Clock& clock, const access::Verifier& verifier, const access::Policy* policy)
+      : clock_(clock), verifier_(verifier), policy_(policy) {}
 
   /// Enables links, and ends those of another secret. `secret` is empty in a cluster without one.
   void configure(Bytes secret, Hmac hmac);
@@ -42,7 +43,8 @@ class FileLinks {
   /// empty. Errors: kMalformed, also "unsupported" and "no_link_secret"; kTooLarge.
   Result<Value> sign(const access::Verified& caller, const LinkedFile& target,
                      std::string_view name) const;
-  /// Returns the caller that the value of `?link=` stands for, with rights on that object only.
+  /// Returns the caller that the value of `?link=` stands for, with the grants that the policy
+  /// now gives it. It is valid for reading `target` only.
   /// Errors: kUnauthenticated "invalid_link" and "link_expired".
   Result<access::Verified> verify(std::string_view link, const LinkedFile& target) const;
 
@@ -53,6 +55,7 @@ class FileLinks {
 
   const Clock& clock_;
   const access::Verifier& verifier_;
+  const access::Policy* const policy_;
   Bytes secret_;
   Hmac hmac_ = nullptr;
 };

@@ -36,7 +36,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
       rejections_(executor, "sync"),
       brake_(executor, clock),
       logins_(executor, options.verifier ? *options.verifier : local_),
-      links_(clock, options.verifier ? *options.verifier : local_),
+      links_(clock, options.verifier ? *options.verifier : local_, options.policy),
       bus_(options.shard, options.group ? options.group->size() : 1),
       authorizer_(std::make_unique<Authorizer>(executor, clock, random, bus_,
                                                first_thread_of(*this, options.shard))),

@@ -86,6 +86,35 @@ test("a link has its token's groups, and ends with a kick or with the token", as
   assert.equal(await outcome(hub.http + brief.url), "401 link_expired");
 });
 
+test("a link ends with its holder's configured role, and keeps the grants that remain", async (t) => {
+  const TIM = "hyperty://example.org/tim";
+  const grants = [{ who: "*", object: "orgs/{claim:org.ids}/**", role: "writer" }, { who: "role:support", object: "**", role: "admin" }];
+  const settings = (support) => ({ auth: { grants }, roles: { support } });
+  const hub = await startTokenHub(t, settings([TIM]));
+  const member = { org: { ids: ["globex", "a&b"] } };
+  const { url: object } = await hub.connect(tokenOf("ann", member)).create("yjs://local/orgs/a%26b/album", {});
+  const send = async (token, method, path, body) => (await fetch(`${hub.http}${objectPath(object)}/${path}?token=${token}`, { method, body })).text();
+  const { file } = JSON.parse(await send(tokenOf("ann", member), "POST", "files", "a photo"));
+  const claims = [{}, { org: { ids: "globex" } }, member, { syncline: { grants: [{ object: "**", role: "reader" }] } }];
+  const urls = await Promise.all(claims.map(async (own) => JSON.parse(await send(tokenOf("tim", own), "GET", `link/${file}`)).url));
+  const statuses = () => Promise.all(urls.map(async (url) => (await fetch(hub.http + url, { method: "HEAD" })).status));
+  assert.deepEqual(await statuses(), [200, 200, 200, 200]);
+  await hub.reload(settings([]));
+  assert.deepEqual(await statuses(), [404, 404, 200, 200]);
+  await send(tokenOf("ann", member), "POST", "kick", JSON.stringify({ identity: TIM }));
+  assert.deepEqual(await statuses(), [404, 404, 403, 403]);
+});
+
+test("a link with its token's own grant needs no configured one, and ends with a kick", async (t) => {
+  const { hub, board, photo } = await album(t, { links });
+  // Version 0.4 wrote links of this form for every grant.
+  const link = await (await hub.connect(tokenOf("bob", { syncline: { grants: [{ object: "**", role: "writer" }] } })).subscribe(board.url)).fileUrl(photo);
+  await hub.reload({ links, auth: { grants: [{ who: "hyperty://example.org/ann", object: "**", role: "admin" }] } });
+  assert.equal(await outcome(link), "a photo");
+  await fetch(`${hub.http}${objectPath(board.url)}/kick?token=${tokenOf("ann")}`, { method: "POST", body: '{"identity": "hyperty://example.org/bob"}' });
+  assert.equal(await outcome(link), "403 kicked");
+});
+
 test("a link with hundreds of groups fits a proxy's request line, and obeys later deny rules", async (t) => {
   const { hub, ann, board, photo } = await album(t);
   const linkFor = async (groups) => (await hub.connect(tokenOf("bob", { syncline: { groups } })).subscribe(board.url)).fileUrl(photo, { name: "Offer.pdf" });
