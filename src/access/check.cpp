@@ -293,7 +293,7 @@ Check check(const Rules& rules, const Subject& subject, const Circumstances& now
   if (asked.actions.contains(Action::kRead))
     return check_read(rules, subject, now, target, authors);
   if (asked.actions.contains(Action::kDeleteFile))
-    return {.decision = decide_file_deletion(rules, subject, now)};
+    return {.decision = decide_file_deletion(rules, subject, now, data.doc)};
   if (asked.actions.contains(Action::kHistory) && Sight::of(rules, subject, now))
     return {.decision = {false, kHiddenParts}};
   for (std::size_t i = 0; i < kActions; ++i)

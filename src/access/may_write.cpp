@@ -48,10 +48,10 @@ bool covers_writes(const Rule& deny, const PermittedWrites& writes) {
 /// The write rules of one set that concern a subject, given the object's data.
 class CurrentRules {
  public:
-  /// `object`: as for Standing. `rules` and `doc` must outlive it.
+  /// `object`: as for Standing. `rules` and `doc` must outlive it. `doc` may be null.
   CurrentRules(const Rules& rules, const Rules& object, const Subject& subject,
-               const Circumstances& now, const crdt::Doc& doc)
-      : rules_(rules), data_(Stored::root(doc, "data")) {
+               const Circumstances& now, const crdt::Doc* doc)
+      : rules_(rules), doc_(doc) {
     const Standing standing(rules, object, subject, now);
     for (std::size_t i = 0; i < rules.rules().size(); ++i) {
       const Rule& rule = rules.rules()[i];
@@ -84,11 +84,11 @@ class CurrentRules {
   }
 
  private:
-  /// Returns nullopt if the value depends on the write.
+  /// Returns nullopt if the value depends on the write, or there is no document.
   std::optional<Stored> value_for(const Rule& rule, const DataPointer& at) const {
-    if (!at.fits(Pattern())) return std::nullopt;
+    if (doc_ == nullptr || !at.fits(Pattern())) return std::nullopt;
     const std::vector<std::string>& keys = at.steps().keys();
-    Stored value = data_;
+    Stored value = Stored::root(*doc_, "data");
     std::size_t present = 0;
     for (; present < keys.size(); ++present) {
       value = value.member(keys[present]);
@@ -122,21 +122,36 @@ class CurrentRules {
   }
 
   const Rules& rules_;
-  const Stored data_;
+  const crdt::Doc* const doc_;
   std::vector<std::size_t> allows_;
   /// The deny rules that apply to every write at their paths.
   std::vector<std::size_t> denies_;
 };
+
+/// Returns the name of a hub-wide rule, if those deny `subject` every write.
+std::optional<std::string> hub_write_ban(const Rules& rules, const Subject& subject,
+                                         const Circumstances& now, const crdt::Doc* doc) {
+  if (now.hub == nullptr || subject.grant == Role::kAdmin) return std::nullopt;
+  const CurrentRules hub(now.hub->rules(), rules, subject, now, doc);
+  const Rule everywhere;
+  const Pattern whole_root;
+  std::optional<std::string> ban;
+  for (const Action action : {Action::kAdd, Action::kChange, Action::kRemove}) {
+    ban = hub.denial_of({everywhere, whole_root, action}, hub.allows());
+    if (!ban) break;
+  }
+  return ban;
+}
 
 }  // namespace
 
 Decision decide_any_write(const Rules& rules, Subject subject, const Circumstances& now,
                           const crdt::Doc& doc) {
   subject.owner = subject.acts_as_owner();
-  const CurrentRules own(rules, rules, subject, now, doc);
+  const CurrentRules own(rules, rules, subject, now, &doc);
   const Policy no_policy;
   const CurrentRules hub((now.hub != nullptr ? *now.hub : no_policy).rules(), rules, subject, now,
-                         doc);
+                         &doc);
   const std::vector<Pattern> whole_root(1);
   Decision denied{false, "default"};
   for (const std::size_t allow : own.allows()) {
@@ -158,19 +173,22 @@ Decision decide_any_write(const Rules& rules, Subject subject, const Circumstanc
 }
 
 std::optional<Decision> file_deletion_rule(const Rules& rules, Subject subject,
-                                           const Circumstances& now) {
+                                           const Circumstances& now, const crdt::Doc* doc) {
   subject.owner = subject.acts_as_owner();
   Decision decision = decide(rules, subject, Action::kDeleteFile, {}, now);
   // A rule may be named "default" too.
   if (decision.rule == "default" &&
       !Standing(rules, rules, subject, now).decide(Action::kDeleteFile))
     return std::nullopt;
+  if (decision.allow)
+    if (const auto ban = hub_write_ban(rules, subject, now, doc))
+      return Decision{false, "hub: " + *ban};
   return decision;
 }
 
-Decision decide_file_deletion(const Rules& rules, const Subject& subject,
-                              const Circumstances& now) {
-  if (auto ruled = file_deletion_rule(rules, subject, now)) return *std::move(ruled);
+Decision decide_file_deletion(const Rules& rules, const Subject& subject, const Circumstances& now,
+                              const crdt::Doc* doc) {
+  if (auto ruled = file_deletion_rule(rules, subject, now, doc)) return *std::move(ruled);
   const WriteVerdict writes = decide_writes(rules, subject, now);
   if (writes.verdict == Verdict::kByPath)
     return decide(rules, subject, Action::kAdminister, {}, now);

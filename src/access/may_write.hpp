@@ -14,11 +14,14 @@ namespace syncline::access {
 Decision decide_any_write(const Rules& rules, Subject subject, const Circumstances& now,
                           const crdt::Doc& doc);
 
-/// The decision of the token or of a rule for `delete_file`; nullopt if neither decides.
+/// The decision of the token or of a rule for `delete_file`; nullopt if neither decides. Hub-wide
+/// rules that deny every write override that rule. Without `doc`, their pointers count in the
+/// subject's favour.
 std::optional<Decision> file_deletion_rule(const Rules& rules, Subject subject,
-                                           const Circumstances& now);
+                                           const Circumstances& now, const crdt::Doc* doc);
 
 /// Decides about deleting a file that another identity has uploaded.
-Decision decide_file_deletion(const Rules& rules, const Subject& subject, const Circumstances& now);
+Decision decide_file_deletion(const Rules& rules, const Subject& subject, const Circumstances& now,
+                              const crdt::Doc* doc);
 
 }  // namespace syncline::access

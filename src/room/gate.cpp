@@ -1,5 +1,6 @@
 #include "room/gate.hpp"
 
+#include <algorithm>
 #include <type_traits>
 
 #include "access/may_write.hpp"
@@ -115,7 +116,8 @@ access::Decision RoomGate::decide(const bus::Message& message, const Question& a
     return {theirs || to_them, "default"};
   }
   if (asked.action == access::Action::kDeleteFile)
-    if (const auto ruled = access::file_deletion_rule(head_.rules, subject, now)) return *ruled;
+    if (const auto ruled = access::file_deletion_rule(head_.rules, subject, now, asked.doc))
+      return *ruled;
   if (asked.write) {
     // By path: the room judges what exactly.
     const access::WriteVerdict verdict = access::decide_writes(head_.rules, subject, now);
@@ -171,13 +173,17 @@ bool RoomGate::reads_data(const bus::Message& message) const {
   const bool writes_file =
       std::holds_alternative<bus::File>(message.body) && question(message).write;
   if (!writes_file && !std::holds_alternative<bus::History>(message.body)) return false;
+  // A rule for `delete_file` may allow it to a sender that cannot write.
+  if (question(message).action == access::Action::kDeleteFile && policy_ != nullptr &&
+      std::ranges::any_of(policy_->rules().rules(), &access::Rule::reads_data))
+    return true;
   const access::WriteVerdict verdict = write_verdict(message.identity, message.token.get());
   return verdict.by_path && verdict.by_path->reads_data();
 }
 
 bool RoomGate::may_delete_others_files(const bus::Message& message) const {
   const access::Subject subject = head_.subject(message.identity, message.token.get());
-  return access::decide_file_deletion(head_.rules, subject, circumstances()).allow;
+  return access::decide_file_deletion(head_.rules, subject, circumstances(), nullptr).allow;
 }
 
 Result<void> RoomGate::judge_as_subscriber(const bus::Message& message) const {

@@ -8,7 +8,8 @@ import { writeConfig } from "./webhook_receiver.mjs";
 const [BOB, EVE] = ["bob", "eve"].map((name) => `hyperty://example.org/${name}`);
 const allow = (actions, who, more) => ({ effect: "allow", actions, who, ...more });
 const deny = (actions, who, more) => ({ effect: "deny", actions, who, ...more });
-const more = ["--config", writeConfig({ history: ["**"], access: { version: 2, rules: [deny("write", "at:/suspended")] } })];
+const hubRules = [deny("write", "at:/suspended"), deny("write", "hyperty://example.org/frozen", { name: "hold" }), deny("write", EVE, { path: "/audit" })];
+const more = ["--config", writeConfig({ history: ["**"], access: { version: 2, rules: hubRules } })];
 let hub = await startHub({ more });
 test.after(() => hub.stop());
 
@@ -80,4 +81,17 @@ test("the rights follow the data, also after a restart", async () => {
   hub = await startHub({ data: hub.data, more });
   assert.deepEqual([await uploads("eve", path), await uploads("bob", path)], [201, 403]);
   for (const name of ["bob", "eve"]) assert.equal((await send(name, "DELETE", `${path}/files/${file}`)).status, 403);
+});
+
+test("a hub-wide rule that denies all writing stops delete_file, also after a restart", async () => {
+  const path = await create([allow("delete_file", "*")], { data: { suspended: [BOB] } });
+  const { file } = await (await send("ann", "POST", `${path}/files`, "bytes")).json();
+  await hub.stop();
+  hub = await startHub({ data: hub.data, more });
+  // Eve's ban has a path.
+  for (const [name, status, rule] of [["bob", 403, "hub: rule 1"], ["frozen", 403, "hub: hold"], ["eve", 204, "rule 3"]]) {
+    assert.equal((await send(name, "DELETE", `${path}/files/${file}`)).status, status, name);
+    const { decisions } = await (await send(name, "POST", `${path}/check`, { action: "delete_file" })).json();
+    assert.deepEqual([decisions[0].allow, decisions[0].rule], [status === 204, rule]);
+  }
 });
