@@ -129,12 +129,27 @@ void check_subject(const Who& who, const Rule& rule, const Policy* policy, const
   out.add(where, kind + ":" + who.text, problem);
 }
 
+/// A quoted number may equal a string, such as an ID, but is no bound for numbers.
+Problem quoted_problem(std::string_view attribute, std::string_view op, const std::string& text) {
+  if ((attribute != "new" && !attribute.starts_with(kDataPrefix)) || op == "like")
+    return std::nullopt;
+  if (op == "equals" || op == "in") {
+    // DataCheck compares the type of what `at:` finds.
+    if (attribute != "new" || (text != "true" && text != "false")) return std::nullopt;
+    return "is a string and never matches a boolean; remove the quotes";
+  }
+  const Result<Value> unquoted = encoding::parse_json(text);
+  if (!unquoted.ok() || !unquoted->is_number()) return std::nullopt;
+  return "is a string and never matches a number; remove the quotes";
+}
+
 Problem operand_problem(std::string_view attribute, std::string_view op, const Value& operand) {
   if (!operand.is_string()) return std::nullopt;
   const std::string& text = operand.string();
   if (has_stray_space(text)) return kStraySpace;
   if (attribute == "domain" && text.find_first_of("/@ ,") != std::string::npos)
     return "is not a domain and never matches; write only the host, such as example.org";
+  if (Problem problem = quoted_problem(attribute, op, text)) return problem;
   if (op != "like" && text.find('*') != std::string::npos)
     return "is compared literally; use {\"like\": ...} for wildcards";
   return std::nullopt;
@@ -166,15 +181,34 @@ void each_attribute(const Value& condition, const std::string& where, VisitTests
   }
 }
 
-/// For the operators of `new` or `at:`, whose bounds are strings or numbers.
-Problem range_problem(const Value& tests) {
+/// Whether the operators of `weekday` hold on some day.
+bool matches_some_weekday(const Value& tests) {
+  constexpr std::int64_t kDayMs = 86'400'000;
+  const Condition condition = Condition::parse(Value::object({{"weekday", tests}}), "").value();
+  for (std::int64_t day = 0; day < 7; ++day)
+    if (condition.holds({.now_ms = day * kDayMs}, {})) return true;
+  return false;
+}
+
+/// For the operators of one attribute, whose bounds are strings or numbers.
+Problem range_problem(std::string_view attribute, const Value& tests) {
   const auto ascends = [](const Value& a, const Value& b) {
     return a.kind() == b.kind() &&
            (a.is_string() ? a.string() < b.string() : a.number() < b.number());
   };
-  const Value* const range = tests.find("between");
+  // Ranges of times wrap around, and check_test() reports those of dates.
+  const bool is_time = attribute == "time";
+  const Value* const range = is_time || attribute == "date" ? nullptr : tests.find("between");
   const Value* const low = tests.find("greater_than");
   const Value* const high = tests.find("less_than");
+  if (attribute == "weekday")
+    return matches_some_weekday(tests)
+               ? Problem()
+               : "never matches; weeks run from Monday to Sunday, and only between wraps around";
+  if (is_time &&
+      ((low != nullptr && low->string() >= (high != nullptr ? high->string() : "23:59")) ||
+       (high != nullptr && high->string() == "00:00")))
+    return "never matches; days run from 00:00 to 23:59, and only between wraps around";
   if ((range != nullptr && range->items()[0] != range->items()[1] &&
        !ascends(range->items()[0], range->items()[1])) ||
       (low != nullptr && high != nullptr && !ascends(*low, *high)))
@@ -187,8 +221,7 @@ void check_condition(const Rule& rule, const std::string& where, WarningList& ou
                  [&](const std::string& name, const Value& tests, const std::string& here) {
                    for (const auto& [op, operand] : tests.members())
                      check_test(name, op, operand, here, out);
-                   if (name == "new" || name.starts_with(kDataPrefix))
-                     out.add(here, tests, range_problem(tests));
+                   out.add(here, tests, range_problem(name, tests));
                  });
   if (rule.tests_new() && rule.actions == ActionSet{Action::kRemove})
     out.add(where, "new", "never matches, because a removal has no new value; use at:POINTER");

@@ -56,6 +56,17 @@ TEST(RuleWarnings, FindEachKindOfTypo) {
            {R"("when": {"any": [{"domain": ["a.org", "*.b.org"]}]})", "like"},
            {R"("when": {"schema": {"equals": "board "}})", "trailing space"},
            {R"("when": {"date": {"between": ["2027-01-02", "2027-01-01"]}})", "swap the dates"},
+           {R"("path": "/sum", "when": {"new": {"greater_than": "1000"}})", "remove the quotes"},
+           {R"("path": "/sum", "when": {"not": {"new": {"less_than": "-1.5"}}})", "the quotes"},
+           {R"("path": "/paid", "when": {"new": "true"})", "never matches a boolean"},
+           {R"("when": {"at:/sum": {"less_than": "1e3"}})", "never matches a number"},
+           {R"("when": {"time": {"greater_than": "22:00", "less_than": "06:00"}})", "between"},
+           {R"("when": {"time": {"greater_than": "23:59"}})", "never matches"},
+           {R"("when": {"time": {"less_than": "00:00"}})", "never matches"},
+           {R"("when": {"weekday": {"greater_than": "fri", "less_than": 1}})", "between"},
+           {R"("when": {"weekday": {"greater_than": "sunday"}})", "never matches"},
+           {R"("when": {"date": {"greater_than": "2027-01-02", "less_than": "2027-01-01"}})",
+            "never matches"},
        }) {
     const Warnings warnings = rule_warnings(fields);
     ASSERT_EQ(warnings.size(), 1U) << fields;
@@ -69,6 +80,9 @@ TEST(RuleWarnings, LeaveCorrectRulesAlone) {
         R"("who": ["**", "hyperty://**", "*://*/ida", "hyperty://*.example.org:80/**"])",
         R"("who": ["hyperty://example.org/Ida Smith", "creator", "group:interns", "role:editor"])",
         R"("actions": ["execute:reset", "subscribe"], "who": "subscriber")",
+        R"("path": "/a", "when": {"new": ["1000", true], "at:/day": {"less_than": "2030-01-01"}})",
+        R"("when": {"time": {"greater_than": "06:00", "less_than": "22:00"},
+                    "weekday": {"between": ["fri", "mon"]}})",
         R"("when": {"domain": {"like": "*.org"}, "weekday": [1, "tue"],
                     "time": {"between": ["22:00", "06:00"]}})"})
     EXPECT_EQ(rule_warnings(fields), Warnings()) << fields;
