@@ -44,6 +44,14 @@ std::optional<adapters::NatsOptions> cluster_to_maintain(const ClusterAccess& ar
   return nats_options_of(without_environment);
 }
 
+std::optional<adapters::NatsOptions> cluster_to_join(const ClusterAccess& arguments) {
+  if (arguments.servers && arguments.data_named && !arguments.named)
+    throw Usage{
+        "--data names a directory, but SYNCLINE_CLUSTER names a cluster: unset SYNCLINE_CLUSTER to "
+        "serve the directory, or omit --data to join the cluster"};
+  return nats_options_of(arguments);
+}
+
 void warn_of_unused_data(const Hub& arguments) {
   const Result<std::string> file = adapters::find_database(arguments.data);
   if (const std::size_t count = file.ok() ? adapters::count_objects(*file) : 0; count > 0)
@@ -51,8 +59,6 @@ void warn_of_unused_data(const Hub& arguments) {
                             (count == 1 ? " object" : " objects") +
                             " that a hub in a cluster does not serve: to move them, use `syncline "
                             "backup --data` and `syncline restore --cluster`");
-  else if (arguments.cluster.data_named && !arguments.cluster.named)
-    log::warning("hub", "--data is ignored, because SYNCLINE_CLUSTER is set");
 }
 
 void use_cluster(const adapters::NatsOptions& nats, server::HubProcessOptions& options) {

@@ -18,6 +18,9 @@ std::optional<adapters::NatsOptions> nats_options_of(const ClusterAccess& argume
 /// The same for `check`, `backup` and `restore`, where a named directory wins over the environment.
 std::optional<adapters::NatsOptions> cluster_to_maintain(const ClusterAccess& arguments);
 
+/// The same for `hub`, which throws Usage if a named directory and the environment disagree.
+std::optional<adapters::NatsOptions> cluster_to_join(const ClusterAccess& arguments);
+
 /// Logs a warning if a hub that joins a cluster leaves out objects in `arguments.data`.
 void warn_of_unused_data(const Hub& arguments);
 /// Makes the hub a member of the cluster, in place of using its data directory.

@@ -88,7 +88,7 @@ int serve(const Hub& arguments) {
                                     arguments.tls_key};
   const server::Settings settings = must_mean([&] { return server::load_settings(files); });
   server::HubProcessOptions options = hub_options(arguments, settings);
-  const auto nats = nats_options_of(arguments.cluster);
+  const auto nats = cluster_to_join(arguments.cluster);
   if (arguments.check_config) {
     hub::warn_of_misplaced_wildcards(options.hub.origins);
     print("ok: the configuration is valid\n");

@@ -88,6 +88,18 @@ test("a named directory wins over SYNCLINE_CLUSTER, and no empty backup replaces
   assert.match((await run(["backup", backup, "--data", hub.data, "--cluster", "unused"])).stderr, /the data directory is ignored/);
 });
 
+test("a hub with --data does not join a cluster that only SYNCLINE_CLUSTER names", async () => {
+  const data = ["--data", temporaryDirectory()];
+  const hub = (...args) => run(["hub", "--listen", "127.0.0.1:0", ...args], { SYNCLINE_CLUSTER: "unused", SYNCLINE_HUB_DATA: data[1] });
+  for (const args of [data, [...data, "--check-config"]]) {
+    const { status, stderr } = await hub(...args);
+    assert.equal(status, 2);
+    assert.match(stderr, /unset SYNCLINE_CLUSTER to serve the directory, or omit --data/);
+  }
+  assert.match((await hub("--check-config")).stderr, /"unused"/, "without --data, the variable counts");
+  assert.equal((await hub(...data, "--cluster", "nats://127.0.0.1", "--check-config")).status, 0);
+});
+
 test("a Retry-After date pauses the webhooks of all threads", async (t) => {
   const receiver = await startReceiver(t);
   Object.assign(receiver, { status: 429, headers: { "retry-after": new Date(Date.now() + 300_000).toUTCString() } });

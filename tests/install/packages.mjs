@@ -54,7 +54,10 @@ test("the service's command line starts a hub that survives a reload and stops c
   const unit = readFileSync(join(root, "lib/systemd/system/syncline.service"), "utf8");
   const start = /^ExecStart=(.*)$/m.exec(unit)[1].replace(/(^| )\//g, '$1"$ROOT"/');
   mkdirSync(join(root, "var/lib/syncline"), { recursive: true });
-  const script = `. "$ROOT/etc/default/syncline"; SYNCLINE_LISTEN=127.0.0.1:0; exec ${start}`;
+  const data = /^Environment=(SYNCLINE_HUB_DATA=.*)$/m.exec(unit)[1].replace("=", '="$ROOT"');
+  const script = `export ${data}; . "$ROOT/etc/default/syncline"; SYNCLINE_LISTEN=127.0.0.1:0; exec ${start}`;
+  const inCluster = { ROOT: root, SYNCLINE_CLUSTER: "nats://127.0.0.1" };
+  assert.match(output("sh", ["-ec", `${script} --check-config`], { env: inCluster }), /^ok/);
   const hub = spawn("sh", ["-ec", script], { env: { ...process.env, ROOT: root } });
   t.after(() => hub.kill("SIGKILL"));
   let log = "";
