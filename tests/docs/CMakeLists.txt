@@ -19,7 +19,7 @@ syncline_docs_test(lists page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/list
 syncline_docs_test(files page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/files.md)
 syncline_docs_test(offline offline ${SYNCLINE_RELEASE_TREE}/syncline)
 syncline_docs_test(design page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/design.md)
-syncline_docs_test(production page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/production.md)
+syncline_docs_test(production production ${SYNCLINE_RELEASE_TREE}/syncline)
 syncline_docs_test(presence presence ${SYNCLINE_RELEASE_TREE}/syncline)
 syncline_docs_test(migration migration ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(docs.types docs.readme docs.tutorial docs.partial docs.recipes docs.conditions
