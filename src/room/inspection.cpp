@@ -6,6 +6,7 @@
 #include "access/login.hpp"
 #include "bus/address.hpp"
 #include "room/tuning.hpp"
+#include "room/visible_hub_rules.hpp"
 
 namespace syncline::room {
 namespace {
@@ -138,14 +139,19 @@ Result<Value> check_access(const ObjectState& state, const access::Circumstances
       subject.grant == access::Role::kNone && head.find_kicked(subject.identity) != nullptr;
   const std::string path = target.place.print();
   const std::string node = (path.empty() ? "the root" : path) + " of " + head.url;
+  const VisibleHubRules hub_rules(head, message, now);
   Value::Array decisions;
   bool rules_below = false;
   const access::CheckedData data{state.doc.get(),
                                  asked.value ? access::Stored(*asked.value) : access::Stored()};
   for (const std::string& word : inspected_actions(asked)) {
     SYNCLINE_TRY_ASSIGN(actions, access::NamedActions::parse(word, "action"));
-    const access::Check result =
+    access::Check result =
         access::check(head.rules, subject, now, actions, target, state.authorship, data);
+    // The rules that decide about the caller itself are named in its errors too.
+    if (asked.is_hypothetical(message.identity) && hub_rules.hides(result.decision.rule))
+      result.decision.rule = kHiddenHubRule;
+    std::erase_if(result.readings, [&](const auto& one) { return hub_rules.hides(one.rule); });
     rules_below = rules_below || result.rules_below || result.hides_below;
     const bool by_path = !(actions.actions & access::kWrite).empty() ||
                          (actions.actions.contains(access::Action::kRead) && !path.empty() &&

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "access/mask.hpp"
-#include "access/policy.hpp"
 #include "access/warnings.hpp"
 #include "content/budget.hpp"
 #include "crdt/rewrite.hpp"
@@ -12,6 +11,7 @@
 #include "room/inspection.hpp"
 #include "room/lists/list_entry.hpp"
 #include "room/request_copy.hpp"
+#include "room/visible_hub_rules.hpp"
 #include "room/write/edits.hpp"
 #include "room/write/precondition.hpp"
 
@@ -26,12 +26,11 @@ struct Extent {
 };
 
 /// The hub-wide rules are the operator's configuration, so owning an object does not reveal them.
-Result<Value> hub_rules_for(const bus::Message& message, const std::string& url,
-                            const access::Policy* policy) {
-  if (message.token && access::role_on(message.token.get(), url) != access::Role::kAdmin)
+Result<Value> hub_rules_for(const bus::Message& message, const RoomServices& room) {
+  if (message.token && access::role_on(message.token.get(), room.url()) != access::Role::kAdmin)
     return Error(Code::kDenied, "denied",
                  message.identity + " may not list the hub-wide rules: that needs the grant admin");
-  return policy != nullptr ? policy->rules().expand() : access::Policy().rules().expand();
+  return VisibleHubRules(room.state.head, message, room.gate.circumstances()).expand();
 }
 
 /// Describes the object as `identity` sees it.
@@ -159,8 +158,7 @@ void Reads::id_map(const bus::Message& message, const bus::IdMapRequest& request
 void Reads::inspect(const bus::Message& message, const bus::Inspect& request,
                     const Presence& presence) {
   if (request.op == kListEntryOp) return answer_list_entry(room_, message, request.arguments);
-  if (request.op == "hub_rules")
-    return reply(message, hub_rules_for(message, room_.url(), room_.gate.circumstances().hub));
+  if (request.op == "hub_rules") return reply(message, hub_rules_for(message, room_));
   const Result<Inspection> asked = Inspection::parse(request);
   if (!asked.ok()) return reply(message, asked.error());
   if (asked->topic == Inspection::Topic::kRules)

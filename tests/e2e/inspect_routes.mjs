@@ -67,6 +67,35 @@ test("with tokens, only an admin lists the hub-wide rules", async () => {
   assert.equal((await alice.send("GET", "chat", "rules?scope=all")).status, 400);
 });
 
+test("a tenant's administrator does not see the hub-wide rules that name others", async (t) => {
+  const deny = (name, subject, more) => ({ name, effect: "deny", actions: "write", who: subject, ...more });
+  const rules = [
+    deny("audit", "*", { path: "/audit" }),
+    deny("own group", "group:acme", { path: "/price" }),
+    deny("globex has not paid", who("gina")),
+    deny("globex's group", ["group:acme", "group:globex"], { path: "/plan" }),
+    deny("globex's domain", "*", { when: { domain: "globex.example" } }),
+    deny("globex's flag", who("gus"), { when: { "at:/open": true } }),
+  ];
+  const tenants = await startHub({ more: ["--auth", keyFile, "--config", file("tenants.json", { access: { version: 2, rules } })] });
+  t.after(() => tenants.stop());
+  const caller = (object, role) => rest(tenants, { token: tokenOf("adam", role, 600, { grants: [{ object, role }], groups: ["acme"] }) });
+  const [admin, owner, operator] = [caller("yjs://local/acme-*", "admin"), caller("**", "owner"), caller("**", "admin")];
+  await admin.create("acme-plan", { open: true });
+  const names = async (one) => (await one.ok("GET", "acme-plan", "rules?scope=hub")).rules.map(({ name }) => name);
+  assert.deepEqual(await names(admin), ["audit", "own group"]);
+  assert.equal((await names(operator)).length, rules.length);
+
+  for (const question of [{ identity: who("gina") }, { identity: who("gus") }, { identity: "hyperty://globex.example/x" }, { groups: ["globex"], path: "/plan" }]) {
+    const check = async (one) => (await one.ok("POST", "acme-plan", "check", { action: "write", path: "/a", ...question })).decisions[0];
+    assert.match((await check(operator)).rule, /^hub: globex/);
+    for (const decision of [await check(admin), await check(owner)]) {
+      assert.deepEqual([decision.allow, decision.rule], [false, "hub: a hidden rule"]);
+      assert.doesNotMatch(JSON.stringify(decision), /hub: globex/);
+    }
+  }
+});
+
 test("a check finds the node and its creator, and agrees with the write itself", async () => {
   const own = await bob.ok("POST", "chat", "check", { action: "change", path: "/messages/1" });
   assert.deepEqual([own.node, own.exists, own.creator], ["/messages/*", true, who("bob")]);
@@ -94,7 +123,7 @@ test("the route and `policy check` give the same answer", async () => {
   const question = ["--object", "chat", "--identity", who("ida"), "--action", "delete", "--config", config, "--json"];
   const { allow, rule } = JSON.parse((await run(["policy", "check", file("chat.json", CHAT), ...question])).stdout);
   assert.equal(rule, "hub: interns keep objects");
-  assert.deepEqual(await decision(alice, { identity: who("ida"), action: "delete" }), [allow, rule]);
+  assert.deepEqual(await decision(as("alice", "admin"), { identity: who("ida"), action: "delete" }), [allow, rule]);
 });
 
 test("only a caller that may administer asks about another identity or token", async () => {

@@ -71,7 +71,7 @@ function rulesTable({ version, combine, rules }: RuleSet, title: string, meaning
 
 const SCOPES = {
   object: { title: "Rules", meaning: "An action that no rule allows is denied." },
-  hub: { title: "Hub-wide rules", meaning: "They are evaluated before the object's rules, and can only restrict." },
+  hub: { title: "Hub-wide rules", meaning: "They are evaluated before the object's rules, and can only restrict. Those that name others need the grant admin on all objects." },
 };
 
 function rulesSection({ hub, about, signal }: PanelContext, scope: keyof typeof SCOPES, warnings: string[] = []): HTMLElement {
@@ -79,7 +79,7 @@ function rulesSection({ hub, about, signal }: PanelContext, scope: keyof typeof 
   const note = (text: string): HTMLElement => h("p", { class: "soft" }, text);
   const content = h("div", {}, loading("Loading the rules…"));
   const loaded = (set: RuleSet): HTMLElement =>
-    scope === "hub" && set.rules.length === 0 ? note("This hub has none.") : rulesTable(set, title, meaning);
+    scope === "hub" && set.rules.length === 0 ? note(hub.hasToken ? "There are none that you may see." : "This hub has none.") : rulesTable(set, title, meaning);
   const failed = (error: unknown): HTMLElement =>
     scope === "hub" && error instanceof SynclineError && error.code === 403
       ? note("Listing them needs the grant admin. The check below applies them.")
