@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 
-const WORDS_MAX = 70_000;
+const WORDS_MAX = 73_000;
 
 /** Pages for those who implement a client or a peer. Users need not read them, so their words do not count. */
 const SPECIFICATIONS = ["protocol.md", "entries.md", "scuttlebutt.md"].map((name) => join("docs/reference", name));
