@@ -10,6 +10,7 @@ const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
 const OPTIONS = {
   strict: true,
   noEmit: true,
+  declaration: true,
   skipLibCheck: true,
   target: ts.ScriptTarget.ES2022,
   module: ts.ModuleKind.NodeNext,

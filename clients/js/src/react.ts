@@ -32,6 +32,8 @@ import { nodeOf } from "./view/node.js";
 import { occupant } from "./view/place.js";
 
 export type { AssignableSnapshot, FileUrlState, ListState, ObjectState, Peer, Snapshot, UndoState, UseObjectOptions };
+// Declaration files must be able to name it.
+export type { FrozenRecord } from "./bindings/sources.js";
 
 /** `<Activity>` came with React 19.2. Earlier versions skip the cleanup of insertion effects in a suspended tree. */
 const HAS_ACTIVITY = !/^(18|19\.[01])\./.test(version);

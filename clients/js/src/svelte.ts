@@ -23,6 +23,8 @@ import type { WatchListOptions } from "./live_list.js";
 import type { Syncer } from "./syncer.js";
 
 export type { AssignableSnapshot, FileUrlState, ListState, Peer, Snapshot, UndoState, UseObjectOptions };
+// Declaration files must be able to name it.
+export type { FrozenRecord } from "./bindings/sources.js";
 
 export type MaybeGetter<T> = T | (() => T);
 

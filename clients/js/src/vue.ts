@@ -21,6 +21,8 @@ import type { WatchListOptions } from "./live_list.js";
 import type { Syncer } from "./syncer.js";
 
 export type { AssignableSnapshot, FileUrlState, ListState, Peer, Snapshot, UndoState, UseObjectOptions };
+// Declaration files must be able to name it.
+export type { FrozenRecord } from "./bindings/sources.js";
 
 /** The result of `useObject`. All three hold null while the object is opening. */
 export interface ObjectRefs<T extends object> {

@@ -98,7 +98,31 @@ react.useValue(plan, (all: react.Snapshot<typeof plan>) => all.title);
 export let tags: react.Snapshot<string[]> = react.useValue(plan.cards[0].tags);
 tags = noTags;
 
+// A variable that useValue has typed as a record takes its Snapshot.
+declare const saved: react.Snapshot<typeof plan>;
+export let shown = react.useValue(plan);
+shown = saved;
+export let shownIfAny = react.useValue(plan as typeof plan | undefined);
+shownIfAny = saved;
+export let first = react.useValue(plan, (all) => all.cards[0]);
+first = saved.cards[0];
+export let filtered = react.useValue(plan.cards);
+filtered = saved.cards.filter(({ tags }) => tags.length > 0);
+// @ts-expect-error It keeps its type.
+shown = saved.cards[0];
+
 bindInput(document.createElement("textarea"), plan, "title");
 bindInput(document.createElement("input"), (await syncer.subscribe(url)).value, "any");
 // @ts-expect-error Only a string can be bound.
 react.useInput(plan, "cards");
+
+// An exported snapshot of a recursive type gets a declaration.
+interface Outline {
+  title: string;
+  children: Outline[];
+  mark: { kind: "tags"; tags: string[] } | { kind: "none" };
+}
+declare const outline: Outline;
+export const outlineShown = react.useValue(outline);
+export const outlineSaved = (outline as react.Snapshot<Outline>).children[0];
+outline.mark = outlineShown.mark;

@@ -32,9 +32,19 @@ export interface UseObjectOptions<T extends object = Content> extends OpenOption
 }
 
 /** An immutable copy of a view's content. */
-export type Snapshot<T> = T extends Uint8Array ? T
+export type Snapshot<T> = Frozen<T, false>;
+
+type Frozen<T, Plain> = T extends Uint8Array ? T
   : T extends (infer E)[] ? (E[] extends T ? readonly Snapshot<E>[] : { readonly [K in keyof T]: Snapshot<T[K]> })
-  : T extends object ? { readonly [K in keyof T]: Snapshot<T[K]> } : T;
+  : T extends object ? FrozenRecord<T, Plain> : T;
+
+/**
+ * With `Plain` as `Either`, its lists are not typed `readonly`. The variance annotation makes TypeScript compare
+ * only the type arguments, so a variable of that type still accepts a record's Snapshot.
+ */
+export type FrozenRecord<T, in out Plain> = { readonly [K in keyof T]: true extends Plain ? WithPlainArrays<T[K]> : Snapshot<T[K]> };
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- only any is assignable both to and from false
+type Either = any;
 
 declare global {
   /** A program may add `readonlyLists: true`. `useValue` then returns a `Snapshot<T>`. */
@@ -43,14 +53,14 @@ declare global {
 }
 
 /**
- * The result of `useValue`: a Snapshot that a view accepts. Its arrays are frozen, but not typed `readonly`. No type can
+ * The result of `useValue`: a Snapshot that a view accepts. Its arrays are frozen, but not typed `readonly`. No list type can
  * both accept a read-only array and pass for a mutable one, so `SynclineTypes` chooses.
  */
-export type AssignableSnapshot<T> = SynclineTypes extends { readonlyLists: true } ? Snapshot<T> : WithPlainArrays<T> & Snapshot<T>;
+export type AssignableSnapshot<T> = SynclineTypes extends { readonlyLists: true } ? Snapshot<T> : WithPlainArrays<T> & Frozen<T, Either>;
 
 type WithPlainArrays<T> = T extends Uint8Array | Pick<AbstractType<unknown>, "_item"> ? T
   : T extends (infer E)[] ? (E[] extends T ? WithPlainArrays<E>[] : { [K in keyof T]: WithPlainArrays<T[K]> })
-  : T extends object ? { readonly [K in keyof T]: WithPlainArrays<T[K]> } : T;
+  : T extends object ? FrozenRecord<T, Either> : T;
 
 /** Another client that is present in an object. */
 export interface Peer<P> {
