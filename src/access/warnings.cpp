@@ -176,7 +176,8 @@ void each_attribute(const Value& condition, const std::string& where, VisitTests
     } else if (name == "all" || name == "any") {
       for (const Value& item : value.items()) each_attribute(item, here, visit);
     } else {
-      visit(name, value.is_object() ? value : Value::object({{"equals", value}}), here);
+      const char* const implied = value.is_array() ? "in" : "equals";
+      visit(name, value.is_object() ? value : Value::object({{implied, value}}), here);
     }
   }
 }
