@@ -96,7 +96,7 @@ test("a hub with --data does not join a cluster that only SYNCLINE_CLUSTER names
     assert.equal(status, 2);
     assert.match(stderr, /unset SYNCLINE_CLUSTER to serve the directory, or omit --data/);
   }
-  assert.match((await hub("--check-config")).stderr, /"unused"/, "without --data, the variable counts");
+  assert.match((await hub("--check-config")).stderr, /invalid NATS URL/, "without --data, the variable counts");
   assert.equal((await hub(...data, "--cluster", "nats://127.0.0.1", "--check-config")).status, 0);
 });
 
