@@ -9,10 +9,13 @@
 namespace syncline::room {
 namespace {
 
-bool is_hub_admin(const access::Token* token) {
-  return token == nullptr || std::ranges::any_of(token->grants, [](const access::Grant& grant) {
-           return grant.role == access::Role::kAdmin && grant.object == "**";
-         });
+/// Whether `token` has its role on `url` for all objects, and so belongs to no tenant.
+bool is_hub_wide(const access::Token* token, const std::string& url) {
+  if (token == nullptr) return true;
+  const access::Role role = access::role_on(token, url);
+  return std::ranges::any_of(token->grants, [role](const access::Grant& grant) {
+    return grant.role == role && grant.object == "**";
+  });
 }
 
 bool names_others(const access::Rule& rule, const access::Standing& caller) {
@@ -32,7 +35,7 @@ bool names_others(const access::Rule& rule, const access::Standing& caller) {
 VisibleHubRules::VisibleHubRules(const Head& head, const bus::Message& message,
                                  const access::Circumstances& now)
     : policy_(now.hub) {
-  if (policy_ == nullptr || is_hub_admin(message.token.get())) return;
+  if (policy_ == nullptr || is_hub_wide(message.token.get(), head.url)) return;
   const access::Rules& rules = policy_->rules();
   const access::Subject subject = head.subject(message.identity, message.token.get());
   const access::Standing caller(rules, head.rules, subject, now);

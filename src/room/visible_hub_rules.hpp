@@ -1,7 +1,7 @@
 // VisibleHubRules: the part of the hub-wide rules that one caller may learn about.
 //
-// These rules are the operator's configuration, and may name the users of every tenant. Only an
-// administrator of all objects sees those that name others.
+// These rules are the operator's configuration, and may name the users of every tenant. Only a
+// caller whose grant is for all objects sees those that name others.
 #pragma once
 
 #include <set>

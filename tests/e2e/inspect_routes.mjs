@@ -80,7 +80,7 @@ test("a tenant's administrator does not see the hub-wide rules that name others"
   const tenants = await startHub({ more: ["--auth", keyFile, "--config", file("tenants.json", { access: { version: 2, rules } })] });
   t.after(() => tenants.stop());
   const caller = (object, role) => rest(tenants, { token: tokenOf("adam", role, 600, { grants: [{ object, role }], groups: ["acme"] }) });
-  const [admin, owner, operator] = [caller("yjs://local/acme-*", "admin"), caller("**", "owner"), caller("**", "admin")];
+  const [admin, owner, operator] = [caller("yjs://local/acme-*", "admin"), caller("yjs://local/acme-*", "owner"), caller("**", "admin")];
   await admin.create("acme-plan", { open: true });
   const names = async (one) => (await one.ok("GET", "acme-plan", "rules?scope=hub")).rules.map(({ name }) => name);
   assert.deepEqual(await names(admin), ["audit", "own group"]);
@@ -123,7 +123,7 @@ test("the route and `policy check` give the same answer", async () => {
   const question = ["--object", "chat", "--identity", who("ida"), "--action", "delete", "--config", config, "--json"];
   const { allow, rule } = JSON.parse((await run(["policy", "check", file("chat.json", CHAT), ...question])).stdout);
   assert.equal(rule, "hub: interns keep objects");
-  assert.deepEqual(await decision(as("alice", "admin"), { identity: who("ida"), action: "delete" }), [allow, rule]);
+  assert.deepEqual(await decision(alice, { identity: who("ida"), action: "delete" }), [allow, rule]);
 });
 
 test("only a caller that may administer asks about another identity or token", async () => {
