@@ -42,10 +42,10 @@ docs: setup-docs
 ## test-all: those and all others, which need NATS, nginx, Chromium, Qt and Valgrind; both end in `N passed, N failed`
 # test-rest is what test-all adds. It runs after `make test`, whose builds of the clients it uses.
 BASIC_LABELS := '^(unit|property|sim|main)$$'
-test: setup-test
+test: setup-test build/web/index.html
 test: PROGRAMS := basic_tests
 test: SELECTION := -L $(BASIC_LABELS)
-test-all test-rest: setup-test-all
+test-all test-rest: setup-test-all build/web/index.html
 test-all test-rest: PROGRAMS := all
 test-rest: SELECTION := -LE $(BASIC_LABELS) -FA ^client_
 test test-all sanitize: export PATTERN := $(value ARGS)
@@ -54,7 +54,7 @@ ifeq ($(SYNCLINE_PROPERTY_SECONDS)$(SYNCLINE_SIM_SECONDS),)
 test test-all test-rest sanitize: export SYNCLINE_SEEDS ?= 30
 endif
 test test-all test-rest sanitize: export SYNCLINE_FIRST_SEED ?= $(shell echo $$((16#$$(git rev-parse HEAD: 2>/dev/null | grep -oE '^[0-9a-f]{7}' || echo 1))))
-test test-all test-rest: build/web/index.html
+test test-all test-rest:
 	@cmake --preset test >/dev/null
 ifeq ($(value ARGS),)
 	@$(STAGE) "build product" cmake --build build/release -j $(JOBS) --target syncline_command
