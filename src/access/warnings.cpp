@@ -354,12 +354,31 @@ bool misses_new_members(const Rules& rules, const Rule& rule, const Pattern& pat
          (path.fixed_steps() + 1 != path.keys().size() || path.keys().size() > 2);
 }
 
+/// Only a deny rule for `read` overrides a rule that allows `subscribe`.
+Problem unread_subscriber_problem(const Rules& rules, const Who& who) {
+  const auto covers = [&](const Who& reader) {
+    return reader == who || reader.kind == Who::Kind::kAnyone ||
+           reader.kind == Who::Kind::kSubscriber;
+  };
+  const auto decides_read = [&](const Rule& rule) {
+    return rule.actions.contains(Action::kRead) && std::ranges::any_of(rule.who, covers);
+  };
+  if (std::ranges::any_of(rules.rules(), decides_read)) return std::nullopt;
+  return "gives a live copy to a subject that no rule for read names; allow read to the same "
+         "subjects, or remove subscribe";
+}
+
 void check_rules(const Rules& rules, const Policy* policy, WarningList& out) {
   for (const Rule& rule : rules.rules()) {
     const std::string where = "rule " + std::to_string(rule.number) + ", ";
     for (const std::string& method : rule.methods)
       out.add(where + "actions", "execute:" + method, name_problem(method));
     for (const Who& who : rule.who) check_subject(who, rule, policy, where + "who", out);
+    // A hub-wide rule grants nothing.
+    if (rule.effect == Effect::kAllow && rule.actions.contains(Action::kSubscribe) &&
+        !rule.actions.contains(Action::kRead) && (policy == nullptr || &policy->rules() != &rules))
+      for (const Who& who : rule.who)
+        out.add(where + "actions", "subscribe", unread_subscriber_problem(rules, who));
     for (const std::string& path : rule.paths) out.add(where + "path", path, path_problem(path));
     for (std::size_t i = 0; i < rule.paths.size(); ++i)
       if (misses_new_members(rules, rule, rule.patterns[i]) && !path_problem(rule.paths[i]))

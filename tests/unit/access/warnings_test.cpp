@@ -26,6 +26,21 @@ TEST(RuleWarnings, NameTheRuleTheValueAndTheRemedy) {
                      "key \"\"; remove the slash"});
 }
 
+TEST(RuleWarnings, NameASubscriberThatNoRuleLetsRead) {
+  const auto with_reader = [](const std::string& who) {
+    const Value rules = Value::parse(
+        R"({"rules": [{"effect": "allow", "actions": "subscribe", "who": "invited"},
+                      {"effect": "allow", "actions": "read", "who": ")" +
+        who + R"("}]})");
+    return warnings_of(Rules::parse(rules).take_or_throw(), nullptr);
+  };
+  for (const char* const who : {"invited", "*", "subscriber"})
+    EXPECT_EQ(with_reader(who), Warnings());
+  const Warnings warnings = with_reader("owner");
+  ASSERT_EQ(warnings.size(), 1U);
+  EXPECT_TRUE(warnings[0].starts_with("rule 1, actions: \"subscribe\" gives a live copy"));
+}
+
 TEST(RuleWarnings, FindEachKindOfTypo) {
   for (const auto& [fields, cause] : {
            std::pair{R"("path": "/")", "omit path"},
