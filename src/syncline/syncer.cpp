@@ -96,7 +96,8 @@ std::string user_of_file(const SyncerOptions& options, const std::string& owner)
     const std::string named = ask_identity(options.hub, token, kUserCheckTimeout);
     return named == bus::kAnonymous ? owner : named;
   } catch (const Error& error) {
-    if (token.empty() && error.code() == Code::kUnauthenticated) throw;
+    // A token with claims may be the owner's, and have expired.
+    if (error.code() == Code::kUnauthenticated && access::payload_of(token).is_null()) throw;
     return owner;
   }
 }

@@ -326,6 +326,9 @@ def test_a_data_file_opens_for_its_users_provider_token_even_if_that_has_expired
                 assert syncer.identity == identity("ann")
         with raises(syncline.ConflictError, "other_identity"):
             start("bob")
+        for visitor in ("junk", lambda: "junk", lambda: "", lambda: None):
+            with pytest.raises(syncline.UnauthenticatedError):
+                syncline.Syncer(hub=hub.url, data=tmp_path / "ann.db", token=visitor)
 
 
 def test_wipe_closes_the_syncer_and_deletes_its_data_file(connect, tmp_path, url):

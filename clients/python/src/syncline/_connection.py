@@ -104,6 +104,9 @@ class Connection(ABC):
         dispatcher.updater = weakref.WeakMethod(self._update)
         dispatcher.performer = weakref.WeakMethod(self._perform_transfer)
         dispatcher.token_hook = token if callable(token) else None
+        if callable(token) and data and not identity:
+            # None means that no user is signed in. An error would count as an outage, and open the file.
+            dispatcher.token_hook = lambda: token() or ""
         if isinstance(hub, str) and hub.lower().startswith(("wss:", "https:")):
             _process.use_system_certificates()
         options = {
