@@ -10,7 +10,7 @@ import * as Y from "yjs";
 import { keyFile, tokenOf } from "./hub_key.mjs";
 import { NoNetwork, offlineSyncer } from "./js_support.mjs";
 import { memoryStorage } from "./memory_storage.mjs";
-import { startHub, syncer, temporaryDirectory, unique, when } from "./support.mjs";
+import { startHub, syncer, temporaryDirectory, unique, when, within } from "./support.mjs";
 
 const [hub, guarded] = [await startHub(), await startHub({ more: ["--auth", keyFile] })];
 const sessions = [];
@@ -172,6 +172,38 @@ for (const [who, hasUser, WebSocketOfFirst, expected] of [
     assert.deepEqual((await reloaded.read(url, "/list")).sort(), expected);
   });
 }
+
+test("the edits of a user who has never connected are not sent with the next user's token", async () => {
+  const [storage, url] = [memoryStorage(), unique()];
+  let [name, Network] = ["alice", NoNetwork];
+  const Socket = function (...all) {
+    return new Network(...all);
+  };
+  const shared = start({ storage, token: () => tokenOf(name), WebSocket: Socket });
+  (await shared.open(url, { access: "open" })).value.diary = "private";
+  await shared.save();
+  [name, Network] = ["bob", WebSocket];
+  await within(new Promise((resolve) => shared.on("state", ({ error }) => error?.reason === "other_identity" && resolve())), "refusal");
+  await shared.close();
+  await assert.rejects(start({ token: tokenOf("bob") }).read(url), { code: 404 });
+  const alice = start({ storage, token: tokenOf("alice") });
+  await alice.flush();
+  assert.deepEqual([await alice.read(url, "/diary"), (await alice.describe(url)).owner], ["private", "hyperty://example.org/alice"]);
+});
+
+test("a kick that any request shows deletes the stored copy", async () => {
+  const [storage, owner] = [memoryStorage(), start({ token: tokenOf("bob") })];
+  const { url } = await owner.create(unique(), { secret: 1 }, { access: "open" });
+  const first = start({ storage, token: tokenOf("alice") });
+  await first.subscribe(url);
+  await first.close();
+  await owner.kick(url, "hyperty://example.org/alice");
+  const second = start({ storage, token: tokenOf("alice") });
+  assert.deepEqual(await second.objects(), [url]);
+  await assert.rejects(second.read(url), { reason: "kicked" });
+  await second.close();
+  assert.deepEqual((await storage.keys()).filter(([stored]) => stored.endsWith(url)), []);
+});
 
 test("stored edits are not sent if the hub names another user while the storage is being read", async () => {
   const storage = memoryStorage();

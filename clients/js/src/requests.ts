@@ -49,6 +49,8 @@ export class Requests {
   constructor(
     private readonly link: Connection,
     readonly timeout: number,
+    /** Gets the URL of a request that the hub has rejected because of a kick. */
+    private readonly kicked: (url: string) => void,
   ) {}
 
   /** Sends a request now, or when there is a connection. */
@@ -137,6 +139,7 @@ export class Requests {
       setTimeout(() => this.dispatch(id), RETRY_PAUSE);
     } else {
       if (message.code !== 408 && message.code < 500) delete waiting.unknownOutcome;
+      if (message.reason === "kicked" && "url" in waiting.message) this.kicked(waiting.message.url);
       this.settle(id, new SynclineError(message.code, message.reason, message.message, message.rule));
     }
   }

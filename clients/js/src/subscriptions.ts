@@ -80,6 +80,12 @@ export class Subscriptions {
     await this.store?.save();
   }
 
+  /** Deletes the stored copy of `url` after a request has shown a kick. An open copy, here or in a tab with unsent edits, does that itself. */
+  kicked(url: string): void {
+    const copyIn = (keys: string[]): string[] => (keys.some((key) => key.startsWith(EDIT)) ? [] : keys.filter((key) => !key.startsWith(REJECTED)));
+    if (!this.all.has(url)) this.store?.deleteAll(url, copyIn).catch(this.store.failed);
+  }
+
   /** Handles records that some tab, possibly this one, has written or deleted. */
   storageChanged(records: Pick<RecordChange, "url" | "key">[]): void {
     for (const url of new Set(records.filter(({ key }) => key.startsWith(REJECTED)).map(({ url }) => url))) this.wire.rejected.read(url).catch(() => {});

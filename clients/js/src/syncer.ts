@@ -157,7 +157,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       },
     );
     const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
-    this.requests = new Requests(this.link, timeout);
+    this.requests = new Requests(this.link, timeout, (url) => this.subscriptions.kicked(url));
     this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(storage, { hub, formerHubs }, token);
     this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
     const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);

@@ -270,7 +270,8 @@ export class Journal {
   /** As `clear`, for an object that has ended. It also deletes what other tabs have received of it. */
   erase(): void {
     this.clear();
-    this.store.deleteAll(this.url, BASE + baseOf(this.incarnation)).catch(this.store.failed);
+    const prefix = BASE + baseOf(this.incarnation);
+    this.store.deleteAll(this.url, (keys) => keys.filter((key) => key.startsWith(prefix))).catch(this.store.failed);
   }
 
   private async read(prepare?: (records: Map<string, Uint8Array>, incarnation: string, view: string) => void): Promise<StoredCopy> {

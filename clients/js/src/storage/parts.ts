@@ -50,6 +50,5 @@ export async function hasEdits(storage: Storage, prefix: string): Promise<boolea
 
 /** Whether a part has unsent edits, but no confirmed object by which its hub could be recognized at another address. */
 export async function isStranded(storage: Storage, prefix: string): Promise<boolean> {
-  const keys = (await keysIn(storage, prefix)).map(([, key]) => key);
-  return !keys.includes(OBJECT) && keys.some((key) => key === CREATION || key.startsWith(EDIT));
+  return !(await keysIn(storage, prefix)).some(([, key]) => key === OBJECT) && hasEdits(storage, prefix);
 }

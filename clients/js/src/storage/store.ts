@@ -61,10 +61,10 @@ export class Store {
     this.additions.add(this.waiting.get(`${url} ${key}`)!);
   }
 
-  /** Deletes the records of an object whose keys begin with `prefix`. They are durable after the next `save`. */
-  deleteAll(url: string, prefix = ""): Promise<void> {
+  /** Deletes the records of an object whose keys `select` returns, or all. They are durable after the next `save`. */
+  deleteAll(url: string, select = (keys: string[]): string[] => keys): Promise<void> {
     const deleted = this.read(url).then((records) => {
-      for (const key of records.keys()) if (key.startsWith(prefix)) this.put(url, key, null);
+      for (const key of select([...records.keys()])) this.put(url, key, null);
     });
     this.deleting = Promise.allSettled([this.deleting, deleted]).then(() => {});
     return deleted;

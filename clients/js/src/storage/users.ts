@@ -113,6 +113,8 @@ export class UserStorage implements Storage {
     const user = this.chosen?.user;
     if (user?.identity && user.identity !== identity) return user.identity;
     const subject = subjectOf(token);
+    // Until the hub has named a user, only the token tells that user from the next.
+    if (user && !user.identity && user.subject && user.subject !== subject) return user.subject.trim();
     this.confirmed = { identity, subject };
     if (!user || (user.identity && (!subject || subject === user.subject))) return null;
     const wasNameless = !user.identity;
