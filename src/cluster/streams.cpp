@@ -72,7 +72,7 @@ void Streams::append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expe
         if (++append->attempts == 1)
           return broker_.append(append->topic, append->bytes, append->options,
                                 std::move(attempt_done));
-        repeat(append, std::move(attempt_done));
+        repeat(append, attempt_done);
       },
       [this, append, if_full, done = std::move(done)](Result<std::uint64_t> stored) {
         if (if_full == IfFull::kRejectEarly && append->attempts > 0)
