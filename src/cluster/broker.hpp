@@ -53,6 +53,8 @@ struct StreamEntry {
   /// Ascends within a stream, from 1.
   std::uint64_t sequence = 0;
   Bytes bytes;
+  /// That of its AppendOptions. Only Broker::last() sets it.
+  std::string id = {};
 };
 
 struct AppendOptions {

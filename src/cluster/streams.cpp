@@ -92,7 +92,7 @@ void Streams::repeat(const std::shared_ptr<Append>& append, const Done<std::uint
     // A server may check `expected` before the ID, so the conflict may be with an earlier attempt.
     broker_.last(append->topic, [append, done, stored](const auto& newest) {
       if (!newest.ok()) return done(newest.error());
-      *newest && (*newest)->bytes == append->bytes ? done((*newest)->sequence) : done(stored);
+      *newest && (*newest)->id == append->options.id ? done((*newest)->sequence) : done(stored);
     });
   };
   broker_.append(append->topic, append->bytes, append->options, scope_.bind(on_stored));

@@ -33,6 +33,18 @@ constexpr const char* kProbeStream = "probe";
 /// These errors reach clients, so they name no server.
 Error no_connection() { return fault("the hub has no connection to NATS: see its log"); }
 
+/// Returns the ID among a stored message's headers, which are in base64; empty if there is none.
+std::string message_id_in(const Value& headers) {
+  const Result<Bytes> bytes =
+      headers.is_string() ? encoding::from_base64(headers.string()) : Bytes();
+  const std::string_view text = bytes.ok() ? text_of(*bytes) : std::string_view();
+  constexpr std::string_view kName = "\r\nNats-Msg-Id: ";
+  const std::size_t at = text.find(kName);
+  if (at == std::string_view::npos) return {};
+  const std::string_view rest = text.substr(at + kName.size());
+  return std::string(rest.substr(0, rest.find('\r')));
+}
+
 /// Returns a callback for each of `count` operations. After the last, `done` gets the first error.
 Done<void> after_all(std::size_t count, Done<void> done) {
   const auto state = std::make_shared<std::pair<std::size_t, Result<void>>>(count, Result<void>());
@@ -261,8 +273,8 @@ void NatsBroker::last(const cluster::Topic& topic, Done<std::optional<cluster::S
          const Value& data = reply.at("message", "data");
          Result<Bytes> bytes = data.is_string() ? encoding::from_base64(data.string()) : Bytes();
          if (!bytes.ok()) return done(fault("NATS sent an unreadable entry"));
-         done(std::optional(
-             cluster::StreamEntry{reply.number("message", "seq"), *std::move(bytes)}));
+         done(std::optional(cluster::StreamEntry{reply.number("message", "seq"), *std::move(bytes),
+                                                 message_id_in(reply.at("message", "hdrs"))}));
        });
 }
 
