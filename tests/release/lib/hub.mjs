@@ -13,12 +13,14 @@ export async function until(condition) {
 
 /** Starts a hub that can be stopped, and started again with the same port and data. */
 export async function startHub() {
-  let hub = await e2e.startHub();
+  // Some checks expect the hub to read two clients' messages in the order in which they were sent.
+  const more = ["--threads", "1"];
+  let hub = await e2e.startHub({ more });
   return {
     ws: hub.url,
     stop: () => hub.stop(),
     async start() {
-      hub = await e2e.startHub({ data: hub.data, port: hub.port });
+      hub = await e2e.startHub({ data: hub.data, port: hub.port, more });
     },
   };
 }
