@@ -32,6 +32,7 @@ const RUN_ELSEWHERE = [
   "javascript.svelte", // tests/e2e/js_frameworks.mjs
   "javascript.vue", // tests/e2e/js_frameworks.mjs
   "offline.js", // offline.test.mjs
+  "production.sh", // production.test.mjs
   "python.python", // clients/python/tests/test_installed.py
 ];
 

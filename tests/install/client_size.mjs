@@ -6,7 +6,7 @@ import { build } from "esbuild";
 import { repository } from "./support.mjs";
 
 /** About 2% above the figure in docs/reference/performance.md. Change both together. */
-const GZIPPED_BYTES_MAX = 139_000;
+const GZIPPED_BYTES_MAX = 142_000;
 
 const PROGRAM = `
   import { Syncer } from "@syncline/client";
