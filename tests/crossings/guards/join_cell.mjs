@@ -22,8 +22,9 @@ let cells = 0;
 
 export class JoinCell {
   /** Ann uses the first of `hubs`, and Bob and Carl the last. */
-  constructor({ hubs }, column, row) {
-    Object.assign(this, { column, row, room: `join-${++cells}` });
+  constructor(host, column, row) {
+    const { hubs } = host;
+    Object.assign(this, { host, column, row, room: `join-${++cells}` });
     this.url = `yjs://local/${this.room}`;
     /** The object that gets the guard. */
     this.guarded = row.inherits ? `${this.url}-parent` : this.url;
@@ -35,7 +36,19 @@ export class JoinCell {
     this.access = { rules: column.rule ? [...rules, column.rule(this.bob.identity)] : rules };
   }
 
+  /** A cluster may move the object to its other hub. That ends the subscriptions, which these users do not renew, so the cell is repeated. */
   async play() {
+    const before = await this.host.moves?.();
+    try {
+      await this.#playOnce();
+    } catch (error) {
+      if (error instanceof assert.AssertionError || before === (await this.host.moves?.())) throw error;
+      const again = new JoinCell(this.host, this.column, this.row);
+      await again.play().finally(() => again.close());
+    }
+  }
+
+  async #playOnce() {
     const { ann, column, row } = this;
     if (!row.creates && !row.missing) await ann.http("POST", "/api/v1/objects", { url: this.guarded, access: this.unguarded });
     const error = await within(this.#join().then(() => null, (rejection) => rejection), "answer");

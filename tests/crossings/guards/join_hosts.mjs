@@ -18,7 +18,8 @@ export const JOIN_HOSTS = {
     const hubs = await Promise.all([0, 1].map(() => startMember(nats.url, { threads: 1, more: config() })));
     await ready(...hubs);
     for (const hub of hubs) hub.port = new URL(hub.url).port;
-    return { hubs, close: () => Promise.all(hubs.map((hub) => hub.stop())).then(() => nats.kill()) };
+    const moves = async () => (await Promise.all(hubs.map((hub) => hub.metric("cluster_moves_total")))).reduce((a, b) => a + b);
+    return { hubs, moves, close: () => Promise.all(hubs.map((hub) => hub.stop())).then(() => nats.kill()) };
   },
 
   async syncer() {
