@@ -79,7 +79,7 @@ endif
 check: setup-check
 	@$(STAGE) "check" tools/check.sh
 
-## format: reformat the C++ sources and the Python client
+## format: reformat the C++ sources, and the Python and JavaScript clients
 format: setup-check
 	tools/check.sh fix
 

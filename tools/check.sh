@@ -4,16 +4,19 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # The release checks stay byte for byte as they were released.
 mapfile -t cpp < <(git ls-files '*.cpp' '*.hpp' ':!tests/release/*/*')
+mapfile -t client < <(git ls-files 'clients/js/*.'{ts,cts,js,mjs} | grep -vxFf tools/lint/exempt.txt)
 
 if [ "${1:-}" = fix ]; then
   clang-format-19 -i "${cpp[@]}"
   build/python/bin/ruff format --quiet --no-cache clients/python
+  node_modules/.bin/prettier --log-level warn --write "${client[@]}"
   exit
 fi
 
 echo "check: format"
 clang-format-19 --dry-run -Werror "${cpp[@]}"
 build/python/bin/ruff format --check --quiet --no-cache clients/python
+node_modules/.bin/prettier --log-level warn --check "${client[@]}"
 
 echo "check: layers"
 cmake -P tests/tidy/check_layers.cmake

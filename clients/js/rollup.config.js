@@ -34,5 +34,12 @@ export default defineConfig({
   treeshake: false,
   plugins: [entryPoints],
   // The entry points share chunks, so each class and each module's state exists once.
-  output: { dir: "dist/cjs", format: "cjs", interop: "esModule", esModule: true, entryFileNames: "[name].cjs", chunkFileNames: "shared/[name].cjs" },
+  output: {
+    dir: "dist/cjs",
+    format: "cjs",
+    interop: "esModule",
+    esModule: true,
+    entryFileNames: "[name].cjs",
+    chunkFileNames: "shared/[name].cjs",
+  },
 });

@@ -70,13 +70,31 @@ export class Channel {
   }
 
   /** Returns false if there is no channel. `isStored`: another tab may reapply the edit. */
-  transmit({ update, relayed, marks, madeIn, declared }: Edit, sequence: number, isStored: boolean): boolean {
+  transmit(
+    { update, relayed, marks, madeIn, declared }: Edit,
+    sequence: number,
+    isStored: boolean,
+  ): boolean {
     const { wire } = this;
     // The hub also rejects a tentative update that another tab has reapplied meanwhile.
-    const tentative = (marks.length > 0 || madeIn || isStored || declared) && wire.tentative ? encodeMarks(marks, unitsOfView(madeIn), wire.moves ? declared : undefined) : null;
+    const tentative =
+      (marks.length > 0 || madeIn || isStored || declared) && wire.tentative
+        ? encodeMarks(marks, unitsOfView(madeIn), wire.moves ? declared : undefined)
+        : null;
     const fits = tentative && update.length + tentative.length <= this.bytesMax;
     const type = wire.wholeUpdates ? "whole_update" : fits ? "tentative_update" : "update";
-    return this.isOpen && wire.send({ type, request: 0, channel: this.current, sequence, relayed, update, tentative: fits ? tentative : NO_MARKS });
+    return (
+      this.isOpen &&
+      wire.send({
+        type,
+        request: 0,
+        channel: this.current,
+        sequence,
+        relayed,
+        update,
+        tentative: fits ? tentative : NO_MARKS,
+      })
+    );
   }
 
   /** Counts a rejection of content that other clients must restore first. Returns whether a retry is left. */

@@ -6,10 +6,18 @@ import { baseOf, hash } from "./incarnation.js";
 import { fill } from "./json.js";
 import { randomId } from "./random.js";
 
-type WithTexts<T> = T extends string ? T | Y.Text : T extends Uint8Array | Y.AbstractType<never> | Y.Text ? T : { [K in keyof T]: WithTexts<T[K]> };
+type WithTexts<T> = T extends string
+  ? T | Y.Text
+  : T extends Uint8Array | Y.AbstractType<never> | Y.Text
+    ? T
+    : { [K in keyof T]: WithTexts<T[K]> };
 
 /** The initial content for type `T`: any string may be a Y.Text. `T` is not inferred from it, since `[]` says too little. */
-export type Initial<T> = [T] extends [infer Given] ? (string extends keyof Given ? Given : WithTexts<Given>) : never;
+export type Initial<T> = [T] extends [infer Given]
+  ? string extends keyof Given
+    ? Given
+    : WithTexts<Given>
+  : never;
 
 /** The settings of a new object. */
 export interface CreateOptions {
@@ -38,8 +46,21 @@ export interface Creation extends Required<CreateOptions> {
 export function creationOf(state: Uint8Array, options: CreateOptions, orOpen: boolean): Creation {
   const { access = "owner", schema = null, invite = [], durable = true, ...rest } = options;
   refuseUnknown(rest);
-  if (!Array.isArray(invite)) throw new SynclineError(400, "malformed", 'invalid option "invite": expected an array of identities');
-  return { access: access as Json, schema: schema as Json, invite, durable, nonce: randomId(), state, orOpen };
+  if (!Array.isArray(invite))
+    throw new SynclineError(
+      400,
+      "malformed",
+      'invalid option "invite": expected an array of identities',
+    );
+  return {
+    access: access as Json,
+    schema: schema as Json,
+    invite,
+    durable,
+    nonce: randomId(),
+    state,
+    orOpen,
+  };
 }
 
 /**
@@ -52,12 +73,25 @@ export function initialState(url: string, initial: object): Uint8Array {
   draft.transact(() => fill(draft.getMap("data"), initial));
   const doc = new Y.Doc();
   doc.clientID = hash(`${url} ${Y.encodeStateAsUpdate(draft).join()}`);
-  doc.transact(() => draft.getMap("data").forEach((value, key) => doc.getMap("data").set(key, value instanceof Y.AbstractType ? value.clone() : value)));
+  doc.transact(() =>
+    draft
+      .getMap("data")
+      .forEach((value, key) =>
+        doc.getMap("data").set(key, value instanceof Y.AbstractType ? value.clone() : value),
+      ),
+  );
   return Y.encodeStateAsUpdate(doc);
 }
 
 /** Whether the hub made the object for a Yjs client, no client has written to it, and this one may. */
-export function isUnusedRoom({ state_vector, position, owner, may_write }: MessageOf<"subscribed">): boolean {
-  const isEmpty = Y.decodeStateVector(state_vector).size === 0 && baseOf(position.incarnation) === position.incarnation;
+export function isUnusedRoom({
+  state_vector,
+  position,
+  owner,
+  may_write,
+}: MessageOf<"subscribed">): boolean {
+  const isEmpty =
+    Y.decodeStateVector(state_vector).size === 0 &&
+    baseOf(position.incarnation) === position.incarnation;
   return isEmpty && may_write !== "none" && owner === "";
 }

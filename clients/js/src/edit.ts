@@ -24,9 +24,14 @@ export interface ConditionalEditResult extends EditResult {
 export interface EditPromise<T> extends Promise<T> {
   /* eslint-disable @typescript-eslint/no-explicit-any -- as in Promise */
   then(onResult: never, onError: never): Promise<any>;
-  then<A = T, B = never>(onResult?: ((result: T) => A | PromiseLike<A>) | null, onError?: ((error: any) => B | PromiseLike<B>) | null): Promise<A | B>;
+  then<A = T, B = never>(
+    onResult?: ((result: T) => A | PromiseLike<A>) | null,
+    onError?: ((error: any) => B | PromiseLike<B>) | null,
+  ): Promise<A | B>;
   catch(onError: never): Promise<any>;
-  catch<B = never, Void = unknown>(onError?: ((error: any) => B | PromiseLike<B>) | null): Promise<(T & Void) | B>;
+  catch<B = never, Void = unknown>(
+    onError?: ((error: any) => B | PromiseLike<B>) | null,
+  ): Promise<(T & Void) | B>;
   finally(onEnd: never): Promise<any>;
   finally<Void = unknown>(onEnd?: (() => void) | null): Promise<T & Void>;
   /* eslint-enable @typescript-eslint/no-explicit-any */
@@ -55,21 +60,46 @@ export function mayWrite(ops: EditOp[]): boolean {
 }
 
 /** Sends one edit. One that may write is never sent twice. */
-export async function sendEdit(requests: Requests, url: string, place: { root: string; kind: string }, operations: EditOp[], typedForms: boolean): Promise<Edited> {
-  const asData = (one: EditOp): EditOp => (TAKES_TYPED_FORMS.has(one.op) ? { ...one, op: `${one.op}_data` as EditOp["op"] } : one);
-  const named = (ops: EditOp[]): EditOp[] => (typedForms || place.kind.startsWith("as:") ? ops : ops.map(asData));
-  if (!Array.isArray(operations)) throw new SynclineError(400, "malformed", "edit() takes a list of operations");
+export async function sendEdit(
+  requests: Requests,
+  url: string,
+  place: { root: string; kind: string },
+  operations: EditOp[],
+  typedForms: boolean,
+): Promise<Edited> {
+  const asData = (one: EditOp): EditOp =>
+    TAKES_TYPED_FORMS.has(one.op) ? { ...one, op: `${one.op}_data` as EditOp["op"] } : one;
+  const named = (ops: EditOp[]): EditOp[] =>
+    typedForms || place.kind.startsWith("as:") ? ops : ops.map(asData);
+  if (!Array.isArray(operations))
+    throw new SynclineError(400, "malformed", "edit() takes a list of operations");
   const given = operations.map(checked);
   if (!isConditional(given)) {
-    const answer = await requests.send({ type: "edit", url, ...place, ops: named(given) }, { unknownOutcome: "message" });
-    return { results: [], warnings: answer.type === "done_with_warnings" ? answer.warnings : [], seq: 0 };
+    const answer = await requests.send(
+      { type: "edit", url, ...place, ops: named(given) },
+      { unknownOutcome: "message" },
+    );
+    return {
+      results: [],
+      warnings: answer.type === "done_with_warnings" ? answer.warnings : [],
+      seq: 0,
+    };
   }
   const ops = named(given.map(complete)) as Required<EditOp>[];
   try {
-    return readAnswer(await requests.send({ type: "conditional_edit", url, ...place, ops }, mayWrite(given) ? { unknownOutcome: "reason" } : { repeatable: true }));
+    return readAnswer(
+      await requests.send(
+        { type: "conditional_edit", url, ...place, ops },
+        mayWrite(given) ? { unknownOutcome: "reason" } : { repeatable: true },
+      ),
+    );
   } catch (error) {
     if (!(error instanceof SynclineError) || error.reason !== "unknown_message") throw error;
-    throw new SynclineError(400, "unknown_message", "the hub does not support conditional writes: upgrade it");
+    throw new SynclineError(
+      400,
+      "unknown_message",
+      "the hub does not support conditional writes: upgrade it",
+    );
   }
 }
 
@@ -83,17 +113,24 @@ function checked(operation: EditOp): EditOp {
   if ((op === "move" || op === "copy") && typeof from !== "string") needs("from");
   if (TAKES_TYPED_FORMS.has(op) && !("value" in operation)) needs("value");
   const plain = (given: unknown): Json => toPlain(withoutClasses(given), pointer, true) as Json;
-  return { ...operation, ...(value !== undefined && { value: plain(value) }), ...(base !== undefined && { base: plain(base) }) };
+  return {
+    ...operation,
+    ...(value !== undefined && { value: plain(value) }),
+    ...(base !== undefined && { base: plain(base) }),
+  };
 }
 
 /** Copies `value`, with the data members of each class instance as a plain object. A cycle stays one. */
 function withoutClasses(value: unknown, copies = new Map<unknown, object>()): unknown {
-  const isObject = Object.prototype.toString.call(value) === "[object Object]" && !(value instanceof Y.AbstractType);
+  const isObject =
+    Object.prototype.toString.call(value) === "[object Object]" &&
+    !(value instanceof Y.AbstractType);
   if (copies.has(value) || !(isObject || Array.isArray(value))) return copies.get(value) ?? value;
   const copy = Array.isArray(value) ? new Array(value.length) : Object.create(null);
   copies.set(value, copy);
   for (const [key, member] of Object.entries(value as object)) {
-    if (typeof member !== "function" || isContainer(value)) copy[key] = withoutClasses(member, copies);
+    if (typeof member !== "function" || isContainer(value))
+      copy[key] = withoutClasses(member, copies);
   }
   return copy;
 }
@@ -101,11 +138,18 @@ function withoutClasses(value: unknown, copies = new Map<unknown, object>()): un
 /** Gives an operation all members of the wire. Throws 400 for one that is misspelt. */
 function complete({ op, pointer, value, from, base, ...rest }: EditOp): EditOp {
   refuseUnknown(rest);
-  return { op, pointer, value: op === "increment" ? (value ?? 1) : value, from: from ?? "", base } as EditOp;
+  return {
+    op,
+    pointer,
+    value: op === "increment" ? (value ?? 1) : value,
+    from: from ?? "",
+    base,
+  } as EditOp;
 }
 
 function readAnswer(answer: Message): Edited {
   const fields = answer.type === "value" ? (answer.value as Record<string, Json> | null) : null;
-  if (!Array.isArray(fields?.results)) throw new SynclineError(500, "internal", `unexpected answer "${answer.type}" to an edit`);
+  if (!Array.isArray(fields?.results))
+    throw new SynclineError(500, "internal", `unexpected answer "${answer.type}" to an edit`);
   return fields as unknown as Edited;
 }

@@ -16,10 +16,16 @@ const storages = new Map<string, Storage>();
  */
 export function fileStorage(path: string): Storage {
   if (typeof path !== "string" || path === "") {
-    throw new SynclineError(400, "malformed", `invalid storage path "${String(path)}": expected a file name`);
+    throw new SynclineError(
+      400,
+      "malformed",
+      `invalid storage path "${String(path)}": expected a file name`,
+    );
   }
   mkdirSync(dirname(path), { recursive: true });
-  const canonical = existsSync(path) ? realpathSync(path) : join(realpathSync(dirname(path)), basename(path));
+  const canonical = existsSync(path)
+    ? realpathSync(path)
+    : join(realpathSync(dirname(path)), basename(path));
   const storage = storages.get(canonical) ?? new FileStorage(canonical);
   storages.set(canonical, storage);
   return storage;
@@ -34,7 +40,11 @@ class FileStorage implements Storage {
   constructor(private readonly path: string) {}
 
   keys(): Promise<[string, string][]> {
-    return this.withFile(({ records }) => [...records].flatMap(([url, all]) => [...all.keys()].map((key): [string, string] => [url, key])));
+    return this.withFile(({ records }) =>
+      [...records].flatMap(([url, all]) =>
+        [...all.keys()].map((key): [string, string] => [url, key]),
+      ),
+    );
   }
 
   read(url: string): Promise<Map<string, Uint8Array>> {

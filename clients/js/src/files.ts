@@ -73,17 +73,26 @@ class Direction {
 
   /** Runs `work` in the turn of a file of `size` bytes. */
   run<R>(size: number, work: () => Promise<R>): Promise<R> {
-    return isSmall(size) ? this.smallFiles.run(Math.max(size, REQUEST_BYTES), work) : this.turns.run(1, work);
+    return isSmall(size)
+      ? this.smallFiles.run(Math.max(size, REQUEST_BYTES), work)
+      : this.turns.run(1, work);
   }
 
   /** Calls `start` for one part after another. Only one waits for the window, so that transfers take turns. REQUIRES: inside `run`. */
-  async eachPart(total: number, stop: AbortSignal, onProgress: TransferOptions["onProgress"], start: (offset: number) => Promise<Started>): Promise<void> {
+  async eachPart(
+    total: number,
+    stop: AbortSignal,
+    onProgress: TransferOptions["onProgress"],
+    start: (offset: number) => Promise<Started>,
+  ): Promise<void> {
     const open: Promise<unknown>[] = [];
     let reported: Promise<void> = Promise.resolve();
     for (let offset = 0; offset < total; offset += PART_BYTES) {
       if (open.length === PARTS_AT_ONCE) await open.shift();
       const bytes = Math.min(offset + PART_BYTES, total);
-      const { reply } = await (isSmall(total) ? start(offset) : this.startPart(bytes - offset, () => start(offset)));
+      const { reply } = await (isSmall(total)
+        ? start(offset)
+        : this.startPart(bytes - offset, () => start(offset)));
       reported = Promise.all([reported, reply]).then(() => report(stop, onProgress, bytes, total));
       // Only the first failure is awaited.
       reported.catch(() => {});
@@ -130,25 +139,37 @@ export class Files {
   /** Fails all calls in progress. */
   disconnected(error: SynclineError): void {
     this.beginsWithContent = true;
-    for (const call of [...this.calls.keys()]) call.abort(error.code === 503 ? offline(error.message) : error);
+    for (const call of [...this.calls.keys()])
+      call.abort(error.code === 503 ? offline(error.message) : error);
   }
 
-  async upload(object: FileOwner, data: Blob | BufferSource, options: UploadOptions): Promise<FileReference> {
+  async upload(
+    object: FileOwner,
+    data: Blob | BufferSource,
+    options: UploadOptions,
+  ): Promise<FileReference> {
     const { type, signal, onProgress, ...rest } = checked(options);
     refuseUnknown(rest);
     const blob = blobOf(data);
     const { size } = blob;
-    const read = async (offset: number): Promise<Uint8Array> => new Uint8Array(await blob.slice(offset, offset + PART_BYTES).arrayBuffer());
+    const read = async (offset: number): Promise<Uint8Array> =>
+      new Uint8Array(await blob.slice(offset, offset + PART_BYTES).arrayBuffer());
     return this.call(object, signal, (ask, stop, commit) =>
       this.uploads.run(size, async () => {
-        const content = isSmall(size) && size > 0 && this.beginsWithContent ? { bytes: await read(0) } : null;
-        const begun = valueOf<FileReference>(await ask("begin", { size, media_type: String(type ?? blob.type), ...content }));
+        const content =
+          isSmall(size) && size > 0 && this.beginsWithContent ? { bytes: await read(0) } : null;
+        const begun = valueOf<FileReference>(
+          await ask("begin", { size, media_type: String(type ?? blob.type), ...content }),
+        );
         const { file } = begun;
         const isStored = content !== null && begun.size === size;
         if (content) this.beginsWithContent = isStored;
         try {
           if (isStored) report(stop, onProgress, size, size);
-          else await this.uploads.eachPart(size, stop, onProgress, async (offset) => ({ reply: ask("write", { file, offset, bytes: await read(offset) }) }));
+          else
+            await this.uploads.eachPart(size, stop, onProgress, async (offset) => ({
+              reply: ask("write", { file, offset, bytes: await read(offset) }),
+            }));
           commit();
           return isStored ? begun : valueOf<FileReference>(await ask("finish", { file, size }));
         } catch (error) {
@@ -159,7 +180,11 @@ export class Files {
     );
   }
 
-  async download(object: FileOwner, reference: Pick<FileReference, "file"> | string, options: TransferOptions): Promise<Blob> {
+  async download(
+    object: FileOwner,
+    reference: Pick<FileReference, "file"> | string,
+    options: TransferOptions,
+  ): Promise<Blob> {
     const { signal, onProgress, ...rest } = checked(options);
     refuseUnknown(rest);
     const file = idOf(reference);
@@ -173,25 +198,47 @@ export class Files {
         parts[offset / PART_BYTES] = new Blob([bytes as Uint8Array<ArrayBuffer>]);
       };
       // If that read fails, it is repeated below.
-      const [about] = await this.downloads.run(expected, () => Promise.all([ask("describe", { file }), expected > 0 ? read(0).catch(() => {}) : null]));
+      const [about] = await this.downloads.run(expected, () =>
+        Promise.all([ask("describe", { file }), expected > 0 ? read(0).catch(() => {}) : null]),
+      );
       const { size, type } = valueOf<FileReference>(about);
       if (parts[0]?.size === size) report(stop, onProgress, size, size);
-      else await this.downloads.run(size, () => this.downloads.eachPart(size, stop, onProgress, async (offset) => ({ reply: read(offset) })));
+      else
+        await this.downloads.run(size, () =>
+          this.downloads.eachPart(size, stop, onProgress, async (offset) => ({
+            reply: read(offset),
+          })),
+        );
       return new Blob(parts, { type });
     });
   }
 
   /** Resolves to a link, and the milliseconds for which it is valid. */
-  async link(object: FileOwner, reference: Pick<FileReference, "file"> | string, options: FileUrlOptions): Promise<{ url: string; validFor: number }> {
-    if (typeof options !== "object" || options === null) throw new SynclineError(400, "malformed", 'invalid options: expected an object, such as { name: "plan.pdf" }');
+  async link(
+    object: FileOwner,
+    reference: Pick<FileReference, "file"> | string,
+    options: FileUrlOptions,
+  ): Promise<{ url: string; validFor: number }> {
+    if (typeof options !== "object" || options === null)
+      throw new SynclineError(
+        400,
+        "malformed",
+        'invalid options: expected an object, such as { name: "plan.pdf" }',
+      );
     const { name = "", ...rest } = options;
     refuseUnknown(rest);
-    if (typeof name !== "string") throw new SynclineError(400, "malformed", 'invalid option "name": expected a string');
+    if (typeof name !== "string")
+      throw new SynclineError(400, "malformed", 'invalid option "name": expected a string');
     const fields = { file: idOf(reference), bytes: encodeUtf8(name) };
-    const link = valueOf<{ url: string; valid_ms: number }>(await this.call(object, undefined, (ask) => ask("link", fields)));
+    const link = valueOf<{ url: string; valid_ms: number }>(
+      await this.call(object, undefined, (ask) => ask("link", fields)),
+    );
     // This keeps a proxy's path prefix, and drops the query, which may hold a token.
     const { protocol, host, pathname } = new URL(this.hubUrl);
-    return { url: `${protocol.replace("ws", "http")}//${host}${pathname.replace(/\/(sync)?$/, "")}${link.url}`, validFor: link.valid_ms };
+    return {
+      url: `${protocol.replace("ws", "http")}//${host}${pathname.replace(/\/(sync)?$/, "")}${link.url}`,
+      validFor: link.valid_ms,
+    };
   }
 
   async delete(object: FileOwner, reference: Pick<FileReference, "file"> | string): Promise<void> {
@@ -203,15 +250,22 @@ export class Files {
     return this.call(object, undefined, async (ask) => {
       const files: StoredFile[] = [];
       for (;;) {
-        const page = valueOf<(FileReference & { by: string; created_ms: number })[]>(await ask("list", { file: files.at(-1)?.file ?? "" }));
+        const page = valueOf<(FileReference & { by: string; created_ms: number })[]>(
+          await ask("list", { file: files.at(-1)?.file ?? "" }),
+        );
         if (page.length === 0) return files;
-        for (const { created_ms, ...entry } of page) files.push({ ...entry, created: new Date(created_ms) });
+        for (const { created_ms, ...entry } of page)
+          files.push({ ...entry, created: new Date(created_ms) });
       }
     });
   }
 
   /** Runs `work`, and rejects at once if the connection is lost, or if `signal` aborts before `work` has called `commit`. */
-  private async call<R>(object: FileOwner, signal: AbortSignal | undefined, work: (ask: Ask, stop: AbortSignal, commit: () => void) => Promise<R>): Promise<R> {
+  private async call<R>(
+    object: FileOwner,
+    signal: AbortSignal | undefined,
+    work: (ask: Ask, stop: AbortSignal, commit: () => void) => Promise<R>,
+  ): Promise<R> {
     signal?.throwIfAborted();
     const call = new AbortController();
     const stop = call.signal;
@@ -224,8 +278,13 @@ export class Files {
     signal?.addEventListener("abort", cancel);
     this.calls.set(call, object);
     try {
-      const stopped = new Promise<never>((_, reject) => stop.addEventListener("abort", () => reject(stop.reason as Error)));
-      return await Promise.race([stopped, this.confirmed(object, stop).then(() => work(ask, stop, commit))]);
+      const stopped = new Promise<never>((_, reject) =>
+        stop.addEventListener("abort", () => reject(stop.reason as Error)),
+      );
+      return await Promise.race([
+        stopped,
+        this.confirmed(object, stop).then(() => work(ask, stop, commit)),
+      ]);
     } finally {
       commit();
       this.calls.delete(call);
@@ -234,7 +293,12 @@ export class Files {
 
   /** Waits for a connection attempt, and for an object that was created offline to reach the hub. */
   private async confirmed(object: FileOwner, stop: AbortSignal): Promise<void> {
-    if (isPeerUrl(object.url)) throw new SynclineError(400, "unsupported", `${object.url} cannot have files: only a durable object at a hub can`);
+    if (isPeerUrl(object.url))
+      throw new SynclineError(
+        400,
+        "unsupported",
+        `${object.url} cannot have files: only a durable object at a hub can`,
+      );
     const until = performance.now() + this.requests.timeout;
     for (;;) {
       stop.throwIfAborted();
@@ -242,7 +306,12 @@ export class Files {
       const state = this.state();
       if (state !== "connected" && state !== "connecting") throw offline(`the syncer is ${state}`);
       if (object.channel !== 0) return;
-      if (performance.now() > until) throw new SynclineError(408, "timeout", `the hub has not confirmed ${object.url} in ${this.requests.timeout} ms`);
+      if (performance.now() > until)
+        throw new SynclineError(
+          408,
+          "timeout",
+          `the hub has not confirmed ${object.url} in ${this.requests.timeout} ms`,
+        );
       await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY));
     }
   }
@@ -250,9 +319,25 @@ export class Files {
   private async send(url: string, op: string, fields: Fields = {}): Promise<Message> {
     if (this.state() !== "connected") throw offline(`the syncer is ${this.state()}`);
     try {
-      return await this.requests.send({ type: "file", url, op, file: "", offset: 0, size: 0, media_type: "", bytes: new Uint8Array(), ...fields });
+      return await this.requests.send({
+        type: "file",
+        url,
+        op,
+        file: "",
+        offset: 0,
+        size: 0,
+        media_type: "",
+        bytes: new Uint8Array(),
+        ...fields,
+      });
     } catch (error) {
-      throw (error as SynclineError).reason === "unknown_message" ? new SynclineError(400, "unknown_message", `the hub does not support ${op === "link" ? "links to files" : "files"}: upgrade it`) : error;
+      throw (error as SynclineError).reason === "unknown_message"
+        ? new SynclineError(
+            400,
+            "unknown_message",
+            `the hub does not support ${op === "link" ? "links to files" : "files"}: upgrade it`,
+          )
+        : error;
     }
   }
 }
@@ -262,17 +347,33 @@ function isSmall(size: number): boolean {
 }
 
 /** Throws if the transfer was stopped, also by `onProgress`. */
-function report(stop: AbortSignal, onProgress: TransferOptions["onProgress"], bytes: number, total: number): void {
+function report(
+  stop: AbortSignal,
+  onProgress: TransferOptions["onProgress"],
+  bytes: number,
+  total: number,
+): void {
   stop.throwIfAborted();
   undisturbed(() => onProgress?.({ bytes, total }));
   stop.throwIfAborted();
 }
 
 function checked<Options extends TransferOptions>(options: Options): Options {
-  if (typeof options !== "object" || options === null) throw new SynclineError(400, "malformed", 'invalid options: expected an object, such as { type: "image/png" }');
+  if (typeof options !== "object" || options === null)
+    throw new SynclineError(
+      400,
+      "malformed",
+      'invalid options: expected an object, such as { type: "image/png" }',
+    );
   const { signal, onProgress } = options;
-  if (signal !== undefined && typeof signal?.throwIfAborted !== "function") throw new SynclineError(400, "malformed", 'invalid option "signal": expected an AbortSignal, such as controller.signal');
-  if (onProgress !== undefined && typeof onProgress !== "function") throw new SynclineError(400, "malformed", 'invalid option "onProgress": expected a function');
+  if (signal !== undefined && typeof signal?.throwIfAborted !== "function")
+    throw new SynclineError(
+      400,
+      "malformed",
+      'invalid option "signal": expected an AbortSignal, such as controller.signal',
+    );
+  if (onProgress !== undefined && typeof onProgress !== "function")
+    throw new SynclineError(400, "malformed", 'invalid option "onProgress": expected a function');
   return options;
 }
 
@@ -283,13 +384,21 @@ function offline(why: string): SynclineError {
 function blobOf(data: Blob | BufferSource): Blob {
   if (data instanceof ArrayBuffer || ArrayBuffer.isView(data)) return new Blob([data]);
   if (typeof data?.arrayBuffer === "function" && typeof data.slice === "function") return data;
-  throw new SynclineError(400, "malformed", "upload() takes a Blob, a File, an ArrayBuffer or a typed array");
+  throw new SynclineError(
+    400,
+    "malformed",
+    "upload() takes a Blob, a File, an ArrayBuffer or a typed array",
+  );
 }
 
 function idOf(reference: Pick<FileReference, "file"> | string): string {
   const id: unknown = typeof reference === "string" ? reference : reference?.file;
   if (typeof id === "string" && id !== "") return id;
-  throw new SynclineError(400, "malformed", 'invalid file: expected the result of upload(), or its member "file"');
+  throw new SynclineError(
+    400,
+    "malformed",
+    'invalid file: expected the result of upload(), or its member "file"',
+  );
 }
 
 function valueOf<T>(answer: Message): T {

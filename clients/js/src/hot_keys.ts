@@ -54,12 +54,16 @@ export class HotKeys {
 
   /** Whether this document writes under `client`. */
   owns(client: number): boolean {
-    return client === this.doc.clientID || this.ids.has(client) || this.derived?.has(client) === true;
+    return (
+      client === this.doc.clientID || this.ids.has(client) || this.derived?.has(client) === true
+    );
   }
 
   /** Call it for the document of a peer:// object. */
   deriveFirstUses(): void {
-    this.derived ??= new DerivedContainers((client) => client === this.doc.clientID || this.ids.has(client));
+    this.derived ??= new DerivedContainers(
+      (client) => client === this.doc.clientID || this.ids.has(client),
+    );
   }
 
   /** Overrides `set` on the maps among these structs that are below "data". */
@@ -68,7 +72,8 @@ export class HotKeys {
     for (const { structs } of tails) {
       for (const item of structs) {
         if (!(item instanceof Y.Item) || !(item.content instanceof Y.ContentType)) continue;
-        if (item.content.type instanceof Y.Map && Y.isParentOf(data, item)) overrideSet(item.content.type);
+        if (item.content.type instanceof Y.Map && Y.isParentOf(data, item))
+          overrideSet(item.content.type);
       }
     }
   }
@@ -103,7 +108,11 @@ export class HotKeys {
     if (mayCreate) this.markCreation(value as Y.AbstractType<unknown>, old, start);
   }
 
-  private setAmongPeers(map: Y.Map<unknown>, key: string, container: Y.AbstractType<unknown>): void {
+  private setAmongPeers(
+    map: Y.Map<unknown>,
+    key: string,
+    container: Y.AbstractType<unknown>,
+  ): void {
     if (!this.derived!.set(map, key, container)) return;
     const { id } = container._item!;
     this.noteWrite({ ...id, len: Y.getState(this.doc.store, id.client) });
@@ -122,7 +131,9 @@ export class HotKeys {
     const { id } = type._item!;
     const clock = id.client === doc.clientID ? start + 1 : start;
     const characters = this.derived?.has(id.client) && type._start;
-    const content = characters ? rangeOf(characters) : { client: doc.clientID, clock, len: Y.getState(doc.store, doc.clientID) - clock };
+    const content = characters
+      ? rangeOf(characters)
+      : { client: doc.clientID, clock, len: Y.getState(doc.store, doc.clientID) - clock };
     if (old !== null && !((type as unknown) instanceof Y.Text && String(type) === old)) return;
     // Formats have IDs too, and then the characters are not at their indexes.
     Marks.of(doc).created(id, content, old?.length === content.len ? old : undefined);
@@ -148,10 +159,24 @@ export class HotKeys {
   }
 
   /** The content of a nested type goes under the main ID, where it becomes one GC run when it is replaced. */
-  private append(transaction: Y.Transaction, left: Y.Item, client: number, content: Y.Item["content"]): Y.Item {
+  private append(
+    transaction: Y.Transaction,
+    left: Y.Item,
+    client: number,
+    content: Y.Item["content"],
+  ): Y.Item {
     const { right, parent, parentSub } = left;
     const id = Y.createID(client, Y.getState(this.doc.store, client));
-    const item = new Y.Item(id, left, left.lastId, right, right?.id ?? null, parent, parentSub, content);
+    const item = new Y.Item(
+      id,
+      left,
+      left.lastId,
+      right,
+      right?.id ?? null,
+      parent,
+      parentSub,
+      content,
+    );
     this.noteWrite({ client, clock: id.clock, len: 1 });
     item.integrate(transaction, 0);
     return item;
@@ -161,7 +186,11 @@ export class HotKeys {
   private clientAfter(last: Y.Item): number | null {
     let item: Y.Item | null = last;
     for (let count = 0; item && count < SEARCH_ITEMS; ++count, item = overwrittenBy(item)) {
-      if (this.ids.get(item.id.client) === this.doc.clientID && this.lastStruct(item.id.client) === item) return item.id.client;
+      if (
+        this.ids.get(item.id.client) === this.doc.clientID &&
+        this.lastStruct(item.id.client) === item
+      )
+        return item.id.client;
     }
     // Consecutive writes of one key merge by themselves.
     if (this.lastStruct(this.doc.clientID) === last) return null;
@@ -178,7 +207,10 @@ export class HotKeys {
 
   private allocate(): number | null {
     const { doc, ids } = this;
-    if (++this.requestsSinceSweep >= Math.max(SWEEP_PAUSE_MIN, ids.size / 4) && this.unused.length === 0) {
+    if (
+      ++this.requestsSinceSweep >= Math.max(SWEEP_PAUSE_MIN, ids.size / 4) &&
+      this.unused.length === 0
+    ) {
       this.requestsSinceSweep = 0;
       // An ID ends in a GC struct if its map was deleted, and has no struct if its write was rolled back.
       this.unused = [...ids.keys()].filter((id) => !(this.lastStruct(id) instanceof Y.Item));
@@ -197,7 +229,12 @@ export class HotKeys {
     const { clients } = this.doc.store;
     if ((clients.get(this.doc.clientID)?.length ?? 0) >= CROWDED_STRUCTS) return false;
     const others = clients.size - this.ids.size;
-    if (others !== this.census.others) this.census = { others, crowded: [...clients.keys()].filter((id) => !this.owns(id) && !isMark(id)).length > OTHER_IDS_MAX };
+    if (others !== this.census.others)
+      this.census = {
+        others,
+        crowded:
+          [...clients.keys()].filter((id) => !this.owns(id) && !isMark(id)).length > OTHER_IDS_MAX,
+      };
     return this.census.crowded;
   }
 
@@ -208,7 +245,10 @@ export class HotKeys {
 }
 
 function isContainer(value: unknown): boolean {
-  return value instanceof Y.AbstractType && [Y.Map, Y.Array, Y.Text, Y.XmlFragment].some((kind) => value.constructor === kind);
+  return (
+    value instanceof Y.AbstractType &&
+    [Y.Map, Y.Array, Y.Text, Y.XmlFragment].some((kind) => value.constructor === kind)
+  );
 }
 
 /** The item whose place `item` took: the key's previous value, or a deleted left neighbour in a list. */
@@ -219,7 +259,13 @@ function overwrittenBy({ left }: Y.Item): Y.Item | null {
 /** Returns null for the values that are left to Yjs: subdocuments, dates and those that it rejects. */
 function contentOf(value: unknown): Y.Item["content"] | null {
   if (typeof value === "function" || typeof value === "symbol") return null;
-  if (typeof value !== "object" || value === null || value.constructor === Object || value.constructor === Array) return new Y.ContentAny([value]);
+  if (
+    typeof value !== "object" ||
+    value === null ||
+    value.constructor === Object ||
+    value.constructor === Array
+  )
+    return new Y.ContentAny([value]);
   if (value.constructor === Uint8Array) return new Y.ContentBinary(value);
   return value instanceof Y.AbstractType ? new Y.ContentType(value) : null;
 }

@@ -37,13 +37,16 @@ export class Inbox {
       if (this.selection.view) outbox.noteArrival(update);
     }
     const overtaken = overtakenBy(updates, outbox.indexIn(doc), recovery.history, accepted);
-    if (overtaken?.writes.length) notices.add(movedMeanwhile("writes were", notices.url), [], overtaken.writes);
+    if (overtaken?.writes.length)
+      notices.add(movedMeanwhile("writes were", notices.url), [], overtaken.writes);
     let losers: Units[] = [];
     // In one transaction, so that observers never see an element together with its rival.
     this.apply(updates, by, (transaction) => {
       if (outbox.indexIn(doc).rivals.isEmpty) return;
       for (const update of updates) outbox.confirm(Y.parseUpdateMeta(update).to, doc);
-      losers = updates.flatMap((update) => outbox.indexIn(doc).rivals.losersTo(update, (client) => HotKeys.of(doc).owns(client)));
+      losers = updates.flatMap((update) =>
+        outbox.indexIn(doc).rivals.losersTo(update, (client) => HotKeys.of(doc).owns(client)),
+      );
       deleteUnits(transaction, losers);
     });
     if (overtaken?.removals) notices.addRemovals(overtaken.removals.returnedIn(doc));
@@ -54,7 +57,8 @@ export class Inbox {
   applyStored(updates: Uint8Array[], by: string): void {
     // A stored edit may be concurrent with content that this copy shows, which must not pass for masked.
     this.apply(updates, by, ({ deleteSet }) => {
-      for (const update of this.selection.view ? updates : []) this.outbox.noteArrival(update, unitsIn(deleteSet));
+      for (const update of this.selection.view ? updates : [])
+        this.outbox.noteArrival(update, unitsIn(deleteSet));
     });
   }
 

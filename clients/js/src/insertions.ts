@@ -20,7 +20,11 @@ export interface Deletion extends Place {
 }
 
 /** The insertions of `update`, each after those that it depends on. `doc` has what the update builds on. */
-export function insertionsOf(update: Uint8Array, doc: Y.Doc, { structs }: ReturnType<typeof Y.decodeUpdate> = Y.decodeUpdate(update)): Insertion[] {
+export function insertionsOf(
+  update: Uint8Array,
+  doc: Y.Doc,
+  { structs }: ReturnType<typeof Y.decodeUpdate> = Y.decodeUpdate(update),
+): Insertion[] {
   const insertions: Insertion[] = [];
   const clients = new Map<number, { clock: number; len: number; at: number }[]>();
   // Yjs forgets the place of everything inside a deleted type, but the update still names a neighbour.
@@ -33,9 +37,15 @@ export function insertionsOf(update: Uint8Array, doc: Y.Doc, { structs }: Return
   for (const struct of inOrder(structs)) {
     if (!(struct instanceof Y.Item)) continue;
     const neighbour = struct.origin ?? struct.rightOrigin;
-    const { parent, key } = neighbour ? placeAt(neighbour) : { parent: struct.parent as Y.ID | string, key: struct.parentSub };
+    const { parent, key } = neighbour
+      ? placeAt(neighbour)
+      : { parent: struct.parent as Y.ID | string, key: struct.parentSub };
     const { client, clock } = struct.id;
-    (clients.get(client) ?? clients.set(client, []).get(client)!).push({ clock, len: struct.length, at: insertions.length });
+    (clients.get(client) ?? clients.set(client, []).get(client)!).push({
+      clock,
+      len: struct.length,
+      at: insertions.length,
+    });
     insertions.push({ struct, parent, key });
   }
   return insertions;
@@ -50,8 +60,11 @@ export function deletionsOf(update: Uint8Array, doc: Y.Doc): Deletion[] {
   const empty: typeof ds.clients = new Map();
   for (const struct of structs) {
     const { client, clock } = struct.id;
-    const isEmpty = struct instanceof Y.GC || (struct instanceof Y.Item && struct.content instanceof Y.ContentDeleted);
-    if (isEmpty) (empty.get(client) ?? empty.set(client, []).get(client)!).push({ clock, len: struct.length });
+    const isEmpty =
+      struct instanceof Y.GC ||
+      (struct instanceof Y.Item && struct.content instanceof Y.ContentDeleted);
+    if (isEmpty)
+      (empty.get(client) ?? empty.set(client, []).get(client)!).push({ clock, len: struct.length });
   }
   const deletions: Deletion[] = [];
   for (const [client, ranges] of ds.clients) {
@@ -62,7 +75,8 @@ export function deletionsOf(update: Uint8Array, doc: Y.Doc): Deletion[] {
         const id = Y.createID(client, at);
         const item = itemAt(doc, id);
         if (hole && hole.clock <= at) at = hole.clock + hole.len - 1;
-        else if (item && !(item.parent as Y.AbstractType<unknown>)._item?.deleted) deletions.push({ id, ...placeOf(item) });
+        else if (item && !(item.parent as Y.AbstractType<unknown>)._item?.deleted)
+          deletions.push({ id, ...placeOf(item) });
       }
     }
   }
@@ -76,7 +90,8 @@ export function placeKey({ parent, key }: Place): string {
   return JSON.stringify([parent instanceof Y.ID ? [idKey(parent)] : parent, key]);
 }
 
-export const idsIn = ({ client, clock, len }: Units): Y.ID[] => Array.from({ length: len }, (_, at) => Y.createID(client, clock + at));
+export const idsIn = ({ client, clock, len }: Units): Y.ID[] =>
+  Array.from({ length: len }, (_, at) => Y.createID(client, clock + at));
 
 /** The ID of each unit of a struct. */
 export const unitsOf = (struct: Y.Item): Y.ID[] => idsIn(rangeOf(struct));
@@ -84,11 +99,13 @@ export const unitsOf = (struct: Y.Item): Y.ID[] => idsIn(rangeOf(struct));
 /** The items of a type, with the deleted and overwritten ones. */
 export function* itemsIn(type: Y.AbstractType<unknown>): Generator<Y.Item> {
   for (let item = type._start; item; item = item.right) yield item;
-  for (const last of type._map.values()) for (let item: Y.Item | null = last; item; item = item.left) yield item;
+  for (const last of type._map.values())
+    for (let item: Y.Item | null = last; item; item = item.left) yield item;
 }
 
 /** Whether the update carries the insertion's content. It does not if its own transaction deleted it. */
-export const hasContent = ({ struct }: Insertion): boolean => !(struct.content instanceof Y.ContentDeleted);
+export const hasContent = ({ struct }: Insertion): boolean =>
+  !(struct.content instanceof Y.ContentDeleted);
 
 export const isLive = (doc: Y.Doc, id: Y.ID): boolean => itemAt(doc, id)?.deleted === false;
 

@@ -13,20 +13,30 @@ export function liveItems(list: List): Y.Item[] {
   const known = start && itemAt(list.doc!, start);
   // A rollback frees IDs for other items.
   const first = known?.parent === list && known.parentSub === null ? known : list._start;
-  const items = itemsAround(first, list._length, (item) => (!item.deleted && item.countable ? item.length : 0));
+  const items = itemsAround(first, list._length, (item) =>
+    !item.deleted && item.countable ? item.length : 0,
+  );
   if (items[0]) starts.set(list, items[0].id);
   return items;
 }
 
 /** The items that count, in order. Searches both ways from `start`, until their counts add up to `missing`. */
-export function itemsAround(start: Y.Item | null, missing: number, countOf: (item: Y.Item) => number): Y.Item[] {
+export function itemsAround(
+  start: Y.Item | null,
+  missing: number,
+  countOf: (item: Y.Item) => number,
+): Y.Item[] {
   const [before, after]: [Y.Item[], Y.Item[]] = [[], []];
   const visit = (item: Y.Item, found: Y.Item[]): void => {
     const count = countOf(item);
     if (count > 0) found.push(item);
     missing -= count;
   };
-  for (let left = start?.left, right = start; missing > 0 && (left || right); left = left?.left, right = right?.right ?? null) {
+  for (
+    let left = start?.left, right = start;
+    missing > 0 && (left || right);
+    left = left?.left, right = right?.right ?? null
+  ) {
     if (right) visit(right, after);
     if (left) visit(left, before);
   }

@@ -65,7 +65,12 @@ export class LiveList<T extends object = Content> extends Emitter<LiveListEvents
   }
 
   /** @internal */
-  apply({ request, entries, removed, more }: Omit<MessageOf<"list_changed">, "type" | "list">): void {
+  apply({
+    request,
+    entries,
+    removed,
+    more,
+  }: Omit<MessageOf<"list_changed">, "type" | "list">): void {
     const isWhole = request !== 0;
     // A change builds on an answer that this list has not got.
     if (!isWhole && this.fault) return;
@@ -109,30 +114,52 @@ export class LiveLists {
     private readonly attempted: () => Promise<ConnectionState>,
   ) {}
 
-  async open(glob: string, { only = [], after = "", limit = LIMIT_MAX, ...rest }: WatchListOptions): Promise<LiveList<object>> {
+  async open(
+    glob: string,
+    { only = [], after = "", limit = LIMIT_MAX, ...rest }: WatchListOptions,
+  ): Promise<LiveList<object>> {
     refuseUnknown(rest);
-    if (typeof glob !== "string" || typeof after !== "string") throw new SynclineError(400, "malformed", 'the glob and the option "after" must be strings');
-    if (!Number.isInteger(limit) || limit < 1 || limit > LIMIT_MAX) throw new SynclineError(400, "malformed", `invalid limit ${limit}: a live list has 1 to ${LIMIT_MAX} entries; use "after" for the next page`);
-    const query: Query = { type: "watch_list", list: ++this.lastNumber, glob, after, limit, only: selectionOf(only) ?? [] };
+    if (typeof glob !== "string" || typeof after !== "string")
+      throw new SynclineError(400, "malformed", 'the glob and the option "after" must be strings');
+    if (!Number.isInteger(limit) || limit < 1 || limit > LIMIT_MAX)
+      throw new SynclineError(
+        400,
+        "malformed",
+        `invalid limit ${limit}: a live list has 1 to ${LIMIT_MAX} entries; use "after" for the next page`,
+      );
+    const query: Query = {
+      type: "watch_list",
+      list: ++this.lastNumber,
+      glob,
+      after,
+      limit,
+      only: selectionOf(only) ?? [],
+    };
     const list = new LiveList<object>(() => this.unwatch(query.list));
-    if (this.stored && !this.isConnected && (await this.restore({ query, list }, this.stored))) return list;
+    if (this.stored && !this.isConnected && (await this.restore({ query, list }, this.stored)))
+      return list;
     if (this.stored) await this.stored.makeRoomFor(keyOf(query));
     const answered = (answer: Message): void => {
       this.watched.set(query.list, { query, list });
       this.received(answer);
     };
-    await this.requests.send(query, { repeatable: true, answered }).catch((error: SynclineError) => {
-      // After a timeout, the hub may still open it.
-      list.close();
-      throw error.reason === "unknown_message" ? new SynclineError(400, error.reason, "the hub does not support live lists: upgrade it") : error;
-    });
+    await this.requests
+      .send(query, { repeatable: true, answered })
+      .catch((error: SynclineError) => {
+        // After a timeout, the hub may still open it.
+        list.close();
+        throw error.reason === "unknown_message"
+          ? new SynclineError(400, error.reason, "the hub does not support live lists: upgrade it")
+          : error;
+      });
     return list;
   }
 
   /** Takes the messages `list_changed` and `list_ended`. */
   received(message: Message): void {
     if (message.type === "list_changed") this.apply(message);
-    else if (message.type === "list_ended") this.fail(message.list, new SynclineError(message.code, message.reason, message.message));
+    else if (message.type === "list_ended")
+      this.fail(message.list, new SynclineError(message.code, message.reason, message.message));
   }
 
   connected(): void {
@@ -166,11 +193,14 @@ export class LiveLists {
     if (!watched) return;
     const { query, list } = watched;
     list.apply(message);
-    if (!list.error) this.stored?.write(keyOf(query), { entries: list.entries.map(listedOf), more: list.more });
+    if (!list.error)
+      this.stored?.write(keyOf(query), { entries: list.entries.map(listedOf), more: list.more });
   }
 
   private reopen({ query }: Watched): void {
-    this.requests.send(query, { answered: (answer) => this.received(answer) }).catch((error: SynclineError) => this.fail(query.list, error));
+    this.requests
+      .send(query, { answered: (answer) => this.received(answer) })
+      .catch((error: SynclineError) => this.fail(query.list, error));
   }
 
   private fail(number: number, error: SynclineError): void {

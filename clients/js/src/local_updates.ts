@@ -99,7 +99,8 @@ export class LocalUpdates {
     }
     // Yjs registers and destroys subdocuments at the end of a transaction.
     const { subdocsAdded, subdocsLoaded, subdocsRemoved } = quiet;
-    if (subdocsAdded.size + subdocsRemoved.size > 0) doc.transact((next) => Object.assign(next, { subdocsAdded, subdocsLoaded, subdocsRemoved }));
+    if (subdocsAdded.size + subdocsRemoved.size > 0)
+      doc.transact((next) => Object.assign(next, { subdocsAdded, subdocsLoaded, subdocsRemoved }));
     return true;
   }
 
@@ -114,7 +115,10 @@ export class LocalUpdates {
     Y.tryGc(overwritten, doc.store, doc.gcFilter);
     const tails = tailsSince(doc, batch.clocks);
     if (quiet) this.hot.adoptMaps(tails);
-    const deletions = batch.deletions.clients.size > 0 ? Y.mergeDeleteSets([batch.deletions, overwritten]) : overwritten;
+    const deletions =
+      batch.deletions.clients.size > 0
+        ? Y.mergeDeleteSets([batch.deletions, overwritten])
+        : overwritten;
     const update = updateOfTails(tails, deletions);
     if (update) this.sink.captured(update, tails.map(idsOfTail));
   };
@@ -130,7 +134,8 @@ export class LocalUpdates {
 
   private isObserved(container: Container): boolean {
     let listeners = container._eH.l.length;
-    for (let type: Container["parent"] = container; type; type = type.parent) listeners += type._dEH.l.length;
+    for (let type: Container["parent"] = container; type; type = type.parent)
+      listeners += type._dEH.l.length;
     for (const event of EVENTS) listeners += this.doc._observers.get(event)?.size ?? 0;
     return listeners > OWN_LISTENERS;
   }
@@ -138,12 +143,21 @@ export class LocalUpdates {
   /** Returns this turn's batch, which begins with `transaction` if there is none yet. */
   private open(transaction: Y.Transaction): Batch {
     if (!this.batch) queueMicrotask(this.seal);
-    return (this.batch ??= { clocks: transaction === this.quiet ? transaction.beforeState : new Map(transaction.beforeState), deletions: { clients: new Map() } });
+    return (this.batch ??= {
+      clocks:
+        transaction === this.quiet ? transaction.beforeState : new Map(transaction.beforeState),
+      deletions: { clients: new Map() },
+    });
   }
 
   private join(transaction: Y.Transaction): void {
     this.skipped.add(transaction);
-    if (!this.batch && transaction.deleteSet.clients.size === 0 && tailsOf(transaction).length === 0) return;
+    if (
+      !this.batch &&
+      transaction.deleteSet.clients.size === 0 &&
+      tailsOf(transaction).length === 0
+    )
+      return;
     const { clients } = this.open(transaction).deletions;
     for (const [client, ranges] of transaction.deleteSet.clients) {
       const all = clients.get(client) ?? clients.set(client, []).get(client)!;

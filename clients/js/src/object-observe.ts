@@ -1,5 +1,11 @@
 // @syncline/client/object-observe: importing it installs ES7's Object.observe and Array.observe.
-import { deliverChangeRecords, getNotifier, observe, observeArray, unobserve } from "./observe/api.js";
+import {
+  deliverChangeRecords,
+  getNotifier,
+  observe,
+  observeArray,
+  unobserve,
+} from "./observe/api.js";
 
 export { observable } from "./observe/observable.js";
 export { deliverChangeRecords, getNotifier, observe, observeArray, unobserve };

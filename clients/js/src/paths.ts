@@ -41,7 +41,13 @@ export function placesOf(update: Uint8Array, doc: Y.Doc, earlier?: Places): Plac
 }
 
 /** A move of a list element undoes a concurrent deletion inside it, and Yjs then forgets where that was. */
-function addRemovals(places: Places, deleted: Units[], doc: Y.Doc, paths: Paths, earlier?: Places): void {
+function addRemovals(
+  places: Places,
+  deleted: Units[],
+  doc: Y.Doc,
+  paths: Paths,
+  earlier?: Places,
+): void {
   let written: Set<string> | undefined;
   for (const units of deleted) {
     for (const struct of structsIn(doc, units)) {
@@ -49,10 +55,23 @@ function addRemovals(places: Places, deleted: Units[], doc: Y.Doc, paths: Paths,
       const len = Math.min(units.clock + units.len, struct.id.clock + struct.length) - id.clock;
       if (struct instanceof Y.Item && isInLiveElement(struct)) {
         // The usual overwrite needs no search.
-        if (struct.parentSub !== null && struct.right && places.has(idKey(struct.right.id)) && !struct.right.deleted) continue;
+        if (
+          struct.parentSub !== null &&
+          struct.right &&
+          places.has(idKey(struct.right.id)) &&
+          !struct.right.deleted
+        )
+          continue;
         const place = placeOf(struct);
-        const isOverwritten = place.key !== null && (written ??= new Set(Array.from(places.values(), placeKey))).has(placeKey(place));
-        if (!isOverwritten) places.set(idKey(id), { ...place, ...paths.locate(place), removal: [place.key === null ? paths.indexOf(id) : 0, len] });
+        const isOverwritten =
+          place.key !== null &&
+          (written ??= new Set(Array.from(places.values(), placeKey))).has(placeKey(place));
+        if (!isOverwritten)
+          places.set(idKey(id), {
+            ...place,
+            ...paths.locate(place),
+            removal: [place.key === null ? paths.indexOf(id) : 0, len],
+          });
       } else {
         for (const [key, place] of removalsIn({ ...id, len }, earlier)) places.set(key, place);
       }
@@ -72,11 +91,18 @@ function deletedIn({ structs, ds }: ReturnType<typeof Y.decodeUpdate>): Units[] 
 /** Whether a list element that is not deleted holds `item`. */
 function isInLiveElement({ parent }: Y.Item): boolean {
   const holder = (parent as Y.AbstractType<unknown>)._item;
-  return holder !== null && !holder.deleted && (holder.parent instanceof Y.Array || isInLiveElement(holder));
+  return (
+    holder !== null &&
+    !holder.deleted &&
+    (holder.parent instanceof Y.Array || isInLiveElement(holder))
+  );
 }
 
 /** The recorded runs that start in these units. The parts of a divided edit share its places, so it does not scan those. */
-export function* removalsIn({ client, clock, len }: Units, places?: Places): Generator<[id: string, place: Place & Location & { removal: Removal }]> {
+export function* removalsIn(
+  { client, clock, len }: Units,
+  places?: Places,
+): Generator<[id: string, place: Place & Location & { removal: Removal }]> {
   for (let at = clock; places?.size && at < clock + len; ++at) {
     const id = idKey(Y.createID(client, at));
     const place = places.get(id);
@@ -100,7 +126,10 @@ export class Paths {
     const item = parent && itemAt(this.doc, parent);
     if (!item) return { root: "", path: [] };
     const { root, path } = this.locate(placeOf(item));
-    return { root, path: [...path, ...(item.parentSub === null ? [this.indexOf(item.id)] : []), ...last] };
+    return {
+      root,
+      path: [...path, ...(item.parentSub === null ? [this.indexOf(item.id)] : []), ...last],
+    };
   }
 
   /** The index of a unit in its list or text. */

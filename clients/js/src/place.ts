@@ -33,11 +33,16 @@ export interface ReadOptions {
 }
 
 /** The fields `root` and `kind` of a request. */
-export function placeOf({ as, editor, root = as ? "" : "data", kind = "", ...rest }: ReadOptions): { root: string; kind: string } {
+export function placeOf({ as, editor, root = as ? "" : "data", kind = "", ...rest }: ReadOptions): {
+  root: string;
+  kind: string;
+} {
   refuseUnknown(rest);
-  if (as && kind) throw new SynclineError(400, "malformed", 'the options "as" and "kind" exclude each other');
+  if (as && kind)
+    throw new SynclineError(400, "malformed", 'the options "as" and "kind" exclude each other');
   if (as) kind = `as:${as}`;
   if (editor === undefined) return { root, kind };
-  if (!kind.startsWith("as:")) throw new SynclineError(400, "malformed", 'the option "editor" needs the option "as"');
+  if (!kind.startsWith("as:"))
+    throw new SynclineError(400, "malformed", 'the option "editor" needs the option "as"');
   return { root, kind: `${kind};${typeof editor === "string" ? editor : JSON.stringify(editor)}` };
 }

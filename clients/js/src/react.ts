@@ -1,6 +1,17 @@
 // @syncline/client/react: hooks for React 18 and later.
 import { equalityDeep } from "lib0/function";
-import { createContext, createElement, useCallback, useContext, useEffect, useInsertionEffect, useMemo, useRef, useSyncExternalStore, version } from "react";
+import {
+  createContext,
+  createElement,
+  useCallback,
+  useContext,
+  useEffect,
+  useInsertionEffect,
+  useMemo,
+  useRef,
+  useSyncExternalStore,
+  version,
+} from "react";
 import type { ReactElement, ReactNode } from "react";
 import { childrenSource, nodeValueSource, treeNodeKey } from "./bindings/children.js";
 import type { MaybeTree } from "./bindings/children.js";
@@ -16,8 +27,23 @@ import { OwnPresence } from "./bindings/own_presence.js";
 import { ProvidedSyncer, syncerKey } from "./bindings/provided_syncer.js";
 import { assessorOf, Selected, shallowEqual } from "./bindings/selected.js";
 import type { Verdict } from "./bindings/selected.js";
-import { connectionSource, nodeSource, objectKey, objectSource, peersSource, pendingSource, undoSource } from "./bindings/sources.js";
-import type { AssignableSnapshot, MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
+import {
+  connectionSource,
+  nodeSource,
+  objectKey,
+  objectSource,
+  peersSource,
+  pendingSource,
+  undoSource,
+} from "./bindings/sources.js";
+import type {
+  AssignableSnapshot,
+  MaybeObject,
+  Peer,
+  Snapshot,
+  Source,
+  UseObjectOptions,
+} from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
@@ -31,7 +57,16 @@ import type { Syncer, SyncerOptions } from "./syncer.js";
 import { nodeOf } from "./view/node.js";
 import { occupant } from "./view/place.js";
 
-export type { AssignableSnapshot, FileUrlState, ListState, ObjectState, Peer, Snapshot, UndoState, UseObjectOptions };
+export type {
+  AssignableSnapshot,
+  FileUrlState,
+  ListState,
+  ObjectState,
+  Peer,
+  Snapshot,
+  UndoState,
+  UseObjectOptions,
+};
 // Declaration files must be able to name it.
 export type { FrozenRecord } from "./bindings/sources.js";
 
@@ -44,7 +79,10 @@ const SyncerContext = createContext<ProvidedSyncer | null>(null);
  * Gives `children` a syncer with these options, which exists only in the browser. Another `url`, `identity`, token
  * string or `key` replaces it. After that or an unmount, it closes once its grace periods, requests and edits are done.
  */
-export function SyncerProvider({ children, ...options }: SyncerOptions & { children?: ReactNode }): ReactElement {
+export function SyncerProvider({
+  children,
+  ...options
+}: SyncerOptions & { children?: ReactNode }): ReactElement {
   const provided = useMemo(() => new ProvidedSyncer(options), [syncerKey(options)]);
   useInsertionEffect(() => void (provided.options = options));
   useSource(() => provided, [provided], null);
@@ -63,18 +101,42 @@ export function useSyncer(): Syncer | null {
  * but `only` and `gracePeriod`, as `syncer.subscribe`. The copy has the paths that all mounted components select. It stays open
  * in a hidden `<Activity>`. Changes of the content cause no render; read it with `useValue`. A null `url` opens nothing.
  */
-export function useObject<T extends object = Content>(syncer: Syncer | null, url: string | null | undefined, options?: UseObjectOptions<T>): ObjectState<T> {
-  return useSource(() => objectSource(syncer, url, options), [syncer, objectKey(url, options)], OPENING);
+export function useObject<T extends object = Content>(
+  syncer: Syncer | null,
+  url: string | null | undefined,
+  options?: UseObjectOptions<T>,
+): ObjectState<T> {
+  return useSource(
+    () => objectSource(syncer, url, options),
+    [syncer, objectKey(url, options)],
+    OPENING,
+  );
 }
 
 /** A link to a file, as from `object.fileUrl`, which is renewed while the component is mounted. Without an object or a file, there is none. */
-export function useFileUrl(object: MaybeObject, file: MaybeFile, options?: FileUrlOptions): FileUrlState {
-  return useSource(() => fileUrlSource(object, file, options), [fileUrlKey(object, file, options)], NO_FILE_URL);
+export function useFileUrl(
+  object: MaybeObject,
+  file: MaybeFile,
+  options?: FileUrlOptions,
+): FileUrlState {
+  return useSource(
+    () => fileUrlSource(object, file, options),
+    [fileUrlKey(object, file, options)],
+    NO_FILE_URL,
+  );
 }
 
 /** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */
-export function useList<T extends object = Content>(syncer: Syncer | null, glob: string | null | undefined, options?: WatchListOptions): ListState<T> {
-  return useSource(() => listSource<T>(syncer, glob, options), [syncer, listKey(glob, options)], LOADING);
+export function useList<T extends object = Content>(
+  syncer: Syncer | null,
+  glob: string | null | undefined,
+  options?: WatchListOptions,
+): ListState<T> {
+  return useSource(
+    () => listSource<T>(syncer, glob, options),
+    [syncer, listKey(glob, options)],
+    LOADING,
+  );
 }
 
 /**
@@ -83,14 +145,21 @@ export function useList<T extends object = Content>(syncer: Syncer | null, glob:
  * objects are compared one level deep. Write with `useWrite`.
  */
 export function useValue<T extends object | null | undefined>(view: T): AssignableSnapshot<T>;
-export function useValue<T extends object | null | undefined, R>(view: T, select: (snapshot: AssignableSnapshot<T>) => R): R;
-export function useValue(view: object | null | undefined, select?: (snapshot: unknown) => unknown): unknown {
+export function useValue<T extends object | null | undefined, R>(
+  view: T,
+  select: (snapshot: AssignableSnapshot<T>) => R,
+): R;
+export function useValue(
+  view: object | null | undefined,
+  select?: (snapshot: unknown) => unknown,
+): unknown {
   const source = useMemo(() => nodeSource(view, "useValue"), [view]);
   // React reads several times per render and expects the same result, also from a selector that builds objects.
   let last: { snapshot: unknown; selected: unknown } | undefined;
   const read = (): unknown => {
     const snapshot = source.read()?.snapshot() ?? view;
-    if (!last || last.snapshot !== snapshot) last = { snapshot, selected: select ? select(snapshot) : snapshot };
+    if (!last || last.snapshot !== snapshot)
+      last = { snapshot, selected: select ? select(snapshot) : snapshot };
     return last.selected;
   };
   return useStore(source, read, shallowEqual, select && assessorOf(source, select));
@@ -100,12 +169,20 @@ export function useValue(view: object | null | undefined, select?: (snapshot: un
  * Returns a function that calls `change` with the view, as one `object.transact`, and returns its result. `change` must
  * be synchronous. If the view was replaced, it gets the one that `useValue` shows. The function changes only with `view`.
  */
-export function useWrite<T extends object>(view: T | null | undefined): <R>(change: (view: T) => R) => R {
+export function useWrite<T extends object>(
+  view: T | null | undefined,
+): <R>(change: (view: T) => R) => R {
   const node = nodeOf(view);
-  if (!node && view !== null && view !== undefined) throw new TypeError("useWrite() expects a view: pass object.value or an object or array in it, not a snapshot or a copy");
+  if (!node && view !== null && view !== undefined)
+    throw new TypeError(
+      "useWrite() expects a view: pass object.value or an object or array in it, not a snapshot or a copy",
+    );
   return useCallback(
     (change) => {
-      if (!node) throw new TypeError("cannot write without a view: wait until useObject() returns the object");
+      if (!node)
+        throw new TypeError(
+          "cannot write without a view: wait until useObject() returns the object",
+        );
       const { tree, object } = occupant(node);
       return tree.writer.object.transact(() => change(object as T));
     },
@@ -114,7 +191,11 @@ export function useWrite<T extends object>(view: T | null | undefined): <R>(chan
 }
 
 /** Returns a `ref` that binds an `<input>` or `<textarea>` as `bindInput` does. Give the element no `value`. */
-export function useInput<T extends object>(record: T | null | undefined, key: StringKey<T>, options: InputOptions = {}): (element: TextElement | null) => void {
+export function useInput<T extends object>(
+  record: T | null | undefined,
+  key: StringKey<T>,
+  options: InputOptions = {},
+): (element: TextElement | null) => void {
   const view = record && viewOfRecord(record);
   const latest = useRef(options);
   useInsertionEffect(() => void (latest.current = options));
@@ -140,7 +221,9 @@ export function useItems<T>(list: readonly T[] | null | undefined): readonly T[]
     last = { node, revision: node?.revision };
     return Array.isArray(node?.target) ? [...node.target] : [];
   };
-  return useStore(source, read, shallowEqual, () => (source.read() === last?.node && source.read()?.revision === last?.revision ? "keep" : "compare"));
+  return useStore(source, read, shallowEqual, () =>
+    source.read() === last?.node && source.read()?.revision === last?.revision ? "keep" : "compare",
+  );
 }
 
 /**
@@ -162,7 +245,10 @@ export function useNodeValue<T>(tree: MaybeTree<T>, id: string): AssignableSnaps
  * Returns the other clients that are present. If `own` is given, its members are this client's
  * presence while the component is mounted.
  */
-export function usePresence<P extends object = Record<string, Json>>(object: MaybeObject, own?: P): Peer<P>[] {
+export function usePresence<P extends object = Record<string, Json>>(
+  object: MaybeObject,
+  own?: P,
+): Peer<P>[] {
   const presence = useMemo(() => new OwnPresence(), []);
   const members = JSON.stringify(own ?? {});
   useEffect(() => presence.set(object, members), [presence, object, members]);
@@ -192,11 +278,20 @@ function useSource<T>(create: () => Source<T>, dependencies: unknown[], onServer
   // A hidden <Activity> ends all effects but those of this kind.
   useInsertionEffect(() => (HAS_ACTIVITY ? keep?.() : undefined), [keep]);
   // With a stable `read`, React 19.2 misses a change that was made while the component was hidden.
-  return useSyncExternalStore(subscribe, () => read(), () => onServer);
+  return useSyncExternalStore(
+    subscribe,
+    () => read(),
+    () => onServer,
+  );
 }
 
 /** As useSyncExternalStore, but keeps the previous result while `read` returns an equal one. */
-function useStore<T>(source: Source<unknown>, read: () => T, equal: (a: T, b: T) => boolean, assess?: (value: T) => Verdict): T {
+function useStore<T>(
+  source: Source<unknown>,
+  read: () => T,
+  equal: (a: T, b: T) => boolean,
+  assess?: (value: T) => Verdict,
+): T {
   const selected = (useRef<Selected<T> | null>(null).current ??= new Selected());
   const subscribe = useMemo(() => selected.subscriber(source), [selected, source]);
   const stable = (): { value: T } => selected.get(read, equal, assess);

@@ -13,7 +13,17 @@ import type { Creation } from "./creation.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
 import { Inbox } from "./inbox.js";
-import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
+import {
+  baseOf,
+  clocksOf,
+  hasRefused,
+  isOfAnother,
+  mark,
+  markedIncarnation,
+  markRefused,
+  stateOf,
+  unmarked,
+} from "./incarnation.js";
 import { clocksAlong } from "./moves/overtaken.js";
 import { DoublingWarning } from "./peers/doubling_warning.js";
 import { editOf } from "./queue/capture.js";
@@ -90,9 +100,18 @@ export class Replica {
     this.rights = new Rights(wire, url, () => this.channel.isOpen);
     this.doubling = isPeerUrl(url) ? new DoublingWarning(url) : null;
     const reported = journal?.reported ?? new ReportedUnits();
-    this.notices = new Notices(url, wire.rejected, () => this.recovery.history(), (writes) => reported.admit(writes, this.incarnation));
-    this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) => this.post(item, edit));
-    this.inbox = new Inbox(host, this.outbox, this.recovery, this.notices, this.selection, (edit) => this.enqueue(edit));
+    this.notices = new Notices(
+      url,
+      wire.rejected,
+      () => this.recovery.history(),
+      (writes) => reported.admit(writes, this.incarnation),
+    );
+    this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) =>
+      this.post(item, edit),
+    );
+    this.inbox = new Inbox(host, this.outbox, this.recovery, this.notices, this.selection, (edit) =>
+      this.enqueue(edit),
+    );
   }
 
   get pending(): number {
@@ -144,15 +163,34 @@ export class Replica {
     host.seal();
     this.recovery.dropPaused();
     if (all) this.stored = copy.confirmed;
-    this.compactions.stored = { incarnation: copy.incarnation, maps: copy.maps, crossings: copy.crossings };
+    this.compactions.stored = {
+      incarnation: copy.incarnation,
+      maps: copy.maps,
+      crossings: copy.crossings,
+    };
     if (copy.creation) this.propose(copy.creation);
     if (copy.metadata) {
       Object.assign(this.selection, { wanted: copy.only, held: copy.only, view: copy.view });
       this.rights.learn(copy.metadata);
       this.markIncarnation(this.doc, copy.incarnation);
     }
-    const apply = (updates: Uint8Array[], own: boolean): void => (own ? inbox.applyStored(updates, this.wire.identity) : inbox.applyRemote(updates));
-    if (takeIn(copy, { outbox, recovery: this.recovery, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
+    const apply = (updates: Uint8Array[], own: boolean): void =>
+      own ? inbox.applyStored(updates, this.wire.identity) : inbox.applyRemote(updates);
+    if (
+      takeIn(
+        copy,
+        {
+          outbox,
+          recovery: this.recovery,
+          journal: this.journal!,
+          doc: this.doc,
+          incarnation: this.incarnation,
+          apply,
+        },
+        all,
+      )
+    )
+      this.recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
   }
 
@@ -161,14 +199,23 @@ export class Replica {
     const { confirmed } = this.recovery;
     this.host.seal();
     // The document also has the queued edits. That does no harm, since a rejection asks the hub for its state.
-    const state = (): Uint8Array => stateOf(confirmed.isComplete && !this.rebuilding ? documentOf(confirmed.updates) : this.doc);
-    this.journal?.rewrite(this.confirmed ? { metadata: this.rights.metadata, state: state() } : null, this.creation, this.outbox.items);
+    const state = (): Uint8Array =>
+      stateOf(confirmed.isComplete && !this.rebuilding ? documentOf(confirmed.updates) : this.doc);
+    this.journal?.rewrite(
+      this.confirmed ? { metadata: this.rights.metadata, state: state() } : null,
+      this.creation,
+      this.outbox.items,
+    );
   }
 
   /** Rebuilds the document from the stored state, unless one of the stored edits must wait for the hub. */
   rebaseStored(copy: StoredCopy): void {
     const { doc, recovery, incarnation, creation } = this;
-    const rebuilt = recovery.rebaseOffline(doc, incarnation, creation ? { ...copy, confirmed: () => [creation.state] } : copy);
+    const rebuilt = recovery.rebaseOffline(
+      doc,
+      incarnation,
+      creation ? { ...copy, confirmed: () => [creation.state] } : copy,
+    );
     if (!rebuilt) return;
     this.stored = () => rebuilt.state;
     this.install(rebuilt, incarnation, null);
@@ -180,12 +227,22 @@ export class Replica {
     this.selection.ask(this.compacted && this.outbox.items.length > 0);
     const since = this.rebuilding ? this.recovery.confirmed.position : whole ? null : this.position;
     // The hub continues a partial copy only if it gets the mark of its view.
-    const marks = unitsOfView(since && whole ? viewOfDocument(this.doc) : "").map(({ client, len }) => [client, len] as const);
-    return { url: this.url, since, state_vector: Y.encodeStateVector(whole ? new Map(marks) : clocksOf(this.doc)), live: true };
+    const marks = unitsOfView(since && whole ? viewOfDocument(this.doc) : "").map(
+      ({ client, len }) => [client, len] as const,
+    );
+    return {
+      url: this.url,
+      since,
+      state_vector: Y.encodeStateVector(whole ? new Map(marks) : clocksOf(this.doc)),
+      live: true,
+    };
   }
 
   /** `earlier`: a previous request may have created the object, so the replica must still subscribe. */
-  created({ channel, epoch, owner, access, position }: MessageOf<"created">, earlier: boolean): void {
+  created(
+    { channel, epoch, owner, access, position }: MessageOf<"created">,
+    earlier: boolean,
+  ): void {
     // This message does not say how much the session may write.
     this.rights.learn({ owner, access, epoch, mayWrite: "all" }, !this.wire.privileged);
     this.markIncarnation(this.doc, position.incarnation);
@@ -200,7 +257,10 @@ export class Replica {
   }
 
   /** `wanted`: what `open` would have created. */
-  subscribed(message: MessageOf<"subscribed"> & { read_paths?: string[] }, wanted: Creation | null): void {
+  subscribed(
+    message: MessageOf<"subscribed"> & { read_paths?: string[] },
+    wanted: Creation | null,
+  ): void {
     this.host.seal();
     if (isUnusedRoom(message)) this.fill(wanted);
     const { channel, epoch, owner, access, position, durable, schema } = message;
@@ -210,22 +270,53 @@ export class Replica {
     const from = this.incarnationAt(position.incarnation);
     if (this.needsIdMaps(from, position.incarnation)) return this.reopen();
     const clocks = Y.decodeStateVector(message.state_vector);
-    const compaction = from === position.incarnation ? null : this.compactions.get(from, position.incarnation);
-    const end = (client: number): number => (compaction ? compaction.ids?.end(client) : clocks.get(client)) ?? 0;
-    const isKnown = !creation || (compaction && this.confirmed) || (creation.orOpen && idsOf(creation.state).every(({ client, to }) => to <= end(client)));
-    if (isKnown && !compaction && !this.notices.replacing && isOfAnother(doc.store.clients.keys(), this.url, position.incarnation)) return this.recreated();
+    const compaction =
+      from === position.incarnation ? null : this.compactions.get(from, position.incarnation);
+    const end = (client: number): number =>
+      (compaction ? compaction.ids?.end(client) : clocks.get(client)) ?? 0;
+    const isKnown =
+      !creation ||
+      (compaction && this.confirmed) ||
+      (creation.orOpen && idsOf(creation.state).every(({ client, to }) => to <= end(client)));
+    if (
+      isKnown &&
+      !compaction &&
+      !this.notices.replacing &&
+      isOfAnother(doc.store.clients.keys(), this.url, position.incarnation)
+    )
+      return this.recreated();
 
     const mayWrite = message.may_write as MayWrite;
-    this.rights.learn({ owner, access, epoch, durable, mayWrite, schema, readPaths: message.read_paths ?? [] });
+    this.rights.learn({
+      owner,
+      access,
+      epoch,
+      durable,
+      mayWrite,
+      schema,
+      readPaths: message.read_paths ?? [],
+    });
     if (!message.complete) this.rights.foresight.forgetAuthors();
     this.whole = false;
     if (viewOf(clocks) !== viewOfDocument(doc) && clocksOf(doc).size > 0) this.viewChanged();
-    if (isKnown && !compaction && !this.rebuilding && this.resume(message, clocks, whole)) return this.followSelection();
+    if (isKnown && !compaction && !this.rebuilding && this.resume(message, clocks, whole))
+      return this.followSelection();
     if (!whole) return this.reopen();
 
     if (isKnown && !compaction) this.addLost(message);
     const isNew = this.position === null && !this.journal;
-    const result = this.recovery.start({ doc, creation: isKnown ? null : creation, compaction, mayWrite: this.mayWrite, bytesMax: this.channel.bytesMax, hasStorage: this.journal !== null, isNew }, message);
+    const result = this.recovery.start(
+      {
+        doc,
+        creation: isKnown ? null : creation,
+        compaction,
+        mayWrite: this.mayWrite,
+        bytesMax: this.channel.bytesMax,
+        hasStorage: this.journal !== null,
+        isNew,
+      },
+      message,
+    );
     if (!result) return this.reopen();
     this.position = position;
     this.channel.cancelRetry();
@@ -251,7 +342,8 @@ export class Replica {
     this.channel.cancelRetry();
     // Any other denial may pass, so the stored copy outlives it.
     const isFinal = error.code === 410 || error.reason === "kicked";
-    if (isFinal || (!this.journal && (error.code === 403 || error.code === 404))) this.notices.add(error, [], this.recovery.abandon(this.doc));
+    if (isFinal || (!this.journal && (error.code === 403 || error.code === 404)))
+      this.notices.add(error, [], this.recovery.abandon(this.doc));
     if (isFinal) this.journal?.erase();
     this.reportRefusals(({ edit }) => edit !== null);
   }
@@ -271,23 +363,46 @@ export class Replica {
     this.creation = null;
     this.inbox.apply([creation.state]);
     // It is relayed, since other clients derive the same client ID from the same content.
-    const item = this.outbox.add({ update: creation.state, marks: creationsIn(creation.state), relayed: true, viaView: false, restores: false }, this.outbox.items[0], { number: 0 });
+    const item = this.outbox.add(
+      {
+        update: creation.state,
+        marks: creationsIn(creation.state),
+        relayed: true,
+        viaView: false,
+        restores: false,
+      },
+      this.outbox.items[0],
+      { number: 0 },
+    );
     this.journal?.queued(item, this.doc);
   }
 
   /** Continues on the same document. Returns false, and begins a rebuild, if that is not possible. */
-  private resume(message: MessageOf<"subscribed">, clocks: Map<number, number>, whole: boolean): boolean {
+  private resume(
+    message: MessageOf<"subscribed">,
+    clocks: Map<number, number>,
+    whole: boolean,
+  ): boolean {
     const { doc, outbox, mayWrite } = this;
     const { confirmed } = this.recovery;
     outbox.confirm(clocks, doc);
     const deletions = this.mayHaveDeletions(message);
     const first = this.position === null;
     // The document may hold what the hub rejected before a session could rebuild it.
-    const tainted = mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
+    const tainted =
+      mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
     const updates = message.missing.map(({ update }) => update);
     const state = (): Uint8Array[] => [...confirmed.updates, ...updates.map(unmarked)];
-    const isUndone = this.pending > 0 && ((hasUndoneEdit(outbox.items, clocks) && endangersOthers(outbox.items, doc, clocks, state)) || meetsUnsentTombstone(updates, doc, clocks));
-    const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing, true) || isUndone || deletesUsedRecord(updates, outbox.items, doc, clocks);
+    const isUndone =
+      this.pending > 0 &&
+      ((hasUndoneEdit(outbox.items, clocks) && endangersOthers(outbox.items, doc, clocks, state)) ||
+        meetsUnsentTombstone(updates, doc, clocks));
+    const diverges =
+      tainted ||
+      this.wasReapplied(clocks) ||
+      this.collides(message.missing, true) ||
+      isUndone ||
+      deletesUsedRecord(updates, outbox.items, doc, clocks);
     // A hub that was restored from a backup may have lost a part of the confirmed state.
     if (tainted || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
     if (!message.complete) confirmed.noteDifference(updates);
@@ -299,10 +414,12 @@ export class Replica {
       this.position = message.position;
       this.catchUp(message);
     }
-    if (deletions) outbox.take(({ relayed, keys, marks }) => relayed && keys.length === 0 && marks.length === 0);
+    if (deletions)
+      outbox.take(({ relayed, keys, marks }) => relayed && keys.length === 0 && marks.length === 0);
     this.addLost(message);
     const more = hasMore(doc, message.state_vector, outbox.items);
-    if (mayWrite && !this.creation && (more || deletions)) outbox.addMissing(doc, message.state_vector, { own: first, bytesMax: this.channel.bytesMax });
+    if (mayWrite && !this.creation && (more || deletions))
+      outbox.addMissing(doc, message.state_vector, { own: first, bytesMax: this.channel.bytesMax });
     if (diverges) {
       this.recovery.begin({ wait: tainted });
       return false;
@@ -315,13 +432,16 @@ export class Replica {
   }
 
   private addLost({ state_vector }: MessageOf<"subscribed">): void {
-    if (this.stored && this.mayWrite && !this.creation) this.outbox.addLost(this.doc, this.stored, state_vector, this.channel.bytesMax);
+    if (this.stored && this.mayWrite && !this.creation)
+      this.outbox.addLost(this.doc, this.stored, state_vector, this.channel.bytesMax);
     this.stored = null;
   }
 
   /** Whether another tab or an earlier session has reapplied local edits under new IDs. */
   private wasReapplied(hubClocks: Map<number, number>): boolean {
-    const ahead = [...clocksOf(this.doc)].filter(([client, clock]) => clock > (hubClocks.get(client) ?? 0)).map(([client]) => client);
+    const ahead = [...clocksOf(this.doc)]
+      .filter(([client, clock]) => clock > (hubClocks.get(client) ?? 0))
+      .map(([client]) => client);
     return ahead.some((client) => successorsOf(client, (each) => hubClocks.has(each)).length > 0);
   }
 
@@ -329,14 +449,25 @@ export class Replica {
 
   /** Whether a transaction must not be sent. A reader may not send the formats that Yjs cleans up by itself. */
   ignores(transaction: Y.Transaction): boolean {
-    return transaction.origin instanceof Remote || (this.inbox.applying && !this.mayWrite && tidiesUp(transaction));
+    return (
+      transaction.origin instanceof Remote ||
+      (this.inbox.applying && !this.mayWrite && tidiesUp(transaction))
+    );
   }
 
   captured(update: Uint8Array, capture: Capture): void {
     this.trace("hyperty", "object", "change");
     this.trace("object", "syncer", "report change");
     // A persistence provider may apply its content at any time.
-    if (this.position && isOfAnother(capture.clients.map(({ client }) => client), this.url, this.position.incarnation)) return this.recreated();
+    if (
+      this.position &&
+      isOfAnother(
+        capture.clients.map(({ client }) => client),
+        this.url,
+        this.position.incarnation,
+      )
+    )
+      return this.recreated();
     const edit = editOf(update, this.doc, capture, this.selection.view !== "");
     if (!edit.relayed) this.rights.foresight.noteAuthor(update, this.wire.identity, this.doc);
     this.doubling?.check(edit, this.doc);
@@ -349,7 +480,12 @@ export class Replica {
     this.journal?.queued(item, this.doc);
     if (!this.channel.isOpen && !this.rebuilding) {
       const { schema, mayWrite } = this.rights.metadata;
-      this.outbox.mergeBacklog(this.doc, this.channel.bytesMax, schema !== null || mayWrite === "paths", (merged) => this.journal?.merged(merged, this.doc));
+      this.outbox.mergeBacklog(
+        this.doc,
+        this.channel.bytesMax,
+        schema !== null || mayWrite === "paths",
+        (merged) => this.journal?.merged(merged, this.doc),
+      );
     }
     this.host.emit("pending", this.pending);
     this.sendQueue();
@@ -368,9 +504,18 @@ export class Replica {
     // The hub has answered what a provisional edit was waiting for.
     if (this.outbox.items[0]?.original) return this.rebuild({ wait: false });
     // A schema validates only the result of an update, so there each edit is sent by itself.
-    if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.channel.bytesMax, this.rights.foresight.judges ? this.doc : undefined)) this.host.emit("pending", this.pending);
+    if (
+      this.rights.metadata.schema === null &&
+      this.outbox.mergeUnsent(
+        this.channel.bytesMax,
+        this.rights.foresight.judges ? this.doc : undefined,
+      )
+    )
+      this.host.emit("pending", this.pending);
     // A listener's write may send the queue meanwhile.
-    for (const item of this.outbox.unsent) if (item.sequence === 0 && (this.rebuilding || item.original || !this.post(item, item))) return;
+    for (const item of this.outbox.unsent)
+      if (item.sequence === 0 && (this.rebuilding || item.original || !this.post(item, item)))
+        return;
   }
 
   /** Sends `edit` for `item`. Returns false if it could not. */
@@ -378,7 +523,12 @@ export class Replica {
     if (edit.update.length <= this.channel.bytesMax) return this.outbox.send(item, edit);
     // The hub would close the connection at such a message, every time.
     const message = `an edit of ${edit.update.length} bytes exceeds the hub's limit of ${this.channel.bytesMax} bytes`;
-    this.reject(item, new SynclineError(413, "too_large", message), [], this.mayWrite ? "divide" : "reject");
+    this.reject(
+      item,
+      new SynclineError(413, "too_large", message),
+      [],
+      this.mayWrite ? "divide" : "reject",
+    );
     return false;
   }
 
@@ -394,7 +544,8 @@ export class Replica {
     if (items.length === 0) return;
     this.trace("bus", "syncer", "acknowledge");
     if (this.rebuilding) {
-      for (const item of items) if (!this.recovery.outcomeOf(item)) this.recovery.settle(item, { kind: "accepted" });
+      for (const item of items)
+        if (!this.recovery.outcomeOf(item)) this.recovery.settle(item, { kind: "accepted" });
       return this.continueRebuild(this.recovery.resume());
     }
     for (const { update } of items) this.recovery.confirmed.add(update);
@@ -409,7 +560,13 @@ export class Replica {
 
   received(message: Message): void {
     this.host.seal();
-    if ("channel" in message && message.channel !== this.channel.id && message.type !== "ack" && message.type !== "update_refused") return;
+    if (
+      "channel" in message &&
+      message.channel !== this.channel.id &&
+      message.type !== "ack" &&
+      message.type !== "update_refused"
+    )
+      return;
     switch (message.type) {
       case "updated":
         return this.updated(message);
@@ -454,7 +611,8 @@ export class Replica {
 
   private advanceConfirmed(): void {
     this.host.seal();
-    if (this.position && this.channel.isOpen && !this.rebuilding) this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
+    if (this.position && this.channel.isOpen && !this.rebuilding)
+      this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
   }
 
   private collides(parts: Part[], isCatchUp = false): boolean {
@@ -468,13 +626,28 @@ export class Replica {
     this.journal?.select(this.selection.held, this.selection.view);
     this.journal?.described(this.rights.metadata, position.incarnation);
     // The hub rejects all edits of a reader, who would be told twice.
-    this.apply(missing, this.mayWrite ? clocksAlong(missing.map(({ update }) => update), clocks, this.outbox.items) : []);
+    this.apply(
+      missing,
+      this.mayWrite
+        ? clocksAlong(
+            missing.map(({ update }) => update),
+            clocks,
+            this.outbox.items,
+          )
+        : [],
+    );
   }
 
   /** Whether the hub may lack deletions, which state vectors do not show: after a restore, or of a document from elsewhere. */
   private mayHaveDeletions({ complete, missing }: MessageOf<"subscribed">): boolean {
     if (complete || this.doc.store.clients.size === 0) return false;
-    return !this.journal || deletedAlone(this.doc, [...missing, ...this.outbox.items].map(({ update }) => update)) !== null;
+    return (
+      !this.journal ||
+      deletedAlone(
+        this.doc,
+        [...missing, ...this.outbox.items].map(({ update }) => update),
+      ) !== null
+    );
   }
 
   /** `accepted`: the hub's clocks with each part, at a catch-up. */
@@ -500,7 +673,8 @@ export class Replica {
   }
 
   private advance(seq: number): void {
-    if (this.position && seq > this.position.seq) this.position = { incarnation: this.position.incarnation, seq };
+    if (this.position && seq > this.position.seq)
+      this.position = { incarnation: this.position.incarnation, seq };
   }
 
   private unsubscribed({ code, reason }: MessageOf<"unsubscribed">): void {
@@ -511,7 +685,13 @@ export class Replica {
     }
     if (code === 503) return reason === "view_changed" ? this.reopen() : this.channel.retryLater();
     // An explanation may follow the reason: "kicked: be kind".
-    this.host.end(new SynclineError(code, reason.replace(/:.*/s, ""), `the hub ended the subscription to ${this.url} (${reason})`));
+    this.host.end(
+      new SynclineError(
+        code,
+        reason.replace(/:.*/s, ""),
+        `the hub ended the subscription to ${this.url} (${reason})`,
+      ),
+    );
   }
 
   // ---- Compaction ----
@@ -520,14 +700,26 @@ export class Replica {
   private incarnationAt(incarnation: string): string {
     const base = baseOf(incarnation);
     // A copy that `open` made offline has the object's first IDs, if both began with the same content.
-    return this.incarnation || (this.creation?.orOpen ? base : markedIncarnation(this.doc, this.url, base));
+    return (
+      this.incarnation ||
+      (this.creation?.orOpen ? base : markedIncarnation(this.doc, this.url, base))
+    );
   }
 
   /** Whether the hub, at `to`, has compacted the document or a stored edit, and a map is still to be requested. */
   private needsIdMaps(from: string, to: string): boolean {
     if (from === to && this.recovery.isPaused) return false;
-    const all = this.notices.replacing ? [] : [from, ...this.outbox.items.filter(incarnationOf).flatMap((item) => [item.incarnation ?? to, incarnationOf(item) ?? to])];
-    const missing = all.filter((each) => each !== to && baseOf(each) === baseOf(to) && !this.compactions.get(each, to));
+    const all = this.notices.replacing
+      ? []
+      : [
+          from,
+          ...this.outbox.items
+            .filter(incarnationOf)
+            .flatMap((item) => [item.incarnation ?? to, incarnationOf(item) ?? to]),
+        ];
+    const missing = all.filter(
+      (each) => each !== to && baseOf(each) === baseOf(to) && !this.compactions.get(each, to),
+    );
     for (const each of missing) this.compactions.want(each);
     return missing.length > 0;
   }
@@ -540,12 +732,25 @@ export class Replica {
     const { code, reason, paths } = message;
     this.trace("bus", "syncer", `refuse: ${reason}`);
     // Other clients restore their own lost content when they reconnect.
-    const needsOthers = item.relayed && (reason === "client_id_taken" || reason === "gap") && message.channel === this.channel.id;
+    const needsOthers =
+      item.relayed &&
+      (reason === "client_id_taken" || reason === "gap") &&
+      message.channel === this.channel.id;
     const waitsForOthers = needsOthers ? this.channel.waitForOthers(reason) : undefined;
     const { rebuilding, mayWrite } = this;
-    const situation = { waitsForOthers, rebuilding, mayWrite, hasStorage: this.journal !== null, wholeUpdates: this.wire.wholeUpdates };
-    const reaction = reactionTo(message, item, { ...situation, hasDependents: () => hasDependents(item.update, this.doc, this.outbox.items) });
-    if (reaction === "retry") return message.channel === this.channel.id ? this.channel.retryLater() : undefined;
+    const situation = {
+      waitsForOthers,
+      rebuilding,
+      mayWrite,
+      hasStorage: this.journal !== null,
+      wholeUpdates: this.wire.wholeUpdates,
+    };
+    const reaction = reactionTo(message, item, {
+      ...situation,
+      hasDependents: () => hasDependents(item.update, this.doc, this.outbox.items),
+    });
+    if (reaction === "retry")
+      return message.channel === this.channel.id ? this.channel.retryLater() : undefined;
     const error = new SynclineError(code, reason, message.message, message.rule);
     if (reaction !== "delete in place") return this.reject(item, error, paths, reaction);
     this.outbox.take((each) => each === item);
@@ -564,19 +769,36 @@ export class Replica {
     if (item.relayed) this.recovery.confirmed.drop();
     const partly = reaction === "reject in part";
     if (partly || reaction === "rebuild") ++item.setbacks;
-    const isResent = reaction === "rebuild" || (reaction === "divide" && this.outbox.split(item, this.doc));
+    const isResent =
+      reaction === "rebuild" || (reaction === "divide" && this.outbox.split(item, this.doc));
     if (!isResent) this.recovery.settle(item, { kind: "rejected", error, paths, partly });
     if (!meetsRival(reason)) undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
     this.rebuild({ wait: !meetsRival(reason), isRejection: true });
   }
 
   /** Starts a rebuild if the document of a session that may only read was changed. Returns whether it did. */
-  private revertReader({ missing, state_vector }: MessageOf<"subscribed">, more: boolean, deletions: boolean, whole: boolean): boolean {
+  private revertReader(
+    { missing, state_vector }: MessageOf<"subscribed">,
+    more: boolean,
+    deletions: boolean,
+    whole: boolean,
+  ): boolean {
     const updates = missing.map(({ update }) => update);
-    const alone = deletions ? deletedAlone(this.doc, [...updates, ...this.outbox.items.map(({ update }) => update)]) : null;
+    const alone = deletions
+      ? deletedAlone(this.doc, [...updates, ...this.outbox.items.map(({ update }) => update)])
+      : null;
     if (more || (whole && alone && updates.some((update) => takesAway(alone, update)))) {
-      const changes = without(beyond(this.doc, state_vector, this.outbox.items), new Map(), updates);
-      this.notices.addUpdate(this.rights.denied("; changes made offline were undone"), [], changes, this.doc);
+      const changes = without(
+        beyond(this.doc, state_vector, this.outbox.items),
+        new Map(),
+        updates,
+      );
+      this.notices.addUpdate(
+        this.rights.denied("; changes made offline were undone"),
+        [],
+        changes,
+        this.doc,
+      );
       this.rebuild({ wait: true });
       return true;
     }
@@ -591,7 +813,11 @@ export class Replica {
   private recreated(): void {
     if (!this.notices.replacing) {
       const message = `${this.url} was deleted and created again; local changes to the old object were undone`;
-      this.notices.add(new SynclineError(410, "recreated", message), [], this.recovery.abandon(this.doc));
+      this.notices.add(
+        new SynclineError(410, "recreated", message),
+        [],
+        this.recovery.abandon(this.doc),
+      );
     }
     this.rebuild({ wait: false });
   }
@@ -632,7 +858,16 @@ export class Replica {
     const cause = this.recovery.finish(rebuilt, position);
     if (incarnation) this.markIncarnation(doc, incarnation);
     journal?.keepPast(merged, crossings);
-    journal?.replace(this.creation ?? { metadata: this.rights.metadata, incarnation, state: state[0]!, maps: compactions.keep(incarnation) }, this.outbox.items, doc);
+    journal?.replace(
+      this.creation ?? {
+        metadata: this.rights.metadata,
+        incarnation,
+        state: state[0]!,
+        maps: compactions.keep(incarnation),
+      },
+      this.outbox.items,
+      doc,
+    );
     compactions.clear();
     this.host.replaceDocument(rebuilt, cause);
   }
@@ -671,7 +906,8 @@ export class Replica {
 
   private followSelection(): void {
     // A provisional edit is reapplied once more, which takes a document that has its places.
-    if (!this.selection.isHeld && !this.outbox.items.some(({ original }) => original)) this.reopen();
+    if (!this.selection.isHeld && !this.outbox.items.some(({ original }) => original))
+      this.reopen();
   }
 
   private reportSynced(): void {
@@ -681,7 +917,12 @@ export class Replica {
     this.host.emit("synced", null);
   }
 
-  private trace(from: Trace["from"], to: Trace["to"], message: string, by = this.wire.identity): void {
+  private trace(
+    from: Trace["from"],
+    to: Trace["to"],
+    message: string,
+    by = this.wire.identity,
+  ): void {
     this.wire.trace?.({ from, to, message, url: this.url, by });
   }
 }

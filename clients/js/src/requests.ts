@@ -57,10 +57,19 @@ export class Requests {
   send(body: Request, options: RequestOptions = {}): Promise<Message> {
     const id = this.nextId++;
     return new Promise((resolve, reject) => {
-      if (this.link.state === "closed") throw new SynclineError(503, "unavailable", "the syncer is closed");
+      if (this.link.state === "closed")
+        throw new SynclineError(503, "unavailable", "the syncer is closed");
       if (this.refusal) throw this.refusal;
       const message = { ...checked(body), request: id } as Message;
-      this.waiting.set(id, { ...options, message, frame: encode(message), sent: false, repeated: false, resolve, reject });
+      this.waiting.set(id, {
+        ...options,
+        message,
+        frame: encode(message),
+        sent: false,
+        repeated: false,
+        resolve,
+        reject,
+      });
       this.count(message, 1);
       this.allow(id, this.timeout);
       this.dispatch(id);
@@ -80,7 +89,8 @@ export class Requests {
       });
       const send = (): void => {
         start = Date.now();
-        if (!this.link.send({ type: "ping", request: 0, nonce })) this.ponged(nonce, new SynclineError(503, "unavailable", "not connected to the hub"));
+        if (!this.link.send({ type: "ping", request: 0, nonce }))
+          this.ponged(nonce, new SynclineError(503, "unavailable", "not connected to the hub"));
       };
       if (this.earlyPings) this.earlyPings.push(send);
       else send();
@@ -115,7 +125,8 @@ export class Requests {
   }
 
   failAll(error: SynclineError, except: MessageName[] = []): void {
-    for (const [id, { message }] of [...this.waiting]) if (!except.includes(message.type)) this.settle(id, error);
+    for (const [id, { message }] of [...this.waiting])
+      if (!except.includes(message.type)) this.settle(id, error);
   }
 
   ponged(nonce: number, error: SynclineError | null = null): void {
@@ -140,13 +151,17 @@ export class Requests {
     } else {
       if (message.code !== 408 && message.code < 500) delete waiting.unknownOutcome;
       if (message.reason === "kicked" && "url" in waiting.message) this.kicked(waiting.message.url);
-      this.settle(id, new SynclineError(message.code, message.reason, message.message, message.rule));
+      this.settle(
+        id,
+        new SynclineError(message.code, message.reason, message.message, message.rule),
+      );
     }
   }
 
   /** Closes the channel that an answer opened, because it is no longer wanted. */
   closeChannelOf(answer: Message): void {
-    if (answer.type === "subscribed" || answer.type === "created") this.link.send({ type: "unsubscribe", request: 0, channel: answer.channel });
+    if (answer.type === "subscribed" || answer.type === "created")
+      this.link.send({ type: "unsubscribe", request: 0, channel: answer.channel });
   }
 
   /** Without a connection they fail with 503, as any ping does. */
@@ -184,7 +199,12 @@ export class Requests {
     this.waiting.delete(id);
     this.count(waiting.message, -1);
     clearTimeout(waiting.timer);
-    if (answer instanceof SynclineError) waiting.reject(waiting.sent && waiting.unknownOutcome ? unknownOutcome(answer, waiting.unknownOutcome) : answer);
+    if (answer instanceof SynclineError)
+      waiting.reject(
+        waiting.sent && waiting.unknownOutcome
+          ? unknownOutcome(answer, waiting.unknownOutcome)
+          : answer,
+      );
     else waiting.resolve(answer);
   }
 
@@ -203,20 +223,34 @@ export function isTransient({ code }: { code: number }): boolean {
 }
 
 /** As setTimeout, but Infinity never fires. setTimeout would fire at once from 2^31 ms. */
-export function after(milliseconds: number, then: () => void): ReturnType<typeof setTimeout> | undefined {
+export function after(
+  milliseconds: number,
+  then: () => void,
+): ReturnType<typeof setTimeout> | undefined {
   return milliseconds < 2 ** 31 ? setTimeout(then, milliseconds) : undefined;
 }
 
 /** Waits until `work` settles, but no longer than `milliseconds`. */
 export async function atMost(milliseconds: number, work: Promise<unknown>): Promise<void> {
   let timer: ReturnType<typeof setTimeout> | undefined;
-  await Promise.race([work.catch(() => {}), new Promise<void>((resolve) => (timer = after(milliseconds, resolve)))]);
+  await Promise.race([
+    work.catch(() => {}),
+    new Promise<void>((resolve) => (timer = after(milliseconds, resolve))),
+  ]);
   clearTimeout(timer);
 }
 
-function unknownOutcome({ code, reason, message }: SynclineError, stated: "message" | "reason"): SynclineError {
-  if (stated === "message") return new SynclineError(code, reason, `${message}; the outcome of the edit is unknown`);
-  return new SynclineError(code === 408 || code >= 500 ? code : 503, "unknown_outcome", `the outcome of the edit is unknown, so read the value before you repeat it: ${message}`);
+function unknownOutcome(
+  { code, reason, message }: SynclineError,
+  stated: "message" | "reason",
+): SynclineError {
+  if (stated === "message")
+    return new SynclineError(code, reason, `${message}; the outcome of the edit is unknown`);
+  return new SynclineError(
+    code === 408 || code >= 500 ? code : 503,
+    "unknown_outcome",
+    `the outcome of the edit is unknown, so read the value before you repeat it: ${message}`,
+  );
 }
 
 function timedOut(type: string, milliseconds: number): SynclineError {
@@ -227,7 +261,8 @@ function timedOut(type: string, milliseconds: number): SynclineError {
 function checked(body: Request): Request {
   const whole = "url" in body ? { ...body, url: objectUrl(body.url) } : body;
   for (const [name, value] of Object.entries(whole)) {
-    if (value === undefined) throw new SynclineError(400, "malformed", `missing argument "${name}" for ${body.type}`);
+    if (value === undefined)
+      throw new SynclineError(400, "malformed", `missing argument "${name}" for ${body.type}`);
   }
   return whole;
 }

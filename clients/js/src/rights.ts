@@ -24,7 +24,14 @@ export interface Metadata {
 }
 
 export class Rights {
-  readonly metadata: Metadata = { owner: "", access: null, schema: null, mayWrite: "none", epoch: 0, durable: true };
+  readonly metadata: Metadata = {
+    owner: "",
+    access: null,
+    schema: null,
+    mayWrite: "none",
+    epoch: 0,
+    durable: true,
+  };
   readonly foresight = new Foresight();
   /** The hub has confirmed a change of rules or owner, and is about to send it. */
   private outdated = false;
@@ -53,7 +60,8 @@ export class Rights {
     const { owner } = this.metadata;
     if (request.type === "set_access") this.outdated = true;
     if (request.type === "take_over") this.outdated ||= owner !== this.wire.identity;
-    if (request.type === "transfer" && request.at_once && request.to) this.outdated ||= owner !== request.to;
+    if (request.type === "transfer" && request.at_once && request.to)
+      this.outdated ||= owner !== request.to;
   }
 
   /** Throws 403 if this session is known to have no right to write. */
@@ -73,14 +81,23 @@ export class Rights {
 
   /** Whether a partial copy with the selection `only` may lack a part of this member. */
   mayLackPartOf(map: Y.Map<unknown>, key: string, only: Only): boolean {
-    return mayLackPartOf(this.foresight.placeIn(map as unknown as Y.AbstractType<unknown>, key), only, this.metadata.readPaths ?? []);
+    return mayLackPartOf(
+      this.foresight.placeIn(map as unknown as Y.AbstractType<unknown>, key),
+      only,
+      this.metadata.readPaths ?? [],
+    );
   }
 
   denied(consequence = ""): SynclineError {
     const { owner } = this.metadata;
     const ownership = owner ? `its owner is ${owner}` : "it has no owner";
-    const cause = owner === this.wire.identity ? "its token or the rules allow only reading" : ownership;
-    return new SynclineError(403, "denied", `${this.wire.identity} may not write ${this.url}: ${cause}${consequence}`);
+    const cause =
+      owner === this.wire.identity ? "its token or the rules allow only reading" : ownership;
+    return new SynclineError(
+      403,
+      "denied",
+      `${this.wire.identity} may not write ${this.url}: ${cause}${consequence}`,
+    );
   }
 
   /** Whether the metadata holds for a write made now. */

@@ -37,9 +37,11 @@ export class Selection {
 /** Returns a sorted copy of `only`. Throws 400 where the hub would (src/access/sight.cpp), since its rejection would end an open copy. */
 export function selectionOf(only: unknown): string[] | null {
   if (only === null) return null;
-  if (!Array.isArray(only) || only.length > PATHS_MAX) throw invalid(`expected a list of at most ${PATHS_MAX} paths`);
+  if (!Array.isArray(only) || only.length > PATHS_MAX)
+    throw invalid(`expected a list of at most ${PATHS_MAX} paths`);
   for (const path of only as unknown[]) {
-    if (typeof path !== "string" || encodeUtf8(path).length > PATH_BYTES_MAX) throw invalid(`expected paths of at most ${PATH_BYTES_MAX} bytes`);
+    if (typeof path !== "string" || encodeUtf8(path).length > PATH_BYTES_MAX)
+      throw invalid(`expected paths of at most ${PATH_BYTES_MAX} bytes`);
     const problem = problemOf(path.startsWith("/") ? path : path.replace(/^.*?:(?=\/|$)/s, ""));
     if (problem) throw invalid(`"${path}" ${problem}`);
   }
@@ -48,9 +50,13 @@ export function selectionOf(only: unknown): string[] | null {
 
 function problemOf(pointer: string): string | null {
   const [start, ...steps] = pointer.split("/");
-  if (start !== "" || /~(?![01])/.test(pointer)) return 'is not a JSON pointer; start it with a slash, as in "/rooms/kitchen", and write ~ as ~0';
+  if (start !== "" || /~(?![01])/.test(pointer))
+    return 'is not a JSON pointer; start it with a slash, as in "/rooms/kitchen", and write ~ as ~0';
   if (steps.length > STEPS_MAX) return `has more than ${STEPS_MAX} steps`;
-  return steps.some((step) => step.includes("*") && step !== "*" && step !== "**") ? "has a * within a step; use * for one whole step, or ** for any number of steps" : null;
+  return steps.some((step) => step.includes("*") && step !== "*" && step !== "**")
+    ? "has a * within a step; use * for one whole step, or ** for any number of steps"
+    : null;
 }
 
-const invalid = (why: string): SynclineError => new SynclineError(400, "malformed", `invalid option "only": ${why}`);
+const invalid = (why: string): SynclineError =>
+  new SynclineError(400, "malformed", `invalid option "only": ${why}`);

@@ -35,9 +35,12 @@ const caches = new WeakMap<Sequence, { landmarks: Landmarks; text?: CachedText |
 const STEPS = Symbol("steps");
 
 const sizeOf = (item: Y.Item): number => (item.countable && !item.deleted ? item.length : 0);
-const contentOf = ({ content }: Y.Item): Step["inserted"] => (content instanceof Y.ContentString ? content.str : content.getContent());
-const charactersOf = (content: Step["inserted"]): string => (typeof content === "string" ? content : "\ufffc".repeat(content.length));
-const isNew = (item: Y.Item | null, { beforeState }: Y.Transaction): boolean => !!item && item.id.clock >= (beforeState.get(item.id.client) ?? 0);
+const contentOf = ({ content }: Y.Item): Step["inserted"] =>
+  content instanceof Y.ContentString ? content.str : content.getContent();
+const charactersOf = (content: Step["inserted"]): string =>
+  typeof content === "string" ? content : "\ufffc".repeat(content.length);
+const isNew = (item: Y.Item | null, { beforeState }: Y.Transaction): boolean =>
+  !!item && item.id.clock >= (beforeState.get(item.id.client) ?? 0);
 
 /** Whether a view shows `value` as a string. */
 export function isText(value: unknown): value is Y.Text {
@@ -59,13 +62,16 @@ export function halvesIn(text: Sequence, transaction: Y.Transaction): number[] {
       return { item, offset: clock - item.id.clock };
     });
     if (halves.some(({ item, offset }) => contentOf(item)[offset] !== "\ufffd")) continue;
-    for (const { item, offset } of halves) if (!item.deleted && !isNew(item, transaction)) indexes.add(indexerOf(text)(item) + offset);
+    for (const { item, offset } of halves)
+      if (!item.deleted && !isNew(item, transaction)) indexes.add(indexerOf(text)(item) + offset);
   }
   return [...indexes].sort((a, b) => a - b);
 }
 
 function secondHalves({ _mergeStructs: cuts }: Y.Transaction): Y.Item[] {
-  return (cuts as Y.Item[]).filter(({ content }) => content instanceof Y.ContentString && content.str.startsWith("\ufffd"));
+  return (cuts as Y.Item[]).filter(
+    ({ content }) => content instanceof Y.ContentString && content.str.startsWith("\ufffd"),
+  );
 }
 
 /** Keeps caches for `doc` from now on. Call it before adding a listener that reads them. */
@@ -79,7 +85,8 @@ export function units(text: Y.Text): string {
   const cache = text._start?.right && isCurrent(text) ? cacheOf(text) : null;
   if (cache?.text) return cache.text.whole;
   let whole = "";
-  for (let item = text._start; item; item = item.right) if (sizeOf(item) > 0) whole += charactersOf(contentOf(item));
+  for (let item = text._start; item; item = item.right)
+    if (sizeOf(item) > 0) whole += charactersOf(contentOf(item));
   if (cache) cache.text = { whole, head: "", tail: whole };
   return whole;
 }
@@ -92,7 +99,9 @@ export function indexerOf(sequence: Sequence): (item: Y.Item) => number {
 
 /** What `transaction` has done to `sequence`, in order. Valid until its observers have run. */
 export function stepsOf(sequence: Sequence, transaction: Y.Transaction): Step[] {
-  const steps: Step[] | undefined = isCurrent(sequence) ? transaction.meta.get(STEPS)?.get(sequence) : undefined;
+  const steps: Step[] | undefined = isCurrent(sequence)
+    ? transaction.meta.get(STEPS)?.get(sequence)
+    : undefined;
   return steps ?? findSteps(sequence, changedItems(transaction).get(sequence), new Map());
 }
 
@@ -103,7 +112,10 @@ function cacheOf(sequence: Sequence): NonNullable<ReturnType<typeof caches.get>>
 /** Whether the cache has seen all changes of `sequence`, but for those of `except`. Yjs lists none for a new or deleted type. */
 function isCurrent(sequence: Sequence, except?: Y.Transaction): boolean {
   const { doc, _item: item } = sequence;
-  const isSeen = (each: Y.Transaction): boolean => !isNew(item, each) && (!each.changed.has(sequence as never) || (except ? each === except : each.meta.get(STEPS)?.has(sequence)));
+  const isSeen = (each: Y.Transaction): boolean =>
+    !isNew(item, each) &&
+    (!each.changed.has(sequence as never) ||
+      (except ? each === except : each.meta.get(STEPS)?.has(sequence)));
   return followed.has(doc!) && !item?.deleted && doc!._transactionCleanups.every(isSeen);
 }
 
@@ -140,18 +152,31 @@ function changedItems(transaction: Y.Transaction): Map<unknown, Set<Y.Item>> {
   const { doc, beforeState, deleteSet, changed } = transaction;
   const found = new Map<unknown, Set<Y.Item>>();
   const note = (item: Y.Item | Y.GC): void => {
-    if (!(item instanceof Y.Item) || item.parentSub !== null || !item.countable || !changed.has(item.parent as never)) return;
-    if (item.deleted !== isNew(item, transaction)) found.set(item.parent, (found.get(item.parent) ?? new Set<Y.Item>()).add(item));
+    if (
+      !(item instanceof Y.Item) ||
+      item.parentSub !== null ||
+      !item.countable ||
+      !changed.has(item.parent as never)
+    )
+      return;
+    if (item.deleted !== isNew(item, transaction))
+      found.set(item.parent, (found.get(item.parent) ?? new Set<Y.Item>()).add(item));
   };
   Y.iterateDeletedStructs(transaction, deleteSet, note);
-  for (const { structs } of tailsSince(doc, beforeState, clientsOf(transaction))) for (const struct of structs) if (!struct.deleted) note(struct);
+  for (const { structs } of tailsSince(doc, beforeState, clientsOf(transaction)))
+    for (const struct of structs) if (!struct.deleted) note(struct);
   return found;
 }
 
 /** Orders the changed `items`. `landmarks` has indexes from before the change, which this updates. */
-function findSteps(sequence: Sequence, items: Set<Y.Item> | undefined, landmarks: Landmarks): Step[] {
+function findSteps(
+  sequence: Sequence,
+  items: Set<Y.Item> | undefined,
+  landmarks: Landmarks,
+): Step[] {
   if (!items) return [];
-  const oldSizeOf = (item: Y.Item): number => (items.has(item) ? item.length - sizeOf(item) : sizeOf(item));
+  const oldSizeOf = (item: Y.Item): number =>
+    items.has(item) ? item.length - sizeOf(item) : sizeOf(item);
   let oldLength = sequence._length;
   for (const item of items) oldLength += item.deleted ? item.length : -item.length;
   const indexes = new Map<Y.Item, number>();
@@ -166,9 +191,16 @@ function findSteps(sequence: Sequence, items: Set<Y.Item> | undefined, landmarks
   let shift = 0;
   for (const clock of groups.size > 1 ? [...groups.keys()].sort((a, b) => a - b) : groups.keys()) {
     const group = groups.get(clock)!;
-    for (const item of group.length > 1 ? itemsAround(group[0]!, group.length, (each) => Number(indexes.get(each) === clock)) : group) {
+    for (const item of group.length > 1
+      ? itemsAround(group[0]!, group.length, (each) => Number(indexes.get(each) === clock))
+      : group) {
       const removed = oldSizeOf(item);
-      steps.push({ index: clock + shift, removed, inserted: removed > 0 ? [] : contentOf(item), id: item.id });
+      steps.push({
+        index: clock + shift,
+        removed,
+        inserted: removed > 0 ? [] : contentOf(item),
+        id: item.id,
+      });
       oldRanges.push({ clock, len: removed, shift });
       shift += sizeOf(item) - removed;
     }
@@ -183,11 +215,22 @@ function findSteps(sequence: Sequence, items: Set<Y.Item> | undefined, landmarks
 }
 
 /** Walks both ways from `item`, up to an end, a landmark or one of `known`. A long walk leaves landmarks. */
-function locate(item: Y.Item, length: number, size: (item: Y.Item) => number, landmarks: Landmarks, known?: Map<Y.Item, number>): number {
+function locate(
+  item: Y.Item,
+  length: number,
+  size: (item: Y.Item) => number,
+  landmarks: Landmarks,
+  known?: Map<Y.Item, number>,
+): number {
   const passed: [Y.Item, number][] = [];
   const due = [0, 0];
   let walked = 0;
-  const visit = (other: Y.Item, isLive: boolean, offset: number, side: number): number | undefined => {
+  const visit = (
+    other: Y.Item,
+    isLive: boolean,
+    offset: number,
+    side: number,
+  ): number | undefined => {
     const index = known?.get(other) ?? (isLive ? landmarks.get(other)?.index : undefined);
     if (index !== undefined) return index - offset;
     if (isLive && walked >= due[side]!) {
@@ -197,7 +240,11 @@ function locate(item: Y.Item, length: number, size: (item: Y.Item) => number, la
     return undefined;
   };
   let index;
-  for (let left = item.left, right: Y.Item | null = item, before = 0, after = 0; index === undefined; ++walked) {
+  for (
+    let left = item.left, right: Y.Item | null = item, before = 0, after = 0;
+    index === undefined;
+    ++walked
+  ) {
     if (!left || !right || before + after === length) index = left ? length - after : before;
     else {
       const leftSize = size(left);

@@ -15,7 +15,12 @@ const WRITTEN = Symbol("written");
 export function clientsOf(transaction: Y.Transaction): Iterable<number> {
   const { doc, local, meta } = transaction;
   // Until Yjs has finished a transaction, those of its observers count as part of it.
-  return (local && doc._transactionCleanups.length === 1 && (meta.get(WRITTEN) as Set<number> | undefined)) || doc.store.clients.keys();
+  return (
+    (local &&
+      doc._transactionCleanups.length === 1 &&
+      (meta.get(WRITTEN) as Set<number> | undefined)) ||
+    doc.store.clients.keys()
+  );
 }
 
 export class SingleWrites {
@@ -35,7 +40,8 @@ export class SingleWrites {
       const { only } = this;
       this.only = null;
       if (!only) return Map.prototype.forEach.call(clients, visit, self);
-      for (const client of only) if (clients.has(client)) visit(clients.get(client)!, client, clients);
+      for (const client of only)
+        if (clients.has(client)) visit(clients.get(client)!, client, clients);
     };
     Object.defineProperty(clients, "forEach", { value: forEach, configurable: true });
     doc.on("beforeAllTransactions", () => {
@@ -58,9 +64,11 @@ export class SingleWrites {
   /** As `doc.transact`. The transaction's `beforeState` is valid until the next call. */
   transact(body: (transaction: Y.Transaction) => void): void {
     const { doc, clocks } = this;
-    if (doc._transactionCleanups.length > 0 || doc.store.clients.size < CLIENTS_MIN) return doc.transact(body);
+    if (doc._transactionCleanups.length > 0 || doc.store.clients.size < CLIENTS_MIN)
+      return doc.transact(body);
     if (clocks) {
-      for (const client of this.written) if (doc.store.clients.has(client)) clocks.set(client, Y.getState(doc.store, client));
+      for (const client of this.written)
+        if (doc.store.clients.has(client)) clocks.set(client, Y.getState(doc.store, client));
       this.only = [];
     }
     this.written = new Set([doc.clientID]);

@@ -55,7 +55,9 @@ export class Subscription {
     intent: Intent,
   ) {
     this.fallback = intent.creation?.orOpen ? intent.creation : null;
-    this.tabs = object.replica.journal && new Tabs(object, () => this.handedOut && session.state() !== "connected");
+    this.tabs =
+      object.replica.journal &&
+      new Tabs(object, () => this.handedOut && session.state() !== "connected");
     this.opened = this.open(intent).then(
       () => (object.ended ? Promise.reject(object.ended) : object),
       (error: SynclineError) => {
@@ -76,9 +78,12 @@ export class Subscription {
     } catch (error) {
       this.attaching = false;
       // A stored copy outlives a rejected token.
-      const passing = isTransient(error as SynclineError) || (object.replica.journal && this.handedOut && session.state() === "refused");
+      const passing =
+        isTransient(error as SynclineError) ||
+        (object.replica.journal && this.handedOut && session.state() === "refused");
       if (!passing) this.fail(error as SynclineError);
-      else if (session.state() === "connected") setTimeout(() => object.channel === 0 && void this.attach(reconnected), RETRY_PAUSE);
+      else if (session.state() === "connected")
+        setTimeout(() => object.channel === 0 && void this.attach(reconnected), RETRY_PAUSE);
     }
   }
 
@@ -90,7 +95,15 @@ export class Subscription {
     replica.selection.wanted = only;
     if (!replica.creation) replica.reopen();
     let off: (() => void)[] = [];
-    await session.offline(new Promise<void>((resolve) => (off = [object.on("access", () => replica.selection.isHeld && resolve()), object.on("ended", () => resolve())])));
+    await session.offline(
+      new Promise<void>(
+        (resolve) =>
+          (off = [
+            object.on("access", () => replica.selection.isHeld && resolve()),
+            object.on("ended", () => resolve()),
+          ]),
+      ),
+    );
     off.forEach((end) => end());
     if (object.ended) throw object.ended;
     return object;
@@ -99,7 +112,9 @@ export class Subscription {
   /** Ends the copy once the hub has its edits, unless `keepOpen` is called first. */
   close(): Promise<void> {
     if (this.closing) return this.closing;
-    const closing: Promise<void> = this.drain().then(() => (this.closing === closing ? this.end() : undefined));
+    const closing: Promise<void> = this.drain().then(() =>
+      this.closing === closing ? this.end() : undefined,
+    );
     return (this.closing = closing);
   }
 
@@ -113,7 +128,11 @@ export class Subscription {
     const stored = replica.journal && (await replica.journal.load());
     if (this.object.ended) return;
     if (stored && creation && !creation.orOpen) {
-      throw new SynclineError(409, "exists", `${this.object.url} already exists in the storage: use open() or subscribe()`);
+      throw new SynclineError(
+        409,
+        "exists",
+        `${this.object.url} already exists in the storage: use open() or subscribe()`,
+      );
     }
     if (creation && !creation.orOpen) replica.propose(creation);
     if (stored) {
@@ -123,7 +142,11 @@ export class Subscription {
       if (this.object.ended) return;
     }
     if (stored || (replica.journal && creation)) await this.openLocally(stored !== null);
-    else await Promise.race([this.negotiate({ repeatable: true, patient }), this.object.once("ended")]);
+    else
+      await Promise.race([
+        this.negotiate({ repeatable: true, patient }),
+        this.object.once("ended"),
+      ]);
     this.handedOut = true;
     this.tabs?.catchUp();
   }
@@ -131,23 +154,35 @@ export class Subscription {
   /** Attaches in the background. A new object waits for the hub's answer only while there is a connection. */
   private async openLocally(stored: boolean): Promise<void> {
     const { object, session } = this;
-    const answered = Promise.race([new Promise<void>((resolve) => (this.attached = resolve)), object.once("ended")]);
+    const answered = Promise.race([
+      new Promise<void>((resolve) => (this.attached = resolve)),
+      object.once("ended"),
+    ]);
     this.attaching = false;
     void this.attach(stored);
     if (stored) return;
     await session.offline(answered);
-    if (!object.ended && !object.replica.confirmed && !object.replica.creation) object.replica.propose(this.fallback!);
+    if (!object.ended && !object.replica.confirmed && !object.replica.creation)
+      object.replica.propose(this.fallback!);
   }
 
   /** Creates or subscribes, whichever the object needs. The hub decides races. */
   private async negotiate(options: RequestOptions): Promise<void> {
     const { replica } = this.object;
     const subscribe = async (): Promise<void> => {
-      if (replica.compacted) await Promise.all(replica.compactions.wanted.map((incarnation) => this.askIdMap(incarnation)));
+      if (replica.compacted)
+        await Promise.all(
+          replica.compactions.wanted.map((incarnation) => this.askIdMap(incarnation)),
+        );
       const fields = replica.request();
       const only = replica.selection.asked;
       try {
-        await this.ask(only ? { type: "partial_subscribe", ...fields, only: [...only] } : { type: "subscribe", ...fields }, options);
+        await this.ask(
+          only
+            ? { type: "partial_subscribe", ...fields, only: [...only] }
+            : { type: "subscribe", ...fields },
+          options,
+        );
       } catch (error) {
         if ((error as SynclineError).reason !== "view_changed") throw error;
         replica.viewChanged();
@@ -156,13 +191,17 @@ export class Subscription {
     };
     if (replica.creation?.orOpen === false) {
       // If the program already uses the object, it continues with the one that exists.
-      return this.create(options).catch((error: SynclineError) => (error.code === 409 && this.handedOut ? subscribe() : Promise.reject(error)));
+      return this.create(options).catch((error: SynclineError) =>
+        error.code === 409 && this.handedOut ? subscribe() : Promise.reject(error),
+      );
     }
     try {
       await subscribe();
     } catch (error) {
       if (!this.proposeAfter(error as SynclineError)) throw error;
-      await this.create(options).catch((error: SynclineError) => (error.code === 409 ? subscribe() : Promise.reject(error)));
+      await this.create(options).catch((error: SynclineError) =>
+        error.code === 409 ? subscribe() : Promise.reject(error),
+      );
     }
   }
 
@@ -180,12 +219,19 @@ export class Subscription {
 
   private create(options: RequestOptions): Promise<void> {
     const { nonce, schema, access, state, invite, durable } = this.object.replica.creation!;
-    return this.ask({ type: "create", url: this.object.url, nonce, schema, access, state, invite, durable }, options);
+    return this.ask(
+      { type: "create", url: this.object.url, nonce, schema, access, state, invite, durable },
+      options,
+    );
   }
 
   private async askIdMap(incarnation: string): Promise<void> {
     const { replica, url } = this.object;
-    const { value } = (await this.session.requests.send({ type: "id_map", url, incarnation })) as MessageOf<"value">;
+    const { value } = (await this.session.requests.send({
+      type: "id_map",
+      url,
+      incarnation,
+    })) as MessageOf<"value">;
     replica.compactions.answered(incarnation, value as unknown as MapAnswer);
   }
 
@@ -208,7 +254,8 @@ export class Subscription {
   private fail(error: SynclineError): void {
     const { object } = this;
     if (object.ended) return;
-    if (object.replica.creation && !object.replica.confirmed) object.replica.abandon(error, this.handedOut);
+    if (object.replica.creation && !object.replica.confirmed)
+      object.replica.abandon(error, this.handedOut);
     object.end(error);
   }
 
@@ -219,7 +266,10 @@ export class Subscription {
       do await object.flush();
       while (object.pending > 0);
     })();
-    await atMost(session.requests.timeout, object.replica.journal ? session.offline(flushed) : flushed);
+    await atMost(
+      session.requests.timeout,
+      object.replica.journal ? session.offline(flushed) : flushed,
+    );
   }
 
   private async end(): Promise<void> {
@@ -228,8 +278,19 @@ export class Subscription {
     const { url, pending, channel } = object;
     const { journal } = object.replica;
     object.end(new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
-    if (channel !== 0 && session.state() === "connected") await session.requests.send({ type: "unsubscribe", channel });
-    if (journal) await journal.save().catch((error: unknown) => (pending > 0 || !(error instanceof StorageFailure) ? Promise.reject(error) : undefined));
-    else if (pending > 0) throw new SynclineError(408, "timeout", `${url} was unsubscribed with ${pending} unacknowledged changes`);
+    if (channel !== 0 && session.state() === "connected")
+      await session.requests.send({ type: "unsubscribe", channel });
+    if (journal)
+      await journal
+        .save()
+        .catch((error: unknown) =>
+          pending > 0 || !(error instanceof StorageFailure) ? Promise.reject(error) : undefined,
+        );
+    else if (pending > 0)
+      throw new SynclineError(
+        408,
+        "timeout",
+        `${url} was unsubscribed with ${pending} unacknowledged changes`,
+      );
   }
 }

@@ -43,7 +43,12 @@ export class Subscriptions {
       known.fallback ??= intent.creation;
       return known.select(intent.only);
     }
-    if (!known.closing) throw new SynclineError(409, "exists", `${url} is already open in this syncer${creates ? "" : ", with another Y.Doc"}`);
+    if (!known.closing)
+      throw new SynclineError(
+        409,
+        "exists",
+        `${url} is already open in this syncer${creates ? "" : ", with another Y.Doc"}`,
+      );
     await known.closing.catch(() => {});
     return this.open(url, intent, doc);
   }
@@ -52,18 +57,32 @@ export class Subscriptions {
   async resume(): Promise<void> {
     const keys = (await this.store?.keys()) ?? [];
     const urlsWith = (...prefixes: string[]): Set<string> =>
-      new Set(keys.filter(([, key]) => prefixes.some((prefix) => key.startsWith(prefix))).map(([url]) => url));
+      new Set(
+        keys
+          .filter(([, key]) => prefixes.some((prefix) => key.startsWith(prefix)))
+          .map(([url]) => url),
+      );
     for (const url of urlsWith(REJECTED)) await this.wire.rejected.read(url);
     if (this.session.state() === "closed") return;
     const unsent = [...urlsWith(EDIT, CREATION)];
-    await Promise.allSettled(unsent.map((url) => (this.all.get(url) ?? this.add(url, { creation: null, patient: false, only: null })).opened));
+    await Promise.allSettled(
+      unsent.map(
+        (url) =>
+          (this.all.get(url) ?? this.add(url, { creation: null, patient: false, only: null }))
+            .opened,
+      ),
+    );
   }
 
   /** The sorted URLs of the open and the stored objects. */
   async urls(): Promise<string[]> {
     await this.store?.save().catch(() => {}); // the store reports that itself
-    const stored = ((await this.store?.keys()) ?? []).filter(([, key]) => key === OBJECT || key === CREATION).map(([url]) => url);
-    const open = this.objects.filter(({ replica }) => replica.confirmed || replica.creation).map(({ url }) => url);
+    const stored = ((await this.store?.keys()) ?? [])
+      .filter(([, key]) => key === OBJECT || key === CREATION)
+      .map(([url]) => url);
+    const open = this.objects
+      .filter(({ replica }) => replica.confirmed || replica.creation)
+      .map(({ url }) => url);
     return [...new Set([...stored, ...open])].sort();
   }
 
@@ -82,13 +101,19 @@ export class Subscriptions {
 
   /** Deletes the stored copy of `url` after a request has shown a kick. An open copy, here or in a tab with unsent edits, does that itself. */
   kicked(url: string): void {
-    const copyIn = (keys: string[]): string[] => (keys.some((key) => key.startsWith(EDIT)) ? [] : keys.filter((key) => !key.startsWith(REJECTED)));
+    const copyIn = (keys: string[]): string[] =>
+      keys.some((key) => key.startsWith(EDIT))
+        ? []
+        : keys.filter((key) => !key.startsWith(REJECTED));
     if (!this.all.has(url)) this.store?.deleteAll(url, copyIn).catch(this.store.failed);
   }
 
   /** Handles records that some tab, possibly this one, has written or deleted. */
   storageChanged(records: Pick<RecordChange, "url" | "key">[]): void {
-    for (const url of new Set(records.filter(({ key }) => key.startsWith(REJECTED)).map(({ url }) => url))) this.wire.rejected.read(url).catch(() => {});
+    for (const url of new Set(
+      records.filter(({ key }) => key.startsWith(REJECTED)).map(({ url }) => url),
+    ))
+      this.wire.rejected.read(url).catch(() => {});
     for (const { url, key } of records) this.all.get(url)?.tabs?.changed(key);
   }
 
@@ -111,7 +136,12 @@ export class Subscriptions {
 
   private add(url: string, intent: Intent, doc = new Y.Doc()): Subscription {
     const { store, wire } = this;
-    const object = new DataObject(wire, url, doc, store && !intent.patient ? new Journal(store, url, wire.rejected) : null);
+    const object = new DataObject(
+      wire,
+      url,
+      doc,
+      store && !intent.patient ? new Journal(store, url, wire.rejected) : null,
+    );
     object.on("ended", () => this.all.get(url)?.object === object && this.all.delete(url));
     const subscription = new Subscription(this.session, object, intent);
     this.all.set(url, subscription);

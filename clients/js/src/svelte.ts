@@ -13,8 +13,23 @@ import { listKey, listSource } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
-import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
-import type { AssignableSnapshot, MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
+import {
+  connectionSource,
+  objectKey,
+  objectSource,
+  peersSource,
+  pendingSource,
+  undoSource,
+  viewSource,
+} from "./bindings/sources.js";
+import type {
+  AssignableSnapshot,
+  MaybeObject,
+  Peer,
+  Snapshot,
+  Source,
+  UseObjectOptions,
+} from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
@@ -22,7 +37,15 @@ import type { FileUrlOptions } from "./files.js";
 import type { WatchListOptions } from "./live_list.js";
 import type { Syncer } from "./syncer.js";
 
-export type { AssignableSnapshot, FileUrlState, ListState, Peer, Snapshot, UndoState, UseObjectOptions };
+export type {
+  AssignableSnapshot,
+  FileUrlState,
+  ListState,
+  Peer,
+  Snapshot,
+  UndoState,
+  UseObjectOptions,
+};
 // Declaration files must be able to name it.
 export type { FrozenRecord } from "./bindings/sources.js";
 
@@ -57,8 +80,15 @@ export const reactiveView: <T>(view: T) => T = wrapperFor({
  * Opens an object while the component is mounted: with `options` as `syncer.open` does; without, or with nothing
  * but `only` and `gracePeriod`, as `syncer.subscribe`. The copy has the paths that all mounted components select.
  */
-export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeGetter<string | null | undefined>, options?: MaybeGetter<UseObjectOptions<T> | undefined>): ReactiveObject<T> {
-  const state = useSource(() => objectKey(valueOf(url), valueOf(options)), () => objectSource(syncer, valueOf(url), valueOf(options)));
+export function useObject<T extends object = Content>(
+  syncer: Syncer,
+  url: MaybeGetter<string | null | undefined>,
+  options?: MaybeGetter<UseObjectOptions<T> | undefined>,
+): ReactiveObject<T> {
+  const state = useSource(
+    () => objectKey(valueOf(url), valueOf(options)),
+    () => objectSource(syncer, valueOf(url), valueOf(options)),
+  );
   return {
     get object() {
       return state.current.object;
@@ -73,37 +103,74 @@ export function useObject<T extends object = Content>(syncer: Syncer, url: Maybe
 }
 
 /** A link to a file, as from `object.fileUrl`, which is renewed while the component is mounted. Without an object or a file, there is none. */
-export function useFileUrl(object: MaybeGetter<MaybeObject>, file: MaybeGetter<MaybeFile>, options?: MaybeGetter<FileUrlOptions | undefined>): Current<FileUrlState> {
+export function useFileUrl(
+  object: MaybeGetter<MaybeObject>,
+  file: MaybeGetter<MaybeFile>,
+  options?: MaybeGetter<FileUrlOptions | undefined>,
+): Current<FileUrlState> {
   const given = () => [valueOf(object), valueOf(file), valueOf(options)] as const;
-  return useSource(() => fileUrlKey(...given()), () => fileUrlSource(...given()));
+  return useSource(
+    () => fileUrlKey(...given()),
+    () => fileUrlSource(...given()),
+  );
 }
 
 /** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */
-export function useList<T extends object = Content>(syncer: Syncer, glob: MaybeGetter<string | null | undefined>, options?: MaybeGetter<WatchListOptions | undefined>): Current<ListState<T>> {
-  return useSource(() => listKey(valueOf(glob), valueOf(options)), () => listSource<T>(syncer, valueOf(glob), valueOf(options)));
+export function useList<T extends object = Content>(
+  syncer: Syncer,
+  glob: MaybeGetter<string | null | undefined>,
+  options?: MaybeGetter<WatchListOptions | undefined>,
+): Current<ListState<T>> {
+  return useSource(
+    () => listKey(valueOf(glob), valueOf(options)),
+    () => listSource<T>(syncer, valueOf(glob), valueOf(options)),
+  );
 }
 
 /** An immutable snapshot of a view. Use it in place of `$state.snapshot`. */
-export function useValue<T extends object | null | undefined>(view: MaybeGetter<T>): Current<AssignableSnapshot<T>> {
-  return useSource(view, (current) => viewSource(current, "useValue") as Source<AssignableSnapshot<T>>);
+export function useValue<T extends object | null | undefined>(
+  view: MaybeGetter<T>,
+): Current<AssignableSnapshot<T>> {
+  return useSource(
+    view,
+    (current) => viewSource(current, "useValue") as Source<AssignableSnapshot<T>>,
+  );
 }
 
 /** The IDs of the children of `parent` in a Tree that wraps a view. Unlike `tree.children`, it does not depend on the other nodes. */
-export function useChildren(tree: MaybeGetter<MaybeTree>, parent: MaybeGetter<string | null> = null): Current<readonly string[]> {
+export function useChildren(
+  tree: MaybeGetter<MaybeTree>,
+  parent: MaybeGetter<string | null> = null,
+): Current<readonly string[]> {
   const given = () => [valueOf(tree), valueOf(parent) ?? null] as const;
-  return useSource(() => treeNodeKey(...given()), () => childrenSource(...given()));
+  return useSource(
+    () => treeNodeKey(...given()),
+    () => childrenSource(...given()),
+  );
 }
 
 /** An immutable snapshot of the value of one node in a Tree that wraps a view. It is undefined if the node is unknown or its value is hidden. */
-export function useNodeValue<T>(tree: MaybeGetter<MaybeTree<T>>, id: MaybeGetter<string>): Current<AssignableSnapshot<T> | undefined> {
+export function useNodeValue<T>(
+  tree: MaybeGetter<MaybeTree<T>>,
+  id: MaybeGetter<string>,
+): Current<AssignableSnapshot<T> | undefined> {
   const given = () => [valueOf(tree), valueOf(id)] as const;
-  return useSource(() => treeNodeKey(...given()), () => nodeValueSource<T>(...given()));
+  return useSource(
+    () => treeNodeKey(...given()),
+    () => nodeValueSource<T>(...given()),
+  );
 }
 
 /** The other clients that are present. The members of `own` are this client's presence while the component is mounted. */
-export function usePresence<P extends object = Record<string, Json>>(object: MaybeGetter<MaybeObject>, own?: MaybeGetter<P>): Current<Peer<P>[]> {
+export function usePresence<P extends object = Record<string, Json>>(
+  object: MaybeGetter<MaybeObject>,
+  own?: MaybeGetter<P>,
+): Current<Peer<P>[]> {
   const presence = new OwnPresence();
-  watch(() => [valueOf(object), JSON.stringify(valueOf(own) ?? {})] as const, (state) => presence.set(...state));
+  watch(
+    () => [valueOf(object), JSON.stringify(valueOf(own) ?? {})] as const,
+    (state) => presence.set(...state),
+  );
   onMount(() => () => presence.set(null));
   return useSource(object, peersSource<P>);
 }
@@ -123,7 +190,10 @@ export function useUndo(object: MaybeGetter<MaybeObject>): Current<UndoState> {
   return useSource(object, undoSource);
 }
 
-function useSource<A, T>(argument: MaybeGetter<A>, sourceOf: (argument: A) => Source<T>): Current<T> {
+function useSource<A, T>(
+  argument: MaybeGetter<A>,
+  sourceOf: (argument: A) => Source<T>,
+): Current<T> {
   let last: { argument: A; source: Source<T>; track: () => void } | undefined;
   const tracked = (): Source<T> => {
     const current = valueOf(argument);

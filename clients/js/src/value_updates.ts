@@ -20,7 +20,8 @@ const PAUSE_MOST = 500;
 /** Milliseconds between two looks at the connection and the copy. */
 const LOOK_EVERY = 20;
 
-const sleep = (milliseconds: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, milliseconds));
+const sleep = (milliseconds: number): Promise<void> =>
+  new Promise((resolve) => setTimeout(resolve, milliseconds));
 
 /** Runs the updates of one value in the order of their calls. */
 export class ValueUpdates {
@@ -36,14 +37,25 @@ export class ValueUpdates {
     return this.queues.size > 0;
   }
 
-  async update<V>(pointer: string, change: UpdateFunction<V>, { deadline = 20_000, ...rest }: UpdateOptions): Promise<V> {
+  async update<V>(
+    pointer: string,
+    change: UpdateFunction<V>,
+    { deadline = 20_000, ...rest }: UpdateOptions,
+  ): Promise<V> {
     refuseUnknown(rest);
-    if (typeof change !== "function" || !(deadline >= 0)) throw new SynclineError(400, "malformed", "update() takes a pointer, a function, and a deadline of 0 ms or more");
+    if (typeof change !== "function" || !(deadline >= 0))
+      throw new SynclineError(
+        400,
+        "malformed",
+        "update() takes a pointer, a function, and a deadline of 0 ms or more",
+      );
     const until = performance.now() + deadline;
     const earlier = this.queues.get(pointer);
     const run = (): Promise<V> => this.run(pointer, change, until);
     const result = earlier ? this.inTime(earlier, pointer, until).then(run) : run();
-    const all: Promise<unknown> = Promise.allSettled([earlier, result]).then(() => this.queues.get(pointer) === all && this.queues.delete(pointer));
+    const all: Promise<unknown> = Promise.allSettled([earlier, result]).then(
+      () => this.queues.get(pointer) === all && this.queues.delete(pointer),
+    );
     this.queues.set(pointer, all);
     return result;
   }
@@ -53,7 +65,8 @@ export class ValueUpdates {
     const { object, wire } = this;
     // The hub holds back the updates that change nothing in a partial copy.
     if (object.channel !== 0 && !object.replica.hasReached(seq)) object.replica.reopen();
-    while (wire.connected && !object.ended && !object.replica.hasReached(seq)) await sleep(LOOK_EVERY);
+    while (wire.connected && !object.ended && !object.replica.hasReached(seq))
+      await sleep(LOOK_EVERY);
   }
 
   private async run<V>(pointer: string, change: UpdateFunction<V>, until: number): Promise<V> {
@@ -62,11 +75,24 @@ export class ValueUpdates {
       const [before] = await this.whileOnline(this.edit([{ op: "get", pointer }]));
       // The function may change its argument.
       const changed = change(toPlain(before, pointer, true) as V);
-      const next = changed instanceof Promise ? await this.inTime(changed, pointer, until) : changed;
-      if (Number.isNaN(next)) throw new SynclineError(400, "malformed", `the update of ${pointer} gave NaN; its function gets undefined for a missing value`);
-      const write: EditOp[] = next === undefined ? [] : [{ op: "set", pointer, value: next as JsonInput }];
+      const next =
+        changed instanceof Promise ? await this.inTime(changed, pointer, until) : changed;
+      if (Number.isNaN(next))
+        throw new SynclineError(
+          400,
+          "malformed",
+          `the update of ${pointer} gave NaN; its function gets undefined for a missing value`,
+        );
+      const write: EditOp[] =
+        next === undefined ? [] : [{ op: "set", pointer, value: next as JsonInput }];
       try {
-        return (await this.edit([{ op: "test", pointer, value: before as JsonInput }, ...write, { op: "get", pointer }])).at(-1) as V;
+        return (
+          await this.edit([
+            { op: "test", pointer, value: before as JsonInput },
+            ...write,
+            { op: "get", pointer },
+          ])
+        ).at(-1) as V;
       } catch (error) {
         if (!(error instanceof SynclineError) || error.reason !== "test_failed") throw error;
       }
@@ -80,14 +106,26 @@ export class ValueUpdates {
   private async inTime<R>(work: Promise<R>, pointer: string, until: number): Promise<R> {
     let timer: ReturnType<typeof after>;
     try {
-      return await Promise.race([work, new Promise<never>((_, reject) => (timer = after(Math.max(0, until - performance.now()), () => reject(this.missedDeadline(pointer)))))]);
+      return await Promise.race([
+        work,
+        new Promise<never>(
+          (_, reject) =>
+            (timer = after(Math.max(0, until - performance.now()), () =>
+              reject(this.missedDeadline(pointer)),
+            )),
+        ),
+      ]);
     } finally {
       clearTimeout(timer);
     }
   }
 
   private missedDeadline(pointer: string): SynclineError {
-    return new SynclineError(408, "deadline", `the update of ${pointer} in ${this.object.url} wrote nothing before its deadline`);
+    return new SynclineError(
+      408,
+      "deadline",
+      `the update of ${pointer} in ${this.object.url} wrote nothing before its deadline`,
+    );
   }
 
   private async edit(ops: EditOp[]): Promise<unknown[]> {
@@ -109,6 +147,11 @@ export class ValueUpdates {
 
   private requireHub(): void {
     if (this.object.ended) throw this.object.ended;
-    if (!this.wire.connected) throw new SynclineError(503, "unavailable", `cannot update ${this.object.url} offline: a conditional write needs the hub`);
+    if (!this.wire.connected)
+      throw new SynclineError(
+        503,
+        "unavailable",
+        `cannot update ${this.object.url} offline: a conditional write needs the hub`,
+      );
   }
 }

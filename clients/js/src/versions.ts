@@ -46,7 +46,11 @@ type WireVersion = Omit<Version, "time"> & { time: string };
 export function versionArgument(at: VersionId): Json {
   if (typeof at === "number" || typeof at === "string") return at;
   if (at instanceof Date && !Number.isNaN(at.getTime())) return at.toISOString();
-  throw new SynclineError(400, "malformed", `invalid version ${String(at)}: expected a number, a name or a Date`);
+  throw new SynclineError(
+    400,
+    "malformed",
+    `invalid version ${String(at)}: expected a number, a name or a Date`,
+  );
 }
 
 export function versionFrom(value: Json): Version {
@@ -55,6 +59,10 @@ export function versionFrom(value: Json): Version {
 }
 
 export function versionListFrom(value: Json): VersionList {
-  const { first, last, versions } = value as unknown as { first: number; last: number; versions: Json[] };
+  const { first, last, versions } = value as unknown as {
+    first: number;
+    last: number;
+    versions: Json[];
+  };
   return { first, last, versions: versions.map(versionFrom) };
 }

@@ -1,5 +1,18 @@
 // @syncline/client/vue: composables for Vue 3. Each argument but `syncer` may be a ref or a getter.
-import { computed, getCurrentInstance, getCurrentScope, inject, onMounted, onScopeDispose, shallowRef, ssrContextKey, toRaw, toValue, triggerRef, watch } from "vue";
+import {
+  computed,
+  getCurrentInstance,
+  getCurrentScope,
+  inject,
+  onMounted,
+  onScopeDispose,
+  shallowRef,
+  ssrContextKey,
+  toRaw,
+  toValue,
+  triggerRef,
+  watch,
+} from "vue";
 import type { MaybeRefOrGetter, Ref } from "vue";
 import { childrenSource, nodeValueSource, treeNodeKey } from "./bindings/children.js";
 import type { MaybeTree } from "./bindings/children.js";
@@ -10,8 +23,23 @@ import { listKey, listSource } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
-import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
-import type { AssignableSnapshot, MaybeObject, Peer, Snapshot, Source, UseObjectOptions } from "./bindings/sources.js";
+import {
+  connectionSource,
+  objectKey,
+  objectSource,
+  peersSource,
+  pendingSource,
+  undoSource,
+  viewSource,
+} from "./bindings/sources.js";
+import type {
+  AssignableSnapshot,
+  MaybeObject,
+  Peer,
+  Snapshot,
+  Source,
+  UseObjectOptions,
+} from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content, DataObject } from "./data_object.js";
@@ -20,7 +48,15 @@ import type { FileUrlOptions } from "./files.js";
 import type { WatchListOptions } from "./live_list.js";
 import type { Syncer } from "./syncer.js";
 
-export type { AssignableSnapshot, FileUrlState, ListState, Peer, Snapshot, UndoState, UseObjectOptions };
+export type {
+  AssignableSnapshot,
+  FileUrlState,
+  ListState,
+  Peer,
+  Snapshot,
+  UndoState,
+  UseObjectOptions,
+};
 // Declaration files must be able to name it.
 export type { FrozenRecord } from "./bindings/sources.js";
 
@@ -47,46 +83,95 @@ export const reactiveView: <T>(view: T) => T = wrapperFor({
  * Opens an object while the component is mounted: with `options` as `syncer.open` does; without, or with nothing
  * but `only` and `gracePeriod`, as `syncer.subscribe`. The copy has the paths that all mounted components select.
  */
-export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeRefOrGetter<string | null | undefined>, options?: MaybeRefOrGetter<UseObjectOptions<T> | undefined>): ObjectRefs<T> {
+export function useObject<T extends object = Content>(
+  syncer: Syncer,
+  url: MaybeRefOrGetter<string | null | undefined>,
+  options?: MaybeRefOrGetter<UseObjectOptions<T> | undefined>,
+): ObjectRefs<T> {
   const live = useLive(syncer);
-  const state = useSource(() => live.value && objectKey(toValue(url), toValue(options)), () => objectSource(live.value, toValue(url), toRaw(toValue(options))));
+  const state = useSource(
+    () => live.value && objectKey(toValue(url), toValue(options)),
+    () => objectSource(live.value, toValue(url), toRaw(toValue(options))),
+  );
   const object = computed(() => state.value.object);
-  return { object, value: computed(() => reactiveView(object.value?.value ?? null)), error: computed(() => state.value.error) };
+  return {
+    object,
+    value: computed(() => reactiveView(object.value?.value ?? null)),
+    error: computed(() => state.value.error),
+  };
 }
 
 /** A link to a file, as from `object.fileUrl`, which is renewed while the component is mounted. Without an object or a file, there is none. */
-export function useFileUrl(object: MaybeRefOrGetter<MaybeObject>, file: MaybeRefOrGetter<MaybeFile>, options?: MaybeRefOrGetter<FileUrlOptions | undefined>): Readonly<Ref<FileUrlState>> {
+export function useFileUrl(
+  object: MaybeRefOrGetter<MaybeObject>,
+  file: MaybeRefOrGetter<MaybeFile>,
+  options?: MaybeRefOrGetter<FileUrlOptions | undefined>,
+): Readonly<Ref<FileUrlState>> {
   const given = () => [toRaw(toValue(object)), toValue(file), toValue(options)] as const;
-  return useSource(() => fileUrlKey(...given()), () => fileUrlSource(...given()));
+  return useSource(
+    () => fileUrlKey(...given()),
+    () => fileUrlSource(...given()),
+  );
 }
 
 /** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */
-export function useList<T extends object = Content>(syncer: Syncer, glob: MaybeRefOrGetter<string | null | undefined>, options?: MaybeRefOrGetter<WatchListOptions | undefined>): Readonly<Ref<ListState<T>>> {
+export function useList<T extends object = Content>(
+  syncer: Syncer,
+  glob: MaybeRefOrGetter<string | null | undefined>,
+  options?: MaybeRefOrGetter<WatchListOptions | undefined>,
+): Readonly<Ref<ListState<T>>> {
   const live = useLive(syncer);
-  return useSource(() => live.value && listKey(toValue(glob), toValue(options)), () => listSource<T>(live.value, toValue(glob), toRaw(toValue(options))));
+  return useSource(
+    () => live.value && listKey(toValue(glob), toValue(options)),
+    () => listSource<T>(live.value, toValue(glob), toRaw(toValue(options))),
+  );
 }
 
 /** An immutable snapshot of a view. Watch it to learn of changes at any depth. */
-export function useValue<T extends object | null | undefined>(view: MaybeRefOrGetter<T>): Readonly<Ref<AssignableSnapshot<T>>> {
-  return useSource(view, (current) => viewSource(current, "useValue") as Source<AssignableSnapshot<T>>);
+export function useValue<T extends object | null | undefined>(
+  view: MaybeRefOrGetter<T>,
+): Readonly<Ref<AssignableSnapshot<T>>> {
+  return useSource(
+    view,
+    (current) => viewSource(current, "useValue") as Source<AssignableSnapshot<T>>,
+  );
 }
 
 /** The IDs of the children of `parent` in a Tree that wraps a view. Unlike `tree.children`, it does not depend on the other nodes. */
-export function useChildren(tree: MaybeRefOrGetter<MaybeTree>, parent: MaybeRefOrGetter<string | null> = null): Readonly<Ref<readonly string[]>> {
+export function useChildren(
+  tree: MaybeRefOrGetter<MaybeTree>,
+  parent: MaybeRefOrGetter<string | null> = null,
+): Readonly<Ref<readonly string[]>> {
   const given = () => [toRaw(toValue(tree)), toValue(parent) ?? null] as const;
-  return useSource(() => treeNodeKey(...given()), () => childrenSource(...given()));
+  return useSource(
+    () => treeNodeKey(...given()),
+    () => childrenSource(...given()),
+  );
 }
 
 /** An immutable snapshot of the value of one node in a Tree that wraps a view. It is undefined if the node is unknown or its value is hidden. */
-export function useNodeValue<T>(tree: MaybeRefOrGetter<MaybeTree<T>>, id: MaybeRefOrGetter<string>): Readonly<Ref<AssignableSnapshot<T> | undefined>> {
+export function useNodeValue<T>(
+  tree: MaybeRefOrGetter<MaybeTree<T>>,
+  id: MaybeRefOrGetter<string>,
+): Readonly<Ref<AssignableSnapshot<T> | undefined>> {
   const given = () => [toRaw(toValue(tree)), toValue(id)] as const;
-  return useSource(() => treeNodeKey(...given()), () => nodeValueSource<T>(...given()));
+  return useSource(
+    () => treeNodeKey(...given()),
+    () => nodeValueSource<T>(...given()),
+  );
 }
 
 /** The other clients that are present. The members of `own` are this client's presence while the component is mounted. */
-export function usePresence<P extends object = Record<string, Json>>(object: MaybeRefOrGetter<MaybeObject>, own?: MaybeRefOrGetter<P>): Readonly<Ref<Peer<P>[]>> {
+export function usePresence<P extends object = Record<string, Json>>(
+  object: MaybeRefOrGetter<MaybeObject>,
+  own?: MaybeRefOrGetter<P>,
+): Readonly<Ref<Peer<P>[]>> {
   const presence = new OwnPresence();
-  watch([() => toRaw(toValue(object)), () => JSON.stringify(toValue(own) ?? {})], ([current, members]) => presence.set(current, members), { immediate: true });
+  watch(
+    [() => toRaw(toValue(object)), () => JSON.stringify(toValue(own) ?? {})],
+    ([current, members]) => presence.set(current, members),
+    { immediate: true },
+  );
   if (getCurrentScope()) onScopeDispose(() => presence.set(null));
   return useSource(object, peersSource<P>);
 }
@@ -115,7 +200,10 @@ function useLive(syncer: Syncer): Readonly<Ref<Syncer | null>> {
   return live;
 }
 
-function useSource<A, T>(argument: MaybeRefOrGetter<A>, sourceOf: (argument: A) => Source<T>): Readonly<Ref<T>> {
+function useSource<A, T>(
+  argument: MaybeRefOrGetter<A>,
+  sourceOf: (argument: A) => Source<T>,
+): Readonly<Ref<T>> {
   const source = shallowRef() as Ref<Source<T>>;
   watch(
     () => toRaw(toValue(argument)),

@@ -2,7 +2,15 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import process from "node:process";
@@ -44,7 +52,11 @@ test("a damaged or foreign file is reported and left as it is", async () => {
   await storage.write([put("b")]);
   await storage.close();
   const whole = readFileSync(path);
-  for (const [at, message] of [[0, /not a storage file/], [15, /damaged at byte 14/], [30, /damaged at byte 14/]]) {
+  for (const [at, message] of [
+    [0, /not a storage file/],
+    [15, /damaged at byte 14/],
+    [30, /damaged at byte 14/],
+  ]) {
     const damaged = whole.map((byte, index) => (index === at ? byte ^ 1 : byte));
     writeFileSync(path, damaged);
     await assert.rejects(storage.write([put("c")]), { code: 500, message });
@@ -66,35 +78,54 @@ test("overwritten records do not make the file grow for ever", async () => {
 test("a file is locked while the process that opened it runs", async () => {
   const path = newPath();
   writeFileSync(`${path}.lock`, String(process.ppid));
-  await assert.rejects(fileStorage(path).keys(), { code: 409, message: new RegExp(`in use by PID ${process.ppid}`) });
+  await assert.rejects(fileStorage(path).keys(), {
+    code: 409,
+    message: new RegExp(`in use by PID ${process.ppid}`),
+  });
   writeFileSync(`${path}.lock`, String(2 ** 31 - 1));
   assert.deepEqual(await fileStorage(path).keys(), []);
   await fileStorage(path).close();
 });
 
 /** A program that opens the file, reports "locked" or its error's code, and runs on. */
-const holder = (path, report) => `import(${JSON.stringify(import.meta.resolve("../dist/file-storage.js"))})
+const holder = (
+  path,
+  report,
+) => `import(${JSON.stringify(import.meta.resolve("../dist/file-storage.js"))})
   .then(({ fileStorage }) => fileStorage(${JSON.stringify(path)}).keys())
   .then(() => "locked", ({ code }) => code).then(${report}), setInterval(() => {}, 1000)`;
 
 async function inThread(t, path) {
-  const worker = new Worker(holder(path, '(outcome) => require("node:worker_threads").parentPort.postMessage(outcome)'), { eval: true });
+  const worker = new Worker(
+    holder(path, '(outcome) => require("node:worker_threads").parentPort.postMessage(outcome)'),
+    { eval: true },
+  );
   t.after(() => worker.terminate());
   return { worker, outcome: (await once(worker, "message"))[0] };
 }
 
 // A socket's address has at most 107 bytes.
-for (const [kind, folder] of [["short", "a"], ["long", "b".repeat(150)]]) {
-  test(`a second thread is kept out of a file with a ${kind} path, until the first has ended`, { skip: kind === "long" && process.platform !== "linux" }, async (t) => {
-    const path = join(directory, folder, "app.db");
-    const { worker, outcome } = await inThread(t, path);
-    assert.equal(outcome, "locked");
-    await assert.rejects(fileStorage(path).keys(), { code: 409, message: new RegExp(`in use by PID ${process.pid}:`) });
-    await worker.terminate();
-    assert.deepEqual(await fileStorage(path).keys(), []);
-    await fileStorage(path).close();
-    assert.deepEqual(readdirSync(dirname(path)), ["app.db"]);
-  });
+for (const [kind, folder] of [
+  ["short", "a"],
+  ["long", "b".repeat(150)],
+]) {
+  test(
+    `a second thread is kept out of a file with a ${kind} path, until the first has ended`,
+    { skip: kind === "long" && process.platform !== "linux" },
+    async (t) => {
+      const path = join(directory, folder, "app.db");
+      const { worker, outcome } = await inThread(t, path);
+      assert.equal(outcome, "locked");
+      await assert.rejects(fileStorage(path).keys(), {
+        code: 409,
+        message: new RegExp(`in use by PID ${process.pid}:`),
+      });
+      await worker.terminate();
+      assert.deepEqual(await fileStorage(path).keys(), []);
+      await fileStorage(path).close();
+      assert.deepEqual(readdirSync(dirname(path)), ["app.db"]);
+    },
+  );
 }
 
 test("a killed process blocks no start, even if its PID is in use again, and only one successor gets the file", async (t) => {
@@ -103,7 +134,10 @@ test("a killed process blocks no start, even if its PID is in use again, and onl
   assert.match(String(await once(child.stdout, "data")), /locked/);
   child.kill("SIGKILL");
   await once(child, "exit");
-  writeFileSync(`${path}.lock`, readFileSync(`${path}.lock`, "utf8").replace(child.pid, process.ppid));
+  writeFileSync(
+    `${path}.lock`,
+    readFileSync(`${path}.lock`, "utf8").replace(child.pid, process.ppid),
+  );
   const threads = await Promise.all([1, 2, 3].map(() => inThread(t, path)));
   // All may have given way to each other.
   threads.push(await inThread(t, path));
@@ -160,6 +194,9 @@ scenario("acknowledged edits are compacted, and forget() removes the rest", asyn
   const next = syncer(ALICE, { storage });
   assert.deepEqual((await next.subscribe(BOARD)).value, { n: 500 });
   await next.forget(BOARD);
-  assert.deepEqual(await storage.keys(), [["syncline://storage/users", "first"], ["", "first"]]); // the list of its users, and its copy
+  assert.deepEqual(await storage.keys(), [
+    ["syncline://storage/users", "first"],
+    ["", "first"],
+  ]); // the list of its users, and its copy
   await next.close();
 });

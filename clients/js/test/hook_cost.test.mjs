@@ -10,7 +10,10 @@ import { nodeOf } from "../dist/view/node.js";
 import * as vue from "../dist/vue.js";
 import { pair } from "./pair.mjs";
 
-const board = () => ({ title: "Plan", tasks: Array.from({ length: 200 }, (_, id) => ({ id, done: false })) });
+const board = () => ({
+  title: "Plan",
+  tasks: Array.from({ length: 200 }, (_, id) => ({ id, done: false })),
+});
 
 function mount(element) {
   let root;
@@ -36,70 +39,118 @@ function copiesFor(tasks, edit) {
 
 for (const [name, useHook, copiesMax, expected] of [
   ["a title", (view) => useValue(view, ({ title }) => title), 0, ["Plan"]],
-  ["a length and one field", (view) => useValue(view, ({ tasks }) => [tasks.length, tasks[7].id]), 0, [[200, 7]]],
+  [
+    "a length and one field",
+    (view) => useValue(view, ({ tasks }) => [tasks.length, tasks[7].id]),
+    0,
+    [[200, 7]],
+  ],
   ["the elements", (view) => useItems(view.tasks).length, 0, [200]],
   ["the whole snapshot", (view) => useValue(view).tasks[199].done, 2, [false, true]],
-  ["a count that changes", (view) => useValue(view, ({ tasks }) => tasks.filter(({ done }) => done).length), 3, [0, 199]],
-  ["a search that changes last", (view) => useValue(view, ({ tasks }) => tasks.find(({ id }) => id === 199).done), 10, [false, true]],
+  [
+    "a count that changes",
+    (view) => useValue(view, ({ tasks }) => tasks.filter(({ done }) => done).length),
+    3,
+    [0, 199],
+  ],
+  [
+    "a search that changes last",
+    (view) => useValue(view, ({ tasks }) => tasks.find(({ id }) => id === 199).done),
+    10,
+    [false, true],
+  ],
 ]) {
-  pair(`a loop of writes under a hook for ${name} copies the list at most ${copiesMax} times`, board(), async ({ mine }) => {
-    const shown = results(() => useHook(mine));
-    const copies = copiesFor(mine.tasks, (task) => (task.done = true));
-    assert.ok(copies <= copiesMax, `${copies} copies`);
-    assert.deepEqual(shown, expected);
-  });
+  pair(
+    `a loop of writes under a hook for ${name} copies the list at most ${copiesMax} times`,
+    board(),
+    async ({ mine }) => {
+      const shown = results(() => useHook(mine));
+      const copies = copiesFor(mine.tasks, (task) => (task.done = true));
+      assert.ok(copies <= copiesMax, `${copies} copies`);
+      assert.deepEqual(shown, expected);
+    },
+  );
 }
 
-pair("selectors that clone, catch or memoise show each change at once", board(), async ({ mine }) => {
-  let kept;
-  const selectors = [
-    ({ tasks }) => tasks[3],
-    ({ tasks }) => structuredClone(tasks[3]),
-    ({ tasks }) => (kept?.id === tasks[3].id ? kept : (kept = tasks[3])),
-    ({ tasks }) => {
-      try {
-        return { ...tasks[3] };
-      } catch {
-        return { id: 3, done: false };
-      }
-    },
-  ];
-  const all = selectors.map((select) => results(() => useValue(mine, select)));
-  for (const id of [4, 5]) act(() => void (mine.tasks[3].id = id));
-  act(() => void (mine.title = "Plan B"));
-  for (const shown of all) assert.equal(JSON.stringify(shown), JSON.stringify([3, 4, 5].map((id) => ({ id, done: false }))));
-});
+pair(
+  "selectors that clone, catch or memoise show each change at once",
+  board(),
+  async ({ mine }) => {
+    let kept;
+    const selectors = [
+      ({ tasks }) => tasks[3],
+      ({ tasks }) => structuredClone(tasks[3]),
+      ({ tasks }) => (kept?.id === tasks[3].id ? kept : (kept = tasks[3])),
+      ({ tasks }) => {
+        try {
+          return { ...tasks[3] };
+        } catch {
+          return { id: 3, done: false };
+        }
+      },
+    ];
+    const all = selectors.map((select) => results(() => useValue(mine, select)));
+    for (const id of [4, 5]) act(() => void (mine.tasks[3].id = id));
+    act(() => void (mine.title = "Plan B"));
+    for (const shown of all)
+      assert.equal(
+        JSON.stringify(shown),
+        JSON.stringify([3, 4, 5].map((id) => ({ id, done: false }))),
+      );
+  },
+);
 
-pair("an outline renders only the nodes whose name or children change", {}, async ({ mine, theirs, shared }) => {
-  const [tree, other, rendered] = [new Tree(mine, "nodes"), new Tree(theirs, "nodes"), new Set()];
-  const useRows = (parent) => (rendered.add(parent), useChildren(new Tree(mine, "nodes"), parent).map((id) => h(Row, { id, key: id })));
-  const Row = memo(({ id }) => [useNodeValue(tree, id).name, useRows(id)]);
-  const text = mount(h(() => useRows(null)));
-  for (const [write, shown, expected] of [
-    [() => ["c", "b", "a"].forEach((name) => tree.insert(null, 0, { name }, name)), "a b c", [null, "a", "b", "c"]],
-    [() => (other.at("b").name = "B"), "a B c", ["b"]],
-    [() => other.move("c", "a", 0), "a c B", [null, "a", "c"]],
-    [() => tree.move("c", "b", 0), "a B c", ["a", "b", "c"]],
-    [() => other.delete("b"), "a", [null]],
-    [() => replace(theirs, "nodes", { d: { position: "V", value: { name: "d" } } }), "d", [null, "d"]],
-  ]) {
-    rendered.clear();
-    await act(() => (write(), shared()));
-    assert.deepEqual([text(), [...rendered]], [shown, expected]);
-  }
-});
+pair(
+  "an outline renders only the nodes whose name or children change",
+  {},
+  async ({ mine, theirs, shared }) => {
+    const [tree, other, rendered] = [new Tree(mine, "nodes"), new Tree(theirs, "nodes"), new Set()];
+    const useRows = (parent) => (
+      rendered.add(parent),
+      useChildren(new Tree(mine, "nodes"), parent).map((id) => h(Row, { id, key: id }))
+    );
+    const Row = memo(({ id }) => [useNodeValue(tree, id).name, useRows(id)]);
+    const text = mount(h(() => useRows(null)));
+    for (const [write, shown, expected] of [
+      [
+        () => ["c", "b", "a"].forEach((name) => tree.insert(null, 0, { name }, name)),
+        "a b c",
+        [null, "a", "b", "c"],
+      ],
+      [() => (other.at("b").name = "B"), "a B c", ["b"]],
+      [() => other.move("c", "a", 0), "a c B", [null, "a", "c"]],
+      [() => tree.move("c", "b", 0), "a B c", ["a", "b", "c"]],
+      [() => other.delete("b"), "a", [null]],
+      [
+        () => replace(theirs, "nodes", { d: { position: "V", value: { name: "d" } } }),
+        "d",
+        [null, "d"],
+      ],
+    ]) {
+      rendered.clear();
+      await act(() => (write(), shared()));
+      assert.deepEqual([text(), [...rendered]], [shown, expected]);
+    }
+  },
+);
 
-pair("a move notifies the hooks of its two parents, and a rename none", { nodes: {} }, async ({ mine }) => {
-  const [tree, notified] = [new Tree(mine.nodes), []];
-  for (const name of "abcd") tree.insert(name === "d" ? "a" : null, 0, { name }, name);
-  const ends = [null, ..."abcd"].map((id) => childrenSource(tree, id).subscribe(() => notified.push(id)));
-  tree.at("d").name = "D";
-  tree.move("d", "b", 0);
-  assert.deepEqual(notified, ["a", "b"]);
-  ends.forEach((end) => end());
-  assert.equal(nodeOf(mine.nodes).watchers.size, 0);
-  assert.throws(() => childrenSource(new Tree({}), null), /expects a Tree that wraps a view/);
-});
+pair(
+  "a move notifies the hooks of its two parents, and a rename none",
+  { nodes: {} },
+  async ({ mine }) => {
+    const [tree, notified] = [new Tree(mine.nodes), []];
+    for (const name of "abcd") tree.insert(name === "d" ? "a" : null, 0, { name }, name);
+    const ends = [null, ..."abcd"].map((id) =>
+      childrenSource(tree, id).subscribe(() => notified.push(id)),
+    );
+    tree.at("d").name = "D";
+    tree.move("d", "b", 0);
+    assert.deepEqual(notified, ["a", "b"]);
+    ends.forEach((end) => end());
+    assert.equal(nodeOf(mine.nodes).watchers.size, 0);
+    assert.throws(() => childrenSource(new Tree({}), null), /expects a Tree that wraps a view/);
+  },
+);
 
 pair("Vue's useChildren follows its parent alone", { nodes: {} }, async ({ mine }) => {
   const [tree, parent, shown] = [new Tree(vue.reactiveView(mine).nodes), ref("a"), []];
@@ -113,22 +164,27 @@ pair("Vue's useChildren follows its parent alone", { nodes: {} }, async ({ mine 
   assert.deepEqual(shown, [[], ["c"], ["d"]]);
 });
 
-pair("a node's value is followed from before its insertion, and apart from the other nodes", {}, async ({ mine }) => {
-  const tree = new Tree(mine, "nodes");
-  const shown = results(() => useNodeValue(tree, "a"));
-  for (const write of [
-    () => tree.insert(null, 0, "old", "a"),
-    () => tree.set("a", "new"),
-    () => tree.delete("a"),
-    () => tree.insert(null, 0, null, "a"),
-    () => replace(mine, "nodes", { a: { position: "V", value: { n: 1 } } }),
-    () => ++tree.at("a").n,
-  ]) act(() => void write());
-  assert.deepEqual(shown, [undefined, "old", "new", undefined, null, { n: 1 }, { n: 2 }]);
-  let notified = 0;
-  const end = nodeValueSource(tree, "a").subscribe(() => ++notified);
-  tree.set(tree.push("a", "child"), "renamed");
-  end();
-  tree.delete("a");
-  assert.equal(notified, 0);
-});
+pair(
+  "a node's value is followed from before its insertion, and apart from the other nodes",
+  {},
+  async ({ mine }) => {
+    const tree = new Tree(mine, "nodes");
+    const shown = results(() => useNodeValue(tree, "a"));
+    for (const write of [
+      () => tree.insert(null, 0, "old", "a"),
+      () => tree.set("a", "new"),
+      () => tree.delete("a"),
+      () => tree.insert(null, 0, null, "a"),
+      () => replace(mine, "nodes", { a: { position: "V", value: { n: 1 } } }),
+      () => ++tree.at("a").n,
+    ])
+      act(() => void write());
+    assert.deepEqual(shown, [undefined, "old", "new", undefined, null, { n: 1 }, { n: 2 }]);
+    let notified = 0;
+    const end = nodeValueSource(tree, "a").subscribe(() => ++notified);
+    tree.set(tree.push("a", "child"), "renamed");
+    end();
+    tree.delete("a");
+    assert.equal(notified, 0);
+  },
+);

@@ -45,7 +45,13 @@ test("records are frozen and carry the value that each change wrote", async () =
   object.a = 1;
   object.a = null;
   const records = await delivered;
-  assert.deepEqual(records.map(({ oldValue, newValue }) => [oldValue, newValue]), [[null, 1], [1, null]]);
+  assert.deepEqual(
+    records.map(({ oldValue, newValue }) => [oldValue, newValue]),
+    [
+      [null, 1],
+      [1, null],
+    ],
+  );
   assert.ok(records.every((record) => Object.isFrozen(record) && record.object === object));
 });
 
@@ -86,11 +92,19 @@ test("observing again replaces the accept list, and queued records outlive unobs
   assert.deepEqual(types, ["delete"]);
 });
 
-for (const [kind, make] of [["an observable", observable], ["a raw object", (value) => value]]) {
+for (const [kind, make] of [
+  ["an observable", observable],
+  ["a raw object", (value) => value],
+]) {
   test(`performChange on ${kind} hides nested changes only from observers that accept its type`, () => {
     const object = make({ n: 0 });
-    const accepting = (...types) => recording(object, (target, callback) => Object.observe(target, callback, types));
-    const [outer, inner, low] = [accepting("outer", "inner", "update"), accepting("inner", "update"), accepting("update")];
+    const accepting = (...types) =>
+      recording(object, (target, callback) => Object.observe(target, callback, types));
+    const [outer, inner, low] = [
+      accepting("outer", "inner", "update"),
+      accepting("inner", "update"),
+      accepting("update"),
+    ];
     const notifier = Object.getNotifier(object);
     notifier.performChange("outer", () => {
       notifier.performChange("inner", () => ({ n: ++object.n }));
@@ -98,8 +112,11 @@ for (const [kind, make] of [["an observable", observable], ["a raw object", (val
     });
     assert.throws(() => notifier.performChange("outer", () => (++object.n, assert.fail())));
     notifier.notify({ type: "update", name: "computed" });
-    const [first, second, computed] = [{ name: "n", oldValue: 0 }, { name: "n", oldValue: 1 }, { name: "computed" }]
-      .map((fields) => ({ type: "update", ...fields }));
+    const [first, second, computed] = [
+      { name: "n", oldValue: 0 },
+      { name: "n", oldValue: 1 },
+      { name: "computed" },
+    ].map((fields) => ({ type: "update", ...fields }));
     assert.deepEqual(outer(), [{ type: "outer", by: 1 }, computed]);
     assert.deepEqual(inner(), [{ type: "inner", n: 1 }, second, computed]);
     assert.deepEqual(low(), [first, second, computed]);
@@ -109,13 +126,18 @@ for (const [kind, make] of [["an observable", observable], ["a raw object", (val
 
 test("a deep observer receives changes of objects that are added later, with their path", () => {
   const root = observable({});
-  const records = recording(root, (target, callback) => Object.observe(target, callback, { deep: true }));
+  const records = recording(root, (target, callback) =>
+    Object.observe(target, callback, { deep: true }),
+  );
   root.list = [{ done: false }];
   const [item] = root.list;
   item.done = true;
   root.list.pop();
   item.done = false;
-  assert.deepEqual(records().map(({ type, path }) => [type, ...path]), [["add"], ["update", "list", 0], ["splice", "list"]]);
+  assert.deepEqual(
+    records().map(({ type, path }) => [type, ...path]),
+    [["add"], ["update", "list", 0], ["splice", "list"]],
+  );
   assert.throws(() => Object.observe({}, () => {}, { deep: true }), /observable\(\)/);
 });
 
@@ -174,14 +196,20 @@ test("a timer runs only while a raw object is observed, and holds neither the ob
     gc();
     assert.equal(raw.deref(), undefined);
     globalThis.kept = Object.observe({}, () => {});`;
-  execFileSync(process.execPath, ["--expose-gc", "--input-type=module", "--eval", script], { timeout: 60_000 });
+  execFileSync(process.execPath, ["--expose-gc", "--input-type=module", "--eval", script], {
+    timeout: 60_000,
+  });
 });
 
 test("invalid arguments throw TypeError", () => {
   for (const call of [
     () => Object.observe(1, () => {}),
     () => Object.observe({}),
-    () => Object.observe({}, Object.freeze(() => {})),
+    () =>
+      Object.observe(
+        {},
+        Object.freeze(() => {}),
+      ),
     () => Object.observe({}, () => {}, null),
     () => Array.unobserve([], 1),
     () => Object.getNotifier("text"),

@@ -6,7 +6,8 @@ import FakeTimers from "@sinonjs/fake-timers";
 import { Syncer } from "../dist/index.js";
 
 const page = new EventTarget();
-for (const name of ["addEventListener", "removeEventListener"]) globalThis[name] = page[name].bind(page);
+for (const name of ["addEventListener", "removeEventListener"])
+  globalThis[name] = page[name].bind(page);
 const goOnline = () => page.dispatchEvent(new Event("online"));
 
 /** A syncer in its longest pause, and the sockets of its attempts from now on. */

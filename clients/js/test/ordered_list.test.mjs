@@ -8,7 +8,9 @@ import { ALICE, BOARD, BOB, scenario } from "./scenario.mjs";
 function pair(name, body) {
   scenario(name, async (_hub, syncer) => {
     const syncers = [syncer(ALICE), syncer(BOB)];
-    const ours = new OrderedList((await syncers[0].create(BOARD, { cards: {} }, { access: "open" })).value.cards);
+    const ours = new OrderedList(
+      (await syncers[0].create(BOARD, { cards: {} }, { access: "open" })).value.cards,
+    );
     for (const title of "abcd") ours.push({ title });
     await syncers[0].flush();
     const theirs = new OrderedList((await syncers[1].subscribe(BOARD)).value.cards);
@@ -72,7 +74,15 @@ test("it rejects unknown elements and other values", () => {
 });
 
 test("it stays readable and writable whatever is stored in it", () => {
-  const entries = { n: 1, z: { value: "z" }, nothing: null, y: { position: "0", value: "y" }, list: [], empty: {}, a: { position: "V", value: "a" } };
+  const entries = {
+    n: 1,
+    z: { value: "z" },
+    nothing: null,
+    y: { position: "0", value: "y" },
+    list: [],
+    empty: {},
+    a: { position: "V", value: "a" },
+  };
   const list = new OrderedList(entries);
   assert.deepEqual([list.size, list.ids(), list.values()], [3, ["y", "z", "a"], ["y", "z", "a"]]);
   assert.throws(() => list.at("nothing"), { code: 404 });

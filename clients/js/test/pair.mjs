@@ -12,7 +12,11 @@ export function pair(name, initial, body) {
       await Promise.all([alice.flush(), bob.flush()]);
       await Promise.all([alices.ping(), bobs.ping()]);
       assert.deepEqual(bob.toJSON(), alice.toJSON());
-      for (const each of [alice, bob]) assert.deepEqual(JSON.parse(JSON.stringify(each.value)), JSON.parse(JSON.stringify(each.toJSON())));
+      for (const each of [alice, bob])
+        assert.deepEqual(
+          JSON.parse(JSON.stringify(each.value)),
+          JSON.parse(JSON.stringify(each.toJSON())),
+        );
     };
     await body({ hub, alice, bob, mine: alice.value, theirs: bob.value, shared });
     await shared();

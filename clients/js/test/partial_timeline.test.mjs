@@ -9,12 +9,18 @@ import { Rebase } from "../dist/recovery/rebase.js";
 import { describe } from "../dist/resume/describe.js";
 import { documentOf } from "../dist/updates.js";
 
-const invalid = { kind: "rejected", error: new SynclineError(422, "schema", "invalid"), paths: [], partly: false };
+const invalid = {
+  kind: "rejected",
+  error: new SynclineError(422, "schema", "invalid"),
+  paths: [],
+  partly: false,
+};
 const origin = { maps: new Map(), whyLost: new SynclineError(409, "depends_on_refused", "lost") };
 
 function typesIn(value) {
   if (!(value instanceof Y.AbstractType)) return [];
-  const children = value instanceof Y.Map ? [...value.values()] : value instanceof Y.Array ? value.toArray() : [];
+  const children =
+    value instanceof Y.Map ? [...value.values()] : value instanceof Y.Array ? value.toArray() : [];
   return [value, ...children.flatMap(typesIn)];
 }
 
@@ -33,8 +39,13 @@ class Author {
   record(depth) {
     const members = [["n", ++this.made]];
     if (this.upTo(3)) members.push(["id", this.upTo(3) ? this.made : 1]);
-    if (depth > 0) members.push(["list", Y.Array.from(Array.from({ length: this.upTo(3) }, () => this.value(depth - 1)))]);
-    if (depth > 0 && this.upTo(1)) members.push(["map", this.record(depth - 1)], ["text", new Y.Text("abc")]);
+    if (depth > 0)
+      members.push([
+        "list",
+        Y.Array.from(Array.from({ length: this.upTo(3) }, () => this.value(depth - 1))),
+      ]);
+    if (depth > 0 && this.upTo(1))
+      members.push(["map", this.record(depth - 1)], ["text", new Y.Text("abc")]);
     return new Y.Map(members);
   }
 
@@ -45,14 +56,20 @@ class Author {
   edit(doc) {
     const type = prng.oneOf(this.random, typesIn(doc.getMap("data")));
     const key = prng.oneOf(this.random, ["n", "id", "map", "other"]);
-    if (type instanceof Y.Map) return this.upTo(3) ? type.set(key, this.value(1)) : type.delete(key);
+    if (type instanceof Y.Map)
+      return this.upTo(3) ? type.set(key, this.value(1)) : type.delete(key);
     if (type.length > 0 && this.upTo(1)) return type.delete(this.upTo(type.length - 1), 1);
     return type.insert(this.upTo(type.length), type instanceof Y.Text ? "x" : [this.value(1)]);
   }
 }
 
 /** The order of a patch's `names` and `holds` means nothing. */
-const normalized = (parts) => JSON.parse(JSON.stringify(parts, (key, value) => (key === "names" || key === "holds" ? [...value].sort() : value)));
+const normalized = (parts) =>
+  JSON.parse(
+    JSON.stringify(parts, (key, value) =>
+      key === "names" || key === "holds" ? [...value].sort() : value,
+    ),
+  );
 
 test("a partial timeline gives the same patches as a whole one", () => {
   let reports = 0;
@@ -64,14 +81,33 @@ test("a partial timeline gives the same patches as a whole one", () => {
     const local = documentOf(confirmed);
     // An undo manager keeps deleted content.
     if (seed % 2) new Y.UndoManager(local.getMap("data"));
-    local.on("update", (update) => items.push(queued({ update, marks: [], relayed: false, viaView: false, restores: false }, items.length + 1)));
-    for (let n = author.upTo(5); n >= 0; --n) local.transact(() => [author.edit(local), author.upTo(3) || author.edit(local)]);
+    local.on("update", (update) =>
+      items.push(
+        queued(
+          { update, marks: [], relayed: false, viaView: false, restores: false },
+          items.length + 1,
+        ),
+      ),
+    );
+    for (let n = author.upTo(5); n >= 0; --n)
+      local.transact(() => [author.edit(local), author.upTo(3) || author.edit(local)]);
 
     const outcomes = new Map(items.filter(() => author.upTo(1)).map((item) => [item, invalid]));
-    const hub = { url: "comm://example.org/board", rules: { judges: false }, incarnation: "a", updates: confirmed };
-    const { doc, rejected } = new Rebase(local, hub, items, outcomes, origin).proceed({ items, awaited: -1, base: confirmed });
+    const hub = {
+      url: "comm://example.org/board",
+      rules: { judges: false },
+      incarnation: "a",
+      updates: confirmed,
+    };
+    const { doc, rejected } = new Rebase(local, hub, items, outcomes, origin).proceed({
+      items,
+      awaited: -1,
+      base: confirmed,
+    });
     const content = local.getMap("data").toJSON();
-    const [partial, whole] = [doc, undefined].map((rebuilt) => normalized(describe(rejected, () => ({ confirmed, queue: items, rebuilt }))));
+    const [partial, whole] = [doc, undefined].map((rebuilt) =>
+      normalized(describe(rejected, () => ({ confirmed, queue: items, rebuilt }))),
+    );
     assert.deepEqual([seed, partial, local.getMap("data").toJSON()], [seed, whole, content]);
     reports += rejected.length;
   }

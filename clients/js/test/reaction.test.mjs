@@ -5,7 +5,14 @@ import { CORRECTION } from "../dist/codec.js";
 import { reactionTo } from "../dist/recovery/reaction.js";
 
 const { none, deletes, rebuild } = CORRECTION;
-const DENIED = { code: 403, reason: "denied", correction: rebuild, setbacks: 0, wholeUpdates: true, mayWrite: true };
+const DENIED = {
+  code: 403,
+  reason: "denied",
+  correction: rebuild,
+  setbacks: 0,
+  wholeUpdates: true,
+  mayWrite: true,
+};
 const TABLE = [
   [{}, "divide"],
   [{ mayWrite: false }, "reject"],
@@ -32,6 +39,9 @@ const TABLE = [
 for (const [differences, reaction] of TABLE) {
   test(`${JSON.stringify(differences)}: ${reaction}`, () => {
     const facts = { ...DENIED, ...differences };
-    assert.equal(reactionTo(facts, facts, { ...facts, hasDependents: () => facts.isBuiltOn }), reaction);
+    assert.equal(
+      reactionTo(facts, facts, { ...facts, hasDependents: () => facts.isBuiltOn }),
+      reaction,
+    );
   });
 }

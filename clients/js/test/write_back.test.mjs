@@ -8,7 +8,8 @@ import { pair } from "./pair.mjs";
 const snapshotOf = (view) => nodeOf(view).snapshot();
 const step = (id) => ({ id, done: false, tags: [] });
 const STEPS = ["a", "b", "c"].map(step);
-const names = (list) => list.map(({ id, done, tags }) => `${id}${done ? "!" : ""}${tags.join("")}`).join(" ");
+const names = (list) =>
+  list.map(({ id, done, tags }) => `${id}${done ? "!" : ""}${tags.join("")}`).join(" ");
 const finishing = (id) => (each) => (each.id === id ? { ...each, done: true } : each);
 const not = (id) => (each) => each.id !== id;
 
@@ -30,42 +31,90 @@ for (const [name, change, compute, expected] of [
   ["filter", adds, (steps) => steps.filter(not("a")), "b+ c z"],
   ["map", adds, (steps) => steps.map(finishing("b")), "a b!+ c z"],
   ["slice and reverse", adds, (steps) => steps.slice().reverse(), /^(?=.*z).*c.*b\+.*a/],
-  ["a chain of methods", adds, (steps) => steps.filter(not("a")).map(finishing("c")).concat(step("x")), "b+ c! z x"],
-  ["concat beside a removal", ({ steps }) => steps.shift(), (steps) => steps.concat(step("x")), "b c x"],
+  [
+    "a chain of methods",
+    adds,
+    (steps) => steps.filter(not("a")).map(finishing("c")).concat(step("x")),
+    "b+ c! z x",
+  ],
+  [
+    "concat beside a removal",
+    ({ steps }) => steps.shift(),
+    (steps) => steps.concat(step("x")),
+    "b c x",
+  ],
   ["the same removal", ({ steps }) => steps.shift(), (steps) => steps.slice(1), "b c"],
   ["an edit of a moved record", moves, (steps) => steps.map(finishing("a")), "b c a!+"],
-  ["an addition inside a moved record", moves, (steps) => steps.map((each) => ({ ...each, tags: [...each.tags, "-"] })), "b- c- a+-"],
-  ["a removal of a moved record", ({ steps }) => steps.push(steps.shift()), (steps) => steps.filter(not("a")), "b c"],
+  [
+    "an addition inside a moved record",
+    moves,
+    (steps) => steps.map((each) => ({ ...each, tags: [...each.tags, "-"] })),
+    "b- c- a+-",
+  ],
+  [
+    "a removal of a moved record",
+    ({ steps }) => steps.push(steps.shift()),
+    (steps) => steps.filter(not("a")),
+    "b c",
+  ],
 ]) {
   for (const [way, write] of Object.entries({
-    "assigned": (old, mine) => (mine.steps = compute(old.steps)),
+    assigned: (old, mine) => (mine.steps = compute(old.steps)),
     "spread and written back": (old) => writeBack(old.steps, [...compute(old.steps)]),
-    "cloned and written back with the board": (old) => writeBack(old, structuredClone({ steps: compute(old.steps) })),
+    "cloned and written back with the board": (old) =>
+      writeBack(old, structuredClone({ steps: compute(old.steps) })),
   })) {
-    later(`${name}, ${way}, keeps the other user's changes`, { steps: STEPS }, change, (old, mine) => {
-      write(old, mine);
-      assert[typeof expected === "string" ? "equal" : "match"](names(mine.steps), expected);
-    });
+    later(
+      `${name}, ${way}, keeps the other user's changes`,
+      { steps: STEPS },
+      change,
+      (old, mine) => {
+        write(old, mine);
+        assert[typeof expected === "string" ? "equal" : "match"](names(mine.steps), expected);
+      },
+    );
   }
 }
 
 for (const [name, list, change, compute, expected] of [
   ["an empty list", [], (list) => list.push(1), (list) => list.concat(2), [1, 2]],
-  ["strings", ["a", "b"], (list) => list.push("z"), (list) => list.filter((tag) => tag !== "a"), ["b", "z"]],
-  ["cells", ["", "", ""], (list) => list.fill("o", 1), (list) => list.map((cell, at) => (at === 1 ? "x" : cell)), ["", "x", "o"]],
+  [
+    "strings",
+    ["a", "b"],
+    (list) => list.push("z"),
+    (list) => list.filter((tag) => tag !== "a"),
+    ["b", "z"],
+  ],
+  [
+    "cells",
+    ["", "", ""],
+    (list) => list.fill("o", 1),
+    (list) => list.map((cell, at) => (at === 1 ? "x" : cell)),
+    ["", "x", "o"],
+  ],
   ["a position", [1, 2], (list) => (list[0] = 5), (list) => list.map((n) => n + 1), [2, 3]],
 ]) {
-  later(`a method's result has its base with ${name}`, { list }, (board) => change(board.list), (old, mine) => {
-    mine.list = compute(old.list);
-    assert.deepEqual([...mine.list], expected);
-  });
+  later(
+    `a method's result has its base with ${name}`,
+    { list },
+    (board) => change(board.list),
+    (old, mine) => {
+      mine.list = compute(old.list);
+      assert.deepEqual([...mine.list], expected);
+    },
+  );
 }
 
-pair("a snapshot and its methods' results still compare and clone as arrays", { steps: STEPS }, ({ mine }) => {
-  const steps = snapshotOf(mine.steps);
-  for (const list of [steps, steps.slice(), structuredClone(steps)]) assert.deepEqual(list, STEPS);
-  assert.throws(() => steps.push(step("x")), TypeError);
-});
+pair(
+  "a snapshot and its methods' results still compare and clone as arrays",
+  { steps: STEPS },
+  ({ mine }) => {
+    const steps = snapshotOf(mine.steps);
+    for (const list of [steps, steps.slice(), structuredClone(steps)])
+      assert.deepEqual(list, STEPS);
+    assert.throws(() => steps.push(step("x")), TypeError);
+  },
+);
 
 pair("writeBack keeps this user's later writes too", { steps: STEPS }, ({ mine }) => {
   const steps = snapshotOf(mine.steps);
@@ -76,20 +125,41 @@ pair("writeBack keeps this user's later writes too", { steps: STEPS }, ({ mine }
   assert.equal(names(mine.steps), "b! c x y");
 });
 
-pair("an assignment from a snapshot removes this user's later additions, as in plain JavaScript", { steps: STEPS }, ({ mine }) => {
-  const steps = snapshotOf(mine.steps);
-  for (const id of "xy") mine.steps = steps.concat(step(id));
-  assert.equal(names(mine.steps), "a b c y");
-});
+pair(
+  "an assignment from a snapshot removes this user's later additions, as in plain JavaScript",
+  { steps: STEPS },
+  ({ mine }) => {
+    const steps = snapshotOf(mine.steps);
+    for (const id of "xy") mine.steps = steps.concat(step(id));
+    assert.equal(names(mine.steps), "a b c y");
+  },
+);
 
-const BOARD = { steps: STEPS, done: [], title: "Plan", cards: { a: 1 }, notes: { $type: "text", text: "one two three" } };
-later("writeBack merges members and texts, and moves a record", BOARD, (board) => Object.assign(board, { cards: { a: 1, z: 1 }, notes: "first two three" }), (old, mine) => {
-  writeBack(old, produce(old, (board) => {
-    Object.assign(board, { cards: { x: 1 }, notes: "one two 3" });
-    board.done.push(board.steps.pop());
-  }));
-  assert.deepEqual([{ ...mine.cards }, mine.notes, names(mine.steps), names(mine.done)], [{ z: 1, x: 1 }, "first two 3", "a b", "c"]);
-});
+const BOARD = {
+  steps: STEPS,
+  done: [],
+  title: "Plan",
+  cards: { a: 1 },
+  notes: { $type: "text", text: "one two three" },
+};
+later(
+  "writeBack merges members and texts, and moves a record",
+  BOARD,
+  (board) => Object.assign(board, { cards: { a: 1, z: 1 }, notes: "first two three" }),
+  (old, mine) => {
+    writeBack(
+      old,
+      produce(old, (board) => {
+        Object.assign(board, { cards: { x: 1 }, notes: "one two 3" });
+        board.done.push(board.steps.pop());
+      }),
+    );
+    assert.deepEqual(
+      [{ ...mine.cards }, mine.notes, names(mine.steps), names(mine.done)],
+      [{ z: 1, x: 1 }, "first two 3", "a b", "c"],
+    );
+  },
+);
 
 const archives = (board) => board.done.push(board.steps.shift());
 const finishes = (board) => (board.steps[0].done = true);
@@ -102,16 +172,36 @@ for (const [name, theirs, ours] of [
   ["the removal of a record that is in another list now", archives, removes],
   ["two moves of a record", archives, archives],
 ]) {
-  later(`writeBack reports a conflict over ${name}, and writes nothing`, BOARD, theirs, (old, _, alice) => {
-    const before = alice.toJSON();
-    assert.throws(() => writeBack(old, produce(old, (board) => void (ours(board), (board.cards.x = 1)))), { code: 409, reason: "base_conflict" });
-    assert.deepEqual(alice.toJSON(), before);
-  });
+  later(
+    `writeBack reports a conflict over ${name}, and writes nothing`,
+    BOARD,
+    theirs,
+    (old, _, alice) => {
+      const before = alice.toJSON();
+      assert.throws(
+        () =>
+          writeBack(
+            old,
+            produce(old, (board) => void (ours(board), (board.cards.x = 1))),
+          ),
+        { code: 409, reason: "base_conflict" },
+      );
+      assert.deepEqual(alice.toJSON(), before);
+    },
+  );
 }
 
-later("writeBack rejects a view, another shape, and the snapshot of a replaced record", BOARD, ({ steps }) => (steps[0] = step("z")), (old, mine) => {
-  assert.throws(() => writeBack(mine.steps, []), /expects a snapshot/);
-  assert.throws(() => writeBack(old.steps.filter(not("a")), []), /what a selector or filter\(\) builds. Select the whole list/);
-  assert.throws(() => writeBack(old.steps, {}), /expects an array/);
-  assert.throws(() => writeBack(old.steps[0].tags, ["x"]), { code: 409 });
-});
+later(
+  "writeBack rejects a view, another shape, and the snapshot of a replaced record",
+  BOARD,
+  ({ steps }) => (steps[0] = step("z")),
+  (old, mine) => {
+    assert.throws(() => writeBack(mine.steps, []), /expects a snapshot/);
+    assert.throws(
+      () => writeBack(old.steps.filter(not("a")), []),
+      /what a selector or filter\(\) builds. Select the whole list/,
+    );
+    assert.throws(() => writeBack(old.steps, {}), /expects an array/);
+    assert.throws(() => writeBack(old.steps[0].tags, ["x"]), { code: 409 });
+  },
+);

@@ -29,7 +29,9 @@ export function pairByIdentity(before: readonly unknown[], after: readonly unkno
     const identity = identityOf(value);
     if (!identity) return;
     // Most elements follow their predecessor, or the element after it.
-    const from = [next, next + 1].find((at) => identityOf(before[at]) === identity) ?? (indexes ??= new Map(Array.from(before, (old, at) => [identityOf(old), at]))).get(identity);
+    const from =
+      [next, next + 1].find((at) => identityOf(before[at]) === identity) ??
+      (indexes ??= new Map(Array.from(before, (old, at) => [identityOf(old), at]))).get(identity);
     if (from === undefined || taken[from]) return;
     taken[from] = 1;
     pairing[to] = from;
@@ -54,42 +56,65 @@ export function nameOf(element: unknown): string {
 }
 
 /** `keepsOwn`: this client's changes since `base` count like those of others. */
-export function divergence({ ids, target }: ListNode, given: readonly unknown[], base: ListReading, keepsOwn: boolean): Divergence {
+export function divergence(
+  { ids, target }: ListNode,
+  given: readonly unknown[],
+  base: ListReading,
+  keepsOwn: boolean,
+): Divergence {
   const now = new Map(ids.map((id, at) => [id, at]));
   const sources = matchLists(base.values, given, open, pairByIdentity(base.values, given));
   const places = Int32Array.from(base.ids, (id) => now.get(id) ?? -1);
   const moved = new Map<number, number>();
-  const isGone = (from: number): boolean => places[from]! < 0 && (keepsOwn || readings.removedByOthers.has(base.ids[from]!));
+  const isGone = (from: number): boolean =>
+    places[from]! < 0 && (keepsOwn || readings.removedByOthers.has(base.ids[from]!));
   const gone = base.series ? [...places.keys()].filter(isGone) : [];
   if (gone.length === 0) return { sources, places, moved };
 
-  if (areCells(base.values, given) || (readings.aligned.has(given) && given.length === places.length && given.every(isScalar))) {
+  if (
+    areCells(base.values, given) ||
+    (readings.aligned.has(given) && given.length === places.length && given.every(isScalar))
+  ) {
     given.forEach((value, at) => (sources[at] = Object.is(value, base.values[at]) ? at : -1));
     forEachGap(longestChain(places), ids.length, (at, atEnd, from, fromEnd) => {
-      if (atEnd - at === fromEnd - from) for (; at < atEnd; ++at, ++from) if (sources[from]! < 0) places[from] = at;
+      if (atEnd - at === fromEnd - from)
+        for (; at < atEnd; ++at, ++from) if (sources[from]! < 0) places[from] = at;
     });
   } else {
     const read = new Set(places);
     const added = [...ids.keys()].filter((at) => !read.has(at));
-    const pairs = pairInOrder(gone.map((from) => nameOf(base.values[from])), added.map((at) => nameOf(target[at])));
+    const pairs = pairInOrder(
+      gone.map((from) => nameOf(base.values[from])),
+      added.map((at) => nameOf(target[at])),
+    );
     pairs.forEach((pair, n) => pair >= 0 && moved.set(added[n]!, gone[pair]!));
   }
   return { sources, places, moved };
 }
 
 /** Returns the elements to assign: `given`, with the insertions, removals and moves that other clients made since `base`. */
-export function rebased(node: ListNode, given: unknown[], base: ListReading, keepsOwn = false): Pick<ListSplice, "items" | "known" | "bases"> {
+export function rebased(
+  node: ListNode,
+  given: unknown[],
+  base: ListReading,
+  keepsOwn = false,
+): Pick<ListSplice, "items" | "known" | "bases"> {
   const { ids, target } = node;
-  if (!base.series && ids.length === base.ids.length && ids.every((id, at) => id === base.ids[at])) return { items: given };
+  if (!base.series && ids.length === base.ids.length && ids.every((id, at) => id === base.ids[at]))
+    return { items: given };
   const { sources, places, moved } = divergence(node, given, base, keepsOwn);
-  const isGone = (from: number): boolean => (keepsOwn ? places[from]! < 0 : readings.removedByOthers.has(base.ids[from]!));
+  const isGone = (from: number): boolean =>
+    keepsOwn ? places[from]! < 0 : readings.removedByOthers.has(base.ids[from]!);
   const identical = pairByIdentity(target, given);
-  const known = sources.map((from, to) => (places[from]! >= 0 || isGone(from) ? places[from]! : identical[to]!));
+  const known = sources.map((from, to) =>
+    places[from]! >= 0 || isGone(from) ? places[from]! : identical[to]!,
+  );
 
   // An addition goes behind the nearest element before it that the program kept, or replaced in place.
   const anchors = longestChain(known);
   forEachGap(longestChain(sources), base.ids.length, (from, fromEnd, to, toEnd) => {
-    if (fromEnd - from === toEnd - to) for (; to < toEnd; ++from, ++to) if (known[to]! < 0) anchors[to] = places[from]!;
+    if (fromEnd - from === toEnd - to)
+      for (; to < toEnd; ++from, ++to) if (known[to]! < 0) anchors[to] = places[from]!;
   });
   const [read, assigned, anchored] = [new Set(places), new Set(known), new Set(anchors)];
   const kept = new Map(moved.size > 0 ? Array.from(sources, (from, to) => [from, given[to]]) : []);
@@ -99,7 +124,8 @@ export function rebased(node: ListNode, given: unknown[], base: ListReading, kee
       if (read.has(at) || assigned.has(at)) continue;
       const from = moved.get(at);
       if (from !== undefined) {
-        if (kept.has(from)) entries.push([withChanges(target[at], base.values[from], kept.get(from)), at]);
+        if (kept.has(from))
+          entries.push([withChanges(target[at], base.values[from], kept.get(from)), at]);
       } else if (keepsOwn || readings.addedByOthers.has(ids[at]!)) entries.push([target[at], at]);
     }
   };
@@ -114,7 +140,9 @@ export function rebased(node: ListNode, given: unknown[], base: ListReading, kee
   const pairs = Int32Array.from(entries, ([, at]) => at);
   const chain = longestChain(pairs);
   // A move stores a copy, which must have the record's current content.
-  const items = entries.map(([value, at, from], n) => (from && at !== chain[n] && given !== base.values ? withChanges(target[at], from, value) : value));
+  const items = entries.map(([value, at, from], n) =>
+    from && at !== chain[n] && given !== base.values ? withChanges(target[at], from, value) : value,
+  );
   for (const at of holes) Reflect.deleteProperty(items, at);
   return { items, known: pairs, bases: entries.map(([, , from]) => from) };
 }
@@ -123,9 +151,18 @@ export function rebased(node: ListNode, given: unknown[], base: ListReading, kee
 function withChanges(current: unknown, read: unknown, given: unknown): unknown {
   if (equal(read, given, open)) return current;
   const [list, base] = [nodeOf(current), Array.isArray(read) && readings.tagOf(read)];
-  if (base && list?.type && Array.isArray(current) && Array.isArray(given) && !(isTuple(given) && given.length === base.values.length) && !equal(read, current, open)) {
+  if (
+    base &&
+    list?.type &&
+    Array.isArray(current) &&
+    Array.isArray(given) &&
+    !(isTuple(given) && given.length === base.values.length) &&
+    !equal(read, current, open)
+  ) {
     const { items, known, bases } = rebased(list as ListNode, given, base, true);
-    return items.map((item, n) => (bases![n] ? withChanges(current[known![n]!], bases![n], item) : item));
+    return items.map((item, n) =>
+      bases![n] ? withChanges(current[known![n]!], bases![n], item) : item,
+    );
   }
   if (!isPlain(current) || !isPlain(read) || !isPlain(given)) return given;
   const members = Object.keys({ ...current, ...given }).flatMap((key): [string, unknown][] => {

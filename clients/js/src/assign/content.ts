@@ -13,7 +13,11 @@ export const KEY_NAMES = ["id", "_id", "uuid", "guid", "key"];
 const TUPLE_MAX = 16;
 
 export function isTuple(list: unknown): list is unknown[] {
-  return Array.isArray(list) && list.length <= TUPLE_MAX && Array.from(list).every((item) => typeof item === "number" || typeof item === "boolean");
+  return (
+    Array.isArray(list) &&
+    list.length <= TUPLE_MAX &&
+    Array.from(list).every((item) => typeof item === "number" || typeof item === "boolean")
+  );
 }
 
 export function isScalar(value: unknown): boolean {
@@ -28,7 +32,9 @@ export function keyOf(record: unknown, name: string): string | number | undefine
 
 /** Compares the first key member that both records have. Returns undefined if there is none. */
 export function sameKey(a: unknown, b: unknown): boolean | undefined {
-  const name = KEY_NAMES.find((each) => keyOf(a, each) !== undefined && keyOf(b, each) !== undefined);
+  const name = KEY_NAMES.find(
+    (each) => keyOf(a, each) !== undefined && keyOf(b, each) !== undefined,
+  );
   return name === undefined ? undefined : keyOf(a, name) === keyOf(b, name);
 }
 
@@ -38,15 +44,24 @@ export function equal(first: unknown, second: unknown, open: Open): boolean {
   const a = open(first);
   const b = open(second);
   if (isScalar(a) || isScalar(b)) return Object.is(a, b);
-  if (a instanceof Uint8Array) return b instanceof Uint8Array && a.length === b.length && a.every((byte, at) => byte === b[at]);
+  if (a instanceof Uint8Array)
+    return (
+      b instanceof Uint8Array && a.length === b.length && a.every((byte, at) => byte === b[at])
+    );
   if (Array.isArray(a)) {
     if (!Array.isArray(b) || a.length !== b.length) return false;
-    for (let at = 0; at < a.length; ++at) if (!equal(a[at] ?? null, b[at] ?? null, open)) return false;
+    for (let at = 0; at < a.length; ++at)
+      if (!equal(a[at] ?? null, b[at] ?? null, open)) return false;
     return true;
   }
   if (!isPlain(a) || !isPlain(b)) return a === b;
   const keys = Object.keys(a);
-  return keys.length === Object.keys(b).length && keys.every((key) => Object.hasOwn(b, key) && equal((a as Members)[key], (b as Members)[key], open));
+  return (
+    keys.length === Object.keys(b).length &&
+    keys.every(
+      (key) => Object.hasOwn(b, key) && equal((a as Members)[key], (b as Members)[key], open),
+    )
+  );
 }
 
 /** Returns a string that equal values share. */
@@ -54,7 +69,11 @@ export function fingerprint(given: unknown, open: Open): string {
   const value = open(given);
   if (typeof value === "string") return JSON.stringify(value);
   if (isScalar(value)) return String(value ?? null);
-  if (Array.isArray(value)) return `[${Array.from(value, (item) => fingerprint(item, open)).join()}]`;
+  if (Array.isArray(value))
+    return `[${Array.from(value, (item) => fingerprint(item, open)).join()}]`;
   if (!isPlain(value)) return value instanceof Uint8Array ? `<${value.join()}>` : "?";
-  return `{${Object.keys(value).sort().map((key) => JSON.stringify(key) + fingerprint((value as Members)[key], open)).join()}}`;
+  return `{${Object.keys(value)
+    .sort()
+    .map((key) => JSON.stringify(key) + fingerprint((value as Members)[key], open))
+    .join()}}`;
 }

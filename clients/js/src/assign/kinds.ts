@@ -26,8 +26,13 @@ function cousinsOf({ _item: item }: Shared): unknown[] {
   if (!item) return [];
   if (item.parentSub !== null) return membersOf(cousinsOf(item.parent as Shared), item.parentSub);
   const found = [];
-  for (let step = 0, { left, right } = item; step < SIBLINGS_MAX; ++step, left = left?.left ?? null, right = right?.right ?? null) {
-    for (const near of [left, right]) if (near && !near.deleted) found.push(near.content.getContent()[0]);
+  for (
+    let step = 0, { left, right } = item;
+    step < SIBLINGS_MAX;
+    ++step, left = left?.left ?? null, right = right?.right ?? null
+  ) {
+    for (const near of [left, right])
+      if (near && !near.deleted) found.push(near.content.getContent()[0]);
   }
   return found.length > 0 ? found : modelsForElement(item.parent as Shared);
 }
@@ -39,7 +44,11 @@ function membersOf(maps: readonly unknown[], key: string): unknown[] {
 }
 
 function elementsOf(lists: readonly unknown[]): unknown[] {
-  return lists.flatMap((list) => (list instanceof Y.Array ? list.slice(0, Math.min(list.length, SIBLINGS_MAX)) : [])).slice(0, 2 * SIBLINGS_MAX);
+  return lists
+    .flatMap((list) =>
+      list instanceof Y.Array ? list.slice(0, Math.min(list.length, SIBLINGS_MAX)) : [],
+    )
+    .slice(0, 2 * SIBLINGS_MAX);
 }
 
 /** The values that show the kinds of the first element of `list`. */
@@ -108,8 +117,15 @@ export class Kinds {
 
   /** Converts a value that has no place yet. It is stored like the first of `siblings` that has its shape. */
   convert(given: unknown, at: string, siblings: readonly unknown[] = []): unknown {
-    if (typeof given === "string") return isText(siblings.find((each) => typeof each === "string" || isText(each))) ? new Y.Text(given) : given;
-    if (!isContainer(given)) return convert(this.holder.tree.takePreserved(given), at, { ancestors: this.ancestors, part: this.part });
+    if (typeof given === "string")
+      return isText(siblings.find((each) => typeof each === "string" || isText(each)))
+        ? new Y.Text(given)
+        : given;
+    if (!isContainer(given))
+      return convert(this.holder.tree.takePreserved(given), at, {
+        ancestors: this.ancestors,
+        part: this.part,
+      });
     if (isTypedOver(given, siblings[0])) return fromTyped(given, at);
     // A view brings its own kinds, and so does a value that stands for one.
     const source = this.sourceOf(given);
@@ -117,13 +133,23 @@ export class Kinds {
     if (this.recordFor && recordKey(given) !== undefined) this.fresh.push(given);
 
     const isList = Array.isArray(given);
-    const alike = siblings.filter((each) => (isContainer(each) ? Array.isArray(each) === isList : each instanceof (isList ? Y.Array : Y.Map)));
+    const alike = siblings.filter((each) =>
+      isContainer(each)
+        ? Array.isArray(each) === isList
+        : each instanceof (isList ? Y.Array : Y.Map),
+    );
     if (isContainer(alike[0]) && !hasSharedType(given, new Set())) return this.plain(given, at);
     if (isList) {
       const elements = elementsOf(alike);
       return this.parts(given, at, (value, _, path) => this.convert(value, path, elements));
     }
-    return this.parts(given, at, (value, key, path) => this.convert(value, path, isScalar(value) && typeof value !== "string" ? [] : membersOf(alike, key as string)));
+    return this.parts(given, at, (value, key, path) =>
+      this.convert(
+        value,
+        path,
+        isScalar(value) && typeof value !== "string" ? [] : membersOf(alike, key as string),
+      ),
+    );
   }
 
   /** The node that `given` is the view or a snapshot of, or else the removed record with its key. */
@@ -145,16 +171,30 @@ export class Kinds {
   /** Converts a value that takes over from `stored`, as the same record. */
   convertOver(given: unknown, at: string, stored: unknown): unknown {
     if (typeof given === "string" && (isText(stored) || isXml(stored))) {
-      if (given === stored.toString() || (isText(stored) && given === units(stored))) return stored.clone();
+      if (given === stored.toString() || (isText(stored) && given === units(stored)))
+        return stored.clone();
       // The empty string clears it. Any other may be an outdated reading of the XML.
-      if (isXml(stored) && given !== "") throw unshareable("a string", at, "XML is stored there; assign its typed form, or use replace()");
+      if (isXml(stored) && given !== "")
+        throw unshareable(
+          "a string",
+          at,
+          "XML is stored there; assign its typed form, or use replace()",
+        );
     }
     if (!isContainer(given) || isTypedOver(given, stored)) return this.convert(given, at, [stored]);
     // Only shared containers can hold a shared type.
-    if (isContainer(stored)) return !nodeOf(given) && hasSharedType(given, new Set()) ? this.convert(given, at) : this.plain(given, at);
+    if (isContainer(stored))
+      return !nodeOf(given) && hasSharedType(given, new Set())
+        ? this.convert(given, at)
+        : this.plain(given, at);
     if (nodeOf(given)) return this.convert(given, at);
-    if (stored instanceof Y.Map && !Array.isArray(given)) return this.parts(given, at, (value, key, path) => this.convertOver(value, path, stored.get(key as string)));
-    return stored instanceof Y.Array && equal(stored, given, open) ? stored.clone() : this.convert(given, at, [stored]);
+    if (stored instanceof Y.Map && !Array.isArray(given))
+      return this.parts(given, at, (value, key, path) =>
+        this.convertOver(value, path, stored.get(key as string)),
+      );
+    return stored instanceof Y.Array && equal(stored, given, open)
+      ? stored.clone()
+      : this.convert(given, at, [stored]);
   }
 
   /** Converts a value that is stored as plain JSON, or inside it. */
@@ -166,9 +206,16 @@ export class Kinds {
     const { lastType } = source;
     const isView = nodeOf(given) !== undefined;
     if (!lastType && (isView || !hasSharedType(given, new Set()))) return this.plain(given, at);
-    const isInner = lastType !== null && this.outer !== null && (this.outer === (lastType as unknown) || Y.isParentOf(this.outer, lastType._item));
+    const isInner =
+      lastType !== null &&
+      this.outer !== null &&
+      (this.outer === (lastType as unknown) || Y.isParentOf(this.outer, lastType._item));
     const element = lastType && !isInner ? source.elementIn(this.holder.type?.doc as Y.Doc) : null;
-    const copy = this.copying(element && lastType, () => (isView ? this.parts(given, at, (value, _, path) => this.convert(value, path)) : this.convertLike(given, at, source)));
+    const copy = this.copying(element && lastType, () =>
+      isView
+        ? this.parts(given, at, (value, _, path) => this.convert(value, path))
+        : this.convertLike(given, at, source),
+    );
     if (element) this.copies.push([element, copy as Y.AbstractType<unknown>]);
     return copy;
   }
@@ -176,40 +223,72 @@ export class Kinds {
   /** Converts `given`, which may differ from the content of `source`, with the kinds of that. */
   private convertLike(given: object, at: string, source: ViewNode): unknown {
     const records = new RecordsByKey<ViewNode>();
-    if (Array.isArray(given)) for (const child of source.children()) records.add(child.target, child);
+    if (Array.isArray(given))
+      for (const child of source.children()) records.add(child.target, child);
     return this.parts(given, at, (value, key, path) => {
-      const shown: unknown = Object.hasOwn(source.target, key) ? Reflect.get(source.target, key) : undefined;
-      if (typeof value === "string") return this.stringLike(value, path, shown, typeof shown === "string" ? source.member(key) : shown);
-      if (!isContainer(value) || isTyped(value) || nodeOf(value) || readings.sourceOf(value)) return this.convert(value, path);
+      const shown: unknown = Object.hasOwn(source.target, key)
+        ? Reflect.get(source.target, key)
+        : undefined;
+      if (typeof value === "string")
+        return this.stringLike(
+          value,
+          path,
+          shown,
+          typeof shown === "string" ? source.member(key) : shown,
+        );
+      if (!isContainer(value) || isTyped(value) || nodeOf(value) || readings.sourceOf(value))
+        return this.convert(value, path);
       const model = records.find(value) ?? nodeOf(shown);
-      const fits = model && Array.isArray(model.target) === Array.isArray(value) && sameKey(model.target, value) !== false;
-      return !fits ? this.convert(value, path) : model.lastType || hasSharedType(value, new Set()) ? this.convertLike(value, path, model) : this.plain(value, path);
+      const fits =
+        model &&
+        Array.isArray(model.target) === Array.isArray(value) &&
+        sameKey(model.target, value) !== false;
+      return !fits
+        ? this.convert(value, path)
+        : model.lastType || hasSharedType(value, new Set())
+          ? this.convertLike(value, path, model)
+          : this.plain(value, path);
     });
   }
 
   /** Converts a string in the place of `stored`, which a view shows as `shown`. */
   private stringLike(value: string, at: string, shown: unknown, stored: unknown): unknown {
     if (isXml(stored)) {
-      const text = stored._item?.deleted ? this.holder.tree.preserved.get(stored)?.text : stored.toString();
+      const text = stored._item?.deleted
+        ? this.holder.tree.preserved.get(stored)?.text
+        : stored.toString();
       return value === text ? this.convert(stored, at) : value;
     }
     if (!isText(stored)) return value;
     const text = stored.doc ? stored.clone() : stored;
     // A copy from toJSON() has no characters for embeds.
-    for (const { index, removed, inserted } of value === (shown as string).replaceAll("\ufffc", "") ? [] : wordEdits(shown as string, value)) {
+    for (const { index, removed, inserted } of value === (shown as string).replaceAll("\ufffc", "")
+      ? []
+      : wordEdits(shown as string, value)) {
       text.delete(index, removed);
       text.insert(index, inserted);
     }
     return text;
   }
 
-  private parts(container: object, at: string, each: (value: unknown, key: string | number, at: string) => unknown): unknown {
-    const conversion: Conversion = { ancestors: this.ancestors, part: (holder, key, path) => each(this.part(holder, key), key, path) };
+  private parts(
+    container: object,
+    at: string,
+    each: (value: unknown, key: string | number, at: string) => unknown,
+  ): unknown {
+    const conversion: Conversion = {
+      ancestors: this.ancestors,
+      part: (holder, key, path) => each(this.part(holder, key), key, path),
+    };
     return convert(container, at, conversion);
   }
 }
 
 function hasSharedType(value: unknown, seen: Set<object>): boolean {
   if (value instanceof Y.AbstractType || isTyped(value)) return true;
-  return isContainer(value) && seen.size < seen.add(value).size && Object.values(value).some((part) => hasSharedType(part, seen));
+  return (
+    isContainer(value) &&
+    seen.size < seen.add(value).size &&
+    Object.values(value).some((part) => hasSharedType(part, seen))
+  );
 }

@@ -51,7 +51,8 @@ export function editList(list: List, edits: ListEdit[]): void {
       continue;
     }
     // The new elements are anchored to the ones that they replace.
-    if (values.length > 0) insert(list, removed.at(-1) ?? left, values).forEach((id, at) => Object.assign(ids[at]!, id));
+    if (values.length > 0)
+      insert(list, removed.at(-1) ?? left, values).forEach((id, at) => Object.assign(ids[at]!, id));
     remove(list, removed);
   }
 }
@@ -67,8 +68,17 @@ function cutEvenly(list: List, edits: ListEdit[], from: number, to: number): voi
 }
 
 /** Visits the items of a range of IDs, split off from their neighbours. */
-function visit(list: List, { client, clock }: Y.ID, len: number, each: (item: Y.Item) => void): void {
-  Y.iterateDeletedStructs(list.doc!._transaction!, { clients: new Map([[client, [{ clock, len }]]]) }, (struct) => struct instanceof Y.Item && each(struct));
+function visit(
+  list: List,
+  { client, clock }: Y.ID,
+  len: number,
+  each: (item: Y.Item) => void,
+): void {
+  Y.iterateDeletedStructs(
+    list.doc!._transaction!,
+    { clients: new Map([[client, [{ clock, len }]]]) },
+    (struct) => struct instanceof Y.Item && each(struct),
+  );
 }
 
 /** Returns the item of the element `id`, split off from its neighbours. */
@@ -86,7 +96,11 @@ function endingAt(list: List, id: Y.ID): Y.Item {
 function remove(list: List, ids: Y.ID[]): void {
   for (let at = 0, length = 1; at < ids.length; at += length, length = 1) {
     const first = ids[at]!;
-    while (ids[at + length]?.client === first.client && ids[at + length]!.clock === first.clock + length) ++length;
+    while (
+      ids[at + length]?.client === first.client &&
+      ids[at + length]!.clock === first.clock + length
+    )
+      ++length;
     visit(list, first, length, (item) => item.delete(list.doc!._transaction!));
   }
   list._searchMarker?.splice(0);
@@ -101,8 +115,18 @@ function insert(list: List, after: Y.ID | null, values: unknown[]): Y.ID[] {
   for (let at = 0, clock = start; at < values.length; clock = Y.getState(store, clientID)) {
     let end = at;
     while (end < values.length && !contentOf(values[end])) ++end;
-    const content = end > at ? new Y.ContentAny(values.slice(at, end)) : contentOf(values[end++])!();
-    left = new Y.Item(Y.createID(clientID, clock), left, left?.lastId ?? null, right, right?.id ?? null, list, null, content);
+    const content =
+      end > at ? new Y.ContentAny(values.slice(at, end)) : contentOf(values[end++])!();
+    left = new Y.Item(
+      Y.createID(clientID, clock),
+      left,
+      left?.lastId ?? null,
+      right,
+      right?.id ?? null,
+      list,
+      null,
+      content,
+    );
     left.integrate(transaction!, 0);
     for (; at < end; ++at) ids.push(Y.createID(clientID, clock++));
   }

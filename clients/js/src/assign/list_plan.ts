@@ -49,7 +49,8 @@ export class ListPlan {
     private readonly at: string,
   ) {
     const { count, items } = splice;
-    this.sources = count === 0 || items.length === 0 || plan.explicit ? unpaired(items.length) : this.match();
+    this.sources =
+      count === 0 || items.length === 0 || plan.explicit ? unpaired(items.length) : this.match();
     this.paired = new Uint8Array(count);
     for (const from of this.sources) if (from >= 0) this.paired[from] = 1;
     this.noteRemoved();
@@ -57,7 +58,8 @@ export class ListPlan {
     for (let from = 0, to = 0, end = 0; end <= items.length; ++end) {
       const source = chain[end] ?? count;
       if (source < 0) continue;
-      if (source - from === end - to && (from === source || this.isExchanged(to, end))) while (to < end) this.exchange(from++, to++);
+      if (source - from === end - to && (from === source || this.isExchanged(to, end)))
+        while (to < end) this.exchange(from++, to++);
       else this.fillGap(from, source, to, end);
       if (end < items.length) this.change(source, end);
       [from, to] = [source + 1, end + 1];
@@ -85,25 +87,45 @@ export class ListPlan {
     const known = this.splice.known ?? pairByIdentity(old, items);
     if (this.splice.exact || known.every((from) => from >= 0)) return known;
     const reach = items.every(isScalar) ? 0 : NEIGHBOURS_MAX;
-    const [left, right] = [node.target.slice(Math.max(0, index - reach), index), node.target.slice(index + count, index + count + reach)];
+    const [left, right] = [
+      node.target.slice(Math.max(0, index - reach), index),
+      node.target.slice(index + count, index + count + reach),
+    ];
     const [before, after] = [left.concat(old, right), left.concat(items, right)];
     const pairs = unpaired(after.length);
     for (let to = 0; to < left.length; ++to) pairs[to] = to;
     known.forEach((from, to) => from >= 0 && (pairs[left.length + to] = left.length + from));
-    for (let back = 1; back <= right.length; ++back) pairs[after.length - back] = before.length - back;
-    const sources = matchLists(before, after, open, pairs).subarray(left.length, left.length + items.length);
+    for (let back = 1; back <= right.length; ++back)
+      pairs[after.length - back] = before.length - back;
+    const sources = matchLists(before, after, open, pairs).subarray(
+      left.length,
+      left.length + items.length,
+    );
     // Another element of this list is another record, however similar it is.
-    return sources.map((from, to) => (from < 0 || (known[to]! < 0 && this.isSibling(items[to])) ? -1 : from - left.length));
+    return sources.map((from, to) =>
+      from < 0 || (known[to]! < 0 && this.isSibling(items[to])) ? -1 : from - left.length,
+    );
   }
 
   /** The pairs that stay in place. Plain values that change are rewritten anyway, so they only fill the gaps. */
   private chain(): Pairing {
     const { node, sources } = this;
     const { index, count, items } = this.splice;
-    const isRewritten = (from: number, to: number): boolean => !!nodeOf(node.target[index + from])?.json && !equal(node.target[index + from], items[to], open);
-    const chain = longestChain(sources.map((from, to) => (from >= 0 && isRewritten(from, to) ? -1 : from)));
+    const isRewritten = (from: number, to: number): boolean =>
+      !!nodeOf(node.target[index + from])?.json &&
+      !equal(node.target[index + from], items[to], open);
+    const chain = longestChain(
+      sources.map((from, to) => (from >= 0 && isRewritten(from, to) ? -1 : from)),
+    );
     forEachGap(chain, count, (from, fromEnd, to, toEnd) => {
-      chain.set(longestChain(sources.slice(to, toEnd).map((source) => (source >= from && source < fromEnd ? source : -1))), to);
+      chain.set(
+        longestChain(
+          sources
+            .slice(to, toEnd)
+            .map((source) => (source >= from && source < fromEnd ? source : -1)),
+        ),
+        to,
+      );
     });
     return chain;
   }
@@ -116,7 +138,11 @@ export class ListPlan {
   /** Whether the items of a gap that keeps its length replace the old elements one by one. */
   private isExchanged(to: number, end: number): boolean {
     const { moves, exact, items } = this.splice;
-    return !moves && exact !== "filtered" && (end - to <= EXCHANGED_MAX || items.slice(to, end).some((item) => typeof item !== "number"));
+    return (
+      !moves &&
+      exact !== "filtered" &&
+      (end - to <= EXCHANGED_MAX || items.slice(to, end).some((item) => typeof item !== "number"))
+    );
   }
 
   /** Changes an element that stays. */
@@ -124,8 +150,15 @@ export class ListPlan {
     const { node, splice } = this;
     const index = splice.index + from;
     const stored = node.stored(index);
-    const shared = this.plan.value(stored, node.target[index] ?? null, this.item(to), this.pathOf(to), splice.bases?.[to]);
-    if (!Object.is(shared, stored)) return this.edit(from, from + 1, [element(shared, this.pathOf(to))], true);
+    const shared = this.plan.value(
+      stored,
+      node.target[index] ?? null,
+      this.item(to),
+      this.pathOf(to),
+      splice.bases?.[to],
+    );
+    if (!Object.is(shared, stored))
+      return this.edit(from, from + 1, [element(shared, this.pathOf(to))], true);
     this.ids.push(node.ids[index]!);
     this.shared.push(stored);
   }
@@ -137,20 +170,45 @@ export class ListPlan {
     const unrelated = !splice.moves && !this.paired[from] && this.sources[to]! < 0;
     const single = !splice.all && splice.count === 1 && !this.isSibling(item);
     const replaces = unrelated && (single || (isScalar(item) && isScalar(node.target[index])));
-    const overText = replaces && !this.plan.replaces && typeof item === "string" && (isText(node.stored(index)) || isXml(node.stored(index)));
+    const overText =
+      replaces &&
+      !this.plan.replaces &&
+      typeof item === "string" &&
+      (isText(node.stored(index)) || isXml(node.stored(index)));
     if (overText) this.change(from, to);
-    else this.insert(from, from + 1, to, to + 1, () => this.siblings(index), replaces || (single && this.sources[to] === from));
+    else
+      this.insert(
+        from,
+        from + 1,
+        to,
+        to + 1,
+        () => this.siblings(index),
+        replaces || (single && this.sources[to] === from),
+      );
   }
 
   private fillGap(from: number, fromEnd: number, to: number, toEnd: number): void {
     let siblings: unknown[] | undefined;
-    const near = (): unknown[] => (siblings ??= this.siblings(this.splice.index + from - Number(from === fromEnd)));
+    const near = (): unknown[] =>
+      (siblings ??= this.siblings(this.splice.index + from - Number(from === fromEnd)));
     this.insert(from, fromEnd, to, toEnd, near, false);
   }
 
   /** Puts new or moved elements in the place of old ones. */
-  private insert(from: number, fromEnd: number, to: number, toEnd: number, siblings: () => unknown[], replaces: boolean): void {
-    this.edit(from, fromEnd, Array.from({ length: toEnd - to }, (_, n) => this.convert(to + n, siblings)), replaces);
+  private insert(
+    from: number,
+    fromEnd: number,
+    to: number,
+    toEnd: number,
+    siblings: () => unknown[],
+    replaces: boolean,
+  ): void {
+    this.edit(
+      from,
+      fromEnd,
+      Array.from({ length: toEnd - to }, (_, n) => this.convert(to + n, siblings)),
+      replaces,
+    );
     for (let at = to; at < toEnd; ++at) {
       const source = replaces && this.sources[at] === from ? null : this.sourceOf(at);
       if (source) this.plan.kinds.copies.push([source, this.ids[at]!]);
@@ -161,15 +219,26 @@ export class ListPlan {
   private sourceOf(to: number): Y.ID | null {
     const { node, splice } = this;
     const [item, from] = [this.item(to), this.sources[to]!];
-    if (from >= 0) return splice.moves || !isScalar(item) || typeof item === "string" ? { ...node.ids[splice.index + from]! } : null;
-    return isContainer(this.shared[to]) ? (this.plan.kinds.sourceOf(item as object)?.elementIn(node.type!.doc!) ?? null) : null;
+    if (from >= 0)
+      return splice.moves || !isScalar(item) || typeof item === "string"
+        ? { ...node.ids[splice.index + from]! }
+        : null;
+    return isContainer(this.shared[to])
+      ? (this.plan.kinds.sourceOf(item as object)?.elementIn(node.type!.doc!) ?? null)
+      : null;
   }
 
   private edit(from: number, fromEnd: number, values: unknown[], replaces: boolean): void {
     const { index } = this.splice;
     const left = this.ids.at(-1) ?? this.node.ids[index - 1] ?? null;
     const ids = values.map(() => Y.createID(0, -1));
-    this.edits.push({ left, removed: this.node.ids.slice(index + from, index + fromEnd), values, ids, replaces });
+    this.edits.push({
+      left,
+      removed: this.node.ids.slice(index + from, index + fromEnd),
+      values,
+      ids,
+      replaces,
+    });
     values.forEach((value, at) => {
       this.ids.push(ids[at]!);
       this.shared.push(value);
@@ -182,7 +251,11 @@ export class ListPlan {
     const { kinds, explicit } = this.plan;
     const [item, at, from] = [this.item(to), this.pathOf(to), this.sources[to]!];
     const stored = from >= 0 ? node.stored(splice.index + from) : null;
-    if (from >= 0) return element(kinds.copying(stored, () => kinds.convertOver(item, at, stored)), at);
+    if (from >= 0)
+      return element(
+        kinds.copying(stored, () => kinds.convertOver(item, at, stored)),
+        at,
+      );
     const text = typeof item === "string" && !explicit && node.removedText(item);
     const alone = explicit || splice.moves || (isScalar(item) && typeof item !== "string");
     return text || element(kinds.convert(item, at, alone ? [] : siblings()), at);

@@ -7,8 +7,14 @@ import { commonSubsequence, forEachGap, longestChain, pairInOrder, unpaired } fr
 import type { Pairing } from "./sequence.js";
 
 /** Pairs the elements of `after` with those of `before`. `known` has the pairs by identity. */
-export function matchLists(before: readonly unknown[], after: readonly unknown[], open: Open, known = unpaired(after.length)): Pairing {
-  const contents = (list: readonly unknown[]): unknown[] => Array.from(list, (value) => open(value) ?? null);
+export function matchLists(
+  before: readonly unknown[],
+  after: readonly unknown[],
+  open: Open,
+  known = unpaired(after.length),
+): Pairing {
+  const contents = (list: readonly unknown[]): unknown[] =>
+    Array.from(list, (value) => open(value) ?? null);
   return new Matcher(contents(before), contents(after), open).run(known);
 }
 
@@ -35,7 +41,8 @@ class Features {
         this.below.get(key)?.collect((value as Members)[key], open, create, found);
       }
     } else if (value && (typeof value === "string" || typeof value === "number")) {
-      if (create && !this.values.has(value)) this.values.set(value, { isString: typeof value === "string", before: [], after: [] });
+      if (create && !this.values.has(value))
+        this.values.set(value, { isString: typeof value === "string", before: [], after: [] });
       const feature = this.values.get(value);
       if (feature) found.add(feature);
     }
@@ -84,7 +91,11 @@ class Matcher {
   /** Records with the same key are already paired, so any two that have one differ. */
   private haveKeys(from: number, to: number): boolean {
     const { keyName } = this;
-    return keyName !== undefined && keyOf(this.before[from], keyName) !== undefined && keyOf(this.after[to], keyName) !== undefined;
+    return (
+      keyName !== undefined &&
+      keyOf(this.before[from], keyName) !== undefined &&
+      keyOf(this.after[to], keyName) !== undefined
+    );
   }
 
   private byKey(): void {
@@ -100,18 +111,32 @@ class Matcher {
 
   private byContent(): void {
     const { before, after, sources, targets, open } = this;
-    const same = (from: number, to: number): boolean => sources[to] === from || (this.isFree(from, to) && equal(before[from], after[to], open));
+    const same = (from: number, to: number): boolean =>
+      sources[to] === from || (this.isFree(from, to) && equal(before[from], after[to], open));
     let [start, fromEnd, toEnd] = [0, before.length, after.length];
     for (; start < fromEnd && start < toEnd && same(start, start); ++start) this.pair(start, start);
-    while (start < fromEnd && start < toEnd && same(fromEnd - 1, toEnd - 1)) this.pair(--fromEnd, --toEnd);
+    while (start < fromEnd && start < toEnd && same(fromEnd - 1, toEnd - 1))
+      this.pair(--fromEnd, --toEnd);
     if (Math.min(fromEnd, toEnd) === start || Math.max(fromEnd, toEnd) === start + 1) return;
 
     // Earlier pairs take part under their old index, so that equal elements pair on the same side of them.
-    const a = before.slice(start, fromEnd).map((value, at) => (targets[start + at]! < 0 ? fingerprint(value, open) : start + at));
-    const b = after.slice(start, toEnd).map((value, at) => (sources[start + at]! < 0 ? fingerprint(value, open) : sources[start + at]!));
-    const pairAll = (pairing: Pairing): void => pairing.forEach((from, to) => from >= 0 && this.pair(start + from, start + to));
+    const a = before
+      .slice(start, fromEnd)
+      .map((value, at) => (targets[start + at]! < 0 ? fingerprint(value, open) : start + at));
+    const b = after
+      .slice(start, toEnd)
+      .map((value, at) =>
+        sources[start + at]! < 0 ? fingerprint(value, open) : sources[start + at]!,
+      );
+    const pairAll = (pairing: Pairing): void =>
+      pairing.forEach((from, to) => from >= 0 && this.pair(start + from, start + to));
     pairAll(commonSubsequence(a, b));
-    pairAll(pairInOrder(a.map((print, at) => (targets[start + at]! < 0 ? print : -1)), b.map((print, at) => (sources[start + at]! < 0 ? print : -2))));
+    pairAll(
+      pairInOrder(
+        a.map((print, at) => (targets[start + at]! < 0 ? print : -1)),
+        b.map((print, at) => (sources[start + at]! < 0 ? print : -2)),
+      ),
+    );
   }
 
   private byFeatures(): void {
@@ -119,27 +144,46 @@ class Matcher {
     const all = new Features();
     const unpairedMaps = (list: unknown[], pairing: Pairing): Map<number, Set<Feature>> => {
       const maps = new Map<number, Set<Feature>>();
-      list.forEach((value, at) => pairing[at]! < 0 && isPlain(value) && maps.set(at, all.collect(value, open, true, new Set())));
+      list.forEach(
+        (value, at) =>
+          pairing[at]! < 0 &&
+          isPlain(value) &&
+          maps.set(at, all.collect(value, open, true, new Set())),
+      );
       return maps;
     };
     const [old, given] = [unpairedMaps(before, targets), unpairedMaps(after, sources)];
     const oldFeatures = new Set([...old.values()].flatMap((features) => [...features]));
-    if (![...given.values()].some((features) => [...features].some((feature) => oldFeatures.has(feature)))) return;
-    const count = (list: unknown[], maps: Map<number, Set<Feature>>, side: "before" | "after"): void =>
+    if (
+      ![...given.values()].some((features) =>
+        [...features].some((feature) => oldFeatures.has(feature)),
+      )
+    )
+      return;
+    const count = (
+      list: unknown[],
+      maps: Map<number, Set<Feature>>,
+      side: "before" | "after",
+    ): void =>
       list.forEach((value, at) => {
-        if (isPlain(value)) for (const feature of maps.get(at) ?? all.collect(value, open, false, new Set())) feature[side].push(at);
+        if (isPlain(value))
+          for (const feature of maps.get(at) ?? all.collect(value, open, false, new Set()))
+            feature[side].push(at);
       });
     count(before, old, "before");
     count(after, given, "after");
 
     const candidates: { from: number; to: number; shared: number }[] = [];
     for (const [to, features] of given) {
-      const distinctive = [...features].filter((feature) => feature.before.length === 1 && feature.after.length === 1);
+      const distinctive = [...features].filter(
+        (feature) => feature.before.length === 1 && feature.after.length === 1,
+      );
       for (const from of new Set(distinctive.map((feature) => feature.before[0]!))) {
         const others = old.get(from);
         if (!others || this.haveKeys(from, to)) continue;
         const shared = [...features].filter((feature) => others.has(feature)).length;
-        if (shared >= Math.min(stringsOnlyIn(features, others), stringsOnlyIn(others, features))) candidates.push({ from, to, shared });
+        if (shared >= Math.min(stringsOnlyIn(features, others), stringsOnlyIn(others, features)))
+          candidates.push({ from, to, shared });
       }
     }
     for (const { from, to } of candidates.sort((x, y) => y.shared - x.shared)) this.pair(from, to);
@@ -149,7 +193,12 @@ class Matcher {
     forEachGap(longestChain(this.sources), this.before.length, (from, fromEnd, to, toEnd) => {
       if (fromEnd - from !== toEnd - to) return;
       for (; from < fromEnd; ++from, ++to) {
-        if (this.isFree(from, to) && !this.haveKeys(from, to) && resembles(this.before[from], this.after[to], this.open)) this.pair(from, to);
+        if (
+          this.isFree(from, to) &&
+          !this.haveKeys(from, to) &&
+          resembles(this.before[from], this.after[to], this.open)
+        )
+          this.pair(from, to);
       }
     });
   }
@@ -157,11 +206,13 @@ class Matcher {
 
 /** Whether the lists are like a board's cells, of which only the position tells one from another. */
 export function areCells(before: readonly unknown[], after: readonly unknown[]): boolean {
-  if (before.length !== after.length || !before.every(isScalar) || !after.every(isScalar)) return false;
+  if (before.length !== after.length || !before.every(isScalar) || !after.every(isScalar))
+    return false;
   const old = new Set(before);
   const kept = after.filter((value) => old.has(value)).length;
   const shift = after.length - kept;
-  const isShifted = (from: number, to: number): boolean => before.slice(from, from + kept).every((value, at) => Object.is(value, after[to + at]));
+  const isShifted = (from: number, to: number): boolean =>
+    before.slice(from, from + kept).every((value, at) => Object.is(value, after[to + at]));
   // A log is shifted to make room for new values.
   const isRolled = kept > 0 && shift > 0 && (isShifted(shift, 0) || isShifted(0, shift));
   return old.size < before.length && !isRolled;
@@ -183,10 +234,18 @@ function stringsOnlyIn(features: Set<Feature>, others: Set<Feature>): number {
 
 function resembles(old: unknown, given: unknown, open: Open): boolean {
   if (Array.isArray(old) && Array.isArray(given)) {
-    return old.length === given.length && 2 * old.filter((item, at) => equal(item, given[at], open)).length >= old.length;
+    return (
+      old.length === given.length &&
+      2 * old.filter((item, at) => equal(item, given[at], open)).length >= old.length
+    );
   }
   if (!isPlain(old) || !isPlain(given)) return false;
   const keys = [...new Set([...Object.keys(old), ...Object.keys(given)])];
-  const changed = keys.filter((key) => !equal((old as Members)[key], (given as Members)[key], open)).map((key) => (old as Members)[key]);
-  return 2 * changed.length <= keys.length && !changed.some((value) => typeof value === "string" && value !== "");
+  const changed = keys
+    .filter((key) => !equal((old as Members)[key], (given as Members)[key], open))
+    .map((key) => (old as Members)[key]);
+  return (
+    2 * changed.length <= keys.length &&
+    !changed.some((value) => typeof value === "string" && value !== "")
+  );
 }

@@ -83,14 +83,29 @@ export class Plan {
     const [had, stored, shown] = [type.has(key), type.get(key), node.target[key]];
     let shared;
     if (this.explicit) shared = this.kinds.convert(given, at);
-    else if (!had) shared = this.kinds.convert(given, at, isContainer(given) ? modelsForMember(node, key, given) : []);
-    else if (sameKey(open(shown), open(given)) === false) shared = this.kinds.convert(given, at, [stored]);
-    else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(shown, given))) shared = this.kinds.convertOver(given, at, stored);
+    else if (!had)
+      shared = this.kinds.convert(
+        given,
+        at,
+        isContainer(given) ? modelsForMember(node, key, given) : [],
+      );
+    else if (sameKey(open(shown), open(given)) === false)
+      shared = this.kinds.convert(given, at, [stored]);
+    else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(shown, given)))
+      shared = this.kinds.convertOver(given, at, stored);
     else {
       const steps = this.steps.length;
       shared = this.value(stored, shown, given, at, base);
-      const source = isPlain(shown) && isPlain(given) && (nodeOf(given) ?? readings.sourceOf(given));
-      if (source) this.records.push({ node, key, given, source, changes: shared !== stored || this.steps.length > steps });
+      const source =
+        isPlain(shown) && isPlain(given) && (nodeOf(given) ?? readings.sourceOf(given));
+      if (source)
+        this.records.push({
+          node,
+          key,
+          given,
+          source,
+          changes: shared !== stored || this.steps.length > steps,
+        });
     }
     if (had && Object.is(shared, stored)) return stored;
     this.noteRemoved(shown);
@@ -112,10 +127,12 @@ export class Plan {
     const actions: Action[] = [];
     if (edits.some(({ values }) => values.length > 0)) actions.push("add");
     if (edits.some(({ removed }) => removed.length > 0)) actions.push("remove");
-    const overwrites = edits.length === 1 && edits[0]!.removed.length === 1 && edits[0]!.values.length === 1;
+    const overwrites =
+      edits.length === 1 && edits[0]!.removed.length === 1 && edits[0]!.values.length === 1;
     this.addsOneElement = !splice.all && splice.count === 0 && splice.items.length === 1;
     const run = (): void => {
-      if (actions.includes("add") && actions.includes("remove")) withReplacedElements.add(node.type!.doc!);
+      if (actions.includes("add") && actions.includes("remove"))
+        withReplacedElements.add(node.type!.doc!);
       editList(node.type!, edits);
     };
     this.steps.push({ type: node.type!, key: null, actions, overwrites, run });
@@ -128,19 +145,32 @@ export class Plan {
    */
   value(stored: unknown, shown: unknown, given: unknown, at: string, base?: unknown): unknown {
     if (Object.is(given, stored)) return stored;
-    if (isScalar(stored) || this.kinds.ancestors.has(nodeOf(given)?.object ?? (given as object))) return this.kinds.convert(given, at);
+    if (isScalar(stored) || this.kinds.ancestors.has(nodeOf(given)?.object ?? (given as object)))
+      return this.kinds.convert(given, at);
     const node = nodeOf(shown);
     if (given === shown || (node && nodeOf(given) === node)) {
       if (node?.type) node.keptBy = this.token;
       return stored;
     }
     if (isTypedOver(given, stored)) return this.typed(stored, shown, given, at);
-    if (node?.type instanceof Y.Map && isPlain(given) && !changesKind(node.target as Members, given as Members)) this.map(node as MapNode, given as Members, at, base);
-    else if (node?.type instanceof Y.Array && Array.isArray(given)) this.list(node as ListNode, given, at, base);
+    if (
+      node?.type instanceof Y.Map &&
+      isPlain(given) &&
+      !changesKind(node.target as Members, given as Members)
+    )
+      this.map(node as MapNode, given as Members, at, base);
+    else if (node?.type instanceof Y.Array && Array.isArray(given))
+      this.list(node as ListNode, given, at, base);
     else if (isText(stored) && typeof given === "string") {
       // A copy from toJSON() has no characters for embeds.
       if (given !== stored.toString()) this.text(stored, given);
-    } else if (isXml(stored) ? given !== stored.toString() : stored instanceof Y.AbstractType || given instanceof Y.AbstractType || !equal(stored, given, targetOf)) {
+    } else if (
+      isXml(stored)
+        ? given !== stored.toString()
+        : stored instanceof Y.AbstractType ||
+          given instanceof Y.AbstractType ||
+          !equal(stored, given, targetOf)
+    ) {
       return this.kinds.convertOver(given, at, stored);
     }
     return stored;
@@ -149,15 +179,36 @@ export class Plan {
   /** Whether the access rules might deny these edits, although they allow replacing the value in `top`. */
   mayBeDenied(foresight: Foresight, top: Container): boolean {
     if (!foresight.judges || this.steps.every(({ type }) => type === top)) return false;
-    if (foresight.mayFavourReplacing && this.steps.some(({ type }) => type !== top && !(type instanceof Y.Array && type.parent === top && top instanceof Y.Map))) return true;
-    const denied = this.steps.flatMap(({ type, key, actions }) => actions.filter((action) => foresight.forbids(type, key, action)).map((action) => ({ type, key, action })));
-    return denied.length > 0 && denied.every(({ type, key, action }) => foresight.mayReplace(type as Y.AbstractType<unknown>, key, action));
+    if (
+      foresight.mayFavourReplacing &&
+      this.steps.some(
+        ({ type }) =>
+          type !== top && !(type instanceof Y.Array && type.parent === top && top instanceof Y.Map),
+      )
+    )
+      return true;
+    const denied = this.steps.flatMap(({ type, key, actions }) =>
+      actions
+        .filter((action) => foresight.forbids(type, key, action))
+        .map((action) => ({ type, key, action })),
+    );
+    return (
+      denied.length > 0 &&
+      denied.every(({ type, key, action }) =>
+        foresight.mayReplace(type as Y.AbstractType<unknown>, key, action),
+      )
+    );
   }
 
   /** Whether the steps only overwrite values, and nothing observes the types between them and `top`. */
   isQuiet(top: Container): boolean {
-    const isUnobserved = (type: Step["type"]): boolean => type === top || (type._eH.l.length + type._dEH.l.length === 0 && isUnobserved(type.parent as Container));
-    return this.steps.length > 0 && this.steps.every(({ type, overwrites }) => overwrites && isUnobserved(type));
+    const isUnobserved = (type: Step["type"]): boolean =>
+      type === top ||
+      (type._eH.l.length + type._dEH.l.length === 0 && isUnobserved(type.parent as Container));
+    return (
+      this.steps.length > 0 &&
+      this.steps.every(({ type, overwrites }) => overwrites && isUnobserved(type))
+    );
   }
 
   /** Makes the edits, inside a write. */
@@ -168,7 +219,8 @@ export class Plan {
       const to = copy instanceof Y.AbstractType ? copy._item?.id : copy;
       if (to) moves.copied(from, to);
     }
-    for (const node of this.removed) if (Array.isArray(node.parent?.target)) moves.noteRemoved(node);
+    for (const node of this.removed)
+      if (Array.isArray(node.parent?.target)) moves.noteRemoved(node);
   }
 
   noteRemoved(shown: unknown): void {
@@ -202,16 +254,23 @@ export class Plan {
   private map(node: MapNode, given: Members, at: string, read: unknown): void {
     const type = node.type!;
     const view = nodeOf(given);
-    const base = (readings.sourceOf(given)?.lastType === type ? given : isPlain(read) ? read : undefined) as Members | undefined;
+    const base = (
+      readings.sourceOf(given)?.lastType === type ? given : isPlain(read) ? read : undefined
+    ) as Members | undefined;
     const isTheirs = (key: string): boolean =>
-      base !== undefined && !!node.foreign?.has(key) && Object.hasOwn(base, key) === Object.hasOwn(given, key) && equal(base[key], given[key], open);
+      base !== undefined &&
+      !!node.foreign?.has(key) &&
+      Object.hasOwn(base, key) === Object.hasOwn(given, key) &&
+      equal(base[key], given[key], open);
     const [keys, oldKeys] = [Object.keys(view?.target ?? given), [...node.keys()]];
     let ordered = keys.length === oldKeys.length;
     keys.forEach((key, index) => {
       ordered &&= key === oldKeys[index];
       // The texts of an earlier view of this map are edited, and those of another map are copied.
-      const value = view?.lastType === type && isText(type.get(key)) ? given[key] : this.kinds.part(given, key);
-      const same = isScalar(value) && Object.is(value, node.target[key]) && Object.hasOwn(node.target, key);
+      const value =
+        view?.lastType === type && isText(type.get(key)) ? given[key] : this.kinds.part(given, key);
+      const same =
+        isScalar(value) && Object.is(value, node.target[key]) && Object.hasOwn(node.target, key);
       if (!same && !isTheirs(key)) this.member(node, key, value, `${at}/${key}`, base?.[key]);
     });
     if (ordered) return;
@@ -230,26 +289,62 @@ export class Plan {
 
   private list(node: ListNode, given: unknown[], at: string, read: unknown): void {
     const view = nodeOf(given);
-    const base = view ? undefined : (readings.baseOf(given, node) ?? (Array.isArray(read) ? readings.baseOf(read, node) : undefined));
+    const base = view
+      ? undefined
+      : (readings.baseOf(given, node) ??
+        (Array.isArray(read) ? readings.baseOf(read, node) : undefined));
     const own = (view?.target as unknown[] | undefined) ?? given;
-    const items = view && view.lastType !== node.type ? own.map((_, index) => this.kinds.part(given, index)) : own;
+    const items =
+      view && view.lastType !== node.type
+        ? own.map((_, index) => this.kinds.part(given, index))
+        : own;
     const known = !base || base === node.reading ? scalarSources(own, node) : null;
-    const splice = { index: 0, count: node.target.length, all: true, ...(base && !known ? rebased(node, given, base) : { items: items.slice(), ...known }) };
+    const splice = {
+      index: 0,
+      count: node.target.length,
+      all: true,
+      ...(base && !known ? rebased(node, given, base) : { items: items.slice(), ...known }),
+    };
     this.lists.set(node.type!, this.splice(node, splice, at));
   }
 
   private text(text: Y.Text, value: string, then = (): void => {}): void {
-    this.steps.push({ type: text, key: null, actions: ["change"], overwrites: false, run: () => (editText(text, value), then()) });
+    this.steps.push({
+      type: text,
+      key: null,
+      actions: ["change"],
+      overwrites: false,
+      run: () => (editText(text, value), then()),
+    });
   }
 
   private typed(stored: unknown, shown: unknown, form: TypedForm, at: string): unknown {
     if (describes(form, stored, at)) return stored;
     const content = contentOfTyped(form);
-    if ((form.$type === "map" && stored instanceof Y.Map) || (form.$type === "array" && stored instanceof Y.Array)) return this.value(stored, shown, content, at);
-    if (form.$type !== "text" || !isText(stored) || form.attributes || (content as string).includes("\ufffc")) return fromTyped(form, at);
+    if (
+      (form.$type === "map" && stored instanceof Y.Map) ||
+      (form.$type === "array" && stored instanceof Y.Array)
+    )
+      return this.value(stored, shown, content, at);
+    if (
+      form.$type !== "text" ||
+      !isText(stored) ||
+      form.attributes ||
+      (content as string).includes("\ufffc")
+    )
+      return fromTyped(form, at);
     const format = (): void => {
-      const none = Object.fromEntries(stored.toDelta().flatMap(({ attributes = {} }) => Object.keys(attributes).map((name) => [name, null])));
-      stored.applyDelta((form.delta as { insert: string; attributes?: object }[]).map(({ insert, attributes }) => ({ retain: insert.length, attributes: { ...none, ...attributes } })));
+      const none = Object.fromEntries(
+        stored
+          .toDelta()
+          .flatMap(({ attributes = {} }) => Object.keys(attributes).map((name) => [name, null])),
+      );
+      stored.applyDelta(
+        (form.delta as { insert: string; attributes?: object }[]).map(({ insert, attributes }) => ({
+          retain: insert.length,
+          attributes: { ...none, ...attributes },
+        })),
+      );
     };
     if (form.delta) this.text(stored, content as string, format);
     else if (content !== shown) this.text(stored, content as string);
@@ -258,15 +353,31 @@ export class Plan {
 }
 
 /** The pairs of scalars, if the method that made `given` from the current elements of `node` shows them. */
-function scalarSources(given: unknown[], node: ListNode): Pick<ListSplice, "known" | "exact"> | null {
+function scalarSources(
+  given: unknown[],
+  node: ListNode,
+): Pick<ListSplice, "known" | "exact"> | null {
   const { target } = node;
   const sources = readings.partIn(given, node)?.sources;
   if (sources) {
     const [old, next] = [new Set(target), sources.values()];
-    return { known: Int32Array.from(given, (value) => (old.has(value) ? next.next().value! : -1)), exact: "filtered" };
+    return {
+      known: Int32Array.from(given, (value) => (old.has(value) ? next.next().value! : -1)),
+      exact: "filtered",
+    };
   }
-  const isAligned = readings.aligned.has(given) && readings.baseOf(given, node) && given.length === target.length && given.every(isScalar) && target.every(isScalar);
-  return isAligned ? { known: Int32Array.from(given, (value, at) => (Object.is(value, target[at]) ? at : -1)), exact: "mapped" } : null;
+  const isAligned =
+    readings.aligned.has(given) &&
+    readings.baseOf(given, node) &&
+    given.length === target.length &&
+    given.every(isScalar) &&
+    target.every(isScalar);
+  return isAligned
+    ? {
+        known: Int32Array.from(given, (value, at) => (Object.is(value, target[at]) ? at : -1)),
+        exact: "mapped",
+      }
+    : null;
 }
 
 function changesKind(old: Members, given: Members): boolean {
@@ -282,7 +393,10 @@ function isOtherTuple(shown: unknown, given: unknown): boolean {
   const [node, old, now] = [nodeOf(shown) as ListNode, open(shown), open(given)];
   if (!isTuple(old) || !isTuple(now) || old.length !== now.length) return false;
   const different = now.filter((item, at) => !Object.is(item, old[at])).length;
-  if (different <= (node.tree.writer.hasHub ? now.length / 2 : 0) || readings.partIn(now, node)) return false;
+  if (different <= (node.tree.writer.hasHub ? now.length / 2 : 0) || readings.partIn(now, node))
+    return false;
   const base = readings.baseOf(now, node);
-  return !base || (base.series !== undefined && base.values !== now && base.values.length === now.length);
+  return (
+    !base || (base.series !== undefined && base.values !== now && base.values.length === now.length)
+  );
 }

@@ -50,7 +50,9 @@ export function pairInOrder<T>(before: readonly T[], after: readonly T[]): Pairi
 export function commonSubsequence<T>(before: readonly T[], after: readonly T[]): Pairing {
   const [from, to] = [indexesIn(before, new Set(after)), indexesIn(after, new Set(before))];
   const [a, b] = [from.map((at) => before[at]!), to.map((at) => after[at]!)];
-  const common = (new Set(a).size < a.length || new Set(b).size < b.length ? shortestEdit(a, b) : null) ?? longestChain(pairInOrder(a, b));
+  const common =
+    (new Set(a).size < a.length || new Set(b).size < b.length ? shortestEdit(a, b) : null) ??
+    longestChain(pairInOrder(a, b));
   const pairing = unpaired(after.length);
   common.forEach((source, at) => source >= 0 && (pairing[to[at]!] = from[source]!));
   if (before.length !== after.length) return pairing;
@@ -59,7 +61,11 @@ export function commonSubsequence<T>(before: readonly T[], after: readonly T[]):
 }
 
 /** Calls `visit` for each stretch between the pairs of an ascending `chain`. The ends are exclusive. */
-export function forEachGap(chain: Pairing, oldLength: number, visit: (from: number, fromEnd: number, to: number, toEnd: number) => void): void {
+export function forEachGap(
+  chain: Pairing,
+  oldLength: number,
+  visit: (from: number, fromEnd: number, to: number, toEnd: number) => void,
+): void {
   for (let from = 0, to = 0, at = 0; at <= chain.length; ++at) {
     const source = chain[at] ?? oldLength;
     if (source < 0) continue;
@@ -81,8 +87,10 @@ function indexesIn<T>(values: readonly T[], wanted: Set<T>): number[] {
 function shortestEdit<T>(a: T[], b: T[]): Pairing | null {
   // rows[d][i]: how far `a` is consumed with i deletions and d - i insertions.
   const rows: Int32Array[] = [];
-  const inserts = (d: number, i: number): boolean => i === 0 || (i < d && rows[d - 1]![i - 1]! < rows[d - 1]![i]!);
-  const start = (d: number, i: number): number => (d === 0 ? 0 : inserts(d, i) ? rows[d - 1]![i]! : rows[d - 1]![i - 1]! + 1);
+  const inserts = (d: number, i: number): boolean =>
+    i === 0 || (i < d && rows[d - 1]![i - 1]! < rows[d - 1]![i]!);
+  const start = (d: number, i: number): number =>
+    d === 0 ? 0 : inserts(d, i) ? rows[d - 1]![i]! : rows[d - 1]![i - 1]! + 1;
   for (let d = 0; d <= EDITS_MAX; ++d) {
     const row = (rows[d] = new Int32Array(d + 1));
     for (let i = 0; i <= d; ++i) {

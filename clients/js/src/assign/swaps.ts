@@ -59,7 +59,11 @@ export class Swaps {
   /** The assignments in which views go round from `last` on, or none. */
   private cycleAt(last: Assignment): Assignment[] {
     const cycle = [last];
-    for (let next = this.turn.get(last.source); next?.map === last.map && cycle.length <= this.turn.size; next = this.turn.get(next.source)) {
+    for (
+      let next = this.turn.get(last.source);
+      next?.map === last.map && cycle.length <= this.turn.size;
+      next = this.turn.get(next.source)
+    ) {
       if (next === last) return cycle;
       cycle.push(next);
     }
@@ -70,8 +74,12 @@ export class Swaps {
     const earlier = cycle.filter((each) => !planned.has(each));
     const node = cycle[0]?.node;
     // An earlier assignment may have failed, or the record may have changed since.
-    if (!node || earlier.some(({ key, after }) => after !== fingerprint(node.target[key], open))) return;
-    const partial = cycle.find(({ map, key, changes }) => changes && map.get(key) instanceof Y.Map && this.absent.mayLackPartOf(map, key));
+    if (!node || earlier.some(({ key, after }) => after !== fingerprint(node.target[key], open)))
+      return;
+    const partial = cycle.find(
+      ({ map, key, changes }) =>
+        changes && map.get(key) instanceof Y.Map && this.absent.mayLackPartOf(map, key),
+    );
     if (!partial) return;
     for (const { key, old } of earlier) {
       this.forget();
@@ -89,5 +97,9 @@ export class Swaps {
 
 function swapError(node: MapNode, key: string): SynclineError {
   const remedy = 'write the members one by one, or keep a visible "id" in each record';
-  return new SynclineError(403, "hidden", `cannot give ${node.pointer}/${key} the content of another record, since hidden or unsubscribed parts would stay behind: ${remedy}`);
+  return new SynclineError(
+    403,
+    "hidden",
+    `cannot give ${node.pointer}/${key} the content of another record, since hidden or unsubscribed parts would stay behind: ${remedy}`,
+  );
 }

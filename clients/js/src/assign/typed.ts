@@ -35,22 +35,39 @@ export function withTypedForms<R>(enabled: boolean, body: () => R): R {
 
 /** An object with an unknown "$type", or with further members, is ordinary data. */
 export function isTyped(value: unknown): value is TypedForm {
-  const members = namesKinds && typeof value === "object" && value !== null && KINDS.get((value as TypedForm).$type);
-  return !!members && isPlain(value) && Object.keys(value).every((key) => key === "$type" || members.includes(key));
+  const members =
+    namesKinds &&
+    typeof value === "object" &&
+    value !== null &&
+    KINDS.get((value as TypedForm).$type);
+  return (
+    !!members &&
+    isPlain(value) &&
+    Object.keys(value).every((key) => key === "$type" || members.includes(key))
+  );
 }
 
 /** Builds what `form` describes. Inside it, JSON without "$type" is a plain value. Throws 400. */
 export function fromTyped(form: unknown, at: string): unknown {
   if (!isTyped(form)) return toPlain(form, at);
   const entries = (name: string): [string, never][] =>
-    Object.entries(member(form, name, isPlain, at, {})).map(([key, value]) => [key, fromTyped(value, `${at}/${key}`) as never]);
+    Object.entries(member(form, name, isPlain, at, {})).map(([key, value]) => [
+      key,
+      fromTyped(value, `${at}/${key}`) as never,
+    ]);
   const elements = (name: string): never[] =>
-    Array.from(member(form, name, Array.isArray, at, []), (value, index) => fromTyped(value ?? null, `${at}/${index}`) as never);
+    Array.from(
+      member(form, name, Array.isArray, at, []),
+      (value, index) => fromTyped(value ?? null, `${at}/${index}`) as never,
+    );
   switch (form.$type) {
     case "value":
       return toPlain(form.value ?? null, at, true);
     case "doc":
-      return new Y.Doc({ ...member(form, "options", isPlain, at, {}), guid: member(form, "guid", isString, at) });
+      return new Y.Doc({
+        ...member(form, "options", isPlain, at, {}),
+        guid: member(form, "guid", isString, at),
+      });
     case "map":
       return new Y.Map(entries("entries"));
     case "array":
@@ -63,13 +80,19 @@ export function fromTyped(form: unknown, at: string): unknown {
     case "text":
     case "xml-text": {
       const text = form.$type === "text" ? new Y.Text() : new Y.XmlText();
-      text.applyDelta(deltaOf(form, at).map((run) => ({ ...run, insert: fromTyped(run.insert, at) })));
+      text.applyDelta(
+        deltaOf(form, at).map((run) => ({ ...run, insert: fromTyped(run.insert, at) })),
+      );
       for (const [key, value] of entries("attributes")) text.setAttribute(key, value);
       return text;
     }
     default: {
-      const node = form.$type === "xml-element" ? new Y.XmlElement(member(form, "name", isString, at)) : new Y.XmlFragment();
-      if (node instanceof Y.XmlElement) for (const [key, value] of entries("attributes")) node.setAttribute(key, value);
+      const node =
+        form.$type === "xml-element"
+          ? new Y.XmlElement(member(form, "name", isString, at))
+          : new Y.XmlFragment();
+      if (node instanceof Y.XmlElement)
+        for (const [key, value] of entries("attributes")) node.setAttribute(key, value);
       node.insert(0, elements("children"));
       return node;
     }
@@ -78,12 +101,19 @@ export function fromTyped(form: unknown, at: string): unknown {
 
 /** The JSON that a map, array, text or value form stands for. Its parts keep their kinds. Other forms are returned as they are. */
 export function contentOfTyped(form: TypedForm): unknown {
-  const explicit = (value: unknown): unknown => (typeof value !== "object" || value === null || isTyped(value) ? value : { $type: "value", value });
+  const explicit = (value: unknown): unknown =>
+    typeof value !== "object" || value === null || isTyped(value)
+      ? value
+      : { $type: "value", value };
   const { $type, entries = {}, values = [], delta = [{ insert: form.text ?? "" }] } = form;
   if ($type === "value") return form.value;
-  if ($type === "map" && isPlain(entries)) return Object.fromEntries(Object.entries(entries).map(([key, value]) => [key, explicit(value)]));
+  if ($type === "map" && isPlain(entries))
+    return Object.fromEntries(
+      Object.entries(entries).map(([key, value]) => [key, explicit(value)]),
+    );
   if ($type === "array" && Array.isArray(values)) return values.map(explicit);
-  if ($type === "text" && Array.isArray(delta)) return delta.map((run) => (isString(run?.insert) ? run.insert : "\ufffc")).join("");
+  if ($type === "text" && Array.isArray(delta))
+    return delta.map((run) => (isString(run?.insert) ? run.insert : "\ufffc")).join("");
   return form;
 }
 
@@ -97,21 +127,44 @@ export function describes(form: TypedForm, stored: unknown, at: string): boolean
 function outline(value: unknown): unknown {
   if (value instanceof Y.Doc) return ["doc", value.guid];
   if (!(value instanceof Y.AbstractType)) return ["value", value];
-  const members = [...value._map].filter(([, item]) => !item.deleted).map(([key, item]) => [key, outline(item.content.getContent().at(-1))]);
-  const parts = value instanceof Y.Text ? value.toDelta().map((run: Members) => [outline(run.insert), run.attributes]) : Y.Array.prototype.toArray.call(value).map(outline);
-  return [value.constructor.name, (value as Y.XmlElement).nodeName ?? (value as Y.XmlHook).hookName, Object.fromEntries(members), parts];
+  const members = [...value._map]
+    .filter(([, item]) => !item.deleted)
+    .map(([key, item]) => [key, outline(item.content.getContent().at(-1))]);
+  const parts =
+    value instanceof Y.Text
+      ? value.toDelta().map((run: Members) => [outline(run.insert), run.attributes])
+      : Y.Array.prototype.toArray.call(value).map(outline);
+  return [
+    value.constructor.name,
+    (value as Y.XmlElement).nodeName ?? (value as Y.XmlHook).hookName,
+    Object.fromEntries(members),
+    parts,
+  ];
 }
 
 function deltaOf(form: TypedForm, at: string): Members[] {
   const isDelta = (delta: unknown): delta is Members[] =>
-    Array.isArray(delta) && delta.every((run) => (isString(run?.insert) || isPlain(run?.insert)) && isPlain(run.attributes ?? {}));
+    Array.isArray(delta) &&
+    delta.every(
+      (run) => (isString(run?.insert) || isPlain(run?.insert)) && isPlain(run.attributes ?? {}),
+    );
   return member(form, "delta", isDelta, at, [{ insert: member(form, "text", isString, at, "") }]);
 }
 
-function member<T>(form: TypedForm, name: string, isValid: (value: unknown) => value is T, at: string, fallback?: T): T {
+function member<T>(
+  form: TypedForm,
+  name: string,
+  isValid: (value: unknown) => value is T,
+  at: string,
+  fallback?: T,
+): T {
   const value = form[name] ?? fallback;
   if (isValid(value)) return value;
-  throw new SynclineError(400, "malformed", `invalid "${name}" in the typed form "${form.$type}"${at && ` at ${at}`}`);
+  throw new SynclineError(
+    400,
+    "malformed",
+    `invalid "${name}" in the typed form "${form.$type}"${at && ` at ${at}`}`,
+  );
 }
 
 function isString(value: unknown): value is string {

@@ -30,22 +30,35 @@ import type { TextEdit } from "./words.js";
 export function writeBack<T extends object>(snapshot: T, changed: T | Snapshot<T>): void {
   const source = readings.sourceOf(snapshot);
   if (!source) {
-    throw new TypeError("writeBack() expects a snapshot, or an object or array in one, as its base: not a view, a copy, or what a selector or filter() builds. Select the whole list or record with useValue()");
+    throw new TypeError(
+      "writeBack() expects a snapshot, or an object or array in one, as its base: not a view, a copy, or what a selector or filter() builds. Select the whole list or record with useValue()",
+    );
   }
   if (!isContainer(changed) || Array.isArray(changed) !== Array.isArray(snapshot)) {
-    throw new TypeError(`writeBack() expects ${Array.isArray(snapshot) ? "an array" : "an object"} as the changed copy of this snapshot`);
+    throw new TypeError(
+      `writeBack() expects ${Array.isArray(snapshot) ? "an array" : "an object"} as the changed copy of this snapshot`,
+    );
   }
   const { tree } = source;
   tree.catchUp();
   const node = sameRecord(source);
-  if (!node) throw new SynclineError(409, "base_conflict", "cannot write back: the snapshot's value was removed or moved");
+  if (!node)
+    throw new SynclineError(
+      409,
+      "base_conflict",
+      "cannot write back: the snapshot's value was removed or moved",
+    );
   const merge = new Merge(tree.root, changed);
   withTypedForms(tree.writer.typedForms, () => merge.container(node, snapshot, changed));
   tree.writer.object.transact(() => merge.steps.forEach((step) => step()));
 }
 
 function conflict(node: ViewNode, key?: string | number): SynclineError {
-  return new SynclineError(409, "base_conflict", `cannot write back: ${node.pointer}${key === undefined ? "" : `/${key}`} has changed since the snapshot; read it again`);
+  return new SynclineError(
+    409,
+    "base_conflict",
+    `cannot write back: ${node.pointer}${key === undefined ? "" : `/${key}`} has changed since the snapshot; read it again`,
+  );
 }
 
 /** Plans the writes, inner ones first, and changes nothing. */
@@ -60,25 +73,38 @@ class Merge {
 
   container(node: ViewNode, base: object, given: object): void {
     if (!Array.isArray(base)) {
-      for (const key of Object.keys({ ...base, ...given })) this.member(node, key, memberOf(base, key), memberOf(given, key));
+      for (const key of Object.keys({ ...base, ...given }))
+        this.member(node, key, memberOf(base, key), memberOf(given, key));
       return;
     }
     const reading = node.type && readings.tagOf(base);
     if (reading) return this.list(node as ListNode, reading, given as unknown[]);
     // The elements of a plain value have no IDs.
     if (!equal(base, node.target, open)) throw conflict(node);
-    this.steps.push(() => (node as ListNode).spliceBy((count) => ({ index: 0, count, items: given as unknown[] })));
+    this.steps.push(() =>
+      (node as ListNode).spliceBy((count) => ({ index: 0, count, items: given as unknown[] })),
+    );
   }
 
   private member(node: ViewNode, key: string | number, base: unknown, given: unknown): void {
     if (equal(base, given, open)) return;
     const current = memberOf(node.target, key);
     const child = nodeOf(current);
-    if (child && mergesByParts(base, given, child)) return this.container(child, base as object, given as object);
+    if (child && mergesByParts(base, given, child))
+      return this.container(child, base as object, given as object);
     if (equal(current, given, open)) return;
-    if (equal(current, base, open)) return void this.steps.push(() => (given === undefined ? node.erase(`${key}`) : node.assign(`${key}`, given)));
+    if (equal(current, base, open))
+      return void this.steps.push(() =>
+        given === undefined ? node.erase(`${key}`) : node.assign(`${key}`, given),
+      );
     const stored = node.member(key);
-    if (!isText(stored) || typeof base !== "string" || typeof given !== "string" || !this.text(stored, base, given)) throw conflict(node, key);
+    if (
+      !isText(stored) ||
+      typeof base !== "string" ||
+      typeof given !== "string" ||
+      !this.text(stored, base, given)
+    )
+      throw conflict(node, key);
   }
 
   private list(node: ListNode, base: ListReading, given: unknown[]): void {
@@ -96,7 +122,11 @@ class Merge {
       for (; from < fromEnd; ++from) {
         const [at, removed] = [current[from]!, base.values[from]];
         // Both sides may remove an element, unless one has moved it or the program replaces it.
-        if (!kept.has(from) && (at >= 0 ? !equal(removed, node.target[at], open) : to < toEnd || this.isListed(removed))) throw conflict(node);
+        if (
+          !kept.has(from) &&
+          (at >= 0 ? !equal(removed, node.target[at], open) : to < toEnd || this.isListed(removed))
+        )
+          throw conflict(node);
       }
     });
     if (given.length === places.length && sources.every((from, to) => from === to)) return;
@@ -108,8 +138,15 @@ class Merge {
   private text(text: Y.Text, base: string, given: string): boolean {
     const theirs = editsOf(base, units(text));
     for (const { index, removed, inserted } of editsOf(base, given).reverse()) {
-      if (theirs.some((other) => other.index < index + removed && index < other.index + other.removed)) return false;
-      const at = theirs.reduce((sum, other) => (other.index + other.removed <= index ? sum + other.inserted.length - other.removed : sum), index);
+      if (
+        theirs.some((other) => other.index < index + removed && index < other.index + other.removed)
+      )
+        return false;
+      const at = theirs.reduce(
+        (sum, other) =>
+          other.index + other.removed <= index ? sum + other.inserted.length - other.removed : sum,
+        index,
+      );
       this.steps.push(() => (text.delete(at, removed), text.insert(at, inserted)));
     }
     return true;
@@ -137,8 +174,19 @@ function memberOf(holder: object, key: string | number): unknown {
 
 /** Whether all three are the same record, or lists other than a position. */
 function mergesByParts(base: unknown, given: unknown, { target }: ViewNode): boolean {
-  if (Array.isArray(target)) return Array.isArray(base) && Array.isArray(given) && !(isTuple(base) && isTuple(given) && base.length === given.length);
-  return isPlain(base) && isPlain(given) && !isTypedOver(given, base) && sameKey(base, given) !== false && sameKey(base, target) !== false;
+  if (Array.isArray(target))
+    return (
+      Array.isArray(base) &&
+      Array.isArray(given) &&
+      !(isTuple(base) && isTuple(given) && base.length === given.length)
+    );
+  return (
+    isPlain(base) &&
+    isPlain(given) &&
+    !isTypedOver(given, base) &&
+    sameKey(base, given) !== false &&
+    sameKey(base, target) !== false
+  );
 }
 
 /** The edits from `base` to `value`, each with its index in `base`. */
@@ -155,7 +203,8 @@ function editsOf(base: string, value: string): TextEdit[] {
 function spliceTo({ target }: ListNode, items: unknown[], known: Int32Array): ListSplice {
   let [index, end, oldEnd] = [0, items.length, target.length];
   while (known[index] === index) ++index;
-  while (end > index && oldEnd > index && known[end - 1] === oldEnd - 1) [end, oldEnd] = [end - 1, oldEnd - 1];
+  while (end > index && oldEnd > index && known[end - 1] === oldEnd - 1)
+    [end, oldEnd] = [end - 1, oldEnd - 1];
   return {
     index,
     count: oldEnd - index,

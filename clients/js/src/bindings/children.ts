@@ -39,11 +39,16 @@ export function childrenSource(tree: MaybeTree, parent: string | null): Source<r
 }
 
 /** Follows the node's entry and not its value, which may be a scalar, or hidden by a rule. */
-export function nodeValueSource<T>(tree: MaybeTree<T>, id: string): Source<AssignableSnapshot<T> | undefined> {
+export function nodeValueSource<T>(
+  tree: MaybeTree<T>,
+  id: string,
+): Source<AssignableSnapshot<T> | undefined> {
   if (!tree) return constant(undefined);
   const { node, key } = watchOf(tree);
-  const memberOf = (holder: ViewNode | undefined, name: string): unknown => holder && Reflect.get(holder.target, name);
-  const findEntry = (): ViewNode | undefined => nodeOf(memberOf(key === undefined ? node : nodeOf(memberOf(node, key)), id));
+  const memberOf = (holder: ViewNode | undefined, name: string): unknown =>
+    holder && Reflect.get(holder.target, name);
+  const findEntry = (): ViewNode | undefined =>
+    nodeOf(memberOf(key === undefined ? node : nodeOf(memberOf(node, key)), id));
   return {
     subscribe(changed) {
       let watched: ViewNode | null = node;
@@ -74,7 +79,10 @@ export function nodeValueSource<T>(tree: MaybeTree<T>, id: string): Source<Assig
 
 function watchOf({ map }: Tree): TreeWatch {
   const node = nodeOf(map?.stored?.given);
-  if (!node || map.isList) throw new TypeError("useChildren() or useNodeValue() expects a Tree that wraps a view, not a snapshot or a copy");
+  if (!node || map.isList)
+    throw new TypeError(
+      "useChildren() or useNodeValue() expects a Tree that wraps a view, not a snapshot or a copy",
+    );
   const { key } = map.stored;
   const byKey = watches.get(node) ?? watches.set(node, new Map()).get(node)!;
   return byKey.get(key) ?? byKey.set(key, new TreeWatch(node, key)).get(key)!;

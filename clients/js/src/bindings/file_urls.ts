@@ -26,11 +26,19 @@ let lastNumber = 0;
 /** Changes when `fileUrlSource` would link another file. An object that is opened again counts as another. */
 export function fileUrlKey(object: MaybeObject, file: MaybeFile, options?: FileUrlOptions): string {
   if (object && !objectNumbers.has(object)) objectNumbers.set(object, ++lastNumber);
-  return JSON.stringify([object && objectNumbers.get(object), typeof file === "string" ? file : file?.file, options]);
+  return JSON.stringify([
+    object && objectNumbers.get(object),
+    typeof file === "string" ? file : file?.file,
+    options,
+  ]);
 }
 
 /** A subscription renews the link before it expires, and at each connection, since a restarted hub may have another secret. */
-export function fileUrlSource(object: MaybeObject, file: MaybeFile, options: FileUrlOptions = {}): Source<FileUrlState> {
+export function fileUrlSource(
+  object: MaybeObject,
+  file: MaybeFile,
+  options: FileUrlOptions = {},
+): Source<FileUrlState> {
   if (!object || !file) return constant(NO_FILE_URL);
   // A view of the reference may be removed from the object later.
   const id = typeof file === "string" ? file : file.file;
@@ -55,7 +63,9 @@ export function fileUrlSource(object: MaybeObject, file: MaybeFile, options: Fil
         if (object.ended || !isTransient(error)) show({ url: undefined, error }, null);
         else show({ url: state.url, error }, error.reason === "offline" ? null : RETRY_PAUSE);
       };
-      object.fileCalls.link(object, id, options).then(({ url, validFor }) => show({ url, error: null }, RENEW_AT * validFor), failed);
+      object.fileCalls
+        .link(object, id, options)
+        .then(({ url, validFor }) => show({ url, error: null }, RENEW_AT * validFor), failed);
     };
     const ends = [cancel, object.fileCalls.onConnected(renew), object.on("ended", renew)];
     renew();

@@ -12,20 +12,30 @@ const LOOK_EVERY = 100;
 /** Returns the value of the option `gracePeriod`, or throws 400. */
 export function gracePeriodOf(given: unknown = GRACE_PERIOD): number {
   if (typeof given === "number" && given >= 0 && given <= GRACE_PERIOD_MAX) return given;
-  throw new SynclineError(400, "malformed", `invalid option "gracePeriod": expected 0 to ${GRACE_PERIOD_MAX} milliseconds, got ${String(given)}`);
+  throw new SynclineError(
+    400,
+    "malformed",
+    `invalid option "gracePeriod": expected 0 to ${GRACE_PERIOD_MAX} milliseconds, got ${String(given)}`,
+  );
 }
 
 /** Whether a transfer, an `update` or another request for `object` is running. */
 export function isInUse(syncer: Syncer, object: DataObject<object>): boolean {
   if (object.fileCalls.isRunning(object) || object.valueUpdates.isRunning) return true;
-  return syncer.requests.unanswered.some((request) => ("url" in request ? request.url === object.url : "channel" in request && request.channel === object.channel));
+  return syncer.requests.unanswered.some((request) =>
+    "url" in request
+      ? request.url === object.url
+      : "channel" in request && request.channel === object.channel,
+  );
 }
 
 /** Calls `done` once `isBusy` is false both before and after `period` milliseconds. Returns the function that cancels this. */
 export function afterGrace(period: number, isBusy: () => boolean, done: () => void): () => void {
   let timer: ReturnType<typeof setTimeout>;
   const wait = (): void => {
-    timer = isBusy() ? setTimeout(wait, LOOK_EVERY) : setTimeout(() => (isBusy() ? wait() : done()), period);
+    timer = isBusy()
+      ? setTimeout(wait, LOOK_EVERY)
+      : setTimeout(() => (isBusy() ? wait() : done()), period);
   };
   wait();
   return () => clearTimeout(timer);

@@ -66,15 +66,24 @@ export class History {
 
   private start(): void {
     this.manager = new SharedUndoManager(this.object.data);
-    for (const event of ["stack-item-added", "stack-item-popped", "stack-cleared"] as const) this.manager.on(event, this.refresh);
+    for (const event of ["stack-item-added", "stack-item-popped", "stack-cleared"] as const)
+      this.manager.on(event, this.refresh);
     if (isPeerUrl(this.object.url)) this.object.doc.on("afterTransaction", this.warnOfCopy);
   }
 
   /** The local peer accepts a removal at once, so no undo can cancel it. */
   private readonly warnOfCopy = (transaction: Y.Transaction): void => {
-    if (this.hasWarned || !restorations.get(transaction)?.some(({ copy }) => valueAt(transaction.doc, copy) instanceof Y.AbstractType)) return;
+    if (
+      this.hasWarned ||
+      !restorations
+        .get(transaction)
+        ?.some(({ copy }) => valueAt(transaction.doc, copy) instanceof Y.AbstractType)
+    )
+      return;
     this.hasWarned = true;
-    console.warn(`syncline: ${this.object.url}: undo has restored a copy of a removed value, without other peers' concurrent edits: mark shared records as archived instead of removing them`);
+    console.warn(
+      `syncline: ${this.object.url}: undo has restored a copy of a removed value, without other peers' concurrent edits: mark shared records as archived instead of removing them`,
+    );
   };
 
   private readonly undo = (): void => {
@@ -92,7 +101,8 @@ export class History {
   private readonly refresh = (): void => {
     const { state, undo, redo } = this;
     const [canUndo, canRedo] = [this.manager.canUndo(), this.manager.canRedo()];
-    if (state === NO_HISTORY || canUndo !== state.canUndo || canRedo !== state.canRedo) this.publish({ canUndo, canRedo, undo, redo });
+    if (state === NO_HISTORY || canUndo !== state.canUndo || canRedo !== state.canRedo)
+      this.publish({ canUndo, canRedo, undo, redo });
   };
 
   private publish(state: UndoState): void {

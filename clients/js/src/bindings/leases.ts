@@ -61,7 +61,9 @@ export class Lease {
   /** The state that a component which mounts now begins with. An earlier failure is not its own. */
   static stateFor(syncer: Syncer, url: string, only: Only): ObjectState<object> {
     const lease = leases.get(syncer)?.get(url);
-    return lease?.object && !lease.object.ended && covers(lease.held, only) ? { object: lease.object, error: null } : OPENING;
+    return lease?.object && !lease.object.ended && covers(lease.held, only)
+      ? { object: lease.object, error: null }
+      : OPENING;
   }
 
   /** Whether a component or a grace period holds an object of `syncer`. */
@@ -116,7 +118,10 @@ export class Lease {
       this.settleSoon();
     };
     this.leaving.get(key)?.cancel();
-    this.leaving.set(key, { only, cancel: afterGrace(gracePeriod, () => isInUse(this.syncer, object), expired) });
+    this.leaving.set(key, {
+      only,
+      cancel: afterGrace(gracePeriod, () => isInUse(this.syncer, object), expired),
+    });
   }
 
   /** StrictMode and route changes mount the next user in the same turn. */
@@ -138,7 +143,10 @@ export class Lease {
     }
     if (users.length === 0) return this.leaving.size > 0 ? this.linger() : void this.unsubscribe();
     const waiting = users.filter(({ state }) => state === OPENING);
-    const isAsked = request && JSON.stringify(request.only) === JSON.stringify(this.selection) && (request.creates || !waiting.some(({ creation }) => creation));
+    const isAsked =
+      request &&
+      JSON.stringify(request.only) === JSON.stringify(this.selection) &&
+      (request.creates || !waiting.some(({ creation }) => creation));
     if (request ? !isAsked : waiting.length > 0) void this.open();
   }
 
@@ -166,17 +174,21 @@ export class Lease {
     // What this call no longer selects goes before its answer comes.
     if (only) this.held = this.held?.filter((path) => only.includes(path)) ?? only;
     try {
-      const object = await (creation ? syncer.open<object>(url, { ...creation, only }) : syncer.subscribe<object>(url, { only }));
+      const object = await (creation
+        ? syncer.open<object>(url, { ...creation, only })
+        : syncer.subscribe<object>(url, { only }));
       if (this.request !== request) return;
       this.unwatch();
       this.unwatch = object.on("ended", (error) => this.failed(error));
       [this.object, this.held] = [object, only];
-      for (const user of [...this.users]) if (covers(only, user.only)) update(user, { object, error: null });
+      for (const user of [...this.users])
+        if (covers(only, user.only)) update(user, { object, error: null });
       if (object.ended) this.failed(object.ended);
     } catch (thrown) {
       if (this.request !== request) return;
       const error = thrown as SynclineError;
-      if (isTransient(error) && syncer.state !== "closed") this.retry = setTimeout(() => this.users.size > 0 && void this.open(), RETRY_PAUSE);
+      if (isTransient(error) && syncer.state !== "closed")
+        this.retry = setTimeout(() => this.users.size > 0 && void this.open(), RETRY_PAUSE);
       this.failed(error);
     }
   }

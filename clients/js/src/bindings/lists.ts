@@ -25,7 +25,11 @@ export function listKey(glob: string | null | undefined, options?: WatchListOpti
 }
 
 /** A subscription keeps the list open. Without a glob, nothing is watched. */
-export function listSource<T extends object>(syncer: Syncer | null, glob: string | null | undefined, options?: WatchListOptions): Source<ListState<T>> {
+export function listSource<T extends object>(
+  syncer: Syncer | null,
+  glob: string | null | undefined,
+  options?: WatchListOptions,
+): Source<ListState<T>> {
   if (glob === null || glob === undefined) return constant({ ...LOADING, loading: false });
   if (syncer === null) return constant(LOADING);
   let state: ListState<T> = LOADING;

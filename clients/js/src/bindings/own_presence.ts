@@ -16,7 +16,9 @@ export class OwnPresence {
     const { object, names } = this;
     this.names = Object.keys(members);
     if (!object || object.ended || names.length + this.names.length === 0) return;
-    const others = Object.entries(object.awareness.getLocalState() ?? {}).filter(([name]) => !names.includes(name));
+    const others = Object.entries(object.awareness.getLocalState() ?? {}).filter(
+      ([name]) => !names.includes(name),
+    );
     object.awareness.setLocalState({ ...Object.fromEntries(others), ...members });
   }
 }

@@ -26,7 +26,9 @@ export class ProvidedSyncer implements Source<Syncer | null> {
   readonly subscribe = (changed: () => void): (() => void) => {
     const { options } = this;
     const release = this.keep();
-    this.syncer ??= new Syncer(typeof options.token === "function" ? { ...options, token: () => this.token() } : options);
+    this.syncer ??= new Syncer(
+      typeof options.token === "function" ? { ...options, token: () => this.token() } : options,
+    );
     changed();
     return release;
   };
@@ -36,13 +38,19 @@ export class ProvidedSyncer implements Source<Syncer | null> {
     this.cancelClosing();
     return () => {
       const { syncer } = this;
-      if (--this.holders === 0 && syncer) this.cancelClosing = afterGrace(0, () => this.hasWork(syncer), () => this.close(syncer));
+      if (--this.holders === 0 && syncer)
+        this.cancelClosing = afterGrace(
+          0,
+          () => this.hasWork(syncer),
+          () => this.close(syncer),
+        );
     };
   };
 
   /** After the unmount, the program's function may return the next user's token. This user's edits must not be sent with it. */
   private async token(): Promise<string> {
-    const fetched = this.holders > 0 ? await (this.options.token as () => string | Promise<string>)() : null;
+    const fetched =
+      this.holders > 0 ? await (this.options.token as () => string | Promise<string>)() : null;
     if (this.holders > 0) this.lastToken = fetched;
     if (this.lastToken === null) throw new Error("the SyncerProvider was unmounted");
     return this.lastToken;
@@ -53,12 +61,27 @@ export class ProvidedSyncer implements Source<Syncer | null> {
     if (state === "closed") return false;
     // A storage keeps offline edits for the user's next syncer.
     const awaitsHub = this.options.storage ? state === "connected" : state !== "refused";
-    return Lease.holdsAny(syncer) || requests.unanswered.length > 0 || subscriptions.objects.some((object) => isInUse(syncer, object) || (awaitsHub && object.pending > 0));
+    return (
+      Lease.holdsAny(syncer) ||
+      requests.unanswered.length > 0 ||
+      subscriptions.objects.some(
+        (object) => isInUse(syncer, object) || (awaitsHub && object.pending > 0),
+      )
+    );
   }
 
   private close(syncer: Syncer): void {
-    const unsent = this.options.storage ? [] : syncer.subscriptions.objects.filter(({ pending }) => pending > 0);
-    for (const { url } of unsent) logError(new SynclineError(503, "unsubscribed", `${url} was closed with unsent edits, because the hub rejects its user: a storage would keep them`));
+    const unsent = this.options.storage
+      ? []
+      : syncer.subscriptions.objects.filter(({ pending }) => pending > 0);
+    for (const { url } of unsent)
+      logError(
+        new SynclineError(
+          503,
+          "unsubscribed",
+          `${url} was closed with unsent edits, because the hub rejects its user: a storage would keep them`,
+        ),
+      );
     this.syncer = null;
     syncer.close().catch(logError);
   }

@@ -12,7 +12,17 @@ export interface Tracking {
 }
 
 /** These run on the view itself. The other methods run on the wrapper, so that their callbacks get wrappers. */
-const WRITING = new Set<string | symbol>(["push", "pop", "shift", "unshift", "splice", "sort", "reverse", "fill", "copyWithin"]);
+const WRITING = new Set<string | symbol>([
+  "push",
+  "pop",
+  "shift",
+  "unshift",
+  "splice",
+  "sort",
+  "reverse",
+  "fill",
+  "copyWithin",
+]);
 const SEARCHING = new Set<string | symbol>(["includes", "indexOf", "lastIndexOf"]);
 
 const unwrap = (value: unknown): unknown => nodeOf(value)?.object ?? value;
@@ -45,7 +55,9 @@ export function wrapperFor({ signal, traps }: Tracking): <T>(view: T) => T {
         const isMethod = typeof value === "function" && Array.isArray(view);
         if (!isMethod || !WRITING.has(key)) track();
         if (!isMethod) return wrap(value);
-        return WRITING.has(key) || SEARCHING.has(key) ? (...args: unknown[]) => wrap(value.apply(view, args.map(unwrap))) : Reflect.get(target, key);
+        return WRITING.has(key) || SEARCHING.has(key)
+          ? (...args: unknown[]) => wrap(value.apply(view, args.map(unwrap)))
+          : Reflect.get(target, key);
       },
     });
     subjects.set(wrapper, node);

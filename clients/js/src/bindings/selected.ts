@@ -51,7 +51,10 @@ export class Selected<T> {
 }
 
 /** Returns the function that assesses a write at or below the node of `source`, for a selector whose result was `value`. */
-export function assessorOf(source: Source<ViewNode | null | undefined>, select: (snapshot: unknown) => unknown): (value: unknown) => Verdict {
+export function assessorOf(
+  source: Source<ViewNode | null | undefined>,
+  select: (snapshot: unknown) => unknown,
+): (value: unknown) => Verdict {
   let probing = true;
   let snapshots = 0;
   return (value) => {
@@ -68,7 +71,11 @@ export function assessorOf(source: Source<ViewNode | null | undefined>, select: 
  * Whether `select` is known to give `value` again. In place of each outdated snapshot it gets a probe: a read-only
  * proxy that reads members on demand. A memoising selector may keep one, so what a probe has shown never changes.
  */
-function stillSelects(select: (snapshot: unknown) => unknown, root: ViewNode, value: unknown): boolean {
+function stillSelects(
+  select: (snapshot: unknown) => unknown,
+  root: ViewNode,
+  value: unknown,
+): boolean {
   const run: ProbeRun = { probes: [], readsLeft: PROBED_MIN };
   try {
     if (shallowEqual(select(probeOf(root, run)), value) && run.readsLeft > 0) return true;
@@ -87,7 +94,10 @@ interface ProbeRun {
 }
 
 function probeOf(node: ViewNode, run: ProbeRun): object {
-  return node.frozen ?? new Proxy(Array.isArray(node.target) ? [] : {}, new Probe(node, node.target, run));
+  return (
+    node.frozen ??
+    new Proxy(Array.isArray(node.target) ? [] : {}, new Probe(node, node.target, run))
+  );
 }
 
 class Probe implements ProxyHandler<object> {
@@ -122,7 +132,12 @@ class Probe implements ProxyHandler<object> {
 
   getOwnPropertyDescriptor(empty: object, key: string | symbol): PropertyDescriptor | undefined {
     if (!Object.hasOwn(this.content, key)) return undefined;
-    return { enumerable: true, configurable: true, ...Reflect.getOwnPropertyDescriptor(empty, key), value: this.get(empty, key) };
+    return {
+      enumerable: true,
+      configurable: true,
+      ...Reflect.getOwnPropertyDescriptor(empty, key),
+      value: this.get(empty, key),
+    };
   }
 
   defineProperty(): boolean {
@@ -130,7 +145,8 @@ class Probe implements ProxyHandler<object> {
   }
 
   private count(reads: number): void {
-    if ((this.run.readsLeft -= reads) <= 0) throw new RangeError("the selector will run again, on a whole snapshot");
+    if ((this.run.readsLeft -= reads) <= 0)
+      throw new RangeError("the selector will run again, on a whole snapshot");
   }
 }
 
@@ -141,8 +157,12 @@ function revisionsOf(xml: unknown[]): number {
 
 export function shallowEqual(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
-  if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, at) => Object.is(item, b[at]));
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, at) => Object.is(item, b[at]));
   if (!isPlain(a) || !isPlain(b)) return false;
   const entries = Object.entries(a);
-  return entries.length === Object.keys(b).length && entries.every(([key, item]) => key in b && Object.is(item, Reflect.get(b, key)));
+  return (
+    entries.length === Object.keys(b).length &&
+    entries.every(([key, item]) => key in b && Object.is(item, Reflect.get(b, key)))
+  );
 }

@@ -34,15 +34,23 @@ export interface UseObjectOptions<T extends object = Content> extends OpenOption
 /** An immutable copy of a view's content. */
 export type Snapshot<T> = Frozen<T, false>;
 
-type Frozen<T, Plain> = T extends Uint8Array ? T
-  : T extends (infer E)[] ? (E[] extends T ? readonly Snapshot<E>[] : { readonly [K in keyof T]: Snapshot<T[K]> })
-  : T extends object ? FrozenRecord<T, Plain> : T;
+type Frozen<T, Plain> = T extends Uint8Array
+  ? T
+  : T extends (infer E)[]
+    ? E[] extends T
+      ? readonly Snapshot<E>[]
+      : { readonly [K in keyof T]: Snapshot<T[K]> }
+    : T extends object
+      ? FrozenRecord<T, Plain>
+      : T;
 
 /**
  * With `Plain` as `Either`, its lists are not typed `readonly`. The variance annotation makes TypeScript compare
  * only the type arguments, so a variable of that type still accepts a record's Snapshot.
  */
-export type FrozenRecord<T, in out Plain> = { readonly [K in keyof T]: true extends Plain ? WithPlainArrays<T[K]> : Snapshot<T[K]> };
+export type FrozenRecord<T, in out Plain> = {
+  readonly [K in keyof T]: true extends Plain ? WithPlainArrays<T[K]> : Snapshot<T[K]>;
+};
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- only any is assignable both to and from false
 type Either = any;
 
@@ -56,11 +64,19 @@ declare global {
  * The result of `useValue`: a Snapshot that a view accepts. Its arrays are frozen, but not typed `readonly`. No list type can
  * both accept a read-only array and pass for a mutable one, so `SynclineTypes` chooses.
  */
-export type AssignableSnapshot<T> = SynclineTypes extends { readonlyLists: true } ? Snapshot<T> : WithPlainArrays<T> & Frozen<T, Either>;
+export type AssignableSnapshot<T> = SynclineTypes extends { readonlyLists: true }
+  ? Snapshot<T>
+  : WithPlainArrays<T> & Frozen<T, Either>;
 
-type WithPlainArrays<T> = T extends Uint8Array | Pick<AbstractType<unknown>, "_item"> ? T
-  : T extends (infer E)[] ? (E[] extends T ? WithPlainArrays<E>[] : { [K in keyof T]: WithPlainArrays<T[K]> })
-  : T extends object ? FrozenRecord<T, Either> : T;
+type WithPlainArrays<T> = T extends Uint8Array | Pick<AbstractType<unknown>, "_item">
+  ? T
+  : T extends (infer E)[]
+    ? E[] extends T
+      ? WithPlainArrays<E>[]
+      : { [K in keyof T]: WithPlainArrays<T[K]> }
+    : T extends object
+      ? FrozenRecord<T, Either>
+      : T;
 
 /** Another client that is present in an object. */
 export interface Peer<P> {
@@ -76,18 +92,27 @@ export function constant<T>(value: T): Source<T> {
 }
 
 /** Changes when `objectSource` would open another object, or other paths of it. */
-export function objectKey(url: string | null | undefined, options?: Pick<OpenOptions, "only">): string {
+export function objectKey(
+  url: string | null | undefined,
+  options?: Pick<OpenOptions, "only">,
+): string {
   return JSON.stringify([url, options?.only]);
 }
 
 /** A subscription keeps the object open. Without a syncer or a URL, nothing is opened. */
-export function objectSource<T extends object>(syncer: Syncer | null, url: string | null | undefined, options?: UseObjectOptions<T>): Source<ObjectState<T>> {
+export function objectSource<T extends object>(
+  syncer: Syncer | null,
+  url: string | null | undefined,
+  options?: UseObjectOptions<T>,
+): Source<ObjectState<T>> {
   if (syncer === null || url === null || url === undefined) return constant(OPENING);
   const canonical = objectUrl(url);
   const only = selectionOf(options?.only ?? null);
   const { gracePeriod, ...opening } = options ?? {};
   const names = Object.keys(options ?? {});
-  const creates = options && (names.length === 0 || names.some((name) => name !== "only" && name !== "gracePeriod"));
+  const creates =
+    options &&
+    (names.length === 0 || names.some((name) => name !== "only" && name !== "gracePeriod"));
   const user: User = {
     creation: creates ? (opening as OpenOptions<object>) : undefined,
     only,
@@ -118,7 +143,10 @@ export function viewSource(view: unknown, hook: string): Source<unknown> {
 export function nodeSource(view: unknown, hook: string): Source<ViewNode | null | undefined> {
   if (view === null || view === undefined) return constant(view);
   const node = nodeOf(view);
-  if (!node) throw new TypeError(`${hook}() expects a view: pass object.value or an object or array in it, not a snapshot or a copy`);
+  if (!node)
+    throw new TypeError(
+      `${hook}() expects a view: pass object.value or an object or array in it, not a snapshot or a copy`,
+    );
   return { subscribe: (changed) => watchPlace(node, changed), read: () => occupant(node) };
 }
 
@@ -128,12 +156,19 @@ export function connectionSource(syncer: Syncer | null): Source<ConnectionState>
 }
 
 export function pendingSource(object: MaybeObject): Source<number> {
-  return object ? { subscribe: (changed) => object.on("pending", changed), read: () => object.pending } : constant(0);
+  return object
+    ? { subscribe: (changed) => object.on("pending", changed), read: () => object.pending }
+    : constant(0);
 }
 
 /** The first subscription starts the history. */
 export function undoSource(object: MaybeObject): Source<UndoState> {
-  return object ? { subscribe: (changed) => History.watch(object, changed), read: () => History.find(object)?.state ?? NO_HISTORY } : constant(NO_HISTORY);
+  return object
+    ? {
+        subscribe: (changed) => History.watch(object, changed),
+        read: () => History.find(object)?.state ?? NO_HISTORY,
+      }
+    : constant(NO_HISTORY);
 }
 
 export function peersSource<P>(object: MaybeObject): Source<Peer<P>[]> {
@@ -154,8 +189,11 @@ export function peersSource<P>(object: MaybeObject): Source<Peer<P>[]> {
     },
     read() {
       const { awareness } = object;
-      const isPeer = ({ id, state }: Peer<object>): boolean => id !== awareness.clientID && Object.keys(state).length > 0;
-      return Array.from(awareness.getStates(), ([id, state]) => ({ id, state })).filter(isPeer) as Peer<P>[];
+      const isPeer = ({ id, state }: Peer<object>): boolean =>
+        id !== awareness.clientID && Object.keys(state).length > 0;
+      return Array.from(awareness.getStates(), ([id, state]) => ({ id, state })).filter(
+        isPeer,
+      ) as Peer<P>[];
     },
   };
 }

@@ -38,7 +38,10 @@ export class SharedUndoManager extends Y.UndoManager {
   private editor: unknown = null;
 
   constructor(data: Y.Map<unknown>) {
-    super(data, { captureTransaction: (transaction) => noteCreations(transaction) && this.captures(transaction), deleteFilter: (item) => !isInUse(item) && !this.movesBack?.spares(item) });
+    super(data, {
+      captureTransaction: (transaction) => noteCreations(transaction) && this.captures(transaction),
+      deleteFilter: (item) => !isInUse(item) && !this.movesBack?.spares(item),
+    });
     replacements.set(this.doc, new Set());
     MoveLog.of(this.doc).history = new Map();
   }
@@ -56,7 +59,10 @@ export class SharedUndoManager extends Y.UndoManager {
     for (const [client, structs] of before.store.clients) {
       if (!isOwn(client, before)) continue;
       // A reapplied unit keeps its clock.
-      for (const each of [client, ...successorsOf(client, (other) => doc.store.clients.has(other))]) {
+      for (const each of [
+        client,
+        ...successorsOf(client, (other) => doc.store.clients.has(other)),
+      ]) {
         clients.add(each);
         this.start.set(each, earlier.start.get(client) ?? 0);
       }
@@ -78,7 +84,16 @@ export class SharedUndoManager extends Y.UndoManager {
    */
   private captures({ origin, local, changedParentTypes: changed }: Y.Transaction): boolean {
     const editor = origin === this ? null : origin;
-    if (editor !== null && !(local && [...changed.keys()].some((type) => isEditable(type) && !isXml(type.parent) && this.hasAdded(type._item)))) return false;
+    if (
+      editor !== null &&
+      !(
+        local &&
+        [...changed.keys()].some(
+          (type) => isEditable(type) && !isXml(type.parent) && this.hasAdded(type._item),
+        )
+      )
+    )
+      return false;
     if (editor !== this.editor) {
       this.stopCapturing();
       this.trackedOrigins = new Set([null, this, (this.editor = editor)]);
@@ -89,7 +104,10 @@ export class SharedUndoManager extends Y.UndoManager {
   /** Whether this client has added `item`, or a container of it, since the history began. */
   private hasAdded(item: Y.Item | null): boolean {
     if (!item) return false;
-    return (!isForeign(item) && item.id.clock >= (this.start.get(item.id.client) ?? 0)) || this.hasAdded((item.parent as Y.Map<unknown>)._item);
+    return (
+      (!isForeign(item) && item.id.clock >= (this.start.get(item.id.client) ?? 0)) ||
+      this.hasAdded((item.parent as Y.Map<unknown>)._item)
+    );
   }
 
   /** Yjs pops steps, inside its transaction, until one changes something. */
@@ -131,7 +149,8 @@ export class SharedUndoManager extends Y.UndoManager {
       // A concurrent write into a removed map was deleted on arrival. It must not keep the member from being restored.
       const holder = (item.parent as Y.Map<unknown>)._item;
       if (item.parentSub === null || !holder || !Y.isDeleted(step.deletions, holder.id)) continue;
-      for (let next = item.right; next && !Y.isDeleted(step.deletions, next.id); next = next.right) skipped.push(unitsOf(next));
+      for (let next = item.right; next && !Y.isDeleted(step.deletions, next.id); next = next.right)
+        skipped.push(unitsOf(next));
     }
     for (const item of itemsOf(this.doc, step.insertions)) {
       if (isForeign(item)) continue;
@@ -142,11 +161,23 @@ export class SharedUndoManager extends Y.UndoManager {
       } else if (isCollection(item) && !clearsKeyOf(item, step)) {
         // Another user may be writing into it. The null that it has replaced stays away.
         spared.push(unitsOf(item));
-      } else if (item.parentSub !== null) skipped.push(...obstaclesOf(item, step), ...conversionOf(item), ...unusedCollection(item.right, step));
+      } else if (item.parentSub !== null)
+        skipped.push(
+          ...obstaclesOf(item, step),
+          ...conversionOf(item),
+          ...unusedCollection(item.right, step),
+        );
       else if (item.parent instanceof Y.Array) skipped.push(...this.restoreElement(item, step));
     }
-    const kept = outside(spared.reduce(without, unitsIn(step.insertions)), deletionsFrom(stuck.map(({ to }) => ({ ...to, len: 1 }))));
-    const insertions = deletionsFrom([...kept, ...skipped, ...stuck.map(({ from }) => ({ ...from, len: 1 }))]);
+    const kept = outside(
+      spared.reduce(without, unitsIn(step.insertions)),
+      deletionsFrom(stuck.map(({ to }) => ({ ...to, len: 1 }))),
+    );
+    const insertions = deletionsFrom([
+      ...kept,
+      ...skipped,
+      ...stuck.map(({ from }) => ({ ...from, len: 1 })),
+    ]);
     step.insertions = Y.mergeDeleteSets([insertions]);
   }
 
@@ -155,20 +186,35 @@ export class SharedUndoManager extends Y.UndoManager {
    * concurrent one. Returns that element instead if another user's has taken the place.
    */
   private restoreElement(inserted: Y.Item, step: Step): Units[] {
-    const old = Y.isDeleted(step.deletions, inserted.lastId) ? null : replacedBy(inserted, step, this.doc);
+    const old = Y.isDeleted(step.deletions, inserted.lastId)
+      ? null
+      : replacedBy(inserted, step, this.doc);
     if (!old) return [];
     const list = inserted.parent as Y.Array<unknown>;
     // Yjs merges a plain value with those that were appended behind it.
     let current = isolate(list, inserted.id)!;
     while (current.redone) current = isolate(list, current.redone)!;
     if (current.deleted) {
-      const byThisUser = [...this.undoStack, ...this.redoStack].some(({ deletions }) => Y.isDeleted(deletions, current.lastId));
+      const byThisUser = [...this.undoStack, ...this.redoStack].some(({ deletions }) =>
+        Y.isDeleted(deletions, current.lastId),
+      );
       return byThisUser ? [] : [{ ...old, len: 1 }];
     }
     const item = isolate(list, old);
-    if (!item || item.redone || item.content instanceof Y.ContentDeleted || item.content instanceof Y.ContentDoc) return [];
+    if (
+      !item ||
+      item.redone ||
+      item.content instanceof Y.ContentDeleted ||
+      item.content instanceof Y.ContentDoc
+    )
+      return [];
     // Yjs fills a restored container with its old content.
-    item.redone = replaceElement(current.parent as Y.Array<unknown>, current.id, item.content.copy().getContent()[0], true);
+    item.redone = replaceElement(
+      current.parent as Y.Array<unknown>,
+      current.id,
+      item.content.copy().getContent()[0],
+      true,
+    );
     itemAt(this.doc, item.redone)!.keep = true;
     return [];
   }
@@ -197,7 +243,8 @@ function carryNotes(old: Y.Item, succession: Succession): void {
   const [was, id] = [old.content.type, ownId(old.id)];
   const type = id && valueAt(doc, id);
   if (!(type instanceof Y.AbstractType)) return;
-  for (const types of [createdEmpty, collectionMaps, derivedEmpty, sharedRecords]) if (types.has(was)) types.add(type);
+  for (const types of [createdEmpty, collectionMaps, derivedEmpty, sharedRecords])
+    if (types.has(was)) types.add(type);
   const initial = conversions.get(was);
   if (initial) conversions.set(type, { ...initial, ...ownId(initial) });
 }
@@ -208,8 +255,14 @@ function obstaclesOf(item: Y.Item, step: Step): Units[] {
   const losers = [];
   let previous = item.left;
   // After a rebuild, so may this user's own writes that no step lists any more.
-  const isEarlier = ({ id, parent }: Y.Item): boolean => !HotKeys.of((parent as Y.Map<unknown>).doc!).owns(id.client);
-  for (; previous && isEarlier(previous) && !Y.isDeleted(step.deletions, previous.lastId); previous = previous.left) if (isForeign(previous) || !previous.redone) losers.push(unitsOf(previous));
+  const isEarlier = ({ id, parent }: Y.Item): boolean =>
+    !HotKeys.of((parent as Y.Map<unknown>).doc!).owns(id.client);
+  for (
+    ;
+    previous && isEarlier(previous) && !Y.isDeleted(step.deletions, previous.lastId);
+    previous = previous.left
+  )
+    if (isForeign(previous) || !previous.redone) losers.push(unitsOf(previous));
   if (!previous || !Y.isDeleted(step.deletions, previous.lastId)) return [];
   const wasNull = previous.content.getContent().at(-1) === null;
   return wasNull && isInUse(item) ? [{ ...previous.lastId, len: 1 }] : losers;
@@ -218,36 +271,54 @@ function obstaclesOf(item: Y.Item, step: Step): Units[] {
 const isEditable = (type: unknown): boolean => type instanceof Y.Text || isXml(type);
 
 function isCollection({ content }: Y.Item): boolean {
-  return content instanceof Y.ContentType && (collectionMaps.has(content.type) || derivedEmpty.has(content.type));
+  return (
+    content instanceof Y.ContentType &&
+    (collectionMaps.has(content.type) || derivedEmpty.has(content.type))
+  );
 }
 
 /** Whether `step` has removed the value that stood in the place of a collection's map, which no other user has written in. */
 function clearsKeyOf({ left, content }: Y.Item, step: Step): boolean {
   if (!left || holdsForeign((content as Y.ContentType).type)) return false;
-  return Y.isDeleted(left.content.getContent().at(-1) === null ? step.insertions : step.deletions, left.lastId);
+  return Y.isDeleted(
+    left.content.getContent().at(-1) === null ? step.insertions : step.deletions,
+    left.lastId,
+  );
 }
 
 /** The map of a collection whose entries were all undone. It gives way when `step` takes back an earlier write of its key. */
 function unusedCollection(item: Y.Item | null, step: Step): Units[] {
-  return item && !item.deleted && isCollection(item) && !Y.isDeleted(step.insertions, item.id) && clearsKeyOf(item, step) ? [unitsOf(item)] : [];
+  return item &&
+    !item.deleted &&
+    isCollection(item) &&
+    !Y.isDeleted(step.insertions, item.id) &&
+    clearsKeyOf(item, step)
+    ? [unitsOf(item)]
+    : [];
 }
 
 /** The initial characters of `item`, if it is a converted string. That changed no value, and other users may be editing it. */
 function initialCharacters({ content, origin }: Y.Item, step: Step): Units | undefined {
-  return content instanceof Y.ContentType && origin && !Y.isDeleted(step.insertions, origin) ? conversions.get(content.type) : undefined;
+  return content instanceof Y.ContentType && origin && !Y.isDeleted(step.insertions, origin)
+    ? conversions.get(content.type)
+    : undefined;
 }
 
 /** The text that the string `item` was later converted to, if it still reads the same. It is undone with the string. */
 function conversionOf({ content, right }: Y.Item): Units[] {
-  const text = right?.content instanceof Y.ContentType && !right.deleted ? right.content.type : undefined;
-  return text && conversions.has(text) && text.toString() === content.getContent().at(-1) ? [unitsOf(right!)] : [];
+  const text =
+    right?.content instanceof Y.ContentType && !right.deleted ? right.content.type : undefined;
+  return text && conversions.has(text) && text.toString() === content.getContent().at(-1)
+    ? [unitsOf(right!)]
+    : [];
 }
 
 /** The element that `item` took the place of in `step`, through any number of replacements. */
 function replacedBy(item: Y.Item, step: Step, doc: Y.Doc): Y.ID | null {
-  for (let id = item.id; replacements.get(doc)!.has(idKey(id)); ) {
+  for (let id = item.id; replacements.get(doc)!.has(idKey(id));) {
     const holder = itemAt(doc, id);
-    const origin = holder && (id.clock > holder.id.clock ? Y.createID(id.client, id.clock - 1) : holder.origin);
+    const origin =
+      holder && (id.clock > holder.id.clock ? Y.createID(id.client, id.clock - 1) : holder.origin);
     if (!origin || !Y.isDeleted(step.deletions, origin)) break;
     if (!Y.isDeleted(step.insertions, origin)) return origin;
     id = origin;
@@ -263,14 +334,21 @@ function without(all: Units[], { client, clock, len }: Units): Units[] {
   return all.flatMap((units) => {
     if (units.client !== client) return [units];
     const [end, next] = [units.clock + units.len, Math.max(units.clock, clock + len)];
-    return [{ ...units, len: Math.min(end, clock) - units.clock }, { client, clock: next, len: end - next }].filter((part) => part.len > 0);
+    return [
+      { ...units, len: Math.min(end, clock) - units.clock },
+      { client, clock: next, len: end - next },
+    ].filter((part) => part.len > 0);
   });
 }
 
 /** The items of `set`, split off from their neighbours. */
 function itemsOf(doc: Y.Doc, set: Deletions): Y.Item[] {
   const items: Y.Item[] = [];
-  Y.iterateDeletedStructs(doc._transaction!, set, (struct) => struct instanceof Y.Item && items.push(struct));
+  Y.iterateDeletedStructs(
+    doc._transaction!,
+    set,
+    (struct) => struct instanceof Y.Item && items.push(struct),
+  );
   return items;
 }
 
@@ -279,7 +357,8 @@ function noteCreations({ doc, local, beforeState, afterState, deleteSet }: Y.Tra
   const tails = local ? tailsSince(doc, beforeState, afterState.keys()) : [];
   for (const { structs } of tails) {
     for (const item of structs) {
-      const type = item instanceof Y.Item && item.content instanceof Y.ContentType && item.content.type;
+      const type =
+        item instanceof Y.Item && item.content instanceof Y.ContentType && item.content.type;
       if (type && !type._start && type._map.size === 0) createdEmpty.add(type);
       if (type instanceof Y.Text) noteConversion(type);
     }
@@ -296,11 +375,15 @@ function noteConversion(text: Y.Text): void {
   // The first characters of a derived text have its client ID, and later ones have another.
   const rank = ({ id }: Y.Item): number => Number(id.client !== text._item!.id.client);
   items.sort((a, b) => rank(a) - rank(b) || a.id.clock - b.id.clock);
-  const written = items.map(({ content }) => (content instanceof Y.ContentString ? content.str : "\ufffc")).join("");
-  if (written.startsWith(old)) conversions.set(text, { ...(items[0] ?? text._item!).id, len: old.length });
+  const written = items
+    .map(({ content }) => (content instanceof Y.ContentString ? content.str : "\ufffc"))
+    .join("");
+  if (written.startsWith(old))
+    conversions.set(text, { ...(items[0] ?? text._item!).id, len: old.length });
 }
 
-const isOwn = (client: number, doc: Y.Doc): boolean => HotKeys.of(doc).owns(client) || formerClients.get(doc)?.has(client) === true;
+const isOwn = (client: number, doc: Y.Doc): boolean =>
+  HotKeys.of(doc).owns(client) || formerClients.get(doc)?.has(client) === true;
 
 function isForeign(item: Y.Item): boolean {
   return !isOwn(item.id.client, (item.parent as Y.Map<unknown>).doc!);
@@ -308,12 +391,16 @@ function isForeign(item: Y.Item): boolean {
 
 /** Whether `item` is a list, map or text that was created empty, and now holds another user's content. */
 function isInUse({ content }: Y.Item): boolean {
-  return content instanceof Y.ContentType && createdEmpty.has(content.type) && holdsForeign(content.type);
+  return (
+    content instanceof Y.ContentType && createdEmpty.has(content.type) && holdsForeign(content.type)
+  );
 }
 
 function holdsForeign(type: Y.ContentType["type"]): boolean {
   const counts = (item: Y.Item): boolean =>
-    !item.deleted && item.countable && (isForeign(item) || (item.content instanceof Y.ContentType && holdsForeign(item.content.type)));
+    !item.deleted &&
+    item.countable &&
+    (isForeign(item) || (item.content instanceof Y.ContentType && holdsForeign(item.content.type)));
   for (let item = type._start; item; item = item.right) if (counts(item)) return true;
   return [...type._map.values()].some(counts);
 }

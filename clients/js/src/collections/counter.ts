@@ -32,17 +32,32 @@ export class Counter {
 
   /** Adds an integer, which may be negative. */
   add(amount = 1): void {
-    if (!Number.isInteger(amount)) throw new SynclineError(400, "malformed", `cannot add ${String(amount)} to a counter: expected an integer`);
+    if (!Number.isInteger(amount))
+      throw new SynclineError(
+        400,
+        "malformed",
+        `cannot add ${String(amount)} to a counter: expected an integer`,
+      );
     const owner = this.totals.writer;
     if (!keys.has(owner)) keys.set(owner, newTotalKey());
     const key = keys.get(owner)!;
     const total = checked(this.totals.members[key] ?? 0) + amount;
-    if (!Number.isSafeInteger(total)) throw new SynclineError(413, "too_large", "counter overflow: each replica's total is limited to 2^53");
+    if (!Number.isSafeInteger(total))
+      throw new SynclineError(
+        413,
+        "too_large",
+        "counter overflow: each replica's total is limited to 2^53",
+      );
     this.totals.set(key, total);
   }
 }
 
 function checked(total: unknown): number {
-  if (typeof total !== "number") throw new SynclineError(422, "schema", `a counter holds numbers, not ${typeof total === "object" ? "an object" : `a ${typeof total}`}`);
+  if (typeof total !== "number")
+    throw new SynclineError(
+      422,
+      "schema",
+      `a counter holds numbers, not ${typeof total === "object" ? "an object" : `a ${typeof total}`}`,
+    );
   return total;
 }

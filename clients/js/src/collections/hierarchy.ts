@@ -21,7 +21,8 @@ export interface Entry {
 /** More entries than this are sorted in together, instead of one by one. */
 const FILED_SINGLY_MAX = 16;
 
-const compare = (a: Entry, b: Entry): number => (a.fraction === b.fraction ? byCodePoints(a.id, b.id) : a.fraction < b.fraction ? -1 : 1);
+const compare = (a: Entry, b: Entry): number =>
+  a.fraction === b.fraction ? byCodePoints(a.id, b.id) : a.fraction < b.fraction ? -1 : 1;
 
 /** The first index at which `isBefore` is false. */
 function partitionPoint(sorted: Entry[], isBefore: (entry: Entry) => boolean): number {
@@ -75,7 +76,19 @@ export class Hierarchy {
         if (entry) removed.push(entry);
         continue;
       }
-      if (!entry) entries.set(id, (entry = { id, namedParent: null, fraction: "", parent: null, children: [], isFiled: false, walk: 0 }));
+      if (!entry)
+        entries.set(
+          id,
+          (entry = {
+            id,
+            namedParent: null,
+            fraction: "",
+            parent: null,
+            children: [],
+            isFiled: false,
+            walk: 0,
+          }),
+        );
       refile(entry);
       const slash = position.lastIndexOf("/");
       entry.namedParent = slash < 0 ? null : position.slice(0, slash);
@@ -88,7 +101,8 @@ export class Hierarchy {
       entries.delete(id);
     }
     // A missing parent may be back, or a cycle may be open.
-    if (hasGrown || this.hadCycle) for (const entry of this.displaced) if (entries.has(entry.namedParent!)) refile(entry);
+    if (hasGrown || this.hadCycle)
+      for (const entry of this.displaced) if (entries.has(entry.namedParent!)) refile(entry);
     this.file(unfiled);
   }
 
@@ -113,7 +127,11 @@ export class Hierarchy {
    * The fractions around the gap behind `index` of the children of `parent`, without `own`. If the next ones share their
    * predecessor's fraction, it lies behind those too.
    */
-  gapAt(own: Entry | null, parent: Entry | null, index: number): [low: string | undefined, high: string | undefined] {
+  gapAt(
+    own: Entry | null,
+    parent: Entry | null,
+    index: number,
+  ): [low: string | undefined, high: string | undefined] {
     const siblings = this.children(parent);
     if (own?.parent === parent && this.indexOf(own) < index) ++index;
     const low = siblings[index - 1]?.fraction ?? "";
@@ -143,7 +161,8 @@ export class Hierarchy {
     for (const entry of unfiled) entry.parent = this.namedParentOf(entry);
     // Nothing leads back to a leaf, unless it names itself.
     const first = unfiled[0];
-    if (unfiled.length > 1 || (first && (first.children.length > 0 || first.parent === first))) this.breakCycles(unfiled);
+    if (unfiled.length > 1 || (first && (first.children.length > 0 || first.parent === first)))
+      this.breakCycles(unfiled);
     const unsorted = unfiled.length > FILED_SINGLY_MAX ? new Set<Entry[]>() : null;
     for (const entry of unfiled) {
       const siblings = this.changingSiblings(entry);
@@ -164,7 +183,8 @@ export class Hierarchy {
       if (at?.walk !== this.walks) continue;
       this.hadCycle = true;
       let least = at;
-      for (let other = at.parent!; other !== at; other = other.parent!) if (byCodePoints(other.id, least.id) < 0) least = other;
+      for (let other = at.parent!; other !== at; other = other.parent!)
+        if (byCodePoints(other.id, least.id) < 0) least = other;
       if (least.isFiled) unfiled.push(least);
       this.unfile(least);
       least.parent = null;

@@ -61,10 +61,16 @@ export class OrderedList<T = unknown> implements Iterable<T> {
   }
   /** Does nothing for an unknown ID. */
   delete(element: string | number): void {
-    Reflect.deleteProperty(this.map.entries, typeof element === "string" ? element : this.entryOf(element).id);
+    Reflect.deleteProperty(
+      this.map.entries,
+      typeof element === "string" ? element : this.entryOf(element).id,
+    );
   }
 
   private entryOf(element: string | number): Entry {
-    return this.map.require(typeof element === "string" ? element : this.map.hierarchy.children(null)[element]?.id, element);
+    return this.map.require(
+      typeof element === "string" ? element : this.map.hierarchy.children(null)[element]?.id,
+      element,
+    );
   }
 }

@@ -34,11 +34,13 @@ function positionIn(entry: unknown, hierarchy: Hierarchy): string | null {
   return Object.hasOwn(entry, "value") ? "" : null;
 }
 
-const below = (parent: Entry | null, fraction: string): string => (parent ? `${parent.id}/${fraction}` : fraction);
+const below = (parent: Entry | null, fraction: string): string =>
+  parent ? `${parent.id}/${fraction}` : fraction;
 
 function markStale(node: MapNode, id: string | null): void {
   const index = indexes.get(node);
-  if (index && (id === null || index.stale.add(id).size > index.hierarchy.entries.size + STALE_MIN)) indexes.delete(node);
+  if (index && (id === null || index.stale.add(id).size > index.hierarchy.entries.size + STALE_MIN))
+    indexes.delete(node);
 }
 
 export class PositionedMap<T> {
@@ -68,12 +70,20 @@ export class PositionedMap<T> {
     const owner = node ?? (Object.isFrozen(entries) ? entries : {});
     let index = indexes.get(owner);
     if (index?.hierarchy.isList !== isList) {
-      indexes.set(owner, (index = { hierarchy: new Hierarchy(isList), stale: new Set(Object.keys(node?.target ?? entries)) }));
+      indexes.set(
+        owner,
+        (index = {
+          hierarchy: new Hierarchy(isList),
+          stale: new Set(Object.keys(node?.target ?? entries)),
+        }),
+      );
       if (node) node.onMember = (id) => markStale(node, id);
     }
     const { hierarchy, stale } = index;
     if (stale.size === 0) return hierarchy;
-    hierarchy.update(stale, (id) => positionIn(node ? watchedEntry(node, id) : entries[id], hierarchy));
+    hierarchy.update(stale, (id) =>
+      positionIn(node ? watchedEntry(node, id) : entries[id], hierarchy),
+    );
     stale.clear();
     return hierarchy;
   }
@@ -87,11 +97,18 @@ export class PositionedMap<T> {
   insert(parentId: string | null, index: number, value: T, givenId?: string): string {
     const id = givenId === undefined ? this.newId() : givenId;
     const { hierarchy, stored } = this;
-    if (typeof id !== "string" || id === "") throw new SynclineError(400, "malformed", `invalid ID for ${this.name}: expected a non-empty string`);
+    if (typeof id !== "string" || id === "")
+      throw new SynclineError(
+        400,
+        "malformed",
+        `invalid ID for ${this.name}: expected a non-empty string`,
+      );
     if (hierarchy.entries.has(id)) return id;
     const parent = parentId === null ? null : this.requireIn(hierarchy, parentId);
     this.requireIndex(index, hierarchy.children(parent).length + 1);
-    const fraction = PositionRuns.of(stored.writer).between(...hierarchy.gapAt(null, parent, index));
+    const fraction = PositionRuns.of(stored.writer).between(
+      ...hierarchy.gapAt(null, parent, index),
+    );
     stored.set(id, { position: below(parent, fraction), value });
     const shared = givenId && nodeOf(stored.members[id])?.type;
     if (shared) sharedRecords.add(shared);
@@ -103,7 +120,12 @@ export class PositionedMap<T> {
     const { hierarchy, entries } = this;
     const entry = this.requireIn(hierarchy, id);
     const parent = parentId === null ? null : this.requireIn(hierarchy, parentId);
-    if (isWithin(parent, entry)) throw new SynclineError(409, "cycle", `cannot move the node ${JSON.stringify(entry.id)} of ${this.name} below itself`);
+    if (isWithin(parent, entry))
+      throw new SynclineError(
+        409,
+        "cycle",
+        `cannot move the node ${JSON.stringify(entry.id)} of ${this.name} below itself`,
+      );
     const isSibling = entry.parent === parent;
     if (isSibling && hierarchy.indexOf(entry) === index) return;
     this.requireIndex(index, hierarchy.children(parent).length + Number(!isSibling));
@@ -132,11 +154,16 @@ export class PositionedMap<T> {
   private requireIn(hierarchy: Hierarchy, id: string | undefined, shown: unknown = id): Entry {
     const entry = hierarchy.entries.get(id!);
     if (entry) return entry;
-    throw new SynclineError(404, "not_found", `${this.name} has no ${this.isList ? "element" : "node"} ${JSON.stringify(shown)}`);
+    throw new SynclineError(
+      404,
+      "not_found",
+      `${this.name} has no ${this.isList ? "element" : "node"} ${JSON.stringify(shown)}`,
+    );
   }
 
   private requireIndex(index: number, end: number): void {
-    if (!Number.isInteger(index) || index < 0 || index >= end) throw new SynclineError(404, "not_found", `index ${index} is out of range for ${this.name}`);
+    if (!Number.isInteger(index) || index < 0 || index >= end)
+      throw new SynclineError(404, "not_found", `index ${index} is out of range for ${this.name}`);
   }
 }
 

@@ -11,7 +11,8 @@ const PREFIX_DIGITS_MAX = 64;
 /** A writer that has begun this many runs forgets them. */
 const RUNS_MAX = 4096;
 
-const digitAt = (position: string, index: number): number => Math.max(0, DIGITS.indexOf(position[index] ?? "0"));
+const digitAt = (position: string, index: number): number =>
+  Math.max(0, DIGITS.indexOf(position[index] ?? "0"));
 
 export const isPosition = (text: string): boolean => POSITION.test(text);
 
@@ -24,12 +25,15 @@ function stepOutward(from: string, up: boolean): string {
   let at = width - 1;
   const stem = from.padEnd(width, "0");
   while (stem[at] === extreme) --at;
-  return (stem.slice(0, at) + DIGITS.charAt(digitAt(stem, at) + (up ? 1 : -1))).padEnd(width, up ? "0" : "z");
+  return (stem.slice(0, at) + DIGITS.charAt(digitAt(stem, at) + (up ? 1 : -1))).padEnd(
+    width,
+    up ? "0" : "z",
+  );
 }
 
 /** Returns a short stem that is above `low`, and below `high` with any suffix. */
 function midpoint(low: string, high: string): string {
-  for (let stem = "", bounded = true; ; ) {
+  for (let stem = "", bounded = true; ;) {
     const least = digitAt(low, stem.length);
     const most: number = bounded ? digitAt(high, stem.length) : DIGITS.length;
     stem += DIGITS.charAt((least + most) >> 1);
@@ -41,9 +45,11 @@ function midpoint(low: string, high: string): string {
 /** Its last digits are random, so that concurrent insertions differ. */
 export function positionBetween(low: string | undefined, high: string | undefined): string {
   let position = "V0";
-  if (low !== undefined) position = high === undefined ? stepOutward(low, true) : midpoint(low, high);
+  if (low !== undefined)
+    position = high === undefined ? stepOutward(low, true) : midpoint(low, high);
   else if (high !== undefined) position = stepOutward(high, false);
-  for (let i = 0; i < SALT_DIGITS; ++i) position += DIGITS.charAt(1 + Math.floor(Math.random() * (DIGITS.length - 1)));
+  for (let i = 0; i < SALT_DIGITS; ++i)
+    position += DIGITS.charAt(1 + Math.floor(Math.random() * (DIGITS.length - 1)));
   return position;
 }
 
@@ -62,7 +68,11 @@ export class PositionRuns {
   }
 
   between(low: string | undefined, high: string | undefined): string {
-    return (low && this.extend(low, high, "up")) ?? (high && this.extend(high, low, "down")) ?? this.begin(positionBetween(low, high));
+    return (
+      (low && this.extend(low, high, "up")) ??
+      (high && this.extend(high, low, "down")) ??
+      this.begin(positionBetween(low, high))
+    );
   }
 
   private begin(prefix: string): string {

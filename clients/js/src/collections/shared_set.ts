@@ -13,11 +13,24 @@ const LONE_SURROGATE = /\p{Surrogate}/gu;
 /** One text for one element, whatever order its members have. */
 function keyOf(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value.replace(LONE_SURROGATE, "\ufffd"));
-  if (typeof value === "number" && !Number.isFinite(value)) throw new SynclineError(422, "schema", `a set compares elements as JSON, so it cannot contain ${value}`);
-  if (value === null || typeof value === "number" || typeof value === "boolean") return JSON.stringify(value);
+  if (typeof value === "number" && !Number.isFinite(value))
+    throw new SynclineError(
+      422,
+      "schema",
+      `a set compares elements as JSON, so it cannot contain ${value}`,
+    );
+  if (value === null || typeof value === "number" || typeof value === "boolean")
+    return JSON.stringify(value);
   if (Array.isArray(value)) return `[${Array.from(value, (item) => keyOf(item ?? null)).join()}]`;
-  if (!isPlain(value)) throw unshareable(value === undefined ? "undefined" : `a ${(value as object).constructor.name}`, "", "the elements of a set are JSON");
-  const members = Object.entries(value).filter(([, member]) => member !== undefined).sort(([a], [b]) => byCodePoints(a, b));
+  if (!isPlain(value))
+    throw unshareable(
+      value === undefined ? "undefined" : `a ${(value as object).constructor.name}`,
+      "",
+      "the elements of a set are JSON",
+    );
+  const members = Object.entries(value)
+    .filter(([, member]) => member !== undefined)
+    .sort(([a], [b]) => byCodePoints(a, b));
   return `{${members.map(([name, member]) => `${keyOf(name)}:${keyOf(member)}`).join()}}`;
 }
 
@@ -53,7 +66,9 @@ export class SharedSet<T = unknown> implements Iterable<T> {
   }
   /** Copies of the elements, in the order of their JSON texts. */
   values(): T[] {
-    return Object.keys(this.map.members).sort(byCodePoints).map((key) => JSON.parse(JSON.stringify(this.map.members[key]) ?? "null") as T);
+    return Object.keys(this.map.members)
+      .sort(byCodePoints)
+      .map((key) => JSON.parse(JSON.stringify(this.map.members[key]) ?? "null") as T);
   }
   [Symbol.iterator](): Iterator<T> {
     return this.values().values();

@@ -39,7 +39,8 @@ export class StoredMap<V> {
     if (members !== EMPTY) return void (members[name] = value);
     const parent = nodeOf(given);
     const create = (): void => void (given[key!] = { [name]: value });
-    if (parent?.tree.hot.derived) parent.tree.hot.derived.creatingCollection(parent.type, key!, create);
+    if (parent?.tree.hot.derived)
+      parent.tree.hot.derived.creatingCollection(parent.type, key!, create);
     else create();
     const made = nodeOf(given[key!])?.type;
     if (made) collectionMaps.add(made);
@@ -47,7 +48,11 @@ export class StoredMap<V> {
 
   private checked(member: unknown): Record<string, unknown> {
     if (typeof member !== "object" || member === null || Array.isArray(member)) {
-      throw new SynclineError(422, "schema", `${this.what} is stored in an object: pass its parent and key, or initialize the member with {}`);
+      throw new SynclineError(
+        422,
+        "schema",
+        `${this.what} is stored in an object: pass its parent and key, or initialize the member with {}`,
+      );
     }
     return viewOfLiteral(member) as Record<string, unknown>;
   }

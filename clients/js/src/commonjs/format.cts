@@ -11,9 +11,15 @@ const required: Module & { isAlias?: boolean } = (require.cache[path] ??= aliasO
 /** The `Y.Doc` of a client that is already loaded. syncer.ts sets it. */
 const docInUse: unknown = Reflect.get(globalThis, Symbol.for("syncline.Doc"));
 
-export const usesEsModules = required.isAlias === true || (docInUse !== undefined && docInUse !== required.exports.Doc);
+export const usesEsModules =
+  required.isAlias === true || (docInUse !== undefined && docInUse !== required.exports.Doc);
 
 function aliasOfEsModule(): Module {
   // The exports are copied, because programs can replace those of a CommonJS module.
-  return Object.assign(new Module(path), { filename: path, loaded: true, isAlias: true, exports: { ...require("./yjs.js") } });
+  return Object.assign(new Module(path), {
+    filename: path,
+    loaded: true,
+    isAlias: true,
+    exports: { ...require("./yjs.js") },
+  });
 }

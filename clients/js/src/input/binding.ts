@@ -32,10 +32,18 @@ export type StringKey<T> = { [K in keyof T]-?: string extends T[K] ? K : never }
  * missing member becomes a live text with the first edit. Do not set the element's value yourself.
  * Without a record, the element stays empty, and typing in it is a failed write.
  */
-export function bindInput<T extends object>(element: TextElement, record: T | null | undefined, key: StringKey<T>, options: InputOptions = {}): () => void {
+export function bindInput<T extends object>(
+  element: TextElement,
+  record: T | null | undefined,
+  key: StringKey<T>,
+  options: InputOptions = {},
+): () => void {
   const { onError = logError, undo = true, ...rest } = options;
   refuseUnknown(rest);
-  if (typeof element?.selectionStart !== "number") throw new TypeError('bindInput() expects a <textarea>, or an <input> whose type has a caret, such as "text"');
+  if (typeof element?.selectionStart !== "number")
+    throw new TypeError(
+      'bindInput() expects a <textarea>, or an <input> whose type has a caret, such as "text"',
+    );
   if (record === null || record === undefined) return keepEmpty(element, key, onError);
   const binding = new Binding(element, nodeOf(viewOfRecord(record))!, key, onError, undo);
   return () => binding.end();
@@ -44,7 +52,10 @@ export function bindInput<T extends object>(element: TextElement, record: T | nu
 /** @internal The view of a record that is given as a view or as a snapshot. */
 export function viewOfRecord<T extends object>(record: T): T {
   const node = nodeOf(record) ?? readings.sourceOf(record);
-  if (!node || Array.isArray(record)) throw new TypeError("an input is bound to a member of an object: pass object.value or an object in it, not an array or a copy");
+  if (!node || Array.isArray(record))
+    throw new TypeError(
+      "an input is bound to a member of an object: pass object.value or an object in it, not an array or a copy",
+    );
   return node.object as T;
 }
 
@@ -52,7 +63,13 @@ function keepEmpty(element: TextElement, key: string, onError: (error: Error) =>
   element.value = "";
   return listen(element, "input", () => {
     element.value = "";
-    onError(new SynclineError(404, "not_found", `cannot edit "${key}": the field has no record; disable it until there is one`));
+    onError(
+      new SynclineError(
+        404,
+        "not_found",
+        `cannot edit "${key}": the field has no record; disable it until there is one`,
+      ),
+    );
   });
 }
 
@@ -78,8 +95,14 @@ class Binding {
     this.cleanups = [
       watchPlace(node, this.showSoon),
       this.object.on("rebuilt", this.showSoon),
-      listen(element.ownerDocument, "reset", ({ target }) => target === element.form && this.beforeReset()),
-      ...(["keydown", "beforeinput", "compositionstart"] as const).map((name) => listen(element, name, this.revertReset)),
+      listen(
+        element.ownerDocument,
+        "reset",
+        ({ target }) => target === element.form && this.beforeReset(),
+      ),
+      ...(["keydown", "beforeinput", "compositionstart"] as const).map((name) =>
+        listen(element, name, this.revertReset),
+      ),
       listen(element, "input", () => this.isComposing || this.commit()),
       listen(element, "compositionstart", () => (this.isComposing = true)),
       listen(element, "compositionend", this.endComposition),
@@ -128,7 +151,11 @@ class Binding {
   };
 
   /** Shows the member. By default the selection stays on its characters. */
-  private show(select: (mapping: Mapping, value: string) => Range = following(this.selectionAtReset ?? this.field.selection)): void {
+  private show(
+    select: (mapping: Mapping, value: string) => Range = following(
+      this.selectionAtReset ?? this.field.selection,
+    ),
+  ): void {
     this.selectionAtReset = undefined;
     const before = this.shown;
     this.node = occupant(this.node);
@@ -149,21 +176,41 @@ class Binding {
       return this.onError(error as Error);
     }
     const place = (offset: number, mapping: Mapping): number =>
-      offset > index + inserted.length ? mapping.left(offset - inserted.length + removed) : mapping.left(Math.min(offset, index)) + Math.max(0, offset - index);
+      offset > index + inserted.length
+        ? mapping.left(offset - inserted.length + removed)
+        : mapping.left(Math.min(offset, index)) + Math.max(0, offset - index);
     this.show((mapping) => [place(selection[0], mapping), place(selection[1], mapping)]);
   }
 
   private write(edit: TextEdit): void {
     const { key, object } = this;
     const node = sameRecord(this.node);
-    if (!node) throw new SynclineError(404, "not_found", `cannot edit "${key}": its record was removed or moved`);
+    if (!node)
+      throw new SynclineError(
+        404,
+        "not_found",
+        `cannot edit "${key}": its record was removed or moved`,
+      );
     const stored = storedIn(node, key) ?? "";
-    if (typeof stored !== "string" && !isText(stored)) throw new SynclineError(422, "schema", `cannot edit ${node.pointer}/${key} in a text field: it is not a string`);
+    if (typeof stored !== "string" && !isText(stored))
+      throw new SynclineError(
+        422,
+        "schema",
+        `cannot edit ${node.pointer}/${key} in a text field: it is not a string`,
+      );
     const now = new TextReading(stored);
     const edits = this.shown.mappingTo(now).edits(edit);
     if (this.hasUndo && !object.ended) History.of(object);
     // A plain value cannot hold a text.
-    if (node.json) return node.assign(key, edits.reduce((value, { index, removed, inserted }) => value.slice(0, index) + inserted + value.slice(index + removed), now.value));
+    if (node.json)
+      return node.assign(
+        key,
+        edits.reduce(
+          (value, { index, removed, inserted }) =>
+            value.slice(0, index) + inserted + value.slice(index + removed),
+          now.value,
+        ),
+      );
     object.transact(() => {
       if (!isText(stored)) node.assign(key, new Y.Text(stored));
       const text = node.member(key) as Y.Text;
@@ -176,7 +223,14 @@ class Binding {
 
   /** The browser's own history does not survive a remote edit. */
   private travel(event: Event, direction: Direction | undefined): void {
-    if (!direction || !this.hasUndo || this.isComposing || this.element.readOnly || event.defaultPrevented) return;
+    if (
+      !direction ||
+      !this.hasUndo ||
+      this.isComposing ||
+      this.element.readOnly ||
+      event.defaultPrevented
+    )
+      return;
     event.preventDefault();
     this.show();
     const before = this.shown.value;
@@ -193,7 +247,13 @@ type Direction = "undo" | "redo";
 const DIRECTIONS: Record<string, Direction> = { historyUndo: "undo", historyRedo: "redo" };
 
 /** Browsers send no "beforeinput" for these keys while their own history is empty. On a Mac, Ctrl-Y pastes. */
-function directionOfKeys({ key = "", ctrlKey, metaKey, altKey, shiftKey }: KeyboardEvent): Direction | undefined {
+function directionOfKeys({
+  key = "",
+  ctrlKey,
+  metaKey,
+  altKey,
+  shiftKey,
+}: KeyboardEvent): Direction | undefined {
   if (altKey || !(ctrlKey || metaKey)) return undefined;
   if (key.toLowerCase() === "z") return shiftKey ? "redo" : "undo";
   return key.toLowerCase() === "y" && !navigator.userAgent.includes("Mac") ? "redo" : undefined;
@@ -209,7 +269,11 @@ function storedIn(node: ViewNode, key: string): unknown {
   return node.type ? node.member(key) : Reflect.get(node.target, key);
 }
 
-function listen<N extends keyof HTMLElementEventMap>(target: EventTarget, name: N, listener: (event: HTMLElementEventMap[N]) => unknown): () => void {
+function listen<N extends keyof HTMLElementEventMap>(
+  target: EventTarget,
+  name: N,
+  listener: (event: HTMLElementEventMap[N]) => unknown,
+): () => void {
   target.addEventListener(name, listener as EventListener);
   return () => target.removeEventListener(name, listener as EventListener);
 }

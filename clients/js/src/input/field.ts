@@ -30,7 +30,10 @@ export class Field {
   }
 
   get selection(): Range {
-    return [this.storedOffset(this.element.selectionStart!), this.storedOffset(this.element.selectionEnd!)];
+    return [
+      this.storedOffset(this.element.selectionStart!),
+      this.storedOffset(this.element.selectionEnd!),
+    ];
   }
 
   /** Returns what the user has changed since the last call or `show`, or null. */
@@ -39,7 +42,11 @@ export class Field {
     const before = this.visible(this.stored);
     if (value === before) return null;
     // The caret tells which of several equal characters is the new one.
-    const { index, removed, inserted } = spliceOf(before, value, selectionEnd! - Math.max(0, value.length - before.length));
+    const { index, removed, inserted } = spliceOf(
+      before,
+      value,
+      selectionEnd! - Math.max(0, value.length - before.length),
+    );
     const [start, end] = [this.storedOffset(index), this.storedOffset(index + removed)];
     this.stored = this.stored.slice(0, start) + inserted + this.stored.slice(end);
     return { index: start, removed: end - start, inserted };

@@ -26,7 +26,11 @@ export class TextReading {
     for (let item = this.text?._start, index = 0; item; item = item.right) {
       if (item.deleted || !item.countable) continue;
       const { client, clock } = item.id;
-      (this.runs.get(client) ?? this.runs.set(client, []).get(client)!).push({ clock, len: item.length, index });
+      (this.runs.get(client) ?? this.runs.set(client, []).get(client)!).push({
+        clock,
+        len: item.length,
+        index,
+      });
       index += item.length;
     }
     for (const runs of this.runs.values()) runs.sort((a, b) => a.clock - b.clock);
@@ -50,7 +54,10 @@ export class TextReading {
     const chain = longestChain(sources);
     forEachGap(chain, this.value.length, (from, fromEnd, to, toEnd) => {
       const pairs = pairByContent(this.value.slice(from, fromEnd), later.value.slice(to, toEnd));
-      chain.set(pairs.map((source) => (source < 0 ? source : from + source)), to);
+      chain.set(
+        pairs.map((source) => (source < 0 ? source : from + source)),
+        to,
+      );
     });
     return new Mapping(chain);
   }
@@ -89,12 +96,15 @@ export class Mapping {
 /** Pairs whole code points, so that no offset falls inside one. */
 function pairByContent(before: string, after: string): Pairing {
   const { index, removed, inserted } = spliceOf(before, after);
-  const sources = unpaired(after.length).map((_, at) => (at < index ? at : at < index + inserted.length ? -1 : at + removed - inserted.length));
+  const sources = unpaired(after.length).map((_, at) =>
+    at < index ? at : at < index + inserted.length ? -1 : at + removed - inserted.length,
+  );
   const [old, now] = [[...before.slice(index, index + removed)], [...inserted]];
   let [from, to] = [index, index];
   const starts = old.map(({ length }) => (from += length) - length);
   commonSubsequence(old, now).forEach((source, n) => {
-    for (let half = 0; half < now[n]!.length; ++half, ++to) if (source >= 0) sources[to] = starts[source]! + half;
+    for (let half = 0; half < now[n]!.length; ++half, ++to)
+      if (source >= 0) sources[to] = starts[source]! + half;
   });
   return sources;
 }

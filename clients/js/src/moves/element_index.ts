@@ -7,9 +7,13 @@ import { kindOf, textOf, valueOf } from "../resume/version.js";
 import type { Element, Type, Version } from "../resume/version.js";
 
 /** The name and the value of a record's key member. */
-export function keyMemberOf(record: unknown, version: Version): [string, string | number] | undefined {
+export function keyMemberOf(
+  record: unknown,
+  version: Version,
+): [string, string | number] | undefined {
   for (const name of record instanceof Y.Map || isPlain(record) ? KEY_NAMES : []) {
-    const key = record instanceof Y.Map ? valueOf(version.member(record, name)) : keyOf(record, name);
+    const key =
+      record instanceof Y.Map ? valueOf(version.member(record, name)) : keyOf(record, name);
     if (typeof key === "string" || typeof key === "number") return [name, key];
   }
   return undefined;
@@ -24,7 +28,9 @@ export function identityOf(value: unknown, version: Version): string {
 /** The member names of a record with a key, and none for other values. */
 export function memberNamesOf(value: unknown, version: Version): string[] {
   if (!keyMemberOf(value, version)) return [];
-  return value instanceof Y.Map ? version.members(value).map(([name]) => name) : Object.keys(value as object);
+  return value instanceof Y.Map
+    ? version.members(value).map(([name]) => name)
+    : Object.keys(value as object);
 }
 
 /** A note such as `{id: 7}` is no copy of the record 7. */
@@ -53,7 +59,11 @@ export class ElementIndex {
 }
 
 /** As one search in an `ElementIndex`, which costs several times as much to build. */
-export function recordsWithKey(top: Type, version: Version, [name, key]: [string, string | number]): Element[] {
+export function recordsWithKey(
+  top: Type,
+  version: Version,
+  [name, key]: [string, string | number],
+): Element[] {
   const found: Element[] = [];
   forEachElement(top, version, (element) => {
     const own = keyMemberOf(element.value, version);

@@ -68,7 +68,11 @@ export class MoveLog {
 
   copied(from: Y.ID, to: Y.ID): void {
     const key = idKey(from);
-    if (!this.copies.has(key)) this.copies.set(key, { from: Y.createID(from.client, from.clock), to: Y.createID(to.client, to.clock) });
+    if (!this.copies.has(key))
+      this.copies.set(key, {
+        from: Y.createID(from.client, from.clock),
+        to: Y.createID(to.client, to.clock),
+      });
   }
 
   noteReplacement(value: unknown): void {
@@ -78,7 +82,8 @@ export class MoveLog {
   noteRemoved(record: ViewNode): void {
     this.removed.add(record.target, record);
     const { lastType } = record;
-    if (lastType?._item) this.contents.set(idKey(lastType._item.id), unitsWithin(lastType as Type, []));
+    if (lastType?._item)
+      this.contents.set(idKey(lastType._item.id), unitsWithin(lastType as Type, []));
   }
 
   /** The removed record that has the key of `given`. */
@@ -100,7 +105,8 @@ export class MoveLog {
   take(update: Uint8Array, wholes: Whole[] = []): Move[] {
     if (this.copies.size + this.contents.size === 0 && this.removed.isEmpty) return [];
     const [ids, { structs, ds }] = [idsOf(update), Y.decodeUpdate(update)];
-    if (!this.removed.isEmpty) this.pairInserted(structs.filter((struct) => struct instanceof Y.Item));
+    if (!this.removed.isEmpty)
+      this.pairInserted(structs.filter((struct) => struct instanceof Y.Item));
     const moves = [];
     for (const [key, copy] of this.copies) {
       if (!contains(ids, copy.to)) continue;
@@ -109,7 +115,11 @@ export class MoveLog {
     }
     for (const { from, to } of moves) {
       this.history?.set(idKey(to), from);
-      wholes.push([{ ...from, len: 1 }, { ...to, len: 1 }, ...inside(this.contents.get(idKey(from)) ?? [], ds)]);
+      wholes.push([
+        { ...from, len: 1 },
+        { ...to, len: 1 },
+        ...inside(this.contents.get(idKey(from)) ?? [], ds),
+      ]);
     }
     this.contents.clear();
     return moves;
@@ -117,18 +127,27 @@ export class MoveLog {
 
   /** Drops the copies of a transaction that was rolled back, since its IDs are used again. */
   rolledBack(): void {
-    for (const [key, { to }] of this.copies) if (to.clock >= Y.getState(this.doc.store, to.client)) this.copies.delete(key);
+    for (const [key, { to }] of this.copies)
+      if (to.clock >= Y.getState(this.doc.store, to.client)) this.copies.delete(key);
   }
 
   /** A record may have been inserted before it was removed. */
   private pairInserted(structs: Y.Item[]): void {
     const known = new Set(Array.from(this.copies.values(), ({ to }) => idKey(to)));
     const made = new Set(structs.map(({ id }) => idKey(id)));
-    const isReplacing = (type: Type): boolean => !!type._item && made.has(idKey(type._item.id)) && (this.replacements.has(type) || isReplacing(type._item.parent as Type));
+    const isReplacing = (type: Type): boolean =>
+      !!type._item &&
+      made.has(idKey(type._item.id)) &&
+      (this.replacements.has(type) || isReplacing(type._item.parent as Type));
     for (const { id, content } of structs) {
-      const item = content instanceof Y.ContentType && !known.has(idKey(id)) ? itemAt(this.doc, id) : null;
-      const record: unknown = item && !item.deleted && item.parentSub === null ? item.content.getContent()[0] : null;
-      const source = record instanceof Y.Map ? this.removedRecord(Object.fromEntries(record))?.elementIn(this.doc) : null;
+      const item =
+        content instanceof Y.ContentType && !known.has(idKey(id)) ? itemAt(this.doc, id) : null;
+      const record: unknown =
+        item && !item.deleted && item.parentSub === null ? item.content.getContent()[0] : null;
+      const source =
+        record instanceof Y.Map
+          ? this.removedRecord(Object.fromEntries(record))?.elementIn(this.doc)
+          : null;
       if (source && !isReplacing(record as Type)) this.copied(source, id);
     }
     this.removed = new RecordsByKey();

@@ -3,7 +3,15 @@
 import * as Y from "yjs";
 import { idKey } from "../insertions.js";
 import { latestCopy } from "../undo/restorations.js";
-import { deleteUnits, deletionsFrom, inside, itemAt, outside, rangeOf, unitsIn } from "../updates.js";
+import {
+  deleteUnits,
+  deletionsFrom,
+  inside,
+  itemAt,
+  outside,
+  rangeOf,
+  unitsIn,
+} from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import { joinChains, MoveLog } from "./move_log.js";
 import type { Move } from "./move_log.js";
@@ -17,9 +25,13 @@ interface LaterChange {
   value?: unknown;
 }
 
-const typeIn = (item: Y.Item | null): Type | null => (item && !item.deleted && item.content instanceof Y.ContentType ? (item.content.type as Type) : null);
+const typeIn = (item: Y.Item | null): Type | null =>
+  item && !item.deleted && item.content instanceof Y.ContentType
+    ? (item.content.type as Type)
+    : null;
 const lengthOf = (units: Units[]): number => units.reduce((sum, { len }) => sum + len, 0);
-const copyOf = (value: unknown): unknown => (value instanceof Y.AbstractType ? value.clone() : value);
+const copyOf = (value: unknown): unknown =>
+  value instanceof Y.AbstractType ? value.clone() : value;
 
 /** For one step, inside the transaction that undoes it. */
 export class MovesBack {
@@ -37,21 +49,29 @@ export class MovesBack {
     const { insertions, deletions } = step;
     const history = MoveLog.of(doc).history!;
     const inserted = history.size > 0 ? unitsIn(insertions) : [];
-    const ids = inserted.flatMap(({ client, clock, len }) => Array.from({ length: len }, (_, at) => Y.createID(client, clock + at)));
+    const ids = inserted.flatMap(({ client, clock, len }) =>
+      Array.from({ length: len }, (_, at) => Y.createID(client, clock + at)),
+    );
     const moves = ids.flatMap((to) => {
       const from = history.get(idKey(to));
       return from && Y.isDeleted(deletions, from) ? [{ from, to }] : [];
     });
-    this.own = deletionsFrom(moves.length > 0 ? [...inserted, ...ids.map((id) => ({ ...latestCopy(this.doc, id), len: 1 }))] : []);
+    this.own = deletionsFrom(
+      moves.length > 0
+        ? [...inserted, ...ids.map((id) => ({ ...latestCopy(this.doc, id), len: 1 }))]
+        : [],
+    );
     for (const move of joinChains(moves)) {
       // The step has also created the record, or has removed it in the end.
-      if (!Y.isDeleted(insertions, move.from) && !Y.isDeleted(deletions, move.to)) this.prepare(move);
+      if (!Y.isDeleted(insertions, move.from) && !Y.isDeleted(deletions, move.to))
+        this.prepare(move);
     }
   }
 
   /** Whether `item` is inside a copy that cannot go back. */
   spares(item: Y.Item): boolean {
-    for (let at: Y.Item | null = item; at && this.spared.size > 0; at = (at.parent as Type)._item) if (this.spared.has(idKey(at.id))) return true;
+    for (let at: Y.Item | null = item; at && this.spared.size > 0; at = (at.parent as Type)._item)
+      if (this.spared.has(idKey(at.id))) return true;
     return false;
   }
 
@@ -77,21 +97,40 @@ export class MovesBack {
     }
     const type = typeIn(item);
     const changes = type instanceof Y.Map ? this.changesIn(type, []) : [];
-    const refill = type && !(type instanceof Y.Map) && this.hasLaterChange(type) ? refilling(type) : null;
-    this.records.push({ source: move.from, copy, repeat: (restored) => (refill ? refill(restored) : changes.forEach((change) => repeat(change, restored as unknown as Y.Map<unknown>))) });
+    const refill =
+      type && !(type instanceof Y.Map) && this.hasLaterChange(type) ? refilling(type) : null;
+    this.records.push({
+      source: move.from,
+      copy,
+      repeat: (restored) =>
+        refill
+          ? refill(restored)
+          : changes.forEach((change) => repeat(change, restored as unknown as Y.Map<unknown>)),
+    });
   }
 
   private canRestore(source: Y.Item | null): boolean {
     if (!source || source.content instanceof Y.ContentDeleted) return false;
     const list = (source.parent as Type)._item;
-    return !list || itemAt(this.doc, latestCopy(this.doc, list.id))?.deleted === false || (Y.isDeleted(this.step.deletions, list.id) && this.canRestore(list));
+    return (
+      !list ||
+      itemAt(this.doc, latestCopy(this.doc, list.id))?.deleted === false ||
+      (Y.isDeleted(this.step.deletions, list.id) && this.canRestore(list))
+    );
   }
 
   private hasLaterChange(type: Type): boolean {
     const hasChanged = (item: Y.Item): boolean => {
       const units = [rangeOf(item)];
-      if (item.deleted) return !item.redone && lengthOf(inside(units, this.own)) > lengthOf(inside(units, this.step.deletions));
-      return outside(units, this.own).length > 0 || (typeIn(item) !== null && this.hasLaterChange(typeIn(item)!));
+      if (item.deleted)
+        return (
+          !item.redone &&
+          lengthOf(inside(units, this.own)) > lengthOf(inside(units, this.step.deletions))
+        );
+      return (
+        outside(units, this.own).length > 0 ||
+        (typeIn(item) !== null && this.hasLaterChange(typeIn(item)!))
+      );
     };
     for (let item = type._start; item; item = item.right) if (hasChanged(item)) return true;
     return [...type._map.values()].some(hasChanged);
@@ -103,7 +142,9 @@ export class MovesBack {
       if (item.deleted) return Y.isDeleted(this.step.deletions, item.lastId) ? [] : [{ keys }];
       const isOwn = Y.isDeleted(this.own, item.lastId);
       if (isOwn && inner instanceof Y.Map) return this.changesIn(inner, keys);
-      return !isOwn || (inner && this.hasLaterChange(inner)) ? [{ keys, value: copyOf(map.get(key)) }] : [];
+      return !isOwn || (inner && this.hasLaterChange(inner))
+        ? [{ keys, value: copyOf(map.get(key)) }]
+        : [];
     });
   }
 }
@@ -121,7 +162,9 @@ function repeat(change: LaterChange, map: Y.Map<unknown>): void {
 /** Returns the function that gives a text, list or XML node the content that `type` has now. */
 function refilling(type: Type): (restored: Type) => void {
   const isText = type instanceof Y.Text;
-  const content = isText ? (type.toDelta() as { insert: unknown }[]).map((op) => ({ ...op, insert: copyOf(op.insert) })) : (type as unknown as Y.Array<unknown>).toArray().map(copyOf);
+  const content = isText
+    ? (type.toDelta() as { insert: unknown }[]).map((op) => ({ ...op, insert: copyOf(op.insert) }))
+    : (type as unknown as Y.Array<unknown>).toArray().map(copyOf);
   return (restored) => {
     const list = restored as unknown as Y.Array<unknown>;
     list.delete(0, list.length);

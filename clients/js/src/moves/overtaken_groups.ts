@@ -22,7 +22,10 @@ export function unitsChangedBy(update: Uint8Array): Units[] {
 /** The sets of units that stand or fall together. In a turn, each write is an edit. */
 function wholesOf({ update, viaView, wholes, declared }: Member): Units[][] {
   if (!viaView) return [unitsChangedBy(update)];
-  return [...(wholes ?? []), ...(declared?.moves ?? []).map(({ from, to }) => [from, to].map((id) => ({ ...id, len: 1 })))];
+  return [
+    ...(wholes ?? []),
+    ...(declared?.moves ?? []).map(({ from, to }) => [from, to].map((id) => ({ ...id, len: 1 }))),
+  ];
 }
 
 /** The `values` with equal keys, in the order of the first of each. */
@@ -40,13 +43,23 @@ export class RecordGroups {
   private readonly leaders = new Map<string, string>();
 
   /** `doc` has applied the `edits`. */
-  constructor(records: Y.ID[], edits: readonly Edit[], private readonly doc: Y.Doc) {
+  constructor(
+    records: Y.ID[],
+    edits: readonly Edit[],
+    private readonly doc: Y.Doc,
+  ) {
     for (const key of records.map(idKey)) this.leaders.set(key, key);
     if (records.length < 2) return;
     const all = deletionsFrom(records.map((id) => ({ ...id, len: 1 })));
-    for (const whole of edits.filter(({ relayed }) => !relayed).flatMap((edit) => (edit.members ?? [edit]).flatMap(wholesOf))) {
-      const removed = inside(whole, all).flatMap(({ client, clock, len }) => Array.from({ length: len }, (_, at) => Y.createID(client, clock + at)));
-      const around = whole.flatMap((units) => structsIn(doc, units)).flatMap(({ id }) => holdersOf(id, doc));
+    for (const whole of edits
+      .filter(({ relayed }) => !relayed)
+      .flatMap((edit) => (edit.members ?? [edit]).flatMap(wholesOf))) {
+      const removed = inside(whole, all).flatMap(({ client, clock, len }) =>
+        Array.from({ length: len }, (_, at) => Y.createID(client, clock + at)),
+      );
+      const around = whole
+        .flatMap((units) => structsIn(doc, units))
+        .flatMap(({ id }) => holdersOf(id, doc));
       const groups = [...removed, ...around].flatMap((id) => this.groupOf(id) ?? []);
       for (const group of groups) this.leaders.set(group, groups[0]!);
     }
@@ -56,7 +69,8 @@ export class RecordGroups {
   groupOf(id: Y.ID): string | undefined {
     const { leaders } = this;
     let key = [...holdersOf(id, this.doc), id].map(idKey).find((each) => leaders.has(each));
-    while (key && leaders.get(key) !== key) key = leaders.set(key, leaders.get(leaders.get(key)!)!).get(key);
+    while (key && leaders.get(key) !== key)
+      key = leaders.set(key, leaders.get(leaders.get(key)!)!).get(key);
     return key;
   }
 }

@@ -12,7 +12,10 @@ import { holdersOf, unitsChangedBy } from "./overtaken_groups.js";
 /** An update that only uses up the IDs of `update`. */
 function withoutEffect(update: Uint8Array): Uint8Array {
   const structs = Y.decodeUpdate(update).structs.filter((struct) => !(struct instanceof Y.Skip));
-  return updateOf(structs.map(({ id, length }) => new Y.GC(id, length)), deletionsFrom([]));
+  return updateOf(
+    structs.map(({ id, length }) => new Y.GC(id, length)),
+    deletionsFrom([]),
+  );
 }
 
 export class OvertakenMoves {
@@ -31,7 +34,8 @@ export class OvertakenMoves {
     for (const edit of queue) {
       for (const { from, to } of edit.declared?.moves ?? []) {
         const earlier = chains.get(idKey(from));
-        if (earlier || outdated.has(edit)) chains.set(idKey(to), { from: earlier?.from ?? from, to });
+        if (earlier || outdated.has(edit))
+          chains.set(idKey(to), { from: earlier?.from ?? from, to });
       }
     }
     for (const { from, to } of chains.values()) {
@@ -48,16 +52,29 @@ export class OvertakenMoves {
 
   /** The writes of `edits` before the moves. `local` has forgotten their places, so this needs the `confirmed` state. */
   writesInSources(edits: Edit[], confirmed: Uint8Array[]): Write[] {
-    const unmoved = documentOf([...confirmed, ...this.queue.map((edit) => (this.outdated.has(edit) ? withoutEffect(edit.update) : edit.update))]);
-    for (const [name, root] of this.local.share) unmoved.get(name, root.constructor as typeof Y.AbstractType);
+    const unmoved = documentOf([
+      ...confirmed,
+      ...this.queue.map((edit) =>
+        this.outdated.has(edit) ? withoutEffect(edit.update) : edit.update,
+      ),
+    ]);
+    for (const [name, root] of this.local.share)
+      unmoved.get(name, root.constructor as typeof Y.AbstractType);
     return writesOvertaken(edits, unmoved, (id) => this.sources.has(idKey(id)));
   }
 
   /** An edit that also writes elsewhere was rejected whole, and must not be resumed in part. */
   writesOnlyInCopies({ update, declared }: Edit): boolean {
     if (this.isEmpty || declared?.moves.length) return false;
-    const items = unitsChangedBy(update).flatMap((units) => structsIn(this.local, units)).filter((struct) => struct instanceof Y.Item);
-    return items.length > 0 && items.every(({ id }) => holdersOf(id, this.local).some((holder) => this.copies.has(idKey(holder))));
+    const items = unitsChangedBy(update)
+      .flatMap((units) => structsIn(this.local, units))
+      .filter((struct) => struct instanceof Y.Item);
+    return (
+      items.length > 0 &&
+      items.every(({ id }) =>
+        holdersOf(id, this.local).some((holder) => this.copies.has(idKey(holder))),
+      )
+    );
   }
 
   writesInCopies(edits: Edit[]): Write[] {

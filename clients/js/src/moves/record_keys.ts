@@ -13,10 +13,12 @@ export function recordKey(record: object): string | undefined {
   return undefined;
 }
 
-const hasAllOf = (a: object, b: object): boolean => Object.keys(b).every((name) => Object.hasOwn(a, name));
+const hasAllOf = (a: object, b: object): boolean =>
+  Object.keys(b).every((name) => Object.hasOwn(a, name));
 
 /** Lists have keys of their own, so one record must also have all members of the other. A note such as `{id: 7}` is another record. */
-const fits = (inserted: object, old: object): boolean => hasAllOf(inserted, old) || (Object.keys(inserted).length > 1 && hasAllOf(old, inserted));
+const fits = (inserted: object, old: object): boolean =>
+  hasAllOf(inserted, old) || (Object.keys(inserted).length > 1 && hasAllOf(old, inserted));
 
 export class RecordsByKey<T> {
   private readonly records = new Map<string, Map<T, object>>();
@@ -28,13 +30,17 @@ export class RecordsByKey<T> {
   /** Does nothing if `record` has no key. */
   add(record: object, value: T): void {
     const key = recordKey(record);
-    if (key !== undefined) (this.records.get(key) ?? this.records.set(key, new Map()).get(key)!).set(value, record);
+    if (key !== undefined)
+      (this.records.get(key) ?? this.records.set(key, new Map()).get(key)!).set(value, record);
   }
 
   /** The only record that has the key of `record`, and that `record` fits. */
   find(record: object): T | undefined {
     const named = this.isEmpty ? undefined : this.records.get(recordKey(record) ?? "");
-    const found = named && named.size <= NAMESAKES_MAX ? [...named].filter(([, other]) => fits(record, other)) : [];
+    const found =
+      named && named.size <= NAMESAKES_MAX
+        ? [...named].filter(([, other]) => fits(record, other))
+        : [];
     return found.length === 1 ? found[0]![0] : undefined;
   }
 }

@@ -5,7 +5,14 @@ import type { ObserverCallback } from "./records.js";
 import { subjects } from "./subject.js";
 import type { Subject } from "./subject.js";
 
-const OBJECT_TYPES = ["add", "update", "delete", "reconfigure", "setPrototype", "preventExtensions"];
+const OBJECT_TYPES = [
+  "add",
+  "update",
+  "delete",
+  "reconfigure",
+  "setPrototype",
+  "preventExtensions",
+];
 const ARRAY_TYPES = ["add", "update", "delete", "splice"];
 
 /** The third argument of `Object.observe`, as an alternative to a list of record types. */
@@ -30,20 +37,32 @@ export interface Notifier {
 const notifiers = new WeakMap<object, Notifier>();
 
 /** Calls `callback` in a microtask with the changes of `object`. Observing again replaces `accept`. */
-export function observe<T extends object>(object: T, callback: ObserverCallback, accept?: readonly string[] | ObserveOptions): T {
+export function observe<T extends object>(
+  object: T,
+  callback: ObserverCallback,
+  accept?: readonly string[] | ObserveOptions,
+): T {
   requireObject(object, "observe");
   requireFunction(callback, "observe");
-  if (Object.isFrozen(callback)) throw new TypeError("Object.observe cannot deliver to a frozen function object");
+  if (Object.isFrozen(callback))
+    throw new TypeError("Object.observe cannot deliver to a frozen function object");
   if (accept !== undefined && Object(accept) !== accept) {
     throw new TypeError("Third argument to Object.observe must be an array of strings.");
   }
-  const options = (accept && "length" in accept ? { acceptTypes: accept } : (accept ?? {})) as ObserveOptions;
+  const options = (
+    accept && "length" in accept ? { acceptTypes: accept } : (accept ?? {})
+  ) as ObserveOptions;
   const { deep = false, acceptTypes = deep ? [...OBJECT_TYPES, "splice"] : OBJECT_TYPES } = options;
   const subject = subjectOf(object);
   if (deep && subject instanceof RawSubject) {
-    throw new TypeError("Object.observe cannot observe a raw object deeply: wrap it with observable()");
+    throw new TypeError(
+      "Object.observe cannot observe a raw object deeply: wrap it with observable()",
+    );
   }
-  subject.observe(Observer.of(callback), { accept: new Set(Array.from(acceptTypes, String)), deep });
+  subject.observe(Observer.of(callback), {
+    accept: new Set(Array.from(acceptTypes, String)),
+    deep,
+  });
   return object;
 }
 
@@ -88,7 +107,8 @@ function notifierOf(subject: Subject): Notifier {
   return {
     notify(record) {
       const type: unknown = record.type;
-      if (typeof type !== "string") throw new TypeError("Invalid changeRecord with non-string 'type' property");
+      if (typeof type !== "string")
+        throw new TypeError("Invalid changeRecord with non-string 'type' property");
       if (subject instanceof RawSubject) subject.compare(); // earlier changes come first
       send(type, record);
     },
@@ -112,5 +132,6 @@ function requireObject(value: unknown, action: string): void {
 }
 
 function requireFunction(value: unknown, action: string): void {
-  if (typeof value !== "function") throw new TypeError(`Object.${action} cannot deliver to non-function`);
+  if (typeof value !== "function")
+    throw new TypeError(`Object.${action} cannot deliver to non-function`);
 }

@@ -17,7 +17,8 @@ const byTarget = new WeakMap<object, Observable>();
  * to `value` itself are not reported. Views and observables are returned as they are.
  */
 export function observable<T extends object>(value: T): T {
-  if (Object(value) !== value) throw new TypeError(`observable() expects an object, got ${String(value)}`);
+  if (Object(value) !== value)
+    throw new TypeError(`observable() expects an object, got ${String(value)}`);
   return (isProxy(value) ? value : (byTarget.get(value) ?? new Observable(value)).object) as T;
 }
 

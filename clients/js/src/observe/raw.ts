@@ -39,7 +39,10 @@ export class RawSubject extends Subject {
     this.compare(); // earlier changes belong to the earlier observers
     this.snapshot ??= snapshotOf(this.object);
     super.observe(observer, observation);
-    polledBy.set(observer, (polledBy.get(observer) ?? new Set<WeakRef<RawSubject>>()).add(this.reference));
+    polledBy.set(
+      observer,
+      (polledBy.get(observer) ?? new Set<WeakRef<RawSubject>>()).add(this.reference),
+    );
     poller.add(this.reference);
   }
 
@@ -71,16 +74,20 @@ export class RawSubject extends Subject {
     if (!before) return false;
     const after = (this.snapshot = snapshotOf(this.object));
     const keys = new Set([...after.properties.keys(), ...before.properties.keys()]);
-    const changes = [...keys].flatMap((key) => propertyChange(key, before.properties.get(key), after.properties.get(key)) ?? []);
+    const changes = [...keys].flatMap(
+      (key) => propertyChange(key, before.properties.get(key), after.properties.get(key)) ?? [],
+    );
     const splice = Array.isArray(this.object) ? spliceBetween(before, after) : null;
     for (const change of changes) {
       const name = change.name as string | symbol;
-      if (splice && (name === "length" || arrayIndex(name) >= 0)) super.perform("splice", () => this.notify(change));
+      if (splice && (name === "length" || arrayIndex(name) >= 0))
+        super.perform("splice", () => this.notify(change));
       else this.notify(change);
     }
     if (splice) this.notify(splice);
     if (before.extensible !== after.extensible) this.notify({ type: "preventExtensions" });
-    if (before.prototype !== after.prototype) this.notify({ type: "setPrototype", name: "__proto__", oldValue: before.prototype });
+    if (before.prototype !== after.prototype)
+      this.notify({ type: "setPrototype", name: "__proto__", oldValue: before.prototype });
     return changes.length > 0;
   }
 
@@ -91,7 +98,9 @@ export class RawSubject extends Subject {
 
 function snapshotOf(object: object): Snapshot {
   return {
-    properties: new Map(Reflect.ownKeys(object).map((key) => [key, Reflect.getOwnPropertyDescriptor(object, key)!])),
+    properties: new Map(
+      Reflect.ownKeys(object).map((key) => [key, Reflect.getOwnPropertyDescriptor(object, key)!]),
+    ),
     prototype: Reflect.getPrototypeOf(object),
     extensible: Reflect.isExtensible(object),
   };
@@ -99,19 +108,25 @@ function snapshotOf(object: object): Snapshot {
 
 /** The one splice that explains a change of an array's length, or null if the length is the same. */
 function spliceBetween(earlier: Snapshot, later: Snapshot): ReturnType<typeof spliceChange> | null {
-  if (earlier.properties.get("length")!.value === later.properties.get("length")!.value) return null;
+  if (earlier.properties.get("length")!.value === later.properties.get("length")!.value)
+    return null;
   const [before, after] = [elementsOf(earlier), elementsOf(later)];
   const shorter = Math.min(before.length, after.length);
   let index = 0;
   while (index < shorter && Object.is(before[index], after[index])) ++index;
   let end = 0;
   while (end < shorter - index && Object.is(before.at(-end - 1), after.at(-end - 1))) ++end;
-  return spliceChange(index, before.slice(index, before.length - end), after.slice(index, after.length - end));
+  return spliceChange(
+    index,
+    before.slice(index, before.length - end),
+    after.slice(index, after.length - end),
+  );
 }
 
 function elementsOf({ properties }: Snapshot): unknown[] {
   const elements = new Array<unknown>(properties.get("length")!.value);
-  for (const [key, { value }] of properties) if (arrayIndex(key) >= 0) elements[arrayIndex(key)] = value;
+  for (const [key, { value }] of properties)
+    if (arrayIndex(key) >= 0) elements[arrayIndex(key)] = value;
   return elements;
 }
 

@@ -20,10 +20,14 @@ export abstract class Recorder<T extends object = object> extends Subject {
     if (key !== "length" && arrayIndex(key) < length) return this.defineOwn(key, descriptor);
 
     const cut = key === "length" && "value" in descriptor ? target.slice(descriptor.value) : [];
-    const defined = this.perform("splice", () => (key === "length" ? this.resize(descriptor) : this.append(key, descriptor)));
+    const defined = this.perform("splice", () =>
+      key === "length" ? this.resize(descriptor) : this.append(key, descriptor),
+    );
     if (target.length === length) return defined;
     const removed = this.presentAll(cut.slice(cut.length - Math.max(0, length - target.length)));
-    this.notify(spliceChange(Math.min(length, target.length), removed, this.presentAll(target.slice(length))));
+    this.notify(
+      spliceChange(Math.min(length, target.length), removed, this.presentAll(target.slice(length))),
+    );
     return defined;
   }
 
@@ -32,7 +36,8 @@ export abstract class Recorder<T extends object = object> extends Subject {
     const { observed } = this;
     const target = this.target as Record<string, unknown>;
     // Assignment is several times faster than definition, but "__proto__" would reach a setter.
-    if (key === "__proto__" || (observed && !Object.hasOwn(target, key))) return void this.define(key, { value, writable: true, enumerable: true, configurable: true });
+    if (key === "__proto__" || (observed && !Object.hasOwn(target, key)))
+      return void this.define(key, { value, writable: true, enumerable: true, configurable: true });
     const change = observed && valueChange(key, target[key], value);
     target[key] = value;
     if (change) this.notify(change);
@@ -65,7 +70,8 @@ export abstract class Recorder<T extends object = object> extends Subject {
 
   protected keyOf(child: Subject): string | number | undefined {
     const holds = (value: unknown): boolean => this.present(value) === child.object;
-    if (!Array.isArray(this.target)) return Object.keys(this.target).find((key) => holds(this.describe(key)?.value));
+    if (!Array.isArray(this.target))
+      return Object.keys(this.target).find((key) => holds(this.describe(key)?.value));
     const index = this.target.findIndex(holds);
     return index < 0 ? undefined : index;
   }
@@ -75,7 +81,10 @@ export abstract class Recorder<T extends object = object> extends Subject {
   }
 
   private describe(key: string | symbol): PropertyDescriptor | undefined {
-    const descriptor: PropertyDescriptor | undefined = Reflect.getOwnPropertyDescriptor(this.target, key);
+    const descriptor: PropertyDescriptor | undefined = Reflect.getOwnPropertyDescriptor(
+      this.target,
+      key,
+    );
     if (descriptor && "value" in descriptor) descriptor.value = this.present(descriptor.value);
     return descriptor;
   }
@@ -102,7 +111,9 @@ export abstract class Recorder<T extends object = object> extends Subject {
   private resize(descriptor: PropertyDescriptor): boolean {
     const length = this.describe("length");
     const keys = descriptor.value < length!.value ? Object.getOwnPropertyNames(this.target) : [];
-    const cut = keys.filter((key) => arrayIndex(key) >= descriptor.value).map((key) => [key, this.describe(key)] as const);
+    const cut = keys
+      .filter((key) => arrayIndex(key) >= descriptor.value)
+      .map((key) => [key, this.describe(key)] as const);
     const defined = Reflect.defineProperty(this.target, "length", descriptor);
     for (const [key, before] of cut.reverse()) this.report(key, before);
     this.report("length", length);
@@ -130,6 +141,7 @@ export abstract class Recorder<T extends object = object> extends Subject {
 /** As Array.prototype.splice, for any number of items. Keeps their holes. */
 export function spliceSilently<T>(array: T[], index: number, count: number, items: T[]): void {
   array.splice(index, count, ...items.slice(0, SPREAD_MAX));
-  for (let at = SPREAD_MAX; at < items.length; at += SPREAD_MAX) array.splice(index + at, 0, ...items.slice(at, at + SPREAD_MAX));
+  for (let at = SPREAD_MAX; at < items.length; at += SPREAD_MAX)
+    array.splice(index + at, 0, ...items.slice(at, at + SPREAD_MAX));
   for (let at = 0; at < items.length; ++at) if (!(at in items)) delete array[index + at];
 }

@@ -42,13 +42,20 @@ export function recordOf(object: object, fields: Fields, path?: Path): ChangeRec
   for (const name of Object.keys(fields)) record[name] = fields[name];
   if (path) record.path = path;
   const written = fields[WRITTEN];
-  if (written) Object.defineProperty(record, fields.type === "splice" ? "added" : "newValue", written);
+  if (written)
+    Object.defineProperty(record, fields.type === "splice" ? "added" : "newValue", written);
   return Object.freeze(record) as ChangeRecord;
 }
 
 /** Describes a new value of a data property, or returns null if it is the same. */
-export function valueChange(name: string | symbol, oldValue: unknown, value: unknown): Fields | null {
-  return Object.is(oldValue, value) ? null : { type: "update", name, oldValue, [WRITTEN]: { value } };
+export function valueChange(
+  name: string | symbol,
+  oldValue: unknown,
+  value: unknown,
+): Fields | null {
+  return Object.is(oldValue, value)
+    ? null
+    : { type: "update", name, oldValue, [WRITTEN]: { value } };
 }
 
 /** Describes the change of one property, or returns null if there is none. */

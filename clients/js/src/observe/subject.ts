@@ -29,7 +29,8 @@ export abstract class Subject {
   }
 
   unobserve(observer: Observer): void {
-    if (this.observations?.delete(observer) && this.observations.size === 0) this.observations = null;
+    if (this.observations?.delete(observer) && this.observations.size === 0)
+      this.observations = null;
   }
 
   /** Queues a record for every observer that accepts it. */
@@ -61,7 +62,9 @@ export abstract class Subject {
   /** Whether any observer would receive a record of one of these types now. */
   protected wants(...types: string[]): boolean {
     let wanted = false;
-    this.forAudience((observation) => (wanted ||= types.some((type) => this.accepts(observation, type))));
+    this.forAudience(
+      (observation) => (wanted ||= types.some((type) => this.accepts(observation, type))),
+    );
     return wanted;
   }
 
@@ -72,8 +75,14 @@ export abstract class Subject {
     return accept.has(type) && !this.performing?.some((outer) => accept.has(outer));
   }
 
-  private forAudience(visit: (observation: Observation, observer: Observer, holder: Subject) => void, deepOnly = false): void {
-    this.observations?.forEach((observation, observer) => (observation.deep || !deepOnly) && visit(observation, observer, this));
+  private forAudience(
+    visit: (observation: Observation, observer: Observer, holder: Subject) => void,
+    deepOnly = false,
+  ): void {
+    this.observations?.forEach(
+      (observation, observer) =>
+        (observation.deep || !deepOnly) && visit(observation, observer, this),
+    );
     this.parent?.forAudience(visit, true);
   }
 

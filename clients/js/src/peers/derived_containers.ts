@@ -20,19 +20,52 @@ export const derivedEmpty = new WeakSet<object>();
 export function derivedClientId(map: Type, key: string, container: Type): number {
   const hashedForm = (id?: Y.ID): string => (id ? `${id.client}:${id.clock}` : "");
   const parent = map._item ? hashedForm(map._item.id) : `/${Y.findRootTypeKey(map)}`;
-  const place = [KINDS.get(container.constructor), firstCharacters(map, key, container).length, hashedForm(map._map.get(key)?.lastId), parent, key];
+  const place = [
+    KINDS.get(container.constructor),
+    firstCharacters(map, key, container).length,
+    hashedForm(map._map.get(key)?.lastId),
+    parent,
+    key,
+  ];
   // FNV-1a
-  return encodeUtf8(place.join("\n")).reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 0x811c9dc5) >>> 0;
+  return (
+    encodeUtf8(place.join("\n")).reduce(
+      (hash, byte) => Math.imul(hash ^ byte, 0x01000193),
+      0x811c9dc5,
+    ) >>> 0
+  );
 }
 
 /** For a rebase: if `struct` is a derived container, and its place is as its writer saw it, creates it there under the same ID. */
-export function recreateDerived({ id, content }: Y.Item, placeOf: () => { parent: Type; key: string | null } | null): void {
+export function recreateDerived(
+  { id, content }: Y.Item,
+  placeOf: () => { parent: Type; key: string | null } | null,
+): void {
   if (id.clock !== 0 || !(content instanceof Y.ContentType)) return;
   const { parent, key = null } = placeOf() ?? {};
-  if (!parent || key === null || parent.doc!.store.clients.has(id.client) || derivedClientId(parent, key, content.type) !== id.client) return;
-  const [container, characters] = [content.type._copy(), firstCharacters(parent, key, content.type)];
+  if (
+    !parent ||
+    key === null ||
+    parent.doc!.store.clients.has(id.client) ||
+    derivedClientId(parent, key, content.type) !== id.client
+  )
+    return;
+  const [container, characters] = [
+    content.type._copy(),
+    firstCharacters(parent, key, content.type),
+  ];
   setUnder(id.client, parent, key, container);
-  if (characters) new Y.Item(Y.createID(id.client, 1), null, null, null, null, container, null, new Y.ContentString(characters)).integrate(parent.doc!._transaction!, 0);
+  if (characters)
+    new Y.Item(
+      Y.createID(id.client, 1),
+      null,
+      null,
+      null,
+      null,
+      container,
+      null,
+      new Y.ContentString(characters),
+    ).integrate(parent.doc!._transaction!, 0);
 }
 
 /** Makes the derived containers of one peer:// document. */
@@ -67,7 +100,12 @@ export class DerivedContainers {
     const client = derivedClientId(map, key, container);
     const isFree = !map.doc!.store.clients.has(client) && !this.isReserved(client);
     const old = map.get(key) ?? null;
-    if (isFree && container instanceof Y.Map && this.collection?.parent === map && this.collection.key === key) {
+    if (
+      isFree &&
+      container instanceof Y.Map &&
+      this.collection?.parent === map &&
+      this.collection.key === key
+    ) {
       setUnder(client, map, key, container);
     } else {
       // Yjs shows the content of a new text only once that is in a document.
@@ -90,13 +128,24 @@ function firstCharacters(map: Type, key: string, container: Type): string {
 function charactersOf({ constructor, _map: attributes, _start: first }: Type): string | null {
   if ((constructor !== Y.Text && constructor !== Y.XmlFragment) || attributes.size > 0) return null;
   if (!first) return "";
-  return !first.right && !first.deleted && first.content instanceof Y.ContentString ? first.content.str : null;
+  return !first.right && !first.deleted && first.content instanceof Y.ContentString
+    ? first.content.str
+    : null;
 }
 
 /** The content of `container` goes under the document's main ID. */
 function setUnder(client: number, map: Type, key: string, container: Type): void {
   const left = map._map.get(key) ?? null;
-  new Y.Item(Y.createID(client, 0), left, left?.lastId ?? null, null, null, map, key, new Y.ContentType(container)).integrate(map.doc!._transaction!, 0);
+  new Y.Item(
+    Y.createID(client, 0),
+    left,
+    left?.lastId ?? null,
+    null,
+    null,
+    map,
+    key,
+    new Y.ContentType(container),
+  ).integrate(map.doc!._transaction!, 0);
 }
 
 /** Moves `container` and its characters to `client`. They are the main ID's last structs, and nothing names their IDs yet. */

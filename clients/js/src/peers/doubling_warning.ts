@@ -16,8 +16,12 @@ export class DoublingWarning {
   check({ marks, declared }: Edit, doc: Y.Doc): void {
     if (this.isGiven) return;
     this.isGiven =
-      withReplacedElements.has(doc) || !!declared?.moves.length || marks.some((mark) => mark.kind === "replacement" || itemAt(doc, mark)?.parentSub === null);
+      withReplacedElements.has(doc) ||
+      !!declared?.moves.length ||
+      marks.some((mark) => mark.kind === "replacement" || itemAt(doc, mark)?.parentSub === null);
     if (!this.isGiven) return;
-    console.warn(`syncline: ${this.url}: a list element was moved or replaced; if two peers do that at once, the list keeps both results: use an OrderedList or a map`);
+    console.warn(
+      `syncline: ${this.url}: a list element was moved or replaced; if two peers do that at once, the list keeps both results: use an OrderedList or a map`,
+    );
   }
 }

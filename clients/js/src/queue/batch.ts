@@ -5,7 +5,18 @@ import { idKey } from "../insertions.js";
 import type { Move } from "../moves/move_log.js";
 import { MarkIndex, mergeMarks } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
-import { deleteSetOf, deletionsFrom, idsOf, inside, mergeUpdates, outside, rangeOf, structsIn, unitsIn, updateOf } from "../updates.js";
+import {
+  deleteSetOf,
+  deletionsFrom,
+  idsOf,
+  inside,
+  mergeUpdates,
+  outside,
+  rangeOf,
+  structsIn,
+  unitsIn,
+  updateOf,
+} from "../updates.js";
 import type { Deletions, Struct, Units } from "../updates.js";
 import { partsOf } from "./parts.js";
 import { queued } from "./queue.js";
@@ -14,13 +25,28 @@ import { squash } from "./squash.js";
 import { editsOf, hasSeveralUnits, mergeWholes, overwritesIn } from "./wholes.js";
 
 /** Groups `items` into runs of neighbours that are all `mergeable`, of at most `bytesMax` together. */
-export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queued) => boolean): Queued[][] {
+export function runsOf(
+  items: Queued[],
+  bytesMax: number,
+  mergeable: (item: Queued) => boolean,
+): Queued[][] {
   const runs: Queued[][] = [];
   let bytes = 0;
   for (const item of items) {
     const last = runs.at(-1)?.at(-1);
     // Two tabs' edits may be concurrent, and the hub must see them one after the other.
-    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && !each.original && !each.restored && !each.declared?.moves.length && mergeable(each));
+    const joins =
+      last &&
+      last.writer === item.writer &&
+      [last, item].every(
+        (each) =>
+          !each.fixed &&
+          !each.relayed &&
+          !each.original &&
+          !each.restored &&
+          !each.declared?.moves.length &&
+          mergeable(each),
+      );
     if (joins && bytes + item.update.length <= bytesMax) {
       runs.at(-1)?.push(item);
       bytes += item.update.length;
@@ -37,11 +63,19 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
  * would not check those writes, and an undo would later restore a forbidden one. `doc` has applied the items.
  */
 export function removalsOfEdited(items: Queued[], doc: Y.Doc): Queued[] {
-  const written = deletionsFrom(items.flatMap(({ update }) => idsOf(update)).map(({ client, from, to }) => ({ client, clock: from, len: to - from })));
-  const lacksContainer = (struct: Struct): boolean => !(struct instanceof Y.Item) || !!(struct.parent as Y.AbstractType<unknown>)._item?.deleted;
+  const written = deletionsFrom(
+    items
+      .flatMap(({ update }) => idsOf(update))
+      .map(({ client, from, to }) => ({ client, clock: from, len: to - from })),
+  );
+  const lacksContainer = (struct: Struct): boolean =>
+    !(struct instanceof Y.Item) || !!(struct.parent as Y.AbstractType<unknown>)._item?.deleted;
   return items.filter(({ update }) => {
     const deleted = unitsIn(deleteSetOf(update));
-    return outside(deleted, written).length > 0 && inside(deleted, written).some((units) => structsIn(doc, units).some(lacksContainer));
+    return (
+      outside(deleted, written).length > 0 &&
+      inside(deleted, written).some((units) => structsIn(doc, units).some(lacksContainer))
+    );
   });
 }
 
@@ -49,9 +83,23 @@ export function removalsOfEdited(items: Queued[], doc: Y.Doc): Queued[] {
 export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
   if (run.length === 1) return run[0]!;
   const marks = run.flatMap((item) => item.marks);
-  const all = run.flatMap(({ members, update, viaView, wholes, isUndo, blind, declared }) => members ?? [{ update, viaView, wholes, blind, ...(isUndo && { isUndo }), ...(declared && { declared }) }]);
+  const all = run.flatMap(
+    ({ members, update, viaView, wholes, isUndo, blind, declared }) =>
+      members ?? [
+        {
+          update,
+          viaView,
+          wholes,
+          blind,
+          ...(isUndo && { isUndo }),
+          ...(declared && { declared }),
+        },
+      ],
+  );
   const members = doc ? squashOverwritten(all, marks, doc) : all;
-  const update = mergeUpdates((members.length < all.length ? members : run).map((each) => each.update));
+  const update = mergeUpdates(
+    (members.length < all.length ? members : run).map((each) => each.update),
+  );
   return {
     ...run[0]!,
     update,
@@ -69,17 +117,33 @@ export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
 }
 
 /** The declaration of several edits without moves. */
-const declaredBy = (edits: Member[]): Member["declared"] => (edits.every(({ declared }) => declared?.isComplete) ? edits[0]!.declared : undefined);
+const declaredBy = (edits: Member[]): Member["declared"] =>
+  edits.every(({ declared }) => declared?.isComplete) ? edits[0]!.declared : undefined;
 
 /**
  * The members of a batch, or the edits of a turn. Null if `item`, which `doc` has applied, is one edit.
  * They share its records in the storage, until the rebuild replaces those.
  */
 export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
-  const items = (edits: (Partial<Queued> & Pick<Queued, "update">)[], arrived: Units[]): Queued[] => {
+  const items = (
+    edits: (Partial<Queued> & Pick<Queued, "update">)[],
+    arrived: Units[],
+  ): Queued[] => {
     const index = new MarkIndex(item.marks);
     // A spread would give each item a hidden class of its own in V8, which slows every pass over the queue.
-    return edits.map((edit, at) => Object.assign(queued(item, 0), item, { members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: index.marksIn(edit.update) }, edit));
+    return edits.map((edit, at) =>
+      Object.assign(
+        queued(item, 0),
+        item,
+        {
+          members: undefined,
+          sequence: 0,
+          arrived: at === 0 ? arrived : [],
+          marks: index.marksIn(edit.update),
+        },
+        edit,
+      ),
+    );
   };
   if (item.members) return items(item.members, item.arrived ?? []);
   if (!item.viaView && !item.relayed) return null;
@@ -87,18 +151,31 @@ export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
   const sources = deletionsFrom(declared?.moves.map(({ from }) => ({ ...from, len: 1 })) ?? []);
   const movesFrom = new Map(declared?.moves.map((move) => [idKey(move.from), move]));
   const movesIn = (deletes: Units[]): Move[] =>
-    inside(deletes, sources).flatMap(({ client, clock, len }) => Array.from({ length: len }, (_, at) => movesFrom.get(idKey({ client, clock: clock + at }))!));
-  const parts = item.wholes ? editsOf(item.update, item.wholes, deletionsFrom(item.marks), sources, doc) : partsOf(item.update, doc, item.viaView);
+    inside(deletes, sources).flatMap(({ client, clock, len }) =>
+      Array.from({ length: len }, (_, at) => movesFrom.get(idKey({ client, clock: clock + at }))!),
+    );
+  const parts = item.wholes
+    ? editsOf(item.update, item.wholes, deletionsFrom(item.marks), sources, doc)
+    : partsOf(item.update, doc, item.viaView);
   if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return null;
   // The elements of one struct have one recorded place.
   const places = item.places && new Map(item.places);
-  for (const { id, origin } of places ? parts.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item)) : []) {
+  for (const { id, origin } of places
+    ? parts.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item))
+    : []) {
     const place = origin && places?.get(idKey(origin));
     if (place && !places!.has(idKey(id))) places!.set(idKey(id), place);
   }
   const edits = parts.map(({ head, structs, deletes, hollow }) => ({
     update: updateOf(structs, deletionsFrom(deletes)),
-    wholes: [unitsIn(deletionsFrom([...structs.filter((struct) => struct instanceof Y.Item).map(rangeOf), ...deletes]))],
+    wholes: [
+      unitsIn(
+        deletionsFrom([
+          ...structs.filter((struct) => struct instanceof Y.Item).map(rangeOf),
+          ...deletes,
+        ]),
+      ),
+    ],
     // Without a value, it has removed the copies again.
     declared: declared && { ...declared, moves: head ? movesIn(deletes) : [] },
     hollow: hollow && !item.restores,
@@ -107,7 +184,10 @@ export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
     setbacks: 0,
   }));
   // The copy had all that the turn deleted, also what no part names.
-  return items(edits, [...(item.arrived ?? []), ...(item.relayed ? [] : unitsIn(deleteSetOf(item.update)))]);
+  return items(edits, [
+    ...(item.arrived ?? []),
+    ...(item.relayed ? [] : unitsIn(deleteSetOf(item.update))),
+  ]);
 }
 
 /** A member, with the units that it leaves in the document and the earlier ones that it deletes. */
@@ -131,7 +211,9 @@ function squashOverwritten(members: Member[], marks: Mark[], doc: Y.Doc): Member
     const overwrites = inside(removed, allAdded).length > 0;
     if (added.length === 0) return overwrites || removed.length === 0;
     // In a chain of overwrites, a member may also add something that stays.
-    return overwrites ? inside(added, allRemoved).length > 0 : outside(added, allRemoved).length === 0;
+    return overwrites
+      ? inside(added, allRemoved).length > 0
+      : outside(added, allRemoved).length === 0;
   };
   const marked = deletionsFrom(marks);
   const result: Member[] = [];
@@ -152,6 +234,8 @@ function squashed(run: Change[], marked: Deletions, doc: Y.Doc): Member {
   // The tombstones are left out, since their ranges would grow with each overwrite.
   const { added, removed } = changeOf({ update, viaView: true });
   const net = deletionsFrom([...added, ...removed]);
-  const wholes = mergeWholes([...recorded, ...overwritesIn(update, marked, doc)]).map((whole) => inside(whole, net));
+  const wholes = mergeWholes([...recorded, ...overwritesIn(update, marked, doc)]).map((whole) =>
+    inside(whole, net),
+  );
   return { ...merged, wholes: wholes.filter(hasSeveralUnits) };
 }

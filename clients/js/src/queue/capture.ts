@@ -23,7 +23,12 @@ export interface Capture {
 }
 
 /** `isPartial`: `doc` is a partial copy. */
-export function editOf(update: Uint8Array, doc: Y.Doc, { clients, wholes, knowsMoves, isUndo, restored }: Capture, isPartial: boolean): Edit {
+export function editOf(
+  update: Uint8Array,
+  doc: Y.Doc,
+  { clients, wholes, knowsMoves, isUndo, restored }: Capture,
+  isPartial: boolean,
+): Edit {
   const hot = HotKeys.of(doc);
   const relayed = clients.some(({ client }) => !hot.owns(client));
   const moves = MoveLog.of(doc).take(update, wholes);
@@ -31,7 +36,18 @@ export function editOf(update: Uint8Array, doc: Y.Doc, { clients, wholes, knowsM
   if (moves.length > 0) marks = withoutCopies(marks, moves);
   for (const { to } of moves) replacements.get(doc)?.delete(idKey(to));
   const isComplete = isPartial && knowsMoves;
-  const declared = moves.length > 0 || isComplete ? { moves: joinChains(moves), isComplete } : undefined;
+  const declared =
+    moves.length > 0 || isComplete ? { moves: joinChains(moves), isComplete } : undefined;
   const viaView = wholes !== undefined;
-  return { update: viaView ? update : unmarked(update), marks, wholes, declared, relayed, viaView, restores: false, isUndo, restored };
+  return {
+    update: viaView ? update : unmarked(update),
+    marks,
+    wholes,
+    declared,
+    relayed,
+    viaView,
+    restores: false,
+    isUndo,
+    restored,
+  };
 }

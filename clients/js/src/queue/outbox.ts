@@ -22,7 +22,9 @@ const BACKLOG_BYTES_WITHOUT_GAIN = 64 * 1024;
 const BACKLOG_BYTES_GUARDED = 256 * 1024;
 
 /** What an item may begin with, besides its edit. */
-type ItemState = Partial<Pick<Queued, "number" | "fixed" | "unapplied" | "incarnation" | "inOtherView">>;
+type ItemState = Partial<
+  Pick<Queued, "number" | "fixed" | "unapplied" | "incarnation" | "inOtherView">
+>;
 
 export class Outbox {
   /** The number of the last update that was added. */
@@ -57,7 +59,9 @@ export class Outbox {
   indexIn(doc: Y.Doc): QueueIndex {
     const { index, queue } = this;
     // Only `add` changes the array in place.
-    return index?.doc === doc && index.items === queue && index.size === queue.length ? index : (this.index = new QueueIndex(queue, doc));
+    return index?.doc === doc && index.items === queue && index.size === queue.length
+      ? index
+      : (this.index = new QueueIndex(queue, doc));
   }
 
   /**
@@ -74,8 +78,12 @@ export class Outbox {
     if (!this.indexIn(doc).hasTentativeBelow(clocks)) return;
     this.index = null;
     for (const item of this.queue) {
-      if (item.declared?.moves.some(({ to }) => to.clock < (clocks.get(to.client) ?? 0))) item.declared = undefined;
-      if (item.marks.length > 0) item.marks = item.marks.filter(({ client, clock, len }) => clock + len > (clocks.get(client) ?? 0));
+      if (item.declared?.moves.some(({ to }) => to.clock < (clocks.get(to.client) ?? 0)))
+        item.declared = undefined;
+      if (item.marks.length > 0)
+        item.marks = item.marks.filter(
+          ({ client, clock, len }) => clock + len > (clocks.get(client) ?? 0),
+        );
     }
   }
 
@@ -100,7 +108,12 @@ export class Outbox {
     this.queue = this.queue.flatMap((item) => {
       const { original, number, keys, writer } = item;
       if (!original || !matches(item)) return [item];
-      const unapplied = (edit: Edit): Queued => ({ ...queued(edit, number), fixed: true, unapplied: true, incarnation: incarnationOf(item) });
+      const unapplied = (edit: Edit): Queued => ({
+        ...queued(edit, number),
+        fixed: true,
+        unapplied: true,
+        incarnation: incarnationOf(item),
+      });
       const before = original.past.map(unapplied);
       for (const each of before) past.push(each);
       return [...before, { ...unapplied(original), keys, writer }];
@@ -119,7 +132,8 @@ export class Outbox {
   leaveOtherViews({ before, now }: Views): void {
     this.index = null;
     for (const item of this.queue.filter(({ relayed }) => relayed)) {
-      if (![now, ""].includes(viewOfUpdate(item.update) || before)) item.update = withoutView(item.update);
+      if (![now, ""].includes(viewOfUpdate(item.update) || before))
+        item.update = withoutView(item.update);
     }
   }
 
@@ -127,7 +141,11 @@ export class Outbox {
    * Queues, ahead of all else, the content of `doc` that the hub lacks. `own`: earlier sessions wrote
    * it. Otherwise the hub has lost it, and it may be any client's.
    */
-  addMissing(doc: Y.Doc, hubStateVector: Uint8Array, { own, bytesMax }: { own: boolean; bytesMax: number }): void {
+  addMissing(
+    doc: Y.Doc,
+    hubStateVector: Uint8Array,
+    { own, bytesMax }: { own: boolean; bytesMax: number },
+  ): void {
     const { update, queue } = lacking(doc, hubStateVector, this.queue);
     this.queue = queue;
     this.prepend(update, { own, bytesMax });
@@ -137,17 +155,32 @@ export class Outbox {
    * Queues what the hub has lost of the `confirmed` state. Unlike `doc`, that still has the values which
    * queued edits overwrite, and the hub may reject those edits.
    */
-  addLost(doc: Y.Doc, confirmed: () => Uint8Array[], hubStateVector: Uint8Array, bytesMax: number): void {
+  addLost(
+    doc: Y.Doc,
+    confirmed: () => Uint8Array[],
+    hubStateVector: Uint8Array,
+    bytesMax: number,
+  ): void {
     if (this.queue.length === 0 || !hasMore(doc, hubStateVector, this.queue)) return;
-    const [base, restoring] = [documentOf(confirmed()), this.queue.filter(({ restores }) => restores)];
-    if (hasMore(base, hubStateVector, restoring)) this.prepend(beyond(base, hubStateVector, restoring), { own: false, bytesMax });
+    const [base, restoring] = [
+      documentOf(confirmed()),
+      this.queue.filter(({ restores }) => restores),
+    ];
+    if (hasMore(base, hubStateVector, restoring))
+      this.prepend(beyond(base, hubStateVector, restoring), { own: false, bytesMax });
   }
 
   /** As `addMissing`, for a given update. It follows the content that is already being restored. */
   prepend(whole: Uint8Array, { own, bytesMax }: { own: boolean; bytesMax: number }): void {
     const updates = whole.length > bytesMax ? pieces(whole, bytesMax) : [whole];
     const restoring = this.take(({ restores }) => restores);
-    this.queue = [...restoring, ...updates.map((update) => queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0)), ...this.queue];
+    this.queue = [
+      ...restoring,
+      ...updates.map((update) =>
+        queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0),
+      ),
+      ...this.queue,
+    ];
   }
 
   /** Replaces a batch by its members, or a turn by its edits. Returns false if `item`, which `doc` has applied, is one edit. */
@@ -181,20 +214,33 @@ export class Outbox {
    * Called for each update that is queued offline. Merges this session's updates whenever they have
    * grown by a quarter, and reports each merge.
    */
-  mergeBacklog(doc: Y.Doc, bytesMax: number, isGuarded: boolean, report: (item: Queued) => void): void {
+  mergeBacklog(
+    doc: Y.Doc,
+    bytesMax: number,
+    isGuarded: boolean,
+    report: (item: Queued) => void,
+  ): void {
     const { backlog } = this;
     backlog.added += this.queue.at(-1)!.update.length;
     if (backlog.added < Math.max(isGuarded ? BACKLOG_BYTES_GUARDED : 0, backlog.due)) return;
-    const countEdits = (): number => this.queue.reduce((sum, { members }) => sum + (members?.length ?? 1), 0);
+    const countEdits = (): number =>
+      this.queue.reduce((sum, { members }) => sum + (members?.length ?? 1), 0);
     const edits = countEdits();
-    const runs = runsOf(this.queue, Math.min(bytesMax, BACKLOG_MERGE_BYTES), ({ writer }) => !writer);
+    const runs = runsOf(
+      this.queue,
+      Math.min(bytesMax, BACKLOG_MERGE_BYTES),
+      ({ writer }) => !writer,
+    );
     this.queue = runs.map((run) => {
       const item = batchOf(run, doc);
       if (run.length > 1) report(item);
       return item;
     });
     const bytes = this.queue.reduce((sum, { update }) => sum + update.length, 0);
-    this.backlog = { added: 0, due: Math.max(countEdits() < edits ? BACKLOG_BYTES : BACKLOG_BYTES_WITHOUT_GAIN, bytes / 4) };
+    this.backlog = {
+      added: 0,
+      due: Math.max(countEdits() < edits ? BACKLOG_BYTES : BACKLOG_BYTES_WITHOUT_GAIN, bytes / 4),
+    };
   }
 
   /** Sends `edit` for `item`. Returns false if there is no channel; the next one sends everything again. */
@@ -213,14 +259,18 @@ export class Outbox {
 
   /** Returns the items that an `ack` covers. They leave the queue, unless the caller wants to `keep` them. */
   acknowledged(upto: number, { keep }: { keep: boolean }): Queued[] {
-    return keep ? this.sent.acknowledge(upto) : this.take(({ sequence }) => sequence !== 0 && sequence <= upto);
+    return keep
+      ? this.sent.acknowledge(upto)
+      : this.take(({ sequence }) => sequence !== 0 && sequence <= upto);
   }
 
   /** Adds the content of another client's or tab's update, and what that has `deleted`, to `arrived` of the newest edit. */
   noteArrival(update: Uint8Array, deleted: Units[] = []): void {
     const newest = this.queue.at(-1);
     if (!newest) return;
-    const content = Y.decodeUpdate(update).structs.filter((struct) => struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted));
+    const content = Y.decodeUpdate(update).structs.filter(
+      (struct) => struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted),
+    );
     for (const units of [...content.map(rangeOf), ...deleted]) (newest.arrived ??= []).push(units);
   }
 

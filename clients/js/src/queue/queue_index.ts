@@ -39,31 +39,53 @@ export class QueueIndex {
 
   /** Whether a marked unit or the copy of a move lies below `clocks`. */
   hasTentativeBelow(clocks: Map<number, number>): boolean {
-    return [...clocks].some(([client, end]) => (this.tentative.clients.get(client)?.[0]!.clock ?? end) < end);
+    return [...clocks].some(
+      ([client, end]) => (this.tentative.clients.get(client)?.[0]!.clock ?? end) < end,
+    );
   }
 
   /** Whether an edit writes in the record with this `idKey`. */
   writesIn(record: string): boolean {
-    return (this.records ??= new Set(this.items.flatMap(({ update, relayed }) => (relayed ? [] : recordsAround(update, this.doc).map(idKey))))).has(record);
+    return (this.records ??= new Set(
+      this.items.flatMap(({ update, relayed }) =>
+        relayed ? [] : recordsAround(update, this.doc).map(idKey),
+      ),
+    )).has(record);
   }
 
   /** See `Outbox.collides`. */
   collides(update: Uint8Array, isCatchUp: boolean): boolean {
-    return this.rivals.meetCreationIn(update) || this.takesSource(update, isCatchUp) || (this.isShared && this.isDoubledBy(idsOf(update)));
+    return (
+      this.rivals.meetCreationIn(update) ||
+      this.takesSource(update, isCatchUp) ||
+      (this.isShared && this.isDoubledBy(idsOf(update)))
+    );
   }
 
   /** At a catch-up, a mere removal counts too: only a rebuild reports the writes before the move. */
   private takesSource(update: Uint8Array, isCatchUp: boolean): boolean {
     if (this.moves.length === 0) return false;
     const [ids, { ds }] = [idsOf(update), Y.decodeUpdate(update)];
-    return (isCatchUp || ids.length > 0) && inside(unitsIn(ds), this.sources).length > 0 && this.moves.some(({ from, to }) => Y.isDeleted(ds, from) && !contains(ids, to));
+    return (
+      (isCatchUp || ids.length > 0) &&
+      inside(unitsIn(ds), this.sources).length > 0 &&
+      this.moves.some(({ from, to }) => Y.isDeleted(ds, from) && !contains(ids, to))
+    );
   }
 
   /** Whether an update with these IDs has the original or a reapplied copy of an edit. */
   private isDoubledBy(ids: Ids[]): boolean {
     const { store } = this.doc;
-    const isQueued = (client: number): boolean => (this.clients ??= new Set(this.items.flatMap(({ update }) => idsOf(update).map((each) => each.client % 2 ** 32)))).has(client);
+    const isQueued = (client: number): boolean =>
+      (this.clients ??= new Set(
+        this.items.flatMap(({ update }) => idsOf(update).map((each) => each.client % 2 ** 32)),
+      )).has(client);
     const isKnown = (client: number): boolean => store.clients.has(client);
-    return ids.some(({ client, to }) => to > Y.getState(store, client) && (successorsOf(client, isKnown).some(isQueued) || (!isKnown(client) && predecessorsOf(client, isQueued).length > 0)));
+    return ids.some(
+      ({ client, to }) =>
+        to > Y.getState(store, client) &&
+        (successorsOf(client, isKnown).some(isQueued) ||
+          (!isKnown(client) && predecessorsOf(client, isQueued).length > 0)),
+    );
   }
 }

@@ -10,18 +10,26 @@ export function squash(updates: Uint8Array[]): Uint8Array {
   const find = (id: unknown): Struct | undefined => {
     if (!(id instanceof Y.ID)) return undefined;
     const own = kept.get(id.client);
-    return own && own[0]!.id.clock <= id.clock && id.clock < endOf(own.at(-1)!) ? own[Y.findIndexSS(own as Y.Item[], id.clock)] : undefined;
+    return own && own[0]!.id.clock <= id.clock && id.clock < endOf(own.at(-1)!)
+      ? own[Y.findIndexSS(own as Y.Item[], id.clock)]
+      : undefined;
   };
   const emptied = (item: Y.Item): Struct => {
     const parent = find(item.parent);
-    const inDeletedType = parent instanceof Y.GC || isTombstone(parent) || [item.origin, item.rightOrigin].some((id) => find(id) instanceof Y.GC);
+    const inDeletedType =
+      parent instanceof Y.GC ||
+      isTombstone(parent) ||
+      [item.origin, item.rightOrigin].some((id) => find(id) instanceof Y.GC);
     if (inDeletedType) return new Y.GC(item.id, item.length);
     item.content = new Y.ContentDeleted(item.length);
     return item;
   };
 
   for (const decoded of inOrder(structs)) {
-    const struct = decoded instanceof Y.Item && outside([rangeOf(decoded)], ds).length === 0 ? emptied(decoded) : decoded;
+    const struct =
+      decoded instanceof Y.Item && outside([rangeOf(decoded)], ds).length === 0
+        ? emptied(decoded)
+        : decoded;
     const own = kept.get(struct.id.client);
     if (!own) kept.set(struct.id.client, [struct]);
     else if (!extend(own.at(-1)!, struct)) own.push(struct);
@@ -39,7 +47,11 @@ function isTombstone(struct: Struct | undefined): struct is Y.Item {
 function extend(left: Struct, right: Struct): boolean {
   if (left instanceof Y.GC && right instanceof Y.GC) return left.mergeWith(right);
   if (!isTombstone(left) || !isTombstone(right)) return false;
-  if (!Y.compareIDs(right.origin, left.lastId) || !Y.compareIDs(right.rightOrigin, left.rightOrigin)) return false;
+  if (
+    !Y.compareIDs(right.origin, left.lastId) ||
+    !Y.compareIDs(right.rightOrigin, left.rightOrigin)
+  )
+    return false;
   left.length += right.length;
   left.content = new Y.ContentDeleted(left.length);
   return true;

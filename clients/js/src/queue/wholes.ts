@@ -10,10 +10,17 @@ import type { Part } from "./parts.js";
 /** Units that one edit has inserted and deleted. Wholes that overlap are one edit. */
 export type Whole = Units[];
 
-export const hasSeveralUnits = (whole: Whole): boolean => whole.length > 1 || (whole[0]?.len ?? 0) > 1;
+export const hasSeveralUnits = (whole: Whole): boolean =>
+  whole.length > 1 || (whole[0]?.len ?? 0) > 1;
 
 /** The edits of `update`, which `doc` has applied. `marked`: its tentative units. `sources`: the elements that it moves. */
-export function editsOf(update: Uint8Array, recorded: Whole[], marked: Deletions, sources: Deletions, doc: Y.Doc): Part[] {
+export function editsOf(
+  update: Uint8Array,
+  recorded: Whole[],
+  marked: Deletions,
+  sources: Deletions,
+  doc: Y.Doc,
+): Part[] {
   const decoded = Y.decodeUpdate(update);
   const { structs, ds } = decoded;
   const own = deletionsFrom(structs.map(rangeOf));
@@ -21,20 +28,41 @@ export function editsOf(update: Uint8Array, recorded: Whole[], marked: Deletions
   const values = parts.filter((part) => part.structs.length > 0);
   const removals = parts.flatMap((part) => (part.structs.length > 0 ? [] : part.deletes));
   // A value cannot be cut, so it joins all wholes that it has units of.
-  const wholeOf = ({ head, structs, deletes }: Part): Whole => (head ? [unitAt(head.id), ...outside(structs.map(rangeOf), ds), ...outside(deletes, own)] : []);
-  const contents = values.flatMap(({ head, place }) => (place?.parent instanceof Y.ID && Y.isDeleted(own, place.parent) ? [[unitAt(place.parent), ...outside([rangeOf(head!)], ds)]] : []));
-  const wholes = [...values.map(wholeOf), ...recorded, ...contents, ...(ds.clients.size > 0 ? overwritesIn(update, marked, doc) : [])];
+  const wholeOf = ({ head, structs, deletes }: Part): Whole =>
+    head ? [unitAt(head.id), ...outside(structs.map(rangeOf), ds), ...outside(deletes, own)] : [];
+  const contents = values.flatMap(({ head, place }) =>
+    place?.parent instanceof Y.ID && Y.isDeleted(own, place.parent)
+      ? [[unitAt(place.parent), ...outside([rangeOf(head!)], ds)]]
+      : [],
+  );
+  const wholes = [
+    ...values.map(wholeOf),
+    ...recorded,
+    ...contents,
+    ...(ds.clients.size > 0 ? overwritesIn(update, marked, doc) : []),
+  ];
   const [removed, dropped] = [deletionsFrom(removals), deletionsFrom(inside(unitsIn(ds), own))];
-  const unclaimed = deletionsFrom(outside(unitsIn(ds), deletionsFrom(values.flatMap(({ deletes }) => deletes))));
+  const unclaimed = deletionsFrom(
+    outside(unitsIn(ds), deletionsFrom(values.flatMap(({ deletes }) => deletes))),
+  );
   const edits = overlapping([...wholes.keys()], (at) => wholes[at]!).map((indexes) => {
     const whole = union(indexes.map((at) => wholes[at]!));
     // The removals lack the deletions inside deleted containers. Those stay out if the turn has also
     // deleted the edit's new values, since alone they would leave their places empty. A move must name them.
     const isHalf = inside(whole, dropped).length > 0 && inside(whole, sources).length === 0;
-    return { indexes: indexes.filter((at) => at < values.length), deletes: inside(whole, isHalf ? removed : unclaimed) };
+    return {
+      indexes: indexes.filter((at) => at < values.length),
+      deletes: inside(whole, isHalf ? removed : unclaimed),
+    };
   });
-  const alone = outside(removals, deletionsFrom(wholes.flat())).map((units) => ({ indexes: [], deletes: [units] }));
-  return joined([...edits, ...alone].filter(({ indexes, deletes }) => indexes.length + deletes.length > 0), values);
+  const alone = outside(removals, deletionsFrom(wholes.flat())).map((units) => ({
+    indexes: [],
+    deletes: [units],
+  }));
+  return joined(
+    [...edits, ...alone].filter(({ indexes, deletes }) => indexes.length + deletes.length > 0),
+    values,
+  );
 }
 
 /** Pairs each member and each `marked` element of `update` with the value that it overwrites. Views do not record these. */
@@ -45,13 +73,15 @@ export function overwritesIn(update: Uint8Array, marked: Deletions, doc: Y.Doc):
     if (insertion.key === null && !Y.isDeleted(marked, id)) return [];
     const value = hasContent(insertion) ? unitAt(id) : rangeOf(insertion.struct);
     // A hot element's struct keeps the content of its overwritten values.
-    while (value.len < length && Y.isDeleted(ds, Y.createID(id.client, id.clock + value.len - 1))) ++value.len;
+    while (value.len < length && Y.isDeleted(ds, Y.createID(id.client, id.clock + value.len - 1)))
+      ++value.len;
     return [origin && Y.isDeleted(ds, origin) ? [unitAt(origin), value] : [value]];
   });
 }
 
 /** Joins each whole with those that delete its units, since an update has only their net change. */
-export const mergeWholes = (wholes: Whole[]): Whole[] => overlapping(wholes, (whole) => whole).map(union);
+export const mergeWholes = (wholes: Whole[]): Whole[] =>
+  overlapping(wholes, (whole) => whole).map(union);
 
 const union = (wholes: Whole[]): Whole => unitsIn(deletionsFrom(wholes.flat()));
 
@@ -59,14 +89,18 @@ const union = (wholes: Whole[]): Whole => unitsIn(deletionsFrom(wholes.flat()));
 function joined(edits: { indexes: number[]; deletes: Units[] }[], values: Part[]): Part[] {
   // A hot key has a client of its own and can go anywhere. So an edit stands at its last write of the busiest client.
   const counts = new Map<number | undefined, number>();
-  for (const { head } of values) if (head) counts.set(head.id.client, (counts.get(head.id.client) ?? 0) + 1);
+  for (const { head } of values)
+    if (head) counts.set(head.id.client, (counts.get(head.id.client) ?? 0) + 1);
   const countAt = (at: number): number => counts.get(values[at]!.head?.id.client) ?? 0;
   const all = edits.map(({ indexes, deletes }) => {
     const parts = indexes.map((at) => values[at]!);
     const structs = parts.flatMap((part) => part.structs);
     const filled = withGaps(structs);
     return {
-      position: indexes.reduce((best, at) => (countAt(at) >= countAt(best) ? at : best), indexes[0] ?? values.length),
+      position: indexes.reduce(
+        (best, at) => (countAt(at) >= countAt(best) ? at : best),
+        indexes[0] ?? values.length,
+      ),
       head: parts.find(({ head }) => head)?.head ?? null,
       structs: filled,
       deletes: [...parts.flatMap((part) => part.deletes), ...deletes],
@@ -95,7 +129,9 @@ function overlapping<T>(things: T[], unitsOf: (thing: T) => Units[]): T[][] {
     while (parents[at] !== at) at = parents[at] = parents[parents[at]!]!;
     return at;
   };
-  const ranges = things.flatMap((thing, at) => unitsOf(thing).map(({ client, clock, len }) => ({ client, clock, len, at })));
+  const ranges = things.flatMap((thing, at) =>
+    unitsOf(thing).map(({ client, clock, len }) => ({ client, clock, len, at })),
+  );
   let furthest: (typeof ranges)[number] | undefined;
   for (const range of ranges.sort((a, b) => a.client - b.client || a.clock - b.clock)) {
     const end = furthest?.client === range.client ? furthest.clock + furthest.len : 0;
@@ -103,6 +139,8 @@ function overlapping<T>(things: T[], unitsOf: (thing: T) => Units[]): T[][] {
     if (range.clock + range.len > end) furthest = range;
   }
   const groups = new Map<number, T[]>();
-  things.forEach((thing, at) => (groups.get(rootOf(at)) ?? groups.set(rootOf(at), []).get(rootOf(at))!).push(thing));
+  things.forEach((thing, at) =>
+    (groups.get(rootOf(at)) ?? groups.set(rootOf(at), []).get(rootOf(at))!).push(thing),
+  );
   return [...groups.values()];
 }

@@ -26,12 +26,24 @@ export class Compactions {
   /** By old incarnation. Null until the hub has answered. */
   private readonly all = new Map<string, Compaction | null>();
   /** What the storage had at its last read. Other tabs may still write to copies of these incarnations. */
-  stored: { incarnation: string; maps: MapAnswers; crossings: Crossing[] } = { incarnation: "", maps: [], crossings: [] };
+  stored: { incarnation: string; maps: MapAnswers; crossings: Crossing[] } = {
+    incarnation: "",
+    maps: [],
+    crossings: [],
+  };
 
   /** The old incarnations to ask the hub about before subscribing. The stored maps are renewed with them. */
   get wanted(): string[] {
     const { incarnation, maps } = this.stored;
-    return this.all.size === 0 ? [] : [...new Set([...this.all.keys(), ...(incarnation ? [incarnation] : []), ...maps.map(([from]) => from)])];
+    return this.all.size === 0
+      ? []
+      : [
+          ...new Set([
+            ...this.all.keys(),
+            ...(incarnation ? [incarnation] : []),
+            ...maps.map(([from]) => from),
+          ]),
+        ];
   }
 
   want(from: string): void {
@@ -39,7 +51,10 @@ export class Compactions {
   }
 
   answered(from: string, answer: MapAnswer): void {
-    this.all.set(from, { answer, ids: answer.map && new IdMap(answer.map, from, answer.incarnation) });
+    this.all.set(from, {
+      answer,
+      ids: answer.map && new IdMap(answer.map, from, answer.incarnation),
+    });
   }
 
   /** The compaction that leads from `from` to `to`, if the hub has answered for these two. */
@@ -51,9 +66,17 @@ export class Compactions {
 
   /** Returns the maps that the storage is to keep with a copy of the incarnation `to`. */
   keep(to: string): MapAnswers {
-    const answers = [...this.all].flatMap(([from, compaction]): MapAnswers => (compaction ? [[from, compaction.answer]] : []));
+    const answers = [...this.all].flatMap(([from, compaction]): MapAnswers =>
+      compaction ? [[from, compaction.answer]] : [],
+    );
     const maps = [...answers, ...this.stored.maps.filter(([from]) => !this.all.get(from))];
-    this.stored = { ...this.stored, incarnation: to, maps: maps.filter(([from, { incarnation }]) => from !== to && incarnation === to).slice(0, STORED_MAX) };
+    this.stored = {
+      ...this.stored,
+      incarnation: to,
+      maps: maps
+        .filter(([from, { incarnation }]) => from !== to && incarnation === to)
+        .slice(0, STORED_MAX),
+    };
     return this.stored.maps;
   }
 

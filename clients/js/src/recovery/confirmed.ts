@@ -33,7 +33,8 @@ export class ConfirmedState {
   get updates(): Uint8Array[] {
     const all = [];
     for (const chunk of [...this.chunks, encoding.toUint8Array(this.open)]) {
-      for (const decoder = decoding.createDecoder(chunk); decoding.hasContent(decoder); ) all.push(unmarked(decoding.readVarUint8Array(decoder)));
+      for (const decoder = decoding.createDecoder(chunk); decoding.hasContent(decoder);)
+        all.push(unmarked(decoding.readVarUint8Array(decoder)));
     }
     return all;
   }
@@ -80,9 +81,16 @@ export class ConfirmedState {
 
   /** Whether the hub has lost deletions that the updates have. Clocks do not show that. */
   hasLostDeletions(): boolean {
-    const deletedBy = (updates: Uint8Array[]) => Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
+    const deletedBy = (updates: Uint8Array[]) =>
+      Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
     const { difference } = this;
-    return difference !== null && outside(unitsIn(deletedBy(this.updates.slice(0, difference.count))), deletedBy(difference.updates)).length > 0;
+    return (
+      difference !== null &&
+      outside(
+        unitsIn(deletedBy(this.updates.slice(0, difference.count))),
+        deletedBy(difference.updates),
+      ).length > 0
+    );
   }
 
   /** Starts again from the hub's whole state. */
@@ -102,10 +110,19 @@ export class ConfirmedState {
 
   /** Notes that every update up to `position` was added. `doc` must be the hub's state with the edits of `outbox`. */
   advance(position: Position, doc: Y.Doc, outbox: Outbox): void {
-    const isDue = this.lost || this.bytes - this.largest > Math.max(GROWTH_BYTES_MIN, 2 * this.largest);
-    if (isDue) this.snapshot ??= { state: Y.encodeStateAsUpdate(doc), last: outbox.last, count: this.count };
+    const isDue =
+      this.lost || this.bytes - this.largest > Math.max(GROWTH_BYTES_MIN, 2 * this.largest);
+    if (isDue)
+      this.snapshot ??= { state: Y.encodeStateAsUpdate(doc), last: outbox.last, count: this.count };
     const { snapshot } = this;
-    if (snapshot && outbox.first > snapshot.last) this.reset([snapshot.state, ...(this.count > snapshot.count ? this.updates.slice(snapshot.count) : [])], position);
+    if (snapshot && outbox.first > snapshot.last)
+      this.reset(
+        [
+          snapshot.state,
+          ...(this.count > snapshot.count ? this.updates.slice(snapshot.count) : []),
+        ],
+        position,
+      );
     else if (!this.lost) this.end = position;
   }
 }

@@ -60,12 +60,19 @@ export class IdMap {
 
   learn(crossings: Crossing[]): void {
     const earlier = crossings.filter(({ from, to }) => from === this.from && to !== this.to);
-    this.earlier = earlier.map(({ from, to, ends }) => ({ shift: shiftOf(from, to), ends: new Map(ends) }));
+    this.earlier = earlier.map(({ from, to, ends }) => ({
+      shift: shiftOf(from, to),
+      ends: new Map(ends),
+    }));
   }
 
   /** The crossing for edits of these clients that are reapplied by this map. */
   crossingOf(clients: Iterable<number>): Crossing {
-    return { from: this.from, to: this.to, ends: Array.from(clients, (client) => [client, this.end(client)]) };
+    return {
+      from: this.from,
+      to: this.to,
+      ends: Array.from(clients, (client) => [client, this.end(client)]),
+    };
   }
 
   /** The state vector of the hub's old document. */
@@ -88,10 +95,18 @@ export class IdMap {
   runsIn(client: number, from: number, to: number): Run[] {
     const runs = this.clients.get(client)?.runs ?? [];
     const parts: Run[] = [];
-    for (let at = firstEndingAfter(runs, from); from < to && at < runs.length && runs[at]!.clock < to; ++at) {
+    for (
+      let at = firstEndingAfter(runs, from);
+      from < to && at < runs.length && runs[at]!.clock < to;
+      ++at
+    ) {
       const run = runs[at]!;
       const clock = Math.max(from, run.clock);
-      parts.push({ clock, len: Math.min(to, run.clock + run.len) - clock, to: Y.createID(run.to.client, run.to.clock + clock - run.clock) });
+      parts.push({
+        clock,
+        len: Math.min(to, run.clock + run.len) - clock,
+        to: Y.createID(run.to.client, run.to.clock + clock - run.clock),
+      });
     }
     return parts;
   }

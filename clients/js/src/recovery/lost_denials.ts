@@ -16,8 +16,23 @@ export function repeatedInsertion(structs: Struct[], doc: Y.Doc, ids: Translatio
     for (const { clock, len, to } of ids.runsIn(rangeOf(struct))) {
       const [old, item] = [{ client: struct.id.client, clock, len }, itemAt(doc, to)];
       if (!item?.deleted || item.parentSub !== null || ids.yieldsAny(old)) continue;
-      const copy = new Y.Item(to, null, originAt(item, to.clock), null, item.rightOrigin, item.parent, null, sliceOf(struct, old).content);
-      return { update: updateOf([copy], deletionsFrom([])), marks: [], relayed: false, viaView: false, restores: false };
+      const copy = new Y.Item(
+        to,
+        null,
+        originAt(item, to.clock),
+        null,
+        item.rightOrigin,
+        item.parent,
+        null,
+        sliceOf(struct, old).content,
+      );
+      return {
+        update: updateOf([copy], deletionsFrom([])),
+        marks: [],
+        relayed: false,
+        viaView: false,
+        restores: false,
+      };
     }
   }
   return null;
@@ -27,11 +42,22 @@ export function repeatedInsertion(structs: Struct[], doc: Y.Doc, ids: Translatio
  * Whether the hub's `updates` delete a record that a queued edit inserts, and an unsent one writes in. If the hub has
  * denied the record, applying them to `doc` would report that write as overtaken.
  */
-export function deletesUsedRecord(updates: Uint8Array[], queue: readonly Edit[], doc: Y.Doc, clocks: Map<number, number>): boolean {
+export function deletesUsedRecord(
+  updates: Uint8Array[],
+  queue: readonly Edit[],
+  doc: Y.Doc,
+  clocks: Map<number, number>,
+): boolean {
   const reached = new Set(queue.filter((edit) => !edit.relayed && hasReached(edit, clocks)));
   if (reached.size === 0) return false;
-  const inserted = deletionsFrom([...reached].flatMap(({ update }) => idsOf(update)).map(({ client, from, to }) => ({ client, clock: from, len: to - from })));
-  const used = queue.flatMap((edit) => (reached.has(edit) ? [] : recordsAround(edit.update, doc))).filter((id) => Y.isDeleted(inserted, id));
+  const inserted = deletionsFrom(
+    [...reached]
+      .flatMap(({ update }) => idsOf(update))
+      .map(({ client, from, to }) => ({ client, clock: from, len: to - from })),
+  );
+  const used = queue
+    .flatMap((edit) => (reached.has(edit) ? [] : recordsAround(edit.update, doc)))
+    .filter((id) => Y.isDeleted(inserted, id));
   if (used.length === 0) return false;
   const deleted = Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
   return used.some((id) => Y.isDeleted(deleted, id));

@@ -16,7 +16,9 @@ export type Notice = Omit<Refusal, "doc">;
 const LOGGED_PATHS_MAX = 8;
 
 function pointerOf({ root, path }: Write): string {
-  const pointer = path.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
+  const pointer = path
+    .map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`)
+    .join("");
   return root === "data" || root === "" ? pointer : `${root}:${pointer}`;
 }
 
@@ -33,7 +35,9 @@ export class Notices {
 
   /** Whether the document is being replaced by another object at the same URL. */
   get replacing(): boolean {
-    return this.waiting.some(({ error }) => error.reason === "recreated" || error.reason === "exists");
+    return this.waiting.some(
+      ({ error }) => error.reason === "recreated" || error.reason === "exists",
+    );
   }
 
   /** Keeps `writes` for the program, and queues their event. */
@@ -46,7 +50,8 @@ export class Notices {
     const reports = all.map((report) => ({ ...report, writes: this.admit(report.writes) }));
     const parts = describe(reports, () => ({ ...this.history(), rebuilt }));
     reports.forEach(({ error, paths, writes }, at) => {
-      if (writes.length === 0 && all[at]!.writes.some((write) => origins.get(write)?.source.gone)) return this.addFromOtherTabs();
+      if (writes.length === 0 && all[at]!.writes.some((write) => origins.get(write)?.source.gone))
+        return this.addFromOtherTabs();
       // A report must not keep the old document alive.
       for (const write of writes) origins.delete(write);
       for (const part of parts[at]!) this.keep(error, paths, part);
@@ -81,14 +86,23 @@ export class Notices {
 
   /** Queues the events for the edits that other tabs have kept as rejected. */
   addFromOtherTabs(): void {
-    for (const edit of this.kept.takeNews(this.url)) this.waiting.push({ error: edit.error, paths: [], edit });
+    for (const edit of this.kept.takeNews(this.url))
+      this.waiting.push({ error: edit.error, paths: [], edit });
   }
 
   /** Logs a notice that no listener has received. */
   warn({ error, paths, edit }: Notice): void {
     const all = new Set(paths.length > 0 ? paths : edit?.writes.map(pointerOf));
-    const where = all.size > 0 ? ` at ${[...all].slice(0, LOGGED_PATHS_MAX).map((path) => JSON.stringify(path)).join(", ")}` : "";
-    console.warn(`syncline: an edit of ${this.url}${where} was rejected (${error.code} ${error.reason}): ${error.message}`);
+    const where =
+      all.size > 0
+        ? ` at ${[...all]
+            .slice(0, LOGGED_PATHS_MAX)
+            .map((path) => JSON.stringify(path))
+            .join(", ")}`
+        : "";
+    console.warn(
+      `syncline: an edit of ${this.url}${where} was rejected (${error.code} ${error.reason}): ${error.message}`,
+    );
   }
 
   take(): Notice[] {

@@ -38,21 +38,37 @@ export interface Situation {
 }
 
 /** Whether the hub has a container in the place of one that the update creates. A rebuild merges the two. */
-export const meetsRival = (reason: string): boolean => reason === "created_meanwhile" || reason === "deletion_rejected";
+export const meetsRival = (reason: string): boolean =>
+  reason === "created_meanwhile" || reason === "deletion_rejected";
 
 /** Whether `doc` has other content inside a container that `update` inserts, or the `queue` moves one of its elements. */
 export function hasDependents(update: Uint8Array, doc: Y.Doc, queue: readonly Queued[]): boolean {
   const own = idsOf(update);
-  if (queue.some(({ declared }) => declared?.moves.some(({ from }) => contains(own, from)))) return true;
+  if (queue.some(({ declared }) => declared?.moves.some(({ from }) => contains(own, from))))
+    return true;
   return own
     .flatMap(({ client, from, to }) => structsIn(doc, { client, clock: from, len: to - from }))
-    .some((struct) => struct instanceof Y.Item && struct.content instanceof Y.ContentType && [...itemsIn(struct.content.type)].some(({ lastId }) => !contains(own, lastId)));
+    .some(
+      (struct) =>
+        struct instanceof Y.Item &&
+        struct.content instanceof Y.ContentType &&
+        [...itemsIn(struct.content.type)].some(({ lastId }) => !contains(own, lastId)),
+    );
 }
 
-export function reactionTo({ code, reason, correction }: Answer, update: Update, situation: Situation): Reaction {
+export function reactionTo(
+  { code, reason, correction }: Answer,
+  update: Update,
+  situation: Situation,
+): Reaction {
   if (situation.waitsForOthers ?? correction === CORRECTION.none) return "retry";
-  const needsRebuild = update.viaView || situation.hasStorage || situation.rebuilding || reason === "depends_on_refused";
-  if (correction === CORRECTION.deletes && !needsRebuild && !situation.hasDependents()) return "delete in place";
+  const needsRebuild =
+    update.viaView ||
+    situation.hasStorage ||
+    situation.rebuilding ||
+    reason === "depends_on_refused";
+  if (correction === CORRECTION.deletes && !needsRebuild && !situation.hasDependents())
+    return "delete in place";
   const isPassing = meetsRival(reason) || reason === "depends_on_refused";
   if (isPassing && !update.restores && update.setbacks < SETBACKS_MAX) return "rebuild";
   if (!situation.mayWrite) return "reject";

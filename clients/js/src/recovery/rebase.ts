@@ -12,7 +12,15 @@ import { divide } from "../queue/batch.js";
 import { deletionOf, queued } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
-import { deleteUnits, deletionsFrom, idsOf, inside, outside, rangeOf, unitsIn } from "../updates.js";
+import {
+  deleteUnits,
+  deletionsFrom,
+  idsOf,
+  inside,
+  outside,
+  rangeOf,
+  unitsIn,
+} from "../updates.js";
 import type { Decoded, Deletions, Struct, Units } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
@@ -99,7 +107,10 @@ export interface Rebased {
 const TRIAL_FIRST = 16;
 
 /** The tab and incarnation of an edit. An undo cancels only their own removal, although another tab may have made the same. */
-const authorOf = ({ writer = "", incarnation = "" }: Pick<Queued, "writer" | "incarnation">): string => `${writer} ${incarnation}`;
+const authorOf = ({
+  writer = "",
+  incarnation = "",
+}: Pick<Queued, "writer" | "incarnation">): string => `${writer} ${incarnation}`;
 
 /** One new document, from the hub's state to the result. It changes none of its arguments. */
 export class Rebase {
@@ -151,15 +162,27 @@ export class Rebase {
     this.outcomes = new Map(outcomes);
     const none = deletionsFrom([]);
     const queue = { written: none, values: none, deleted: none, tentative: none, arrived: [] };
-    this.context = { doc, queue, made: new Made(), views: { before: viewOfDocument(before), now: viewOfDocument(doc) }, rules: hub.rules, url: hub.url };
-    this.unseen = origin.former && items.length > 0 ? new UnseenParts(origin.former, items) : undefined;
-    if (origin.initial) mergeContent(origin.initial.getMap("data"), doc.getMap("data"), this.reapplier().ids.give);
+    this.context = {
+      doc,
+      queue,
+      made: new Made(),
+      views: { before: viewOfDocument(before), now: viewOfDocument(doc) },
+      rules: hub.rules,
+      url: hub.url,
+    };
+    this.unseen =
+      origin.former && items.length > 0 ? new UnseenParts(origin.former, items) : undefined;
+    if (origin.initial)
+      mergeContent(origin.initial.getMap("data"), doc.getMap("data"), this.reapplier().ids.give);
     if (!origin.maps.has("")) for (const item of items) if (!item.incarnation) this.revise(item);
   }
 
   /** Whether the hub's units have the same IDs and content in both documents. */
   get keepsIds(): boolean {
-    const { origin, context: { views } } = this;
+    const {
+      origin,
+      context: { views },
+    } = this;
     return !origin.maps.has("") && !origin.initial && views.before === views.now;
   }
 
@@ -171,7 +194,9 @@ export class Rebase {
   /** Whether the new document is at the hub's `clocks`. */
   isAt(clocks: Map<number, number>): boolean {
     const { store } = this.doc;
-    return [...clocks.keys(), ...store.clients.keys()].every((client) => isMark(client) || Y.getState(store, client) === (clocks.get(client) ?? 0));
+    return [...clocks.keys(), ...store.clients.keys()].every(
+      (client) => isMark(client) || Y.getState(store, client) === (clocks.get(client) ?? 0),
+    );
   }
 
   /** Returns the result, or a trial if the hub must first answer some edits. Call it again when the hub has accepted those. */
@@ -179,7 +204,11 @@ export class Rebase {
     this.catchUp();
     if (items !== this.known?.items || items.length !== this.known.length) this.read(items);
     // A trial needs the hub, and all edits in the old document.
-    const mayAsk = this.lastInDoubt > awaited && !this.hub.isStored && this.origin.maps.size === 0 && !items.some(({ unapplied }) => unapplied);
+    const mayAsk =
+      this.lastInDoubt > awaited &&
+      !this.hub.isStored &&
+      this.origin.maps.size === 0 &&
+      !items.some(({ unapplied }) => unapplied);
     return this.reapplyAwaited(mayAsk ? this.lastInDoubt : awaited) ?? this.finish(base);
   }
 
@@ -189,9 +218,12 @@ export class Rebase {
    */
   rewind(missing: Uint8Array[]): boolean {
     const { trial, context } = this;
-    const first = trial.findIndex(({ step }) => step.edit && this.outcomes.get(step.item)?.kind !== "accepted");
+    const first = trial.findIndex(
+      ({ step }) => step.edit && this.outcomes.get(step.item)?.kind !== "accepted",
+    );
     const failed = trial.splice(first).reverse();
-    if (first < 0 || !this.keepsIds || !failed.every(({ savepoint }) => savepoint.isReversible)) return false;
+    if (first < 0 || !this.keepsIds || !failed.every(({ savepoint }) => savepoint.isReversible))
+      return false;
     for (const { step, savepoint } of failed) {
       savepoint.takeBack();
       for (const ids of idsOf(step.item.update)) this.reapplier().targets.forget(ids);
@@ -226,11 +258,25 @@ export class Rebase {
     const { queue } = this.context;
     const decoded = items.map((item) => this.decode(item));
     const structs = decoded.flatMap((each) => each.structs);
-    const union = (set: Deletions, more: Units[]): Deletions => deletionsFrom([...unitsIn(set), ...more]);
+    const union = (set: Deletions, more: Units[]): Deletions =>
+      deletionsFrom([...unitsIn(set), ...more]);
     queue.written = union(queue.written, structs.map(rangeOf));
-    queue.values = union(queue.values, structs.filter((struct) => struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted)).map(rangeOf));
-    queue.deleted = union(queue.deleted, decoded.flatMap(({ ds }) => unitsIn(ds)));
-    queue.tentative = union(queue.tentative, items.flatMap(({ marks }) => marks));
+    queue.values = union(
+      queue.values,
+      structs
+        .filter(
+          (struct) => struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted),
+        )
+        .map(rangeOf),
+    );
+    queue.deleted = union(
+      queue.deleted,
+      decoded.flatMap(({ ds }) => unitsIn(ds)),
+    );
+    queue.tentative = union(
+      queue.tentative,
+      items.flatMap(({ marks }) => marks),
+    );
     queue.arrived = queue.arrived.concat(items.flatMap(({ arrived }) => arrived ?? []));
     items.forEach((item, at) => {
       this.covered.add(item);
@@ -244,7 +290,9 @@ export class Rebase {
 
   /** What a trial sends for `item` if the hub has it, and may have denied it. */
   private repetitionOf(item: Queued, structs: Struct[]): Edit | null {
-    return this.keepsIds && !item.relayed && !this.outcomes.has(item) ? repeatedInsertion(structs, this.doc, this.reapplier().ids) : null;
+    return this.keepsIds && !item.relayed && !this.outcomes.has(item)
+      ? repeatedInsertion(structs, this.doc, this.reapplier().ids)
+      : null;
   }
 
   private findUndone(items: Queued[]): void {
@@ -255,7 +303,13 @@ export class Rebase {
     for (const author of new Set(open.filter(({ restored }) => restored).map(authorOf))) {
       const edits = open.filter((item) => authorOf(item) === author);
       const reapplier = this.reapplier(edits[0]);
-      const undone = new UndoneEdits(edits, reapplier.before, reapplier.ids, reapplier.targets, this.context);
+      const undone = new UndoneEdits(
+        edits,
+        reapplier.before,
+        reapplier.ids,
+        reapplier.targets,
+        this.context,
+      );
       reapplier.surviving = deletionsFrom([...unitsIn(reapplier.surviving), ...undone.surviving]);
       this.undone.set(author, undone);
     }
@@ -275,7 +329,12 @@ export class Rebase {
       if (step.edit) steps.push(step);
     }
     this.trialMax = Math.max(this.trialMax, (this.unbroken += steps.length));
-    return steps.length > 0 ? { items: this.known?.items ?? this.steps.map(({ item }) => item).concat(rest.reverse()), steps } : null;
+    return steps.length > 0
+      ? {
+          items: this.known?.items ?? this.steps.map(({ item }) => item).concat(rest.reverse()),
+          steps,
+        }
+      : null;
   }
 
   private finish(base: Uint8Array[]): Rebased {
@@ -285,18 +344,38 @@ export class Rebase {
     const clocks = this.origin.maps.get("")?.clocks ?? clocksOf(doc);
     const queue = this.reapplyRest();
     const items = this.steps.map(({ item }) => item);
-    const doubled = items.flatMap((item) => idsOf(item.update).flatMap(({ client, from, to }) => this.reapplier(item).ids.doubled({ client, clock: from, len: to - from })));
+    const doubled = items.flatMap((item) =>
+      idsOf(item.update).flatMap(({ client, from, to }) =>
+        this.reapplier(item).ids.doubled({ client, clock: from, len: to - from }),
+      ),
+    );
     if (doubled.length > 0) {
       doc.transact((transaction) => deleteUnits(transaction, doubled));
       queue.push(queued(deletionOf(doubled), items.at(-1)!.number));
     }
-    const merged = items.filter((item) => outcomes.get(item)?.kind !== "taken" && this.reapplier(item).mergedEdits.has(item));
+    const merged = items.filter(
+      (item) => outcomes.get(item)?.kind !== "taken" && this.reapplier(item).mergedEdits.has(item),
+    );
     const crossings = [...this.origin.maps].flatMap(([from, map]) => {
-      const edits = items.filter((item) => (item.incarnation ?? "") === from && !outcomes.has(item));
-      const clients = new Set(edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)));
+      const edits = items.filter(
+        (item) => (item.incarnation ?? "") === from && !outcomes.has(item),
+      );
+      const clients = new Set(
+        edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)),
+      );
       return clients.size > 0 ? [map.crossingOf(clients)] : [];
     });
-    return { doc, state, queue, rejected: this.rejected(clocks, base), contested: this.contested(clocks), translate: this.reapplier().shownAt, succession: () => this.succession(), merged, crossings };
+    return {
+      doc,
+      state,
+      queue,
+      rejected: this.rejected(clocks, base),
+      contested: this.contested(clocks),
+      translate: this.reapplier().shownAt,
+      succession: () => this.succession(),
+      merged,
+      crossings,
+    };
   }
 
   private succession(): Succession | null {
@@ -305,17 +384,35 @@ export class Rebase {
     const { ids } = this.reapplier();
     const isWhollyRejected = ({ item, invalid }: Step): boolean => {
       const outcome = this.outcomes.get(item);
-      return invalid !== undefined && !item.incarnation && !(outcome?.kind === "rejected" && outcome.partly);
+      return (
+        invalid !== undefined &&
+        !item.incarnation &&
+        !(outcome?.kind === "rejected" && outcome.partly)
+      );
     };
-    const edits = this.steps.filter(isWhollyRejected).map(({ item }) => Y.decodeUpdate(item.update));
+    const edits = this.steps
+      .filter(isWhollyRejected)
+      .map(({ item }) => Y.decodeUpdate(item.update));
     // A GC struct is an edit's own value if the edit deletes it, and otherwise fills a gap.
-    const rejected = deletionsFrom(edits.flatMap(({ structs, ds }) => structs.flatMap((struct) => (struct instanceof Y.Item ? [rangeOf(struct)] : inside([rangeOf(struct)], ds)))));
+    const rejected = deletionsFrom(
+      edits.flatMap(({ structs, ds }) =>
+        structs.flatMap((struct) =>
+          struct instanceof Y.Item ? [rangeOf(struct)] : inside([rangeOf(struct)], ds),
+        ),
+      ),
+    );
     return {
       before,
       doc,
-      runsIn: (old) => [...ids.runsIn(old), ...outside(ids.absent(old), rejected).flatMap((units) => ids.collected(units))].sort((a, b) => a.clock - b.clock),
+      runsIn: (old) =>
+        [
+          ...ids.runsIn(old),
+          ...outside(ids.absent(old), rejected).flatMap((units) => ids.collected(units)),
+        ].sort((a, b) => a.clock - b.clock),
       undeleted: deletionsFrom(edits.flatMap(({ ds }) => unitsIn(ds))),
-      yielded: deletionsFrom(outside(ids.allYielded, deletionsFrom(this.undone.get(authorOf({}))?.cancelled ?? []))),
+      yielded: deletionsFrom(
+        outside(ids.allYielded, deletionsFrom(this.undone.get(authorOf({}))?.cancelled ?? [])),
+      ),
     };
   }
 
@@ -329,13 +426,36 @@ export class Rebase {
     const { doc, outcomes } = this;
     const outcome = outcomes.get(item);
     // A hub that was restored from a backup may have lost what it accepted.
-    const wasStored = outcome?.kind === "accepted" || (outcome?.kind === "rejected" && outcome.partly);
-    if (wasStored && idsOf((outcome.sent?.edit ?? item).update).some(({ client, to }) => to > Y.getState(doc.store, client))) outcomes.delete(item);
-    if (outcome?.kind === "taken" && outcome.into && outcome.into !== this.hub.incarnation) outcomes.delete(item);
+    const wasStored =
+      outcome?.kind === "accepted" || (outcome?.kind === "rejected" && outcome.partly);
+    if (
+      wasStored &&
+      idsOf((outcome.sent?.edit ?? item).update).some(
+        ({ client, to }) => to > Y.getState(doc.store, client),
+      )
+    )
+      outcomes.delete(item);
+    if (outcome?.kind === "taken" && outcome.into && outcome.into !== this.hub.incarnation)
+      outcomes.delete(item);
     // The other tab may have cancelled an undo while its removal was on the way from this one.
     if (outcome?.kind === "taken" && item.restored && item.wasSent) outcomes.delete(item);
-    if (outcomes.has(item) || item.restores || item.setbacks > 0 || !keptAgainst(this.decode(item).structs, doc).some(({ parentSub }) => parentSub !== null)) return;
-    outcomes.set(item, { kind: "rejected", error: new SynclineError(403, "refused_before", "the hub rejected this edit on an earlier connection"), paths: [], partly: true });
+    if (
+      outcomes.has(item) ||
+      item.restores ||
+      item.setbacks > 0 ||
+      !keptAgainst(this.decode(item).structs, doc).some(({ parentSub }) => parentSub !== null)
+    )
+      return;
+    outcomes.set(item, {
+      kind: "rejected",
+      error: new SynclineError(
+        403,
+        "refused_before",
+        "the hub rejected this edit on an earlier connection",
+      ),
+      paths: [],
+      partly: true,
+    });
   }
 
   /**
@@ -353,19 +473,45 @@ export class Rebase {
       const step = this.next({ isTrial: false });
       const { item } = step;
       const { number, setbacks, fixed, writer, incarnation } = item;
-      const isInDoubt: boolean = hasProvisional || (step.gaveWay === true && [...writers].some((each) => each !== writer));
+      const isInDoubt: boolean =
+        hasProvisional || (step.gaveWay === true && [...writers].some((each) => each !== writer));
       // No later rebuild knows how the IDs of `initial` were paired.
-      if (isInDoubt && step.edit?.update !== item.update && !this.outcomes.has(item) && !item.relayed && !origin.initial) {
+      if (
+        isInDoubt &&
+        step.edit?.update !== item.update &&
+        !this.outcomes.has(item) &&
+        !item.relayed &&
+        !origin.initial
+      ) {
         const { mergedEdits, unmadeEdits } = this.reapplier(item);
-        const past = steps.slice(passed.get(incarnation), -1).filter((each) => each.item.incarnation === incarnation && (each.gaveWay || mergedEdits.has(each.item) || unmadeEdits.has(each.item)));
-        const original = { ...item, madeIn: step.edit?.madeIn ?? item.madeIn, incarnation: origin.maps.get(incarnation ?? "")?.from, past: past.map((each) => each.item) };
+        const past = steps
+          .slice(passed.get(incarnation), -1)
+          .filter(
+            (each) =>
+              each.item.incarnation === incarnation &&
+              (each.gaveWay || mergedEdits.has(each.item) || unmadeEdits.has(each.item)),
+          );
+        const original = {
+          ...item,
+          madeIn: step.edit?.madeIn ?? item.madeIn,
+          incarnation: origin.maps.get(incarnation ?? "")?.from,
+          past: past.map((each) => each.item),
+        };
         Object.assign(step, { edit: { ...(step.edit ?? deletionOf([])), original }, lost: [] });
         passed.set(incarnation, steps.length);
         hasProvisional = true;
       }
       if (!step.edit) continue;
       // A later edit may delete the places.
-      queue.push(Object.assign(queued(step.edit, number), { places: placesOf(step.edit.update, this.doc, item.places), setbacks, fixed, writer, rebased: true }));
+      queue.push(
+        Object.assign(queued(step.edit, number), {
+          places: placesOf(step.edit.update, this.doc, item.places),
+          setbacks,
+          fixed,
+          writer,
+          rebased: true,
+        }),
+      );
       if (!item.relayed) writers.add(writer);
     }
     return queue;
@@ -379,16 +525,27 @@ export class Rebase {
     if (!item.members && this.isUndone(item)) {
       const rest = this.undone.get(authorOf(item))!.leaveOut(item);
       reapplier.mergedEdits.add(item);
-      if (!outcomes.has(item)) return this.add({ ...reapplier.reapply(rest), gaveWay: false, item });
+      if (!outcomes.has(item))
+        return this.add({ ...reapplier.reapply(rest), gaveWay: false, item });
     }
     const decoded = outcomes.has(item) ? undefined : this.decode(item);
     this.decoded.delete(item);
     const repetition = decoded && isTrial ? this.repetitionOf(item, decoded.structs) : null;
     if (decoded) {
-      const dropsParts = !item.relayed && !item.incarnation && this.unseen?.areDroppedBy(item, this.doc, (old) => reapplier.ids.find(old));
+      const dropsParts =
+        !item.relayed &&
+        !item.incarnation &&
+        this.unseen?.areDroppedBy(item, this.doc, (old) => reapplier.ids.find(old));
       const isOutdated = dropsParts || reapplier.hasOutdatedMove(item);
-      const rejection = isOutdated ? { error: this.whyOutdated(), paths: [] } : this.foresees && !item.members && reapplier.foresee(item);
-      const edits = (item.members || repetition || (rejection && !(isOutdated && item.unapplied)) || (item.wholes?.length && reapplier.lacksPlace(item, decoded))) && divide(item, this.before);
+      const rejection = isOutdated
+        ? { error: this.whyOutdated(), paths: [] }
+        : this.foresees && !item.members && reapplier.foresee(item);
+      const edits =
+        (item.members ||
+          repetition ||
+          (rejection && !(isOutdated && item.unapplied)) ||
+          (item.wholes?.length && reapplier.lacksPlace(item, decoded))) &&
+        divide(item, this.before);
       if (edits) {
         this.known = null;
         for (const units of edits[0]!.arrived!) this.context.queue.arrived.push(units);
@@ -419,7 +576,11 @@ export class Rebase {
   private whyOutdated(): SynclineError {
     const { views, url } = this.context;
     if (views.before === views.now) return movedMeanwhile("a move was", url);
-    return new SynclineError(403, "hidden", `an edit was undone because the value that it moves or replaces in ${url} has parts that its author did not see`);
+    return new SynclineError(
+      403,
+      "hidden",
+      `an edit was undone because the value that it moves or replaces in ${url} has parts that its author did not see`,
+    );
   }
 
   private add(step: Step): Step {
@@ -433,19 +594,31 @@ export class Rebase {
   private rejected(clocks: Map<number, number>, base: Uint8Array[]): Rebased["rejected"] {
     const moves = this.overtakenMoves();
     const inCopies = new Set(this.standing().filter((item) => moves.writesOnlyInCopies(item)));
-    const aroundMoves = moves.isEmpty ? [] : [moves.writesInSources(this.unsent(clocks), base), moves.writesInCopies([...inCopies])];
+    const aroundMoves = moves.isEmpty
+      ? []
+      : [moves.writesInSources(this.unsent(clocks), base), moves.writesInCopies([...inCopies])];
     const groups: { error: SynclineError; steps: Step[]; paths: Set<string> }[] = [];
     const [unplaced, unrestored]: [Step[], Step[]] = [[], []];
     for (const step of this.steps) {
       const outcome = this.outcomes.get(step.item);
       if (outcome?.kind === "rejected") {
         const [{ error, paths }, last] = [outcome, groups.at(-1)];
-        if (last?.steps[0]!.item.number !== step.item.number || error.rule === "" || last.error.rule !== error.rule) groups.push({ error, steps: [], paths: new Set() });
+        if (
+          last?.steps[0]!.item.number !== step.item.number ||
+          error.rule === "" ||
+          last.error.rule !== error.rule
+        )
+          groups.push({ error, steps: [], paths: new Set() });
         groups.at(-1)!.steps.push(step);
         for (const path of paths) groups.at(-1)!.paths.add(path);
-      } else if (step.lost.length > 0 && !inCopies.has(step.item)) (step.item.restores ? unrestored : unplaced).push(step);
+      } else if (step.lost.length > 0 && !inCopies.has(step.item))
+        (step.item.restores ? unrestored : unplaced).push(step);
     }
-    const whyUnrestored = new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back");
+    const whyUnrestored = new SynclineError(
+      409,
+      "depends_on_refused",
+      "content was undone because the hub had lost it and cannot take it back",
+    );
     const overtaken = this.origin.initial ? [] : this.reapplier().overtaken(this.standing());
     const units = deletionsFrom(overtakenUnits(overtaken));
     const lostIn = (steps: Step[]): Write[] => steps.flatMap(({ lost }) => lost);
@@ -453,16 +626,38 @@ export class Rebase {
     // A place that a compaction has dropped has a reason of its own.
     const isCompacted = this.origin.maps.has("") && placeless.length < lostIn(unplaced).length;
     const losses = [
-      { error: this.origin.whyLost, paths: [], writes: isCompacted ? [...overtaken, ...placeless] : placeless },
+      {
+        error: this.origin.whyLost,
+        paths: [],
+        writes: isCompacted ? [...overtaken, ...placeless] : placeless,
+      },
       { error: whyUnrestored, paths: [], writes: lostIn(unrestored) },
-      ...[isCompacted ? [] : overtaken, ...aroundMoves].map((writes) => ({ error: movedMeanwhile("writes were", this.hub.url), paths: [], writes })),
+      ...[isCompacted ? [] : overtaken, ...aroundMoves].map((writes) => ({
+        error: movedMeanwhile("writes were", this.hub.url),
+        paths: [],
+        writes,
+      })),
     ];
-    return [...groups.map(({ error, steps, paths }) => ({ error, paths: [...paths], writes: lostIn(steps) })), ...losses.filter(({ writes }) => writes.length > 0)];
+    return [
+      ...groups.map(({ error, steps, paths }) => ({
+        error,
+        paths: [...paths],
+        writes: lostIn(steps),
+      })),
+      ...losses.filter(({ writes }) => writes.length > 0),
+    ];
   }
 
   /** The edits of the old document that were not rejected, undone or taken by another tab. */
   private standing(): Queued[] {
-    return this.steps.map(({ item }) => item).filter((item) => !item.unapplied && !this.isUndone(item) && (this.outcomes.get(item)?.kind ?? "accepted") === "accepted");
+    return this.steps
+      .map(({ item }) => item)
+      .filter(
+        (item) =>
+          !item.unapplied &&
+          !this.isUndone(item) &&
+          (this.outcomes.get(item)?.kind ?? "accepted") === "accepted",
+      );
   }
 
   /** Those of them that the hub, now at `clocks`, lacked before this rebuild. */
@@ -472,12 +667,16 @@ export class Rebase {
 
   private overtakenMoves(): OvertakenMoves {
     const { views, queue } = this.context;
-    const items = this.origin.initial || views.before !== views.now ? [] : this.steps.map(({ item }) => item).filter(({ unapplied }) => !unapplied);
+    const items =
+      this.origin.initial || views.before !== views.now
+        ? []
+        : this.steps.map(({ item }) => item).filter(({ unapplied }) => !unapplied);
     const isOutdated = (item: Queued): boolean => {
       const outcome = this.outcomes.get(item);
       return outcome?.kind === "rejected" && outcome.error.reason === "moved_meanwhile";
     };
-    const isGone = (id: Y.ID): boolean => !Y.isDeleted(queue.written, id) && this.reapplier().targets.item(id)?.deleted !== false;
+    const isGone = (id: Y.ID): boolean =>
+      !Y.isDeleted(queue.written, id) && this.reapplier().targets.item(id)?.deleted !== false;
     return new OvertakenMoves(this.before, items, new Set(items.filter(isOutdated)), isGone);
   }
 
@@ -487,14 +686,29 @@ export class Rebase {
     if (removedElements(standing, this.before).length === 0) return { unsent: [], elements: [] };
     const deleted = Y.mergeDeleteSets(this.updates.map((update) => Y.decodeUpdate(update).ds));
     const unsent = this.unsent(clocks);
-    const elements = removedElements(unsent, this.before).flatMap(({ client, clock, len }) => Array.from({ length: len }, (_, at) => ({ client, clock: clock + at, len: 1 })));
-    return { unsent, elements: elements.filter((id) => (ids.find(id) ? Y.isDeleted(deleted, ids.find(id)!) : ids.isDropped(id))) };
+    const elements = removedElements(unsent, this.before).flatMap(({ client, clock, len }) =>
+      Array.from({ length: len }, (_, at) => ({ client, clock: clock + at, len: 1 })),
+    );
+    return {
+      unsent,
+      elements: elements.filter((id) =>
+        ids.find(id) ? Y.isDeleted(deleted, ids.find(id)!) : ids.isDropped(id),
+      ),
+    };
   }
 
   /** The reapplier for the incarnation of an edit. Without one, that of the old document. */
   private reapplier({ incarnation = "" }: Pick<Queued, "incarnation"> = {}): Reapplier {
     const { reappliers } = this;
-    if (!reappliers.has(incarnation)) reappliers.set(incarnation, new Reapplier(incarnation ? new Y.Doc() : this.before, this.origin.maps.get(incarnation) ?? null, this.context));
+    if (!reappliers.has(incarnation))
+      reappliers.set(
+        incarnation,
+        new Reapplier(
+          incarnation ? new Y.Doc() : this.before,
+          this.origin.maps.get(incarnation) ?? null,
+          this.context,
+        ),
+      );
     return reappliers.get(incarnation)!;
   }
 
@@ -506,6 +720,7 @@ export class Rebase {
     }
     const updates = this.updates.slice(this.applied, (this.applied = this.updates.length));
     for (const update of updates) this.confirmed.push(update);
-    if (updates.length > 0) this.doc.transact(() => updates.forEach((update) => Y.applyUpdate(this.doc, update)));
+    if (updates.length > 0)
+      this.doc.transact(() => updates.forEach((update) => Y.applyUpdate(this.doc, update)));
   }
 }

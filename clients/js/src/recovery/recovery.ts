@@ -47,7 +47,8 @@ export interface RebuildOptions {
   isRejection?: boolean;
 }
 
-const conflict = (reason: string, message: string): SynclineError => new SynclineError(409, reason, message);
+const conflict = (reason: string, message: string): SynclineError =>
+  new SynclineError(409, reason, message);
 
 export class Recovery {
   /** Whether a rebuild is due or under way. */
@@ -110,8 +111,12 @@ export class Recovery {
   /** What led to the program's document. */
   readonly history = (): History => {
     const { attempt } = this;
-    const hub = attempt && this.cause !== "recreated" && this.cause !== "compacted" ? attempt.updates : [];
-    return { confirmed: [...(this.former ?? this.earlier ?? this.confirmed.updates), ...hub], queue: this.outbox.items.filter(({ incarnation }) => !incarnation) };
+    const hub =
+      attempt && this.cause !== "recreated" && this.cause !== "compacted" ? attempt.updates : [];
+    return {
+      confirmed: [...(this.former ?? this.earlier ?? this.confirmed.updates), ...hub],
+      queue: this.outbox.items.filter(({ incarnation }) => !incarnation),
+    };
   };
 
   outcomeOf(item: Queued): Outcome | undefined {
@@ -125,8 +130,14 @@ export class Recovery {
   /** Removes edits from the queue. Returns the writes of those that neither the hub nor another tab has taken. */
   abandon(doc: Y.Doc, matches: (item: Queued) => boolean = () => true): Write[] {
     this.dropPaused();
-    const open = this.outbox.take(matches).filter((item) => (this.outcomes.get(item)?.kind ?? "rejected") === "rejected");
-    return open.map((item) => item.original ?? item).flatMap(({ update, places }) => writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))));
+    const open = this.outbox
+      .take(matches)
+      .filter((item) => (this.outcomes.get(item)?.kind ?? "rejected") === "rejected");
+    return open
+      .map((item) => item.original ?? item)
+      .flatMap(({ update, places }) =>
+        writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))),
+      );
   }
 
   /** Ends the current attempt, because its channel is gone. */
@@ -151,7 +162,10 @@ export class Recovery {
   start(copy: Copy, message: MessageOf<"subscribed">): Rebased | Trial | null {
     const { confirmed, paused } = this;
     const { position, complete } = message;
-    const [missing, clocks] = [message.missing.map(({ update }) => unmarked(update)), Y.decodeStateVector(message.state_vector)];
+    const [missing, clocks] = [
+      message.missing.map(({ update }) => unmarked(update)),
+      Y.decodeStateVector(message.state_vector),
+    ];
     this.dropPaused();
     if (complete && !copy.compaction && paused?.rewind(missing) && paused.isAt(clocks)) {
       confirmed.extend(missing, position);
@@ -161,41 +175,65 @@ export class Recovery {
     this.keepBase();
     const origin = this.originOf(copy, message);
     const view = viewOfDocument(copy.doc);
-    if (view !== "" && view !== viewOf(clocks) && !origin.initial) origin.former = this.former ??= confirmed.updates;
+    if (view !== "" && view !== viewOf(clocks) && !origin.initial)
+      origin.former = this.former ??= confirmed.updates;
     if (complete) confirmed.extend(missing, position);
     else confirmed.reset(missing, position);
-    const hub = { incarnation: position.incarnation, updates: confirmed.updates, hasStorage: copy.hasStorage };
+    const hub = {
+      incarnation: position.incarnation,
+      updates: confirmed.updates,
+      hasStorage: copy.hasStorage,
+    };
     this.active = true;
-    const result = complete && confirmed.hasLostDeletions() ? null : this.attemptOn(copy.doc, hub, viewOf(clocks), origin, complete ? clocks : undefined);
+    const result =
+      complete && confirmed.hasLostDeletions()
+        ? null
+        : this.attemptOn(copy.doc, hub, viewOf(clocks), origin, complete ? clocks : undefined);
     // The next attempt may get another view, which cannot continue this one.
     if (!result || viewOf(clocks) !== view) confirmed.drop();
     return result;
   }
 
   /** Rebases `doc`, which is of `incarnation`, on the stored state. Returns null if only the hub can place one of the edits. */
-  rebaseOffline(doc: Y.Doc, incarnation: string, stored: Pick<StoredCopy, "incarnation" | "view" | "confirmed">): Rebased | null {
+  rebaseOffline(
+    doc: Y.Doc,
+    incarnation: string,
+    stored: Pick<StoredCopy, "incarnation" | "view" | "confirmed">,
+  ): Rebased | null {
     const compactions = this.compactions.inStorage();
     const clocks = clocksAfter(this.outbox.items, Y.encodeStateVector(doc));
     const needsHub = this.outbox.items.some((item) => {
       if (this.outcomes.has(item)) return false;
       const from = incarnationOf(item);
-      if (from) return (!incarnation || baseOf(from) === baseOf(incarnation)) && !compactions.get(from, incarnation);
+      if (from)
+        return (
+          (!incarnation || baseOf(from) === baseOf(incarnation)) &&
+          !compactions.get(from, incarnation)
+        );
       // A tab with another view may have received more than the stored state has.
       return item.inOtherView && !standsOn(item.update, clocks);
     });
-    this.hidesEdits = needsHub || stored.incarnation !== incarnation || stored.view !== viewOfDocument(doc);
+    this.hidesEdits =
+      needsHub || stored.incarnation !== incarnation || stored.view !== viewOfDocument(doc);
     if (this.hidesEdits) return null;
     this.keepBase();
     this.confirmed.drop();
     // Nothing is awaited, so there is no trial.
     this.awaited = -1;
-    return this.attemptOn(doc, { incarnation, updates: stored.confirmed(), isStored: true, hasStorage: true }, stored.view, this.originOfEdits(compactions, incarnation)) as Rebased;
+    return this.attemptOn(
+      doc,
+      { incarnation, updates: stored.confirmed(), isStored: true, hasStorage: true },
+      stored.view,
+      this.originOfEdits(compactions, incarnation),
+    ) as Rebased;
   }
 
   /** Continues the attempt if the hub has accepted all edits of its last trial. */
   resume(): Rebased | Trial | null {
     const { attempt, outbox, awaited } = this;
-    return attempt && !attempt.isWaiting ? attempt.proceed({ items: outbox.items, awaited, base: this.earlier ?? [] }) : null;
+    return attempt && !attempt.isWaiting
+      ? attempt.proceed({ items: outbox.items, awaited, base: this.earlier ?? [] })
+      : null;
   }
 
   /** Sends the edits of a trial. */
@@ -209,12 +247,24 @@ export class Recovery {
   }
 
   /** Ends the rebuild at `position`: replaces the queue, and reports what was undone. Returns the cause. */
-  finish({ doc, state, queue, rejected, contested, translate }: Rebased, position: Position | null): Cause {
+  finish(
+    { doc, state, queue, rejected, contested, translate }: Rebased,
+    position: Position | null,
+  ): Cause {
     const { notices, cause } = this;
     this.confirmed.reset(state, position);
-    if (this.outbox.items.some((item) => this.outcomes.get(item)?.kind === "taken")) notices.addFromOtherTabs();
+    if (this.outbox.items.some((item) => this.outcomes.get(item)?.kind === "taken"))
+      notices.addFromOtherTabs();
     notices.addAll(rejected, cause === "refused" && this.attempt!.keepsIds ? doc : undefined);
-    if (contested.elements.length > 0) notices.addRemovals(new ContestedRemovals(contested.elements, this.attempt!.before, contested.unsent, this.history()).returnedIn(doc, translate));
+    if (contested.elements.length > 0)
+      notices.addRemovals(
+        new ContestedRemovals(
+          contested.elements,
+          this.attempt!.before,
+          contested.unsent,
+          this.history(),
+        ).returnedIn(doc, translate),
+      );
     this.outbox.replace(queue);
     this.active = this.hidesEdits = false;
     this.cause = "refused";
@@ -227,44 +277,90 @@ export class Recovery {
   }
 
   /** Returns null if the hub's updates do not lead to its `clocks`. */
-  private attemptOn(before: Y.Doc, hub: Omit<HubState, "rules" | "url">, view: string, origin: Origin, clocks?: Map<number, number>): Rebased | Trial | null {
+  private attemptOn(
+    before: Y.Doc,
+    hub: Omit<HubState, "rules" | "url">,
+    view: string,
+    origin: Origin,
+    clocks?: Map<number, number>,
+  ): Rebased | Trial | null {
     const { outbox } = this;
-    for (const past of outbox.restoreOriginals((item) => !this.outcomes.has(item))) this.settle(past, { kind: "taken" });
+    for (const past of outbox.restoreOriginals((item) => !this.outcomes.has(item)))
+      this.settle(past, { kind: "taken" });
     outbox.leaveOtherViews({ before: viewOfDocument(before), now: view });
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
-    if (origin.maps.size > 0 || origin.initial || outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
-    this.attempt = new Rebase(before, { ...hub, rules: this.rules, url: this.notices.url }, outbox.items, this.outcomes, origin);
+    if (origin.maps.size > 0 || origin.initial || outbox.items.some(({ unapplied }) => unapplied))
+      this.awaited = -1;
+    this.attempt = new Rebase(
+      before,
+      { ...hub, rules: this.rules, url: this.notices.url },
+      outbox.items,
+      this.outcomes,
+      origin,
+    );
     if (clocks && !this.attempt.isAt(clocks)) this.interrupt();
     return this.resume();
   }
 
   /** Finds how the document's IDs relate to the hub's. Rejects the edits that cannot be placed at all, and queues what the hub has lost. */
-  private originOf({ doc, creation, compaction, mayWrite, bytesMax, isNew }: Copy, message: MessageOf<"subscribed">): Origin {
+  private originOf(
+    { doc, creation, compaction, mayWrite, bytesMax, isNew }: Copy,
+    message: MessageOf<"subscribed">,
+  ): Origin {
     const { outbox, notices } = this;
     const { url } = notices;
     const origin = this.originOfEdits(this.compactions, message.position.incarnation);
-    if (creation || notices.replacing || compaction) this.cause = creation || notices.replacing ? "recreated" : "compacted";
+    if (creation || notices.replacing || compaction)
+      this.cause = creation || notices.replacing ? "recreated" : "compacted";
     if (creation?.orOpen) {
-      const whyLost = conflict("depends_on_refused", "offline writes were undone because the object on the hub lacks the place that they changed");
+      const whyLost = conflict(
+        "depends_on_refused",
+        "offline writes were undone because the object on the hub lacks the place that they changed",
+      );
       return { ...origin, initial: documentOf([creation.state]), whyLost };
     }
     if (creation && !notices.replacing) {
       outbox.replace([]);
-      notices.addCopy(conflict("exists", `${url} already exists; the object that was created offline was replaced by it`), doc);
+      notices.addCopy(
+        conflict(
+          "exists",
+          `${url} already exists; the object that was created offline was replaced by it`,
+        ),
+        doc,
+      );
     }
     if (notices.replacing) {
       // Writes made since the object was found to be replaced belong to the old one.
-      notices.addLost(new SynclineError(410, "recreated", `${url} was replaced during a write, which was undone`), this.abandon(doc));
+      notices.addLost(
+        new SynclineError(410, "recreated", `${url} was replaced during a write, which was undone`),
+        this.abandon(doc),
+      );
       return origin;
     }
     if (compaction && !compaction.ids) {
       const writes = this.abandon(doc, ({ incarnation }) => !incarnation);
-      if (compaction.answer.restored) notices.addCopy(conflict("depends_on_refused", `the hub was restored to a state from before ${url} was compacted; this copy was replaced`), doc);
-      else notices.addLost(conflict("compacted", `unacknowledged edits were undone because ${url} was compacted too often since this copy was in sync`), writes);
+      if (compaction.answer.restored)
+        notices.addCopy(
+          conflict(
+            "depends_on_refused",
+            `the hub was restored to a state from before ${url} was compacted; this copy was replaced`,
+          ),
+          doc,
+        );
+      else
+        notices.addLost(
+          conflict(
+            "compacted",
+            `unacknowledged edits were undone because ${url} was compacted too often since this copy was in sync`,
+          ),
+          writes,
+        );
       // Views stay attached to equal content.
       return { ...origin, initial: doc };
     }
-    const hubState = compaction ? Y.encodeStateVector(compaction.ids!.clocks) : message.state_vector;
+    const hubState = compaction
+      ? Y.encodeStateVector(compaction.ids!.clocks)
+      : message.state_vector;
     const edits = outbox.items.filter(({ incarnation }) => !incarnation);
     if (compaction && isNew && mayWrite) {
       // A document from elsewhere does not say which of its edits the hub has acknowledged.
@@ -274,7 +370,13 @@ export class Recovery {
     }
     if (!compaction) return origin;
     origin.maps.set("", compaction.ids!);
-    return { ...origin, whyLost: conflict("compacted", `writes were undone because their place was deleted before ${url} was compacted`) };
+    return {
+      ...origin,
+      whyLost: conflict(
+        "compacted",
+        `writes were undone because their place was deleted before ${url} was compacted`,
+      ),
+    };
   }
 
   /** An origin with the maps for other tabs' edits of earlier incarnations. Rejects the edits for which there is none. */
@@ -287,7 +389,19 @@ export class Recovery {
       if (ids) maps.set(incarnation, ids);
       return !ids;
     });
-    this.notices.addLost(conflict("depends_on_refused", `stored edits belong to a copy of ${this.notices.url} that was replaced`), unmapped);
-    return { maps, whyLost: conflict("depends_on_refused", "writes were undone because they depended on a rejected, lost or deleted value") };
+    this.notices.addLost(
+      conflict(
+        "depends_on_refused",
+        `stored edits belong to a copy of ${this.notices.url} that was replaced`,
+      ),
+      unmapped,
+    );
+    return {
+      maps,
+      whyLost: conflict(
+        "depends_on_refused",
+        "writes were undone because they depended on a rejected, lost or deleted value",
+      ),
+    };
   }
 }

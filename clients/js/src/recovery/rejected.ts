@@ -20,7 +20,8 @@ export interface RejectedEdit {
 }
 
 /** The records of version 0.3 have no `patch`. */
-type Stored = { patch?: Patch | undefined } & Pick<RejectedEdit, "time" | "writes"> & Pick<SynclineError, "code" | "reason" | "message" | "rule">;
+type Stored = { patch?: Patch | undefined } & Pick<RejectedEdit, "time" | "writes"> &
+  Pick<SynclineError, "code" | "reason" | "message" | "rule">;
 
 /** The calls of `resume` that wait together share one lock, one read and one save. */
 interface Round {
@@ -48,13 +49,26 @@ export class RejectedEdits {
 
   /** The edits of one object, or of all, oldest first. */
   list(url?: string): RejectedEdit[] {
-    return [...this.edits.values()].filter((edit) => url === undefined || edit.url === url).sort((a, b) => a.time - b.time || (a.id < b.id ? -1 : 1));
+    return [...this.edits.values()]
+      .filter((edit) => url === undefined || edit.url === url)
+      .sort((a, b) => a.time - b.time || (a.id < b.id ? -1 : 1));
   }
 
   /** Keeps a new edit, unless it wrote nothing. */
-  add(url: string, error: SynclineError, writes: Write[], patch: Patch | null): RejectedEdit | null {
+  add(
+    url: string,
+    error: SynclineError,
+    writes: Write[],
+    patch: Patch | null,
+  ): RejectedEdit | null {
     // The ID orders the edits of one millisecond, also after a restart.
-    const edit = { id: String(this.added++).padStart(ORDER_DIGITS, "0") + randomId(), url, error, time: Date.now(), writes };
+    const edit = {
+      id: String(this.added++).padStart(ORDER_DIGITS, "0") + randomId(),
+      url,
+      error,
+      time: Date.now(),
+      writes,
+    };
     if (patch) this.patches.set(edit, patch);
     return writes.length === 0 ? null : this.put(edit);
   }
@@ -64,9 +78,15 @@ export class RejectedEdits {
     const round = this.rounds.get(url) ?? this.openRound(url);
     const attempt = round.ready.then(() => {
       const edit = this.edits.get(id);
-      if (!edit) throw new SynclineError(404, "not_found", `${url} has no rejected edit with the ID ${id}`);
+      if (!edit)
+        throw new SynclineError(404, "not_found", `${url} has no rejected edit with the ID ${id}`);
       const patch = this.patches.get(edit);
-      if (!patch) throw new SynclineError(409, "not_resumable", "the edit cannot be reapplied: only its JSON was kept; repeat its `writes` yourself");
+      if (!patch)
+        throw new SynclineError(
+          409,
+          "not_resumable",
+          "the edit cannot be reapplied: only its JSON was kept; repeat its `writes` yourself",
+        );
       repeat(patch);
       this.discard(edit);
     });
@@ -79,7 +99,9 @@ export class RejectedEdits {
     const attempts: Promise<void>[] = [];
     const lock = Promise.resolve(store?.lock(RESUMING));
     // A storage that fails has nothing to guard.
-    const ready = lock.then(() => store && this.read(url).catch(() => {})).finally(() => this.rounds.delete(url));
+    const ready = lock
+      .then(() => store && this.read(url).catch(() => {}))
+      .finally(() => this.rounds.delete(url));
     const saved = ready.then(async () => {
       await Promise.allSettled(attempts);
       await store?.save().catch(() => {}); // the store reports that itself
@@ -92,7 +114,19 @@ export class RejectedEdits {
     const { id, url, time, writes } = edit;
     const { code, reason, message, rule } = edit.error;
     this.edits.set(id, edit);
-    this.store?.put(url, REJECTED + id, encodeRecord<Stored>({ time, writes, code, reason, message, rule, patch: this.patches.get(edit) }));
+    this.store?.put(
+      url,
+      REJECTED + id,
+      encodeRecord<Stored>({
+        time,
+        writes,
+        code,
+        reason,
+        message,
+        rule,
+        patch: this.patches.get(edit),
+      }),
+    );
     return edit;
   }
 
@@ -120,7 +154,13 @@ export class RejectedEdits {
       const id = key.slice(REJECTED.length);
       if (!key.startsWith(REJECTED) || known.has(id) || this.edits.has(id)) continue;
       const { time, writes, code, reason, message, rule, patch } = decodeRecord<Stored>(bytes);
-      this.edits.set(id, { id, url, error: new SynclineError(code, reason, message, rule), time, writes });
+      this.edits.set(id, {
+        id,
+        url,
+        error: new SynclineError(code, reason, message, rule),
+        time,
+        writes,
+      });
       if (patch) this.patches.set(this.edits.get(id)!, patch);
       if (this.loaded.has(url)) this.news.add(id);
     }

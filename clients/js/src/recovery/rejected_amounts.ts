@@ -24,7 +24,12 @@ export class RejectedAmounts {
   private readonly amounts = new Map<Edit, [Part, number][]>();
 
   /** Subtracts the rejected amounts from the totals among `structs`, which are decoded from `edit`. Returns those totals. */
-  correct(edit: Edit, structs: Y.Item[], deleted: Deletions, targetOf: (struct: Y.Item) => Target | null): Y.Item[] {
+  correct(
+    edit: Edit,
+    structs: Y.Item[],
+    deleted: Deletions,
+    targetOf: (struct: Y.Item) => Target | null,
+  ): Y.Item[] {
     const isFirst = !this.amounts.has(edit);
     if (isFirst) this.amounts.set(edit, []);
     const totals = structs.filter((struct) => {
@@ -39,7 +44,9 @@ export class RejectedAmounts {
         if (edit.isUndo) part.rejected = part.shares.get(part.total) ?? 0;
         part.shares.set(part.total, part.rejected);
       }
-      struct.content = new Y.ContentAny(content.getContent().map((each: number) => each - part.rejected));
+      struct.content = new Y.ContentAny(
+        content.getContent().map((each: number) => each - part.rejected),
+      );
       return true;
     });
     if (isFirst && deleted.clients.size > 0) this.restart(deleted);
@@ -49,17 +56,24 @@ export class RejectedAmounts {
   /** An undo of a writer's first addition deletes its total, so the next one counts from zero. */
   private restart(deleted: Deletions): void {
     for (const parts of this.parts.values()) {
-      for (const part of parts.values()) if (part.id && Y.isDeleted(deleted, part.id)) part.total = part.rejected = 0;
+      for (const part of parts.values())
+        if (part.id && Y.isDeleted(deleted, part.id)) part.total = part.rejected = 0;
     }
   }
 
   reject(edit: Edit): void {
-    for (const [part, amount] of this.amounts.get(edit)?.splice(0) ?? []) part.shares.set(part.total, (part.rejected += amount));
+    for (const [part, amount] of this.amounts.get(edit)?.splice(0) ?? [])
+      part.shares.set(part.total, (part.rejected += amount));
   }
 
   private partAt(counter: Type, key: string): Part {
     const parts = this.parts.get(counter) ?? this.parts.set(counter, new Map()).get(counter)!;
-    if (!parts.has(key)) parts.set(key, { total: Number(memberOf(counter, key) ?? 0), rejected: 0, shares: new Map() });
+    if (!parts.has(key))
+      parts.set(key, {
+        total: Number(memberOf(counter, key) ?? 0),
+        rejected: 0,
+        shares: new Map(),
+      });
     return parts.get(key)!;
   }
 }

@@ -20,8 +20,15 @@ export class ReportedUnits {
   /** Adds units, in place of those of another incarnation. */
   add({ incarnation, inserted, deleted }: ReportedRecord): void {
     const known = this.unitsIn(incarnation);
-    const join = (old: Units[], more: Units[]): Units[] => [...outside(old, deletionsFrom(more)).slice(-RANGES_MAX), ...more];
-    this.record = { incarnation, inserted: join(known.inserted, inserted), deleted: join(known.deleted, deleted) };
+    const join = (old: Units[], more: Units[]): Units[] => [
+      ...outside(old, deletionsFrom(more)).slice(-RANGES_MAX),
+      ...more,
+    ];
+    this.record = {
+      incarnation,
+      inserted: join(known.inserted, inserted),
+      deleted: join(known.deleted, deleted),
+    };
   }
 
   /** Returns the `writes` that are new, and notes the overtaken ones. Their source then lacks the others. */
@@ -34,9 +41,22 @@ export class ReportedUnits {
     });
     const source = fresh.map((write) => origins.get(write)?.source).find((each) => each?.gone);
     if (!source) return fresh;
-    if (fresh.length < writes.length) Object.assign(source, { inserted: outside(source.inserted, inserted), deleted: outside(source.deleted, deleted) });
+    if (fresh.length < writes.length)
+      Object.assign(source, {
+        inserted: outside(source.inserted, inserted),
+        deleted: outside(source.deleted, deleted),
+      });
     // The source also has units whose place Yjs has forgotten, and which may lie elsewhere.
-    const placed = (units: Units[]): Units[] => outside(units, deletionsFrom(units.flatMap((each) => structsIn(source.doc, each)).filter((struct) => struct instanceof Y.GC).map(rangeOf)));
+    const placed = (units: Units[]): Units[] =>
+      outside(
+        units,
+        deletionsFrom(
+          units
+            .flatMap((each) => structsIn(source.doc, each))
+            .filter((struct) => struct instanceof Y.GC)
+            .map(rangeOf),
+        ),
+      );
     this.add({ incarnation, inserted: placed(source.inserted), deleted: placed(source.deleted) });
     this.store?.(this.record);
     return fresh;

@@ -27,7 +27,10 @@ export class RivalValues {
 
   /** The value of a member that the edit takes for new, or undefined. The edit has `deleted` what it had seen. */
   ofMember(target: Target, deleted: Units[]): unknown {
-    const isLeft = ({ to, len }: Run): boolean => to.client === target.left?.client && to.clock <= target.left.clock && target.left.clock < to.clock + len;
+    const isLeft = ({ to, len }: Run): boolean =>
+      to.client === target.left?.client &&
+      to.clock <= target.left.clock &&
+      target.left.clock < to.clock + len;
     const isSeen = deleted.some((units) => this.ids.runsIn(units).some(isLeft));
     return isSeen ? undefined : memberOf(target.parent, target.key!);
   }
@@ -46,8 +49,13 @@ export class RivalValues {
         if ((startOfRange(tentative, first) ?? Infinity) > tombstone.id.clock) return undefined;
         first = tombstone.origin;
       }
-      if (first && ids.cancelled.has(idKey(first)) && !targets.item(first)?.deleted) return undefined;
-      if (!first || (targets.item(first)?.deleted === false && !ids.yields(first.client, first.clock))) return undefined;
+      if (first && ids.cancelled.has(idKey(first)) && !targets.item(first)?.deleted)
+        return undefined;
+      if (
+        !first ||
+        (targets.item(first)?.deleted === false && !ids.yields(first.client, first.clock))
+      )
+        return undefined;
       if (ids.isDropped(first) || ids.yields(first.client, first.clock)) return null;
       const [left, right] = [ids.find(first), rightOrigin && ids.find(rightOrigin)];
       if (left) return this.valueInPlace(list, left, right);
@@ -65,7 +73,8 @@ export class RivalValues {
     // No other client can have replaced an insertion that never reached the hub.
     if (!old || isLocal(old) || targets.item(old)?.deleted === false) return undefined;
     const left = ids.find(old) ?? targets.nearest(old, "left", list);
-    const right = rightOrigin && (ids.find(rightOrigin) ?? targets.nearest(rightOrigin, "right", list));
+    const right =
+      rightOrigin && (ids.find(rightOrigin) ?? targets.nearest(rightOrigin, "right", list));
     return this.valueInPlace(list, left, right);
   }
 
@@ -79,10 +88,15 @@ export class RivalValues {
 
   /** If the deleted unit `lost` was a replacement, the unseen value that has won before it, or undefined. */
   private valueBefore(lost: Y.ID | null): unknown {
-    const isUnseen = ({ id }: Y.Item): boolean => id.clock >= Y.getState(this.before.store, id.client) && !this.context.made.has(id);
-    for (let at = lost && itemAt(this.doc, lost); at?.deleted && at.origin; ) {
+    const isUnseen = ({ id }: Y.Item): boolean =>
+      id.clock >= Y.getState(this.before.store, id.client) && !this.context.made.has(id);
+    for (let at = lost && itemAt(this.doc, lost); at?.deleted && at.origin;) {
       const replaced: Y.Item | null = itemAt(this.doc, at.origin);
-      for (let item = replaced?.deleted ? replaced.right : null; item && item !== at; item = item.right) {
+      for (
+        let item = replaced?.deleted ? replaced.right : null;
+        item && item !== at;
+        item = item.right
+      ) {
         if (!item.deleted && isUnseen(item)) return valueAt(this.doc, item.id) ?? null;
       }
       at = replaced;
@@ -95,8 +109,13 @@ export class RivalValues {
     // A value that was overwritten several times follows its own tombstones.
     let tombstone = origin;
     for (let item = origin && right && itemAt(this.doc, right)!.right; item; item = item.right) {
-      const isInsertion = this.context.made.has(item.id) && !this.context.made.tentative.has(idKey(item.id));
-      if (isInsertion || !(Y.compareIDs(item.origin, origin) || Y.compareIDs(item.origin, tombstone))) continue;
+      const isInsertion =
+        this.context.made.has(item.id) && !this.context.made.tentative.has(idKey(item.id));
+      if (
+        isInsertion ||
+        !(Y.compareIDs(item.origin, origin) || Y.compareIDs(item.origin, tombstone))
+      )
+        continue;
       if (!item.deleted) return valueAt(this.doc, item.id) ?? null;
       tombstone = item.lastId;
     }

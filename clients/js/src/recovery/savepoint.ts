@@ -22,7 +22,9 @@ export class Savepoint {
     const isEarlier = ({ id }: Y.Item): boolean => id.clock < (this.clocks!.get(id.client) ?? 0);
     const note = (transaction: Y.Transaction): void => {
       this.clocks ??= transaction.beforeState;
-      this.isReversible &&= !cutsCharacter(transaction) && transaction.subdocsAdded.size + transaction.subdocsRemoved.size === 0;
+      this.isReversible &&=
+        !cutsCharacter(transaction) &&
+        transaction.subdocsAdded.size + transaction.subdocsRemoved.size === 0;
       Y.iterateDeletedStructs(transaction, transaction.deleteSet, (item) => {
         if (!(item instanceof Y.Item)) return;
         if (isEarlier(item)) return void this.deleted.push(rangeOf(item));
@@ -53,10 +55,20 @@ export class Savepoint {
     if (!clocks) return;
     // It only serves to split items, and never ends.
     const transaction = new Y.Transaction(doc, null, true);
-    for (const { client, clock, offset, structs: [first] } of tailsSince(doc, clocks)) {
+    for (const {
+      client,
+      clock,
+      offset,
+      structs: [first],
+    } of tailsSince(doc, clocks)) {
       const structs = doc.store.clients.get(client)!;
       if (first instanceof Y.GC) first.length = offset;
-      else Y.iterateDeletedStructs(transaction, deletionsFrom([{ client, clock, len: first!.length - offset }]), () => {});
+      else
+        Y.iterateDeletedStructs(
+          transaction,
+          deletionsFrom([{ client, clock, len: first!.length - offset }]),
+          () => {},
+        );
       while ((structs.at(-1)?.id.clock ?? -1) >= clock) {
         const struct = structs.pop();
         if (struct instanceof Y.Item) unlink(struct);

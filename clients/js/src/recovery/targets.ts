@@ -43,7 +43,13 @@ export class Targets {
     if (key !== null) return entry(parent, key);
     // Most callers need only the container, and the search may pass all units that are still absent.
     const find = (): Y.ID | null => this.leftOf(struct, id, parent);
-    return { parent, key, get left() { return find(); } };
+    return {
+      parent,
+      key,
+      get left() {
+        return find();
+      },
+    };
   }
 
   private leftOf(struct: Y.Item, id: Y.ID, parent: Type): Y.ID | null {
@@ -51,7 +57,14 @@ export class Targets {
     const [lefts, rights] = [this.search(id, "left", parent), this.search(id, "right", parent)];
     for (let left = lefts.next(); !left.done; left = lefts.next()) {
       // What was appended to the initial content follows all that the rival has.
-      if (left.value && this.rivals.has(parent) && !struct.rightOrigin && struct.origin && this.ids.yields(struct.origin.client, struct.origin.clock)) break;
+      if (
+        left.value &&
+        this.rivals.has(parent) &&
+        !struct.rightOrigin &&
+        struct.origin &&
+        this.ids.yields(struct.origin.client, struct.origin.clock)
+      )
+        break;
       if (left.value) return left.value;
       const right = rights.next().value;
       if (right) return this.beside(right, "left");
@@ -68,8 +81,13 @@ export class Targets {
   /** The unit next to `id`, in the new document. */
   beside(id: Y.ID, side: "left" | "right"): Y.ID | null {
     const item = itemAt(this.doc, id)!;
-    if (side === "left") return id.clock > item.id.clock ? Y.createID(id.client, id.clock - 1) : (item.left?.lastId ?? null);
-    return id.clock < item.lastId.clock ? Y.createID(id.client, id.clock + 1) : (item.right?.id ?? null);
+    if (side === "left")
+      return id.clock > item.id.clock
+        ? Y.createID(id.client, id.clock - 1)
+        : (item.left?.lastId ?? null);
+    return id.clock < item.lastId.clock
+      ? Y.createID(id.client, id.clock + 1)
+      : (item.right?.id ?? null);
   }
 
   /** The new item for an old unit. */
@@ -82,7 +100,9 @@ export class Targets {
   typeOf(parent: Place["parent"]): Type | null {
     if (typeof parent === "string") return this.doc.get(parent) as Type;
     const item = this.item(parent);
-    return item && !item.deleted && item.content instanceof Y.ContentType ? (item.content.type as Type) : null;
+    return item && !item.deleted && item.content instanceof Y.ContentType
+      ? (item.content.type as Type)
+      : null;
   }
 
   /** Drops the targets for an edit that was taken back. */
@@ -93,16 +113,28 @@ export class Targets {
   }
 
   /** Visits the old items on one side of `id`. Yields for each the new ID of its nearest unit in `parent`, or null. */
-  private *search(id: Y.ID, side: "left" | "right", parent: Type): Generator<Y.ID | null, undefined> {
+  private *search(
+    id: Y.ID,
+    side: "left" | "right",
+    parent: Type,
+  ): Generator<Y.ID | null, undefined> {
     const start = itemAt(this.before, id);
     for (let item = start; item; item = item[side]) {
       const from = item === start && side === "right" ? id.clock + 1 : item.id.clock;
       const to = item === start && side === "left" ? id.clock : item.id.clock + item.length;
       if (from === to) continue;
       const { client } = item.id;
-      const runs = this.ids.runsIn({ client, clock: from, len: to - from }).filter((run) => itemAt(this.doc, run.to)!.parent === parent && !this.returned.has(idKey({ client, clock: run.clock })));
+      const runs = this.ids
+        .runsIn({ client, clock: from, len: to - from })
+        .filter(
+          (run) =>
+            itemAt(this.doc, run.to)!.parent === parent &&
+            !this.returned.has(idKey({ client, clock: run.clock })),
+        );
       const run = runs.at(side === "left" ? -1 : 0);
-      yield run ? Y.createID(run.to.client, run.to.clock + (side === "left" ? run.len - 1 : 0)) : null;
+      yield run
+        ? Y.createID(run.to.client, run.to.clock + (side === "left" ? run.len - 1 : 0))
+        : null;
     }
   }
 
@@ -119,23 +151,35 @@ export class Targets {
     if (!struct || struct.clock > clock) return undefined;
     const { target } = struct;
     const run = this.ids.runsIn({ client, clock: struct.clock, len: clock - struct.clock }).at(-1);
-    return run && itemAt(this.doc, run.to)!.parent === target.parent ? { ...target, left: Y.createID(run.to.client, run.to.clock + run.len - 1) } : target;
+    return run && itemAt(this.doc, run.to)!.parent === target.parent
+      ? { ...target, left: Y.createID(run.to.client, run.to.clock + run.len - 1) }
+      : target;
   }
 
   /** For a struct that the old document lacks: another tab wrote it, or a later edit deleted its container. */
   private byOrigins(struct: Y.Item, id: Y.ID, stored?: Place): Target | null {
     const origin = id.clock > struct.id.clock ? Y.createID(id.client, id.clock - 1) : struct.origin;
-    const [left, right] = [origin, struct.rightOrigin].map((old) => (old && !this.returned.has(idKey(old)) ? this.item(old) : null));
+    const [left, right] = [origin, struct.rightOrigin].map((old) =>
+      old && !this.returned.has(idKey(old)) ? this.item(old) : null,
+    );
     const earlier = origin && this.behind(origin);
     const neighbour = left ?? right;
-    const place = origin || struct.rightOrigin ? stored : { parent: struct.parent as Place["parent"], key: struct.parentSub };
+    const place =
+      origin || struct.rightOrigin
+        ? stored
+        : { parent: struct.parent as Place["parent"], key: struct.parentSub };
     const { parent, key } = neighbour
       ? { parent: neighbour.parent as Type, key: neighbour.parentSub }
-      : (earlier ?? (struct.rightOrigin && this.behind(struct.rightOrigin)) ?? { parent: this.typeOf(place?.parent ?? null), key: place?.key ?? null });
+      : (earlier ??
+        (struct.rightOrigin && this.behind(struct.rightOrigin)) ?? {
+          parent: this.typeOf(place?.parent ?? null),
+          key: place?.key ?? null,
+        });
     if (!parent || parent._item?.deleted) return null;
     if (key !== null) return entry(parent, key);
     if (left) return { parent, key, left: this.ids.find(origin!) };
-    if (right) return { parent, key, left: this.beside(this.ids.find(struct.rightOrigin!)!, "left") };
+    if (right)
+      return { parent, key, left: this.beside(this.ids.find(struct.rightOrigin!)!, "left") };
     return earlier ?? { parent, key, left: origin || !struct.rightOrigin ? lastOf(parent) : null };
   }
 }

@@ -59,7 +59,9 @@ export class Translation {
 
   /** Whether the new document has all of these old units, and has deleted none. */
   isLive(units: Units): boolean {
-    return this.absent(units).length === 0 && this.runsIn(units).every(({ to }) => isLive(this.doc, to));
+    return (
+      this.absent(units).length === 0 && this.runsIn(units).every(({ to }) => isLive(this.doc, to))
+    );
   }
 
   /** The new ID of a unit, or null if the new document has no item for it. */
@@ -67,12 +69,15 @@ export class Translation {
     const { lanes, predecessors } = this.clientsFor(client);
     // Most units have one item at most, under their own clock.
     if (!this.map && predecessors.length === 0 && !this.yields(client, clock)) {
-      const ids = lanes.map((lane) => Y.createID(lane.client, clock)).filter((id) => itemAt(this.doc, id));
+      const ids = lanes
+        .map((lane) => Y.createID(lane.client, clock))
+        .filter((id) => itemAt(this.doc, id));
       if (ids.length < 2) return ids[0] ?? null;
     }
     const runs = this.runsIn({ client, clock, len: 1 });
     // Of a doubled unit, only the copy stays.
-    const live = runs.length > 1 ? runs.find(({ to }) => !itemAt(this.doc, to)!.deleted) : undefined;
+    const live =
+      runs.length > 1 ? runs.find(({ to }) => !itemAt(this.doc, to)!.deleted) : undefined;
     return (live ?? runs[0])?.to ?? null;
   }
 
@@ -82,14 +87,19 @@ export class Translation {
     const { sources, lanes } = this.clientsFor(client);
     const runs: Run[] = [];
     for (const { client: source, from } of sources) {
-      for (const run of this.map!.runsIn(source, Math.max(0, clock - from), clock + len - from)) this.addItems({ ...run, clock: run.clock + from }, runs);
+      for (const run of this.map!.runsIn(source, Math.max(0, clock - from), clock + len - from))
+        this.addItems({ ...run, clock: run.clock + from }, runs);
     }
     for (const lane of lanes) {
       const first = Math.max(clock, lane.from);
-      this.addItems({ clock: first, len: clock + len - first, to: Y.createID(lane.client, first - lane.from) }, runs);
+      this.addItems(
+        { clock: first, len: clock + len - first, to: Y.createID(lane.client, first - lane.from) },
+        runs,
+      );
     }
     for (const run of this.originalsOf(units)) runs.push(run);
-    for (const [at, to] of entriesIn(this.yielded, units)) if (to) runs.push({ clock: at, len: 1, to });
+    for (const [at, to] of entriesIn(this.yielded, units))
+      if (to) runs.push({ clock: at, len: 1, to });
     return runs.length > 1 ? runs.sort(byClock) : runs;
   }
 
@@ -112,14 +122,21 @@ export class Translation {
   keeps(units: Units): boolean {
     if (this.map) return false;
     const { lanes, predecessors } = this.clientsFor(units.client);
-    return lanes.length === 1 && !this.yieldsAny(units) && (predecessors.length === 0 || this.originalsOf(units).length === 0);
+    return (
+      lanes.length === 1 &&
+      !this.yieldsAny(units) &&
+      (predecessors.length === 0 || this.originalsOf(units).length === 0)
+    );
   }
 
   /** The parts of reapplied units that the new document has under an earlier ID. */
   originalsOf({ client, clock, len }: Units): Run[] {
     const runs: Run[] = [];
     for (const each of this.clientsFor(client).predecessors) {
-      for (const run of this.map?.runsIn(each, clock, clock + len) ?? [{ clock, len, to: Y.createID(each, clock) }]) this.addItems(run, runs);
+      for (const run of this.map?.runsIn(each, clock, clock + len) ?? [
+        { clock, len, to: Y.createID(each, clock) },
+      ])
+        this.addItems(run, runs);
     }
     return runs;
   }
@@ -129,10 +146,16 @@ export class Translation {
    * accepts both if the original arrives first. The later edits continue the copy.
    */
   doubled(units: Units): Units[] {
-    const copies = this.map ? [] : structsIn(this.doc, units).filter((copy): copy is Y.Item => copy instanceof Y.Item && copy.parentSub === null);
+    const copies = this.map
+      ? []
+      : structsIn(this.doc, units).filter(
+          (copy): copy is Y.Item => copy instanceof Y.Item && copy.parentSub === null,
+        );
     return copies.flatMap((copy) => {
       const originals = this.originalsOf(rangeOf(copy)).map(({ to, len }) => ({ ...to, len }));
-      return originals.filter((id) => isLive(this.doc, id) && itemAt(this.doc, id)!.parent === copy.parent);
+      return originals.filter(
+        (id) => isLive(this.doc, id) && itemAt(this.doc, id)!.parent === copy.parent,
+      );
     });
   }
 
@@ -143,14 +166,23 @@ export class Translation {
 
   /** Whether the new document has used the clock of an old unit, under any of its IDs. */
   hasReached(id: Y.ID): boolean {
-    return this.isDropped(id) || this.clientsFor(id.client).lanes.some(({ client, from }) => id.clock < from + Y.getState(this.doc.store, client));
+    return (
+      this.isDropped(id) ||
+      this.clientsFor(id.client).lanes.some(
+        ({ client, from }) => id.clock < from + Y.getState(this.doc.store, client),
+      )
+    );
   }
 
   /** The IDs that absent units have, if the new document has collected them with their container. Not for a compacted one. */
   collected(units: Units): Run[] {
     let { clock } = units;
     return this.clientsFor(units.client).lanes.flatMap(({ client }) => {
-      const run = { clock, len: Math.min(units.clock + units.len, Y.getState(this.doc.store, client)) - clock, to: Y.createID(client, clock) };
+      const run = {
+        clock,
+        len: Math.min(units.clock + units.len, Y.getState(this.doc.store, client)) - clock,
+        to: Y.createID(client, clock),
+      };
       if (run.len <= 0) return [];
       clock += run.len;
       return [run];
@@ -159,27 +191,40 @@ export class Translation {
 
   /** A restoration that was reapplied, under the new IDs. */
   restorationsFor({ copy, ...source }: Restoration): Restoration[] {
-    const runs = [...this.runsIn(source), ...(this.map ? [] : this.absent(source).flatMap((units) => this.collected(units)))];
+    const runs = [
+      ...this.runsIn(source),
+      ...(this.map ? [] : this.absent(source).flatMap((units) => this.collected(units))),
+    ];
     return runs.flatMap(({ clock, len, to }) => {
       const first = copy.clock + clock - source.clock;
-      return this.runsIn({ client: copy.client, clock: first, len }).map((run) => ({ client: to.client, clock: to.clock + run.clock - first, len: run.len, copy: run.to }));
+      return this.runsIn({ client: copy.client, clock: first, len }).map((run) => ({
+        client: to.client,
+        clock: to.clock + run.clock - first,
+        len: run.len,
+        copy: run.to,
+      }));
     });
   }
 
   get allYielded(): Units[] {
-    return [...this.yielded].flatMap(([client, clocks]) => Array.from(clocks.keys(), (clock) => ({ client, clock, len: 1 })));
+    return [...this.yielded].flatMap(([client, clocks]) =>
+      Array.from(clocks.keys(), (clock) => ({ client, clock, len: 1 })),
+    );
   }
 
   /** Whether a compaction has dropped the unit, which the hub had. */
   isDropped({ client, clock }: Y.ID): boolean {
-    return this.clientsFor(client).sources.some(({ client: source, from }) => clock >= from && clock < from + this.map!.end(source));
+    return this.clientsFor(client).sources.some(
+      ({ client: source, from }) => clock >= from && clock < from + this.map!.end(source),
+    );
   }
 
   /** The ID under which an absent unit is made again. Its client may lack the clocks before it. */
   allocate({ client, clock }: Y.ID): Y.ID {
     const { client: first, from } = this.clientsFor(client).lanes[0]!;
     let target = successorsOf(first, this.isUsed).at(-1) ?? first;
-    if ((!this.map && target === client) || Y.getState(this.doc.store, target) > clock - from) target = successorOf(target);
+    if ((!this.map && target === client) || Y.getState(this.doc.store, target) > clock - from)
+      target = successorOf(target);
     return Y.createID(target, clock - from);
   }
 
@@ -196,9 +241,22 @@ export class Translation {
     let known = this.known.get(client);
     if (known?.clients !== clients) {
       const sources = map ? this.sourcesOf(client, map) : [];
-      const firsts = map ? sources.map((source) => ({ client: map.shifted(source.client), from: source.from + map.end(source.client) })) : [{ client, from: 0 }];
-      const lanes = firsts.flatMap((first) => [first, ...successorsOf(first.client, this.isUsed).map((each) => ({ ...first, client: each }))]);
-      known = { clients, sources, lanes, predecessors: predecessorsOf(client, map ? (each) => map.end(each) > 0 : this.isUsed) };
+      const firsts = map
+        ? sources.map((source) => ({
+            client: map.shifted(source.client),
+            from: source.from + map.end(source.client),
+          }))
+        : [{ client, from: 0 }];
+      const lanes = firsts.flatMap((first) => [
+        first,
+        ...successorsOf(first.client, this.isUsed).map((each) => ({ ...first, client: each })),
+      ]);
+      known = {
+        clients,
+        sources,
+        lanes,
+        predecessors: predecessorsOf(client, map ? (each) => map.end(each) > 0 : this.isUsed),
+      };
       this.known.set(client, known);
     }
     return known;
@@ -207,13 +265,24 @@ export class Translation {
   /** The first source is `client` itself. */
   private sourcesOf(client: number, map: IdMap): Lane[] {
     const isKnown = (each: number): boolean => map.end(each) > 0 || this.isUsed(map.shifted(each));
-    const olds = [client, ...successorsOf(client, (each) => isKnown(each) || map.earlier.some(({ ends }) => ends.has(each)))];
+    const olds = [
+      client,
+      ...successorsOf(
+        client,
+        (each) => isKnown(each) || map.earlier.some(({ ends }) => ends.has(each)),
+      ),
+    ];
     // A map across several compactions lists each client of an incarnation between them without its shift.
     const between = map.earlier.flatMap(({ shift, ends }) => {
       const listed = (each: number): number => (each - shift) >>> 0;
-      return olds.filter((old) => ends.has(old)).flatMap((old) =>
-        successorsOf((old + shift) % 2 ** 32, (each) => isKnown(listed(each))).map((each) => ({ client: listed(each), from: ends.get(old)! })),
-      );
+      return olds
+        .filter((old) => ends.has(old))
+        .flatMap((old) =>
+          successorsOf((old + shift) % 2 ** 32, (each) => isKnown(listed(each))).map((each) => ({
+            client: listed(each),
+            from: ends.get(old)!,
+          })),
+        );
     });
     return [...olds.map((old) => ({ client: old, from: 0 })), ...between];
   }
@@ -223,15 +292,26 @@ export class Translation {
     for (const struct of structsIn(this.doc, { client: to.client, clock: to.clock, len })) {
       const first = Math.max(struct.id.clock, to.clock);
       const end = Math.min(struct.id.clock + struct.length, to.clock + len);
-      if (struct instanceof Y.Item) runs.push({ clock: clock + first - to.clock, len: end - first, to: Y.createID(to.client, first) });
+      if (struct instanceof Y.Item)
+        runs.push({
+          clock: clock + first - to.clock,
+          len: end - first,
+          to: Y.createID(to.client, first),
+        });
     }
   }
 }
 
 /** The entries for some units, in a table by client and clock. */
-export function entriesIn<T>(table: Map<number, Map<number, T>>, { client, clock, len }: Units): [clock: number, value: T][] {
+export function entriesIn<T>(
+  table: Map<number, Map<number, T>>,
+  { client, clock, len }: Units,
+): [clock: number, value: T][] {
   const all = table.get(client);
   if (!all) return [];
-  const clocks = len < all.size ? Array.from({ length: len }, (_, at) => clock + at) : [...all.keys()];
-  return clocks.filter((at) => at >= clock && at < clock + len && all.has(at)).map((at) => [at, all.get(at)!]);
+  const clocks =
+    len < all.size ? Array.from({ length: len }, (_, at) => clock + at) : [...all.keys()];
+  return clocks
+    .filter((at) => at >= clock && at < clock + len && all.has(at))
+    .map((at) => [at, all.get(at)!]);
 }

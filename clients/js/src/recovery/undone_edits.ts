@@ -9,7 +9,18 @@ import { identityOf } from "../moves/element_index.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { CURRENT } from "../resume/version.js";
 import type { Restoration } from "../undo/restorations.js";
-import { deletionsFrom, documentOf, inside, itemAt, outside, rangeOf, structsIn, tailsSince, unitsIn, updateOf } from "../updates.js";
+import {
+  deletionsFrom,
+  documentOf,
+  inside,
+  itemAt,
+  outside,
+  rangeOf,
+  structsIn,
+  tailsSince,
+  unitsIn,
+  updateOf,
+} from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import { viewOf } from "../view_mark.js";
 import type { Context } from "./reapply.js";
@@ -18,15 +29,30 @@ import type { Translation } from "./translation.js";
 
 /** Whether an undo, which a hub with these `clocks` lacks, restores what a queued edit deletes. */
 export function hasUndoneEdit(queue: readonly Edit[], clocks: Map<number, number>): boolean {
-  const sources = deletionsFrom(queue.flatMap(({ restored }) => restored ?? []).filter(({ copy }) => copy.clock >= (clocks.get(copy.client) ?? 0)));
-  return sources.clients.size > 0 && queue.some(({ update, relayed }) => !relayed && inside(unitsIn(Y.decodeUpdate(update).ds), sources).length > 0);
+  const sources = deletionsFrom(
+    queue
+      .flatMap(({ restored }) => restored ?? [])
+      .filter(({ copy }) => copy.clock >= (clocks.get(copy.client) ?? 0)),
+  );
+  return (
+    sources.clients.size > 0 &&
+    queue.some(
+      ({ update, relayed }) =>
+        !relayed && inside(unitsIn(Y.decodeUpdate(update).ds), sources).length > 0,
+    )
+  );
 }
 
 /**
  * Whether sending the undone edits in `queue` as they are might erase other clients' work. `doc` has applied the queue.
  * The hub has `clocks`, and `state` returns the updates that lead there.
  */
-export function endangersOthers(queue: readonly Edit[], doc: Y.Doc, clocks: Map<number, number>, state: () => Uint8Array[]): boolean {
+export function endangersOthers(
+  queue: readonly Edit[],
+  doc: Y.Doc,
+  clocks: Map<number, number>,
+  state: () => Uint8Array[],
+): boolean {
   if ([...clocks].some(([client, clock]) => clock > Y.getState(doc.store, client))) return true;
   const hub = documentOf(state());
   const deleted = Y.createDeleteSetFromStructStore(hub.store);
@@ -34,21 +60,49 @@ export function endangersOthers(queue: readonly Edit[], doc: Y.Doc, clocks: Map<
   const isUnsent = ({ id }: { id: Y.ID }): boolean => id.clock >= (clocks.get(id.client) ?? 0);
   for (const { edit, structs, ds } of edits) {
     // Only its effect shows whether the hub has a mere deletion.
-    if (edit.relayed || !(structs.length > 0 ? structs.some(isUnsent) : outside(unitsIn(ds), deleted).length > 0)) continue;
+    if (
+      edit.relayed ||
+      !(structs.length > 0 ? structs.some(isUnsent) : outside(unitsIn(ds), deleted).length > 0)
+    )
+      continue;
     if (inside(unitsIn(ds), deleted).length > 0) return true;
     // In a partial copy, a restored container lacks its absent parts.
-    if (viewOf(clocks) && edit.restored?.length && structs.some((struct) => struct instanceof Y.Item && struct.content instanceof Y.ContentType)) return true;
+    if (
+      viewOf(clocks) &&
+      edit.restored?.length &&
+      structs.some((struct) => struct instanceof Y.Item && struct.content instanceof Y.ContentType)
+    )
+      return true;
   }
   // A write that has arrived in a removed value is deleted here, although no edit names it.
-  const unnamed = outside(unitsIn(Y.createDeleteSetFromStructStore(doc.store)), Y.mergeDeleteSets([deleted, ...edits.map(({ ds }) => ds)]));
+  const unnamed = outside(
+    unitsIn(Y.createDeleteSetFromStructStore(doc.store)),
+    Y.mergeDeleteSets([deleted, ...edits.map(({ ds }) => ds)]),
+  );
   return unnamed.some(({ client, clock }) => clock < Y.getState(hub.store, client));
 }
 
 /** Whether the hub's `updates` set a member that `doc` has set and removed beyond the hub's `clocks`. Yjs may let that tombstone win. */
-export function meetsUnsentTombstone(updates: Uint8Array[], doc: Y.Doc, clocks: Map<number, number>): boolean {
-  const isTombstone = (struct: unknown): struct is Y.Item => struct instanceof Y.Item && struct.deleted && struct.parentSub !== null && !struct.right;
-  const places = new Set(tailsSince(doc, clocks).flatMap(({ structs }) => structs.filter(isTombstone)).map((item) => placeKey(placeOf(item))));
-  return places.size > 0 && updates.some((update) => insertionsOf(update, doc).some((place) => !itemAt(doc, place.struct.id) && places.has(placeKey(place))));
+export function meetsUnsentTombstone(
+  updates: Uint8Array[],
+  doc: Y.Doc,
+  clocks: Map<number, number>,
+): boolean {
+  const isTombstone = (struct: unknown): struct is Y.Item =>
+    struct instanceof Y.Item && struct.deleted && struct.parentSub !== null && !struct.right;
+  const places = new Set(
+    tailsSince(doc, clocks)
+      .flatMap(({ structs }) => structs.filter(isTombstone))
+      .map((item) => placeKey(placeOf(item))),
+  );
+  return (
+    places.size > 0 &&
+    updates.some((update) =>
+      insertionsOf(update, doc).some(
+        (place) => !itemAt(doc, place.struct.id) && places.has(placeKey(place)),
+      ),
+    )
+  );
 }
 
 interface Effect {
@@ -58,10 +112,16 @@ interface Effect {
   isUnsent: boolean;
 }
 
-const setOf = (ids: Iterable<Y.ID>): Deletions => deletionsFrom(Array.from(ids, (id) => ({ ...id, len: 1 })));
+const setOf = (ids: Iterable<Y.ID>): Deletions =>
+  deletionsFrom(Array.from(ids, (id) => ({ ...id, len: 1 })));
 
 function keyOfElement(struct: unknown): string | undefined {
-  const record: unknown = struct instanceof Y.Item && !struct.deleted && struct.parentSub === null && struct.content instanceof Y.ContentType && struct.content.type;
+  const record: unknown =
+    struct instanceof Y.Item &&
+    !struct.deleted &&
+    struct.parentSub === null &&
+    struct.content instanceof Y.ContentType &&
+    struct.content.type;
   return record instanceof Y.Map ? identityOf(record, CURRENT) : undefined;
 }
 
@@ -90,15 +150,30 @@ export class UndoneEdits {
     private readonly context: Pick<Context, "doc" | "queue">,
   ) {
     const hub = context.doc;
-    const allOf = (doc: Y.Doc): Units[] => Array.from(clocksOf(doc), ([client, len]) => ({ client, clock: 0, len }));
+    const allOf = (doc: Y.Doc): Units[] =>
+      Array.from(clocksOf(doc), ([client, len]) => ({ client, clock: 0, len }));
     this.unseen = deletionsFrom(outside(allOf(hub), deletionsFrom(this.atHub(allOf(before)))));
-    this.unseenKeys = new Set(unitsIn(this.unseen).flatMap((units) => structsIn(hub, units)).flatMap((struct) => keyOfElement(struct) ?? []));
-    const edits = queue.flatMap((edit) => (edit.relayed ? [] : (edit.members ?? [edit]).map(({ update }) => ({ ...Y.decodeUpdate(update), restored: edit.restored }))));
+    this.unseenKeys = new Set(
+      unitsIn(this.unseen)
+        .flatMap((units) => structsIn(hub, units))
+        .flatMap((struct) => keyOfElement(struct) ?? []),
+    );
+    const edits = queue.flatMap((edit) =>
+      edit.relayed
+        ? []
+        : (edit.members ?? [edit]).map(({ update }) => ({
+            ...Y.decodeUpdate(update),
+            restored: edit.restored,
+          })),
+    );
     const effects: Effect[] = [];
     for (const { structs, ds, restored } of edits) {
       const inserted = structs.filter((struct) => struct instanceof Y.Item).map(rangeOf);
       // Only its effect shows whether the hub has a mere deletion.
-      const isUnsent = inserted.length > 0 ? !inserted.some((units) => ids.hasReached(units)) : unitsIn(ds).some((units) => this.isUndeleted(units));
+      const isUnsent =
+        inserted.length > 0
+          ? !inserted.some((units) => ids.hasReached(units))
+          : unitsIn(ds).some((units) => this.isUndeleted(units));
       effects.push({ inserted: isUnsent ? inserted : [], deleted: ds, isUnsent });
       if (isUnsent && restored) this.cancel(restored, effects);
     }
@@ -108,8 +183,12 @@ export class UndoneEdits {
   /** Whether a part of the edit is left out. */
   changes({ update }: Edit): boolean {
     const { structs, ds } = Y.decodeUpdate(update);
-    const meets = (units: Units[], set: Deletions): boolean => inside(units, set).length + inside(units, this.withdrawn).length > 0;
-    return meets(unitsIn(ds), this.spared) || meets(structs.filter((struct) => struct instanceof Y.Item).map(rangeOf), this.copies);
+    const meets = (units: Units[], set: Deletions): boolean =>
+      inside(units, set).length + inside(units, this.withdrawn).length > 0;
+    return (
+      meets(unitsIn(ds), this.spared) ||
+      meets(structs.filter((struct) => struct instanceof Y.Item).map(rangeOf), this.copies)
+    );
   }
 
   /** Lets the sources stand for the copies in `item`, and returns the rest of it. Call it when the edits before `item` are reapplied. */
@@ -126,14 +205,25 @@ export class UndoneEdits {
       else if (Y.isDeleted(replacements, copy)) deleted.push({ ...source, len: 1 });
       if (now && !yields) this.cancelled.push({ ...copy, len: 1 });
     }
-    const moves = item.declared?.moves.filter(({ from, to }) => !ids.yields(to.client, to.clock) && !Y.isDeleted(this.withdrawn, from));
-    return { ...item, update: updateOf(structs, deletionsFrom(deleted)), declared: moves && { ...item.declared!, moves }, restored: undefined, hollow: true };
+    const moves = item.declared?.moves.filter(
+      ({ from, to }) => !ids.yields(to.client, to.clock) && !Y.isDeleted(this.withdrawn, from),
+    );
+    return {
+      ...item,
+      update: updateOf(structs, deletionsFrom(deleted)),
+      declared: moves && { ...item.declared!, moves },
+      restored: undefined,
+      hollow: true,
+    };
   }
 
   /** The spared units that no later edit deletes through their copies. */
   get surviving(): Units[] {
     const deleted = outside(inside(unitsIn(this.copies), this.context.queue.deleted), this.spared);
-    return outside(unitsIn(this.spared), setOf(deleted.flatMap(idsIn).map((id) => this.sourceOf(id))));
+    return outside(
+      unitsIn(this.spared),
+      setOf(deleted.flatMap(idsIn).map((id) => this.sourceOf(id))),
+    );
   }
 
   private give(old: Y.ID, now: Y.ID | null): void {
@@ -147,29 +237,47 @@ export class UndoneEdits {
 
   /** Whether the hub shows some of `units`, or has never had them all. */
   private isUndeleted(units: Units): boolean {
-    return !this.ids.hasReached({ ...units, clock: units.clock + units.len - 1 }) || this.atHub([units]).some((id) => !itemAt(this.context.doc, id)!.deleted);
+    return (
+      !this.ids.hasReached({ ...units, clock: units.clock + units.len - 1 }) ||
+      this.atHub([units]).some((id) => !itemAt(this.context.doc, id)!.deleted)
+    );
   }
 
   /** Cancels the restorations of the last of `effects`. */
   private cancel(restored: Restoration[], effects: Effect[]): void {
-    const copyOf = new Map(restored.flatMap((each) => idsIn(each).map((id, at) => [idKey(id), Y.createID(each.copy.client, each.copy.clock + at)] as const)));
+    const copyOf = new Map(
+      restored.flatMap((each) =>
+        idsIn(each).map(
+          (id, at) => [idKey(id), Y.createID(each.copy.client, each.copy.clock + at)] as const,
+        ),
+      ),
+    );
     const spared: Y.ID[] = [];
     const spare = (deleted: Y.ID): boolean => {
       const source = this.sourceOf(deleted);
-      if (Y.isDeleted(this.withdrawn, source) || !(this.ids.hasReached(source) || Y.isDeleted(this.context.queue.values, source))) return false;
+      if (
+        Y.isDeleted(this.withdrawn, source) ||
+        !(this.ids.hasReached(source) || Y.isDeleted(this.context.queue.values, source))
+      )
+        return false;
       this.sources.set(idKey(copyOf.get(idKey(deleted))!), source);
       return spared.push(deleted) > 0;
     };
     let [open, first]: [Units[], number] = [restored, effects.length];
     for (let at = effects.length - 2; at >= 0 && open.length > 0; --at) {
       const { deleted, isUnsent } = effects[at]!;
-      for (const id of inside(open, deleted).flatMap(idsIn)) if ((isUnsent || this.isSuperseded(copyOf.get(idKey(id))!)) && spare(id)) first = at;
+      for (const id of inside(open, deleted).flatMap(idsIn))
+        if ((isUnsent || this.isSuperseded(copyOf.get(idKey(id))!)) && spare(id)) first = at;
       open = outside(open, deleted);
     }
     // Another tab may have cancelled the removal already.
-    for (const id of outside(open, this.context.queue.deleted).flatMap(idsIn)) if (this.targets.item(this.sourceOf(id))?.deleted === false) spare(id);
+    for (const id of outside(open, this.context.queue.deleted).flatMap(idsIn))
+      if (this.targets.item(this.sourceOf(id))?.deleted === false) spare(id);
     this.spared = deletionsFrom([...unitsIn(this.spared), ...unitsIn(setOf(spared))]);
-    this.copies = deletionsFrom([...unitsIn(this.copies), ...unitsIn(setOf(spared.map((id) => copyOf.get(idKey(id))!)))]);
+    this.copies = deletionsFrom([
+      ...unitsIn(this.copies),
+      ...unitsIn(setOf(spared.map((id) => copyOf.get(idKey(id))!))),
+    ]);
     this.withdraw(effects.slice(first));
   }
 
@@ -179,17 +287,37 @@ export class UndoneEdits {
 
   /** Withdraws what these edits both insert and delete. */
   private withdraw(effects: Effect[]): void {
-    const deleted = outside(effects.flatMap((each) => unitsIn(each.deleted)), this.spared);
-    const gone = [...outside(deleted, this.copies), ...inside(deleted, this.copies).flatMap(idsIn).map((id) => ({ ...this.sourceOf(id), len: 1 }))];
-    this.withdrawn = deletionsFrom([...unitsIn(this.withdrawn), ...inside(gone, deletionsFrom(effects.flatMap(({ inserted }) => inserted)))]);
+    const deleted = outside(
+      effects.flatMap((each) => unitsIn(each.deleted)),
+      this.spared,
+    );
+    const gone = [
+      ...outside(deleted, this.copies),
+      ...inside(deleted, this.copies)
+        .flatMap(idsIn)
+        .map((id) => ({ ...this.sourceOf(id), len: 1 })),
+    ];
+    this.withdrawn = deletionsFrom([
+      ...unitsIn(this.withdrawn),
+      ...inside(gone, deletionsFrom(effects.flatMap(({ inserted }) => inserted))),
+    ]);
   }
 
   /** Whether another client has moved the record that `copy` restores or is in, or has set its key. */
   private isSuperseded(copy: Y.ID): boolean {
-    for (let item = itemAt(this.before, copy); item && !this.ids.hasReached(item.lastId); item = (item.parent as Y.AbstractType<unknown>)._item) {
+    for (
+      let item = itemAt(this.before, copy);
+      item && !this.ids.hasReached(item.lastId);
+      item = (item.parent as Y.AbstractType<unknown>)._item
+    ) {
       const { parent, key } = placeOf(item);
       const value = key === null ? undefined : this.targets.typeOf(parent)?._map.get(key);
-      if (value ? !value.deleted && Y.isDeleted(this.unseen, value.lastId) : this.unseenKeys.has(keyOfElement(item) ?? "")) return true;
+      if (
+        value
+          ? !value.deleted && Y.isDeleted(this.unseen, value.lastId)
+          : this.unseenKeys.has(keyOfElement(item) ?? "")
+      )
+        return true;
     }
     return false;
   }

@@ -12,7 +12,8 @@ function plainAt(doc: Y.Doc, id: Y.ID | null): unknown[] {
   return item?.content instanceof Y.ContentAny ? [item.content.arr[id!.clock - item.id.clock]] : [];
 }
 
-const unitsOf = ({ update }: Queued): Units[] => idsOf(update).map(({ client, from, to }) => ({ client, clock: from, len: to - from }));
+const unitsOf = ({ update }: Queued): Units[] =>
+  idsOf(update).map(({ client, from, to }) => ({ client, clock: from, len: to - from }));
 
 export class UnseenParts {
   /** The hub's state in the old view, with the content of what was deleted. */
@@ -33,12 +34,23 @@ export class UnseenParts {
       for (let at = clock; at < clock + len; ++at) {
         const old = Y.createID(client, at);
         // Another tab may have reapplied the value under a new ID before the view changed.
-        const [before, [now]] = [[...plainAt(this.seen, old), ...plainAt(this.seen, newId(old))], plainAt(doc, newId(old))];
-        if (before.length > 0 ? now !== undefined && !equalityDeep(before[0], now) : typeof now === "object" && now !== null) return true;
+        const [before, [now]] = [
+          [...plainAt(this.seen, old), ...plainAt(this.seen, newId(old))],
+          plainAt(doc, newId(old)),
+        ];
+        if (
+          before.length > 0
+            ? now !== undefined && !equalityDeep(before[0], now)
+            : typeof now === "object" && now !== null
+        )
+          return true;
       }
       return false;
     };
-    return outside(deleted, this.own).some(differs) || inside(deleted, deletionsFrom(this.rejected)).length > 0;
+    return (
+      outside(deleted, this.own).some(differs) ||
+      inside(deleted, deletionsFrom(this.rejected)).length > 0
+    );
   }
 
   noteRejected(edit: Queued): void {

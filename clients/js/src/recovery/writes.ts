@@ -32,7 +32,8 @@ export type Write = { root: string; path: Path; record?: RecordPath } & (
 );
 
 /** @internal */
-export const isRemoval = (write: Write): boolean => write.type === "delete" || (write.type === "splice" && write.removed > 0);
+export const isRemoval = (write: Write): boolean =>
+  write.type === "delete" || (write.type === "splice" && write.removed > 0);
 
 /** @internal The part of some updates, which `doc` has applied, that a report describes. */
 export interface WriteSource extends Effect {
@@ -57,26 +58,52 @@ const ALL: WriteFilter = { inserted: () => true, deleted: () => true };
 export type Locator = (struct: Y.Item) => (Location & Pick<Place, "key">) | undefined;
 
 /** The writes of `update`, which `doc` has applied. */
-export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere?: Locator): Write[] {
+export function writesOf(
+  update: Uint8Array,
+  doc: Y.Doc,
+  filter = ALL,
+  elsewhere?: Locator,
+): Write[] {
   // Only some of the elements that were appended together may be selected.
   const isMixed = ({ struct, key }: Insertion): boolean =>
-    key === null && filter !== ALL && struct.content instanceof Y.ContentAny && new Set(unitsOf(struct).map((id) => filter.inserted(id, 1))).size > 1;
+    key === null &&
+    filter !== ALL &&
+    struct.content instanceof Y.ContentAny &&
+    new Set(unitsOf(struct).map((id) => filter.inserted(id, 1))).size > 1;
   const decoded = Y.decodeUpdate(update);
-  const insertions = insertionsOf(update, doc, decoded).filter(hasContent).flatMap((each) => (isMixed(each) ? elementsOf(each.struct).map((struct) => ({ ...each, struct })) : [each]));
-  const selected = new Set(insertions.filter(({ struct }) => filter.inserted(struct.id, struct.length)).map(({ struct }) => idKey(struct.id)));
+  const insertions = insertionsOf(update, doc, decoded)
+    .filter(hasContent)
+    .flatMap((each) =>
+      isMixed(each) ? elementsOf(each.struct).map((struct) => ({ ...each, struct })) : [each],
+    );
+  const selected = new Set(
+    insertions
+      .filter(({ struct }) => filter.inserted(struct.id, struct.length))
+      .map(({ struct }) => idKey(struct.id)),
+  );
   const children = new Map<string, Insertion[]>();
   const outermost: Insertion[] = [];
   const formats: Insertion[] = [];
   for (const insertion of insertions) {
     const parent = insertion.parent instanceof Y.ID ? idKey(insertion.parent) : "";
-    if (selected.has(parent)) (children.get(parent) ?? children.set(parent, []).get(parent)!).push(insertion);
-    else if (selected.has(idKey(insertion.struct.id))) (insertion.struct.countable ? outermost : formats).push(insertion);
+    if (selected.has(parent))
+      (children.get(parent) ?? children.set(parent, []).get(parent)!).push(insertion);
+    else if (selected.has(idKey(insertion.struct.id)))
+      (insertion.struct.countable ? outermost : formats).push(insertion);
   }
 
   const paths = new Paths(doc);
   const { structs, ds } = decoded;
-  const chosen = insertions.filter(({ struct, parent }) => selected.has(idKey(struct.id)) || (parent instanceof Y.ID && selected.has(idKey(parent))));
-  const source: WriteSource = { doc, updates: [update], inserted: [...chosen.map(({ struct }) => rangeOf(struct)), ...inside(structs.map(rangeOf), ds)], deleted: unitsIn(ds) };
+  const chosen = insertions.filter(
+    ({ struct, parent }) =>
+      selected.has(idKey(struct.id)) || (parent instanceof Y.ID && selected.has(idKey(parent))),
+  );
+  const source: WriteSource = {
+    doc,
+    updates: [update],
+    inserted: [...chosen.map(({ struct }) => rangeOf(struct)), ...inside(structs.map(rangeOf), ds)],
+    deleted: unitsIn(ds),
+  };
   const writes: Write[] = [];
   const described = new Set<string>();
   const add = (write: Write, place: Place, id: Y.ID): void => {
@@ -91,7 +118,13 @@ export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere
     const here = { ...paths.locate(insertion), key: insertion.key };
     const { root, path, key } = (here.root === "" && elsewhere?.(struct)) || here;
     const inserted = struct.content instanceof Y.ContentString ? struct.content.str : values;
-    add(key === null ? { type: "splice", root, path, index: paths.indexOf(struct.id), removed: 0, inserted } : { type: "set", root, path, value: values.at(-1) }, insertion, struct.id);
+    add(
+      key === null
+        ? { type: "splice", root, path, index: paths.indexOf(struct.id), removed: 0, inserted }
+        : { type: "set", root, path, value: values.at(-1) },
+      insertion,
+      struct.id,
+    );
   }
   const ids = idsOf(update);
   const overwritten = new Set(insertions.map(placeKey));
@@ -101,26 +134,57 @@ export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere
     const item = itemAt(doc, deletion.id);
     const last = writes.at(-1);
     if (deletion.key !== null) {
-      if (!overwritten.has(placeKey(deletion))) add({ type: "delete", ...paths.locate(deletion) }, deletion, deletion.id);
+      if (!overwritten.has(placeKey(deletion)))
+        add({ type: "delete", ...paths.locate(deletion) }, deletion, deletion.id);
     } else if (item === previous && last?.type === "splice") {
       ++last.removed;
     } else {
-      add({ type: "splice", ...paths.locate(deletion), index: paths.indexOf(deletion.id), removed: 1, inserted: [] }, deletion, deletion.id);
+      add(
+        {
+          type: "splice",
+          ...paths.locate(deletion),
+          index: paths.indexOf(deletion.id),
+          removed: 1,
+          inserted: [],
+        },
+        deletion,
+        deletion.id,
+      );
     }
     previous = item;
   }
   // A text in which only formats have changed gets an empty splice.
   for (const format of formats) {
-    if (!described.has(placeKey(format))) add({ type: "splice", ...paths.locate(format), index: paths.indexOf(format.struct.id), removed: 0, inserted: "" }, format, format.struct.id);
+    if (!described.has(placeKey(format)))
+      add(
+        {
+          type: "splice",
+          ...paths.locate(format),
+          index: paths.indexOf(format.struct.id),
+          removed: 0,
+          inserted: "",
+        },
+        format,
+        format.struct.id,
+      );
   }
   return writes;
 }
 
 /** @internal Sets the `record` of a write at a place of `doc`, if it has one. */
-export function nameRecord(write: Write, { parent, key }: Place, doc: Y.Doc, version = CURRENT): void {
+export function nameRecord(
+  write: Write,
+  { parent, key }: Place,
+  doc: Y.Doc,
+  version = CURRENT,
+): void {
   const { path } = write;
   let depth = path.length - (key === null ? 0 : 1);
-  for (let item = parent instanceof Y.ID ? itemAt(doc, parent) : null; item; item = (item.parent as Type)._item, --depth) {
+  for (
+    let item = parent instanceof Y.ID ? itemAt(doc, parent) : null;
+    item;
+    item = (item.parent as Type)._item, --depth
+  ) {
     const member = item.parentSub === null && keyMemberOf(valueOf(item), version);
     if (member) return void (write.record = { key: member[1], path: path.slice(depth) });
   }

@@ -12,7 +12,10 @@ export class Ancestors {
   constructor(changed: ReadonlySet<Type>) {
     for (let type of changed) {
       for (; type.parent && !changed.has(type.parent); type = type.parent) {
-        (this.holders.get(type.parent) ?? this.holders.set(type.parent, new Set()).get(type.parent)!).add(type._item!);
+        (
+          this.holders.get(type.parent) ??
+          this.holders.set(type.parent, new Set()).get(type.parent)!
+        ).add(type._item!);
       }
     }
   }
@@ -24,20 +27,37 @@ export class Ancestors {
   /** The items on the way, with empty types and without neighbours. */
   copies(): Y.Item[] {
     const items = [...this.holders.values()].flatMap((each) => [...each]);
-    return items.map((item) => new Y.Item(item.id, null, null, null, null, placeOf(item).parent as Y.ID, item.parentSub, item.content.copy()));
+    return items.map(
+      (item) =>
+        new Y.Item(
+          item.id,
+          null,
+          null,
+          null,
+          null,
+          placeOf(item).parent as Y.ID,
+          item.parentSub,
+          item.content.copy(),
+        ),
+    );
   }
 
   /** Completes the ancestors in `doc`, which has integrated the `copies`. It must not be changed afterwards, since its store lacks the siblings. */
   addSiblings(doc: Y.Doc): void {
     for (const [type, holders] of this.holders) {
-      const copy = (type._item ? valueAt(doc, type._item.id) : doc.get(Y.findRootTypeKey(type))) as Type;
+      const copy = (
+        type._item ? valueAt(doc, type._item.id) : doc.get(Y.findRootTypeKey(type))
+      ) as Type;
       copy._map = new Map(type._map);
-      for (const { id, parentSub, right } of holders) if (parentSub !== null && !right) copy._map.set(parentSub, itemAt(doc, id)!);
+      for (const { id, parentSub, right } of holders)
+        if (parentSub !== null && !right) copy._map.set(parentSub, itemAt(doc, id)!);
       let left: Y.Item | null = null;
       for (let item = type._start; item; item = item.right) {
         const isHolder = holders.has(item);
         if (item.deleted && !isHolder) continue;
-        const next = isHolder ? itemAt(doc, item.id)! : new Y.Item(item.id, null, null, null, null, type, null, item.content);
+        const next = isHolder
+          ? itemAt(doc, item.id)!
+          : new Y.Item(item.id, null, null, null, null, type, null, item.content);
         [next.left, next.right] = [left, null];
         if (left) left.right = next;
         else copy._start = next;

@@ -11,28 +11,42 @@ import type { Element, Type } from "./version.js";
 export type Found = Omit<Element, "index">;
 
 /** `ids` has, by identity, the elements that may have had it below `clocks`. */
-const indexes = new WeakMap<Y.Doc, { clocks: Map<number, number>; ids: Map<string, Map<string, Y.ID>> }>();
+const indexes = new WeakMap<
+  Y.Doc,
+  { clocks: Map<number, number>; ids: Map<string, Map<string, Y.ID>> }
+>();
 
-export const isKeyed = (identity: string): boolean => KEY_NAMES.some((name) => identity.startsWith(`${name}:`));
+export const isKeyed = (identity: string): boolean =>
+  KEY_NAMES.some((name) => identity.startsWith(`${name}:`));
 
 /** The live elements of all lists in `root` that have a keyed identity. Must run in a transaction. */
 export function keyedRecords(root: Type, identity: string): Found[] {
   const doc = root.doc!;
-  const isInRoot = (type: Type | null): boolean => !!type && ["map", "array"].includes(kindOf(type)) && (type === root || isInRoot(type.parent));
+  const isInRoot = (type: Type | null): boolean =>
+    !!type && ["map", "array"].includes(kindOf(type)) && (type === root || isInRoot(type.parent));
   return [...(candidatesIn(doc).get(identity)?.values() ?? [])].flatMap((id) => {
     const [item, value] = [itemAt(doc, id), valueAt(doc, id)];
     const list = item?.parent as Type;
-    return item?.parentSub === null && !item.deleted && isInRoot(list) && identityOf(value, CURRENT) === identity ? [{ list, id, value }] : [];
+    return item?.parentSub === null &&
+      !item.deleted &&
+      isInRoot(list) &&
+      identityOf(value, CURRENT) === identity
+      ? [{ list, id, value }]
+      : [];
   });
 }
 
 function candidatesIn(doc: Y.Doc): Map<string, Map<string, Y.ID>> {
   const transaction = doc._transaction!;
-  const index = indexes.get(doc) ?? indexes.set(doc, { clocks: new Map(), ids: new Map() }).get(doc)!;
+  const index =
+    indexes.get(doc) ?? indexes.set(doc, { clocks: new Map(), ids: new Map() }).get(doc)!;
   const add = (record: unknown, id: Y.ID): void => {
     if (!keyMemberOf(record, CURRENT)) return;
     const identity = identityOf(record, CURRENT);
-    (index.ids.get(identity) ?? index.ids.set(identity, new Map()).get(identity)!).set(idKey(id), id);
+    (index.ids.get(identity) ?? index.ids.set(identity, new Map()).get(identity)!).set(
+      idKey(id),
+      id,
+    );
   };
   for (const { structs } of tailsSince(doc, transaction.meta.get(indexes) ?? index.clocks)) {
     for (const item of structs) {

@@ -3,7 +3,13 @@ import * as Y from "yjs";
 import type { Members } from "../assign/content.js";
 import { isTotal } from "../collections/counter.js";
 import { idKey, itemsIn, valueAt } from "../insertions.js";
-import { ElementIndex, identityOf, keyMemberOf, memberNamesOf, recordsWithKey } from "../moves/element_index.js";
+import {
+  ElementIndex,
+  identityOf,
+  keyMemberOf,
+  memberNamesOf,
+  recordsWithKey,
+} from "../moves/element_index.js";
 import type { Move } from "../moves/move_log.js";
 import { itemAt } from "../updates.js";
 import type { Lookup, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
@@ -23,9 +29,14 @@ export interface Surroundings {
   isWithdrawn(container: Y.Item): boolean;
 }
 
-export function surroundingsOf(first: Version, moves: Move[] = [], isWithdrawn: Surroundings["isWithdrawn"] = () => false): Surroundings {
+export function surroundingsOf(
+  first: Version,
+  moves: Move[] = [],
+  isWithdrawn: Surroundings["isWithdrawn"] = () => false,
+): Surroundings {
   const indexes = new Map<Type, ElementIndex>();
-  const indexOf = (root: Type): ElementIndex => indexes.get(root) ?? indexes.set(root, new ElementIndex(root, first)).get(root)!;
+  const indexOf = (root: Type): ElementIndex =>
+    indexes.get(root) ?? indexes.set(root, new ElementIndex(root, first)).get(root)!;
   let searches = 0;
   return {
     isWithdrawn,
@@ -34,7 +45,9 @@ export function surroundingsOf(first: Version, moves: Move[] = [], isWithdrawn: 
     namesakes(root, value, version) {
       // Most timelines have one patch, in one record.
       const key = ++searches === 1 && keyMemberOf(value, version);
-      return key ? recordsWithKey(root, first, key) : indexOf(root).find(identityOf(value, version));
+      return key
+        ? recordsWithKey(root, first, key)
+        : indexOf(root).find(identityOf(value, version));
     },
     moves: new Map(moves.map((move) => [idKey(move.to), move])),
   };
@@ -88,10 +101,19 @@ export class PatchBuilder {
       const source = itemAt(doc, from);
       this.add(source);
       const removal = this.removed.get(idKey(from));
-      if (removal) Object.assign(removal, { move: idKey(from), moved: [this.before.typed(valueAt(doc, from)), this.after.typed(valueAt(doc, to))].map(hashOf) });
-      isOutdated ||= isOvertaken && !(source && (this.isGone(source.parent as Type) || this.isChangedEarlier(source)));
+      if (removal)
+        Object.assign(removal, {
+          move: idKey(from),
+          moved: [this.before.typed(valueAt(doc, from)), this.after.typed(valueAt(doc, to))].map(
+            hashOf,
+          ),
+        });
+      isOutdated ||=
+        isOvertaken &&
+        !(source && (this.isGone(source.parent as Type) || this.isChangedEarlier(source)));
     }
-    for (const { children } of this.nodes.values()) children.sort((a, b) => (a.step < b.step ? -1 : 1));
+    for (const { children } of this.nodes.values())
+      children.sort((a, b) => (a.step < b.step ? -1 : 1));
     if (isOutdated) return { roots: [], isOutdated };
     return this.isComplete ? { roots: this.roots } : null;
   }
@@ -99,11 +121,19 @@ export class PatchBuilder {
   /** Whether an earlier rejected edit has changed `item`. Undoing that outdates its move too, until both are resumed. */
   private isChangedEarlier(item: Y.Item): boolean {
     const { content } = item;
-    return this.surroundings.first.shows(item) !== this.before.shows(item) || (content instanceof Y.ContentType && [...itemsIn(content.type)].some((each) => this.isChangedEarlier(each)));
+    return (
+      this.surroundings.first.shows(item) !== this.before.shows(item) ||
+      (content instanceof Y.ContentType &&
+        [...itemsIn(content.type)].some((each) => this.isChangedEarlier(each)))
+    );
   }
 
   private isChangedWhole({ _item: item }: Type): boolean {
-    return item !== null && (this.before.shows(item) !== this.after.shows(item) || this.isChangedWhole(item.parent as Type));
+    return (
+      item !== null &&
+      (this.before.shows(item) !== this.after.shows(item) ||
+        this.isChangedWhole(item.parent as Type))
+    );
   }
 
   private isGone(type: Type | null | undefined): boolean {
@@ -114,7 +144,11 @@ export class PatchBuilder {
     const known = this.nodes.get(type);
     if (known) return known;
     const item = type._item;
-    const node: PatchNode = { step: item ? (item.parentSub ?? this.indexOf(type)) : Y.findRootTypeKey(type), kind: kindOf(type), children: [] };
+    const node: PatchNode = {
+      step: item ? (item.parentSub ?? this.indexOf(type)) : Y.findRootTypeKey(type),
+      kind: kindOf(type),
+      children: [],
+    };
     this.nodes.set(type, node);
     (item ? this.nodeOf(type.parent!).children : this.roots).push(node);
     if (item) this.identify(node, type, item);
@@ -131,26 +165,33 @@ export class PatchBuilder {
     if (this.isGone(type)) node.isGone = true;
     else if (this.surroundings.isWithdrawn(item)) node.isWithdrawn = true;
     const isContainer = (each: Type): boolean => ["map", "array"].includes(kindOf(each));
-    const isInList = ({ _item: item }: Type): boolean => item !== null && (item.parentSub === null || isInList(item.parent as Type));
-    if (!isContainer(type) && isContainer(type.parent!) && (node.isGone || isInList(type))) node.base = hashOf(before.typed(type));
+    const isInList = ({ _item: item }: Type): boolean =>
+      item !== null && (item.parentSub === null || isInList(item.parent as Type));
+    if (!isContainer(type) && isContainer(type.parent!) && (node.isGone || isInList(type)))
+      node.base = hashOf(before.typed(type));
     // An element without a key may only have moved, so putting it back could double it.
     if (!node.isGone || node.kind !== "map" || (parentSub === null && !node.lookup)) return;
     const all = this.surroundings.indexOf(rootOf(type));
-    const unique = [...new ElementIndex(type, before).all].filter(([identity, [first]]) => keyMemberOf(first!.value, before) && all.find(identity).length === 1);
+    const unique = [...new ElementIndex(type, before).all].filter(
+      ([identity, [first]]) => keyMemberOf(first!.value, before) && all.find(identity).length === 1,
+    );
     node.restore = { content: before.typed(type), holds: unique.map(([identity]) => identity) };
   }
 
   private indexOf(element: Type): number {
     const list = element.parent!;
-    const lists = positions.get(this.after) ?? positions.set(this.after, new Map()).get(this.after)!;
+    const lists =
+      positions.get(this.after) ?? positions.set(this.after, new Map()).get(this.after)!;
     if (!lists.has(list)) {
       // Most versions have one patch, in one record.
       lists.set(list, null);
       let index = 0;
-      for (let item = element._item!.left; item; item = item.left) if (item.countable && this.after.shows(item)) index += item.length;
+      for (let item = element._item!.left; item; item = item.left)
+        if (item.countable && this.after.shows(item)) index += item.length;
       return this.after.shows(element._item!) ? index : 0;
     }
-    if (!lists.get(list)) lists.set(list, new Map(this.after.elements(list).map(({ value, index }) => [value, index])));
+    if (!lists.get(list))
+      lists.set(list, new Map(this.after.elements(list).map(({ value, index }) => [value, index])));
     return lists.get(list)!.get(element) ?? 0;
   }
 
@@ -158,10 +199,14 @@ export class PatchBuilder {
     const identity = identityOf(value, this.before);
     // An earlier edit may have moved the element, and then the index has its source. A timeline stores only what may differ.
     const isShown = (item: Y.Item | null): boolean => item === null || this.before.shows(item);
-    const namesakes = this.surroundings.namesakes(rootOf(list), value, this.before).filter((each) => isShown(itemAt(each.list.doc!, each.id)));
+    const namesakes = this.surroundings
+      .namesakes(rootOf(list), value, this.before)
+      .filter((each) => isShown(itemAt(each.list.doc!, each.id)));
     const own = namesakes.findIndex((each) => each.list === list && each.value === value);
     const others = namesakes.filter((_, at) => at !== own);
-    return others.some((each) => each.list === list) ? undefined : { identity, names: memberNamesOf(value, this.before), others: others.length };
+    return others.some((each) => each.list === list)
+      ? undefined
+      : { identity, names: memberNamesOf(value, this.before), others: others.length };
   }
 
   private memberEdit(type: Type, key: string): MemberEdit {
@@ -180,7 +225,12 @@ export class PatchBuilder {
     }
     this.noteMove(now.id);
     if (!old) return { type: "add", key, value: after.typed(value) };
-    return { type: "update", key, value: after.typed(value), ...(typeof was === "string" && value instanceof Y.Text && { was }) };
+    return {
+      type: "update",
+      key,
+      value: after.typed(value),
+      ...(typeof was === "string" && value instanceof Y.Text && { was }),
+    };
   }
 
   private noteMove(copy: Y.ID): string | undefined {
@@ -201,7 +251,10 @@ export class PatchBuilder {
         open = null;
       }
       if (wasShown === isShown) continue;
-      if (!open) splices.push((open = { index, left: left && stored(left.lastId), removed: [], inserted: [] }));
+      if (!open)
+        splices.push(
+          (open = { index, left: left && stored(left.lastId), removed: [], inserted: [] }),
+        );
       this.isComplete &&= isShown || item.countable;
       for (const [at, value] of item.content.getContent().entries()) {
         const id = Y.createID(item.id.client, item.id.clock + at);
@@ -220,9 +273,17 @@ export class PatchBuilder {
   private textEdits(text: Type): TextEdit[] {
     const edits: TextEdit[] = [];
     let [old, now, changed]: [Members, Members, Members | null] = [{}, {}, null];
-    let [index, left, open]: [number, Y.Item | null, Extract<TextEdit, { inserted: unknown }> | null] = [0, null, null];
+    let [index, left, open]: [
+      number,
+      Y.Item | null,
+      Extract<TextEdit, { inserted: unknown }> | null,
+    ] = [0, null, null];
     for (let item = text._start; item; item = item.right) {
-      const [wasShown, isShown, { content }] = [this.before.shows(item), this.after.shows(item), item];
+      const [wasShown, isShown, { content }] = [
+        this.before.shows(item),
+        this.after.shows(item),
+        item,
+      ];
       if (content instanceof Y.ContentFormat) {
         if (wasShown) old = formatsAfter(old, content);
         if (isShown) now = formatsAfter(now, content);
@@ -231,10 +292,19 @@ export class PatchBuilder {
         this.isComplete &&= isShown || !wasShown;
       } else if (wasShown) {
         if (open) open.right = stored(item.id);
-        if (!isShown || changed) edits.push({ index, id: stored(item.id), old: content instanceof Y.ContentString ? content.str : "\ufffc", ...(isShown && { formats: changed! }) });
+        if (!isShown || changed)
+          edits.push({
+            index,
+            id: stored(item.id),
+            old: content instanceof Y.ContentString ? content.str : "\ufffc",
+            ...(isShown && { formats: changed! }),
+          });
         [left, open] = [item, null];
       } else if (isShown) {
-        if (!open) edits.push((open = { index, inserted: [], left: left && stored(left.lastId), right: null }));
+        if (!open)
+          edits.push(
+            (open = { index, inserted: [], left: left && stored(left.lastId), right: null }),
+          );
         this.after.addRun(open.inserted, item, now);
       }
       if (isShown && item.countable) index += item.length;
@@ -244,6 +314,10 @@ export class PatchBuilder {
 }
 
 function formatChanges(old: Members, now: Members): Members | null {
-  const names = Object.keys({ ...old, ...now }).filter((name) => textOf(old[name]) !== textOf(now[name]));
-  return names.length > 0 ? Object.fromEntries(names.map((name) => [name, now[name] ?? null])) : null;
+  const names = Object.keys({ ...old, ...now }).filter(
+    (name) => textOf(old[name]) !== textOf(now[name]),
+  );
+  return names.length > 0
+    ? Object.fromEntries(names.map((name) => [name, now[name] ?? null]))
+    : null;
 }

@@ -14,8 +14,10 @@ import { CURRENT, hashOf, kindOf, KINDS, valueOf } from "./version.js";
 import type { Element, Type } from "./version.js";
 
 export const CANNOT = "the edit cannot be reapplied:";
-export const textChanged = (at: string): SynclineError => new SynclineError(409, "text_changed", `${CANNOT} the text at ${at} has changed`);
-export const ambiguous = (what: string): SynclineError => new SynclineError(409, "ambiguous_key", `${CANNOT} ${what} does not identify one record`);
+export const textChanged = (at: string): SynclineError =>
+  new SynclineError(409, "text_changed", `${CANNOT} the text at ${at} has changed`);
+export const ambiguous = (what: string): SynclineError =>
+  new SynclineError(409, "ambiguous_key", `${CANNOT} ${what} does not identify one record`);
 
 /** The place of one node of a patch. */
 export class Target {
@@ -38,7 +40,9 @@ export class Target {
     this.isCopy = !!(parent?.isCopy || isGone || (id && itemAt(doc, Y.createID(...id))?.deleted));
     const isOpen = (): boolean => doc.get(step as string).constructor !== Y.AbstractType;
     this.root = parent?.root ?? this;
-    this.type = parent ? this.find(parent.type) : doc.get(step as string, (isOpen() ? Y.AbstractType : KINDS[kind]) as typeof Y.AbstractType);
+    this.type = parent
+      ? this.find(parent.type)
+      : doc.get(step as string, (isOpen() ? Y.AbstractType : KINDS[kind]) as typeof Y.AbstractType);
   }
 
   get isMissing(): boolean {
@@ -53,12 +57,18 @@ export class Target {
     if ((this.type = this.find(holder))) return this.type;
     const isFree = typeof step === "string" && !CURRENT.member(holder, step);
     if (!(restore ? typeof step === "number" || isFree : mayCreate && kind === "array" && isFree)) {
-      throw new SynclineError(404, "not_found", `${CANNOT} ${this.pointer} was ${outline ? "moved or removed, and has no unique key" : "removed"}`);
+      throw new SynclineError(
+        404,
+        "not_found",
+        `${CANNOT} ${this.pointer} was ${outline ? "moved or removed, and has no unique key" : "removed"}`,
+      );
     }
     // It may have moved to a list that a partial copy lacks.
-    if (lookup && viewOfDocument(this.doc) !== "") throw ambiguous(`in a partial copy, ${lookup.identity}`);
+    if (lookup && viewOfDocument(this.doc) !== "")
+      throw ambiguous(`in a partial copy, ${lookup.identity}`);
     // A record that was moved out before the removal would be there twice.
-    for (const identity of restore?.holds ?? []) if (this.root.search(identity).length > 0) throw ambiguous(identity);
+    for (const identity of restore?.holds ?? [])
+      if (this.root.search(identity).length > 0) throw ambiguous(identity);
     const type = restore ? (fromTyped(restore.content, this.pointer) as Type) : new Y.Array();
     if (typeof step === "string") (holder as Y.Map<unknown>).set(step, type);
     else (holder as Y.Array<unknown>).insert(Math.min(step, holder._length), [type]);
@@ -80,14 +90,22 @@ export class Target {
 
   private search(identity: string): Found[] {
     if (this.type && isKeyed(identity)) return keyedRecords(this.type, identity);
-    return this.type ? (this.index ??= new ElementIndex(this.type, CURRENT)).find(identity).filter(({ id }) => isLive(this.doc, id)) : [];
+    return this.type
+      ? (this.index ??= new ElementIndex(this.type, CURRENT))
+          .find(identity)
+          .filter(({ id }) => isLive(this.doc, id))
+      : [];
   }
 
   private find(holder: Type | null): Type | null {
     const { step, kind, base } = this.node;
-    const value = typeof step === "number" ? this.findInList(holder, step) : holder && valueOf(CURRENT.member(holder, step));
+    const value =
+      typeof step === "number"
+        ? this.findInList(holder, step)
+        : holder && valueOf(CURRENT.member(holder, step));
     // In a copy, only indexes say where an edit of a text belongs, so the text must be as it was.
-    if (base && value && this.isCopy && hashOf(CURRENT.typed(value)) !== base) throw textChanged(this.pointer);
+    if (base && value && this.isCopy && hashOf(CURRENT.typed(value)) !== base)
+      throw textChanged(this.pointer);
     if (value instanceof Y.AbstractType && kindOf(value) === kind) return value;
     if (value === undefined || value === null) return null;
     throw new SynclineError(422, "schema", `${CANNOT} ${this.pointer} has changed its type`);
@@ -100,7 +118,8 @@ export class Target {
     if (lookup) return this.parent!.findElement(lookup)?.value;
     if (!list || item?.parent === list) return undefined;
     // It has another ID: the object was compacted, its insertion was reapplied too, or a record around it was moved.
-    const isAlike = (element?: Element): boolean => element?.value instanceof Y.AbstractType && CURRENT.outline(element.value) === outline;
+    const isAlike = (element?: Element): boolean =>
+      element?.value instanceof Y.AbstractType && CURRENT.outline(element.value) === outline;
     const elements = CURRENT.elements(list);
     const alike = isAlike(elements[index]) ? [elements[index]!] : elements.filter(isAlike);
     return alike.length === 1 ? alike[0]!.value : undefined;

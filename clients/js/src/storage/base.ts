@@ -37,13 +37,17 @@ export class Base {
 
   /** The updates among `records` that were neither adopted nor written here, by key. */
   read(records: Map<string, Uint8Array>): Map<string, Uint8Array> {
-    const keys = [...records.keys()].filter((key) => key.startsWith(this.prefix()) && !this.sizes.has(key)).sort();
+    const keys = [...records.keys()]
+      .filter((key) => key.startsWith(this.prefix()) && !this.sizes.has(key))
+      .sort();
     return new Map(keys.map((key) => [key, decodeRecord(records.get(key)!)]));
   }
 
   /** All updates among `records`. */
   all(records: Map<string, Uint8Array>): Uint8Array[] {
-    return [...records].filter(([key]) => key.startsWith(this.prefix())).map(([, bytes]) => decodeRecord(bytes));
+    return [...records]
+      .filter(([key]) => key.startsWith(this.prefix()))
+      .map(([, bytes]) => decodeRecord(bytes));
   }
 
   /** Notes that the document has these updates. Only then may it replace them: a restored hub may lack them. */
@@ -61,7 +65,8 @@ export class Base {
       this.delete([...this.recent.keys()]);
       this.put(merged);
     }
-    if (this.sizes.size >= RECORDS_MAX || this.hasGrown(2, SLACK_BYTES)) this.compacting ??= this.compact();
+    if (this.sizes.size >= RECORDS_MAX || this.hasGrown(2, SLACK_BYTES))
+      this.compacting ??= this.compact();
   }
 
   clear(): void {
@@ -80,13 +85,17 @@ export class Base {
   }
 
   private async tidy(recordsMax: number): Promise<void> {
-    if (this.sizes.size >= recordsMax || this.hasGrown(1.25, 1024)) await (this.compacting ??= this.compact());
+    if (this.sizes.size >= recordsMax || this.hasGrown(1.25, 1024))
+      await (this.compacting ??= this.compact());
   }
 
   /** Compares all records with the largest, which is usually the result of the last rewrite. */
   private hasGrown(factor: number, slack: number): boolean {
     const sizes = [...this.sizes.values()];
-    return sizes.reduce((sum, size) => sum + size, 0) > factor * sizes.reduce((a, b) => Math.max(a, b), 0) + slack;
+    return (
+      sizes.reduce((sum, size) => sum + size, 0) >
+      factor * sizes.reduce((a, b) => Math.max(a, b), 0) + slack
+    );
   }
 
   /** Replaces the records by one. They are read again, because only the storage has them without the edits. */
@@ -96,7 +105,9 @@ export class Base {
     if (records) {
       // Another tab may have compacted some of them already.
       const keys = known.filter((key) => this.sizes.has(key));
-      const updates = keys.filter((key) => records.has(key) && key.startsWith(this.prefix())).map((key) => decodeRecord<Uint8Array>(records.get(key)!));
+      const updates = keys
+        .filter((key) => records.has(key) && key.startsWith(this.prefix()))
+        .map((key) => decodeRecord<Uint8Array>(records.get(key)!));
       this.delete(keys);
       if (updates.length > 0) this.put(Y.encodeStateAsUpdate(documentOf(updates)));
     }

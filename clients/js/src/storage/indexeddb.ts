@@ -18,12 +18,15 @@ const LOCK_WAIT_MAX = 15_000;
  */
 export function indexedDbStorage(name = "syncline"): Storage {
   const storage = new IndexedDbStorage(name);
-  if (storage.unavailable && ("window" in globalThis || "importScripts" in globalThis)) throw new SynclineError(400, "malformed", storage.unavailable);
+  if (storage.unavailable && ("window" in globalThis || "importScripts" in globalThis))
+    throw new SynclineError(400, "malformed", storage.unavailable);
   return storage;
 }
 
 class IndexedDbStorage implements Storage {
-  readonly unavailable = globalThis.indexedDB ? undefined : 'IndexedDB is not available: in Node, use fileStorage() from "@syncline/client/file-storage"';
+  readonly unavailable = globalThis.indexedDB
+    ? undefined
+    : 'IndexedDB is not available: in Node, use fileStorage() from "@syncline/client/file-storage"';
   private database: Promise<IDBDatabase> | null = null;
   private opened: IDBDatabase | null = null;
   /** Whether the browser has ended the last connection. The database may be another one since. */
@@ -41,7 +44,10 @@ class IndexedDbStorage implements Storage {
 
   async keys(): Promise<[string, string][]> {
     await this.writeRescued();
-    return (await result((await this.records("readonly")).getAllKeys())).filter(Array.isArray) as [string, string][];
+    return (await result((await this.records("readonly")).getAllKeys())).filter(Array.isArray) as [
+      string,
+      string,
+    ][];
   }
 
   async read(url: string, only?: string): Promise<Map<string, Uint8Array>> {
@@ -52,7 +58,12 @@ class IndexedDbStorage implements Storage {
       return new Map(value && [[only, value]]);
     }
     const range = IDBKeyRange.bound([url], [url, []]); // arrays sort after all strings
-    return new Map((await entriesIn<[string, string], Uint8Array>(records, range)).map(([[, key], value]) => [key, value]));
+    return new Map(
+      (await entriesIn<[string, string], Uint8Array>(records, range)).map(([[, key], value]) => [
+        key,
+        value,
+      ]),
+    );
   }
 
   async write(changes: RecordChange[]): Promise<void> {
@@ -98,7 +109,13 @@ class IndexedDbStorage implements Storage {
     if (!locks) return this.leases.acquire(`lock ${url}`, LOCK_WAIT_MAX);
     return new Promise((resolve) => {
       const hold = (): Promise<void> => new Promise((release) => resolve(release));
-      locks.request(`syncline ${this.name} ${url}`, { signal: AbortSignal.timeout(LOCK_WAIT_MAX) }, hold).catch(() => resolve(() => {}));
+      locks
+        .request(
+          `syncline ${this.name} ${url}`,
+          { signal: AbortSignal.timeout(LOCK_WAIT_MAX) },
+          hold,
+        )
+        .catch(() => resolve(() => {}));
     });
   }
 
@@ -125,7 +142,10 @@ class IndexedDbStorage implements Storage {
 
   private writeRescued(): Promise<void> | null {
     const left = this.recovering ? null : this.rescued.find();
-    if (left) this.recovering = this.commit(left.changes).then(left.remove).finally(() => (this.recovering = null));
+    if (left)
+      this.recovering = this.commit(left.changes)
+        .then(left.remove)
+        .finally(() => (this.recovering = null));
     return this.recovering;
   }
 
@@ -148,8 +168,12 @@ class IndexedDbStorage implements Storage {
     this.broadcast = null;
   }
 
-  private async records(mode: IDBTransactionMode, durability: IDBTransactionDurability = "strict"): Promise<IDBObjectStore> {
-    const begin = (database: IDBDatabase): IDBObjectStore => database.transaction(RECORDS, mode, { durability }).objectStore(RECORDS);
+  private async records(
+    mode: IDBTransactionMode,
+    durability: IDBTransactionDurability = "strict",
+  ): Promise<IDBObjectStore> {
+    const begin = (database: IDBDatabase): IDBObjectStore =>
+      database.transaction(RECORDS, mode, { durability }).objectStore(RECORDS);
     const database = await this.connect();
     try {
       return begin(database);
@@ -187,14 +211,18 @@ class IndexedDbStorage implements Storage {
 }
 
 async function entriesIn<K, V>(records: IDBObjectStore, range: IDBKeyRange): Promise<[K, V][]> {
-  const [keys, values] = await Promise.all([result(records.getAllKeys(range)), result(records.getAll(range))]);
+  const [keys, values] = await Promise.all([
+    result(records.getAllKeys(range)),
+    result(records.getAll(range)),
+  ]);
   return keys.map((key, at) => [key as K, values[at]]);
 }
 
 function completion(transaction: IDBTransaction): Promise<unknown> {
   return new Promise((resolve, reject) => {
     transaction.oncomplete = resolve;
-    transaction.onabort = () => reject(transaction.error ?? new Error("the transaction was aborted"));
+    transaction.onabort = () =>
+      reject(transaction.error ?? new Error("the transaction was aborted"));
   });
 }
 

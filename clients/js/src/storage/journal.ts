@@ -84,12 +84,14 @@ interface ObjectRecord {
   view?: string;
 }
 
-const baseName = (incarnation: string, view: string): string => (view ? `${incarnation}~${view}` : incarnation);
+const baseName = (incarnation: string, view: string): string =>
+  view ? `${incarnation}~${view}` : incarnation;
 
 export const writerOf = (key: string): string => key.slice(key.lastIndexOf("-") + 1);
 
 /** Whether the first of two stored edits, each given with its key, is to be applied first. */
-export const precedes = (key: string, edit: Edit, otherKey: string, other: Edit): boolean => (!edit.rebased === !other.rebased ? key < otherKey : !!edit.rebased);
+export const precedes = (key: string, edit: Edit, otherKey: string, other: Edit): boolean =>
+  !edit.rebased === !other.rebased ? key < otherKey : !!edit.rebased;
 
 export class Journal {
   readonly reported = new ReportedUnits((record) => this.put(REPORTED, record));
@@ -108,7 +110,12 @@ export class Journal {
     private readonly url: string,
     private readonly rejected: RejectedEdits,
   ) {
-    this.base = new Base(store, url, () => `${BASE}${baseName(this.incarnation, this.view)}/`, () => this.nextId());
+    this.base = new Base(
+      store,
+      url,
+      () => `${BASE}${baseName(this.incarnation, this.view)}/`,
+      () => this.nextId(),
+    );
   }
 
   /** Reads the stored copy, or returns null if there is none or the storage fails. */
@@ -116,8 +123,12 @@ export class Journal {
     const copy = await this.read((records, incarnation, view) => {
       Object.assign(this, { incarnation, view });
       // A tab has written these to a copy that was already replaced.
-      for (const key of records.keys()) if (key.startsWith(BASE) && !key.startsWith(`${BASE}${baseName(incarnation, view)}/`)) this.delete(key);
-    }).catch((error: unknown) => (error instanceof StorageFailure ? this.store.failed(error) : Promise.reject(error)));
+      for (const key of records.keys())
+        if (key.startsWith(BASE) && !key.startsWith(`${BASE}${baseName(incarnation, view)}/`))
+          this.delete(key);
+    }).catch((error: unknown) =>
+      error instanceof StorageFailure ? this.store.failed(error) : Promise.reject(error),
+    );
     if (!copy) return null;
     this.only = copy.only;
     return copy.metadata || copy.creation ? copy : null;
@@ -130,12 +141,17 @@ export class Journal {
 
   /** Whether another tab has written or deleted the record `key`, so that `loadMore` may have news. */
   concerns(key: string): boolean {
-    return key === REBUILT || ([EDIT, BASE].some((prefix) => key.startsWith(prefix)) && writerOf(key) !== this.writer);
+    return (
+      key === REBUILT ||
+      ([EDIT, BASE].some((prefix) => key.startsWith(prefix)) && writerOf(key) !== this.writer)
+    );
   }
 
   /** Whether the storage still has one of these edits, and the replica has not queued it. */
   async hasAny(keys: Set<string>): Promise<boolean> {
-    return (await this.store.keys()).some(([url, key]) => url === this.url && keys.has(key) && !this.edits.has(key));
+    return (await this.store.keys()).some(
+      ([url, key]) => url === this.url && keys.has(key) && !this.edits.has(key),
+    );
   }
 
   /** Notes that the document has the base of `copy`. */
@@ -178,7 +194,12 @@ export class Journal {
   described(metadata: Metadata, incarnation: string): void {
     const { only, view } = this;
     this.incarnation = incarnation;
-    this.put(OBJECT, { metadata, incarnation, ...(only && { only }), ...(view && { view }) } satisfies ObjectRecord);
+    this.put(OBJECT, {
+      metadata,
+      incarnation,
+      ...(only && { only }),
+      ...(view && { view }),
+    } satisfies ObjectRecord);
     this.delete(CREATION);
   }
 
@@ -221,12 +242,23 @@ export class Journal {
 
   /** Keeps what later edits of a stale tab may need: the edits whose creations a rebuild has merged or whose amounts it has rejected, and its crossings. */
   keepPast(merged: Queued[], crossings: Crossing[]): void {
-    for (const item of merged.slice(-PAST_MAX)) this.store.put(this.url, `${MERGED}${Date.now()}-${this.nextId()}`, encodeEdit(item, item.incarnation ?? this.incarnation, this.view));
-    for (const crossing of crossings) this.put(`${CROSSING}${Date.now()}-${this.nextId()}`, crossing);
+    for (const item of merged.slice(-PAST_MAX))
+      this.store.put(
+        this.url,
+        `${MERGED}${Date.now()}-${this.nextId()}`,
+        encodeEdit(item, item.incarnation ?? this.incarnation, this.view),
+      );
+    for (const crossing of crossings)
+      this.put(`${CROSSING}${Date.now()}-${this.nextId()}`, crossing);
   }
 
   /** Replaces the whole copy after a rebuild. `doc` is `base` with the queue. */
-  replace(base: Creation | { metadata: Metadata; incarnation: string; state: Uint8Array; maps: MapAnswers }, queue: readonly Queued[], doc: Y.Doc): void {
+  replace(
+    base:
+      Creation | { metadata: Metadata; incarnation: string; state: Uint8Array; maps: MapAnswers },
+    queue: readonly Queued[],
+    doc: Y.Doc,
+  ): void {
     this.clear();
     if ("metadata" in base) {
       this.described(base.metadata, base.incarnation);
@@ -243,7 +275,11 @@ export class Journal {
    * Writes the copy again, after the storage has lost it. Unlike a rebuild, this takes no edit from another tab.
    * `confirmed` is null until the hub has confirmed the object.
    */
-  rewrite(confirmed: { metadata: Metadata; state: Uint8Array } | null, creation: Creation | null, queue: readonly Queued[]): void {
+  rewrite(
+    confirmed: { metadata: Metadata; state: Uint8Array } | null,
+    creation: Creation | null,
+    queue: readonly Queued[],
+  ): void {
     this.base.clear();
     this.rebuilt = null;
     if (confirmed) {
@@ -256,7 +292,11 @@ export class Journal {
       if (key === undefined) continue;
       this.forget(item.keys.splice(1));
       this.edits.set(key, item.update);
-      this.store.put(this.url, key, encodeEdit(item, item.incarnation ?? this.incarnation, this.view));
+      this.store.put(
+        this.url,
+        key,
+        encodeEdit(item, item.incarnation ?? this.incarnation, this.view),
+      );
     }
   }
 
@@ -271,26 +311,46 @@ export class Journal {
   erase(): void {
     this.clear();
     const prefix = BASE + baseOf(this.incarnation);
-    this.store.deleteAll(this.url, (keys) => keys.filter((key) => key.startsWith(prefix))).catch(this.store.failed);
+    this.store
+      .deleteAll(this.url, (keys) => keys.filter((key) => key.startsWith(prefix)))
+      .catch(this.store.failed);
   }
 
-  private async read(prepare?: (records: Map<string, Uint8Array>, incarnation: string, view: string) => void): Promise<StoredCopy> {
+  private async read(
+    prepare?: (records: Map<string, Uint8Array>, incarnation: string, view: string) => void,
+  ): Promise<StoredCopy> {
     const known = new Set(this.edits.keys());
     const records = await this.rejected.read(this.url);
-    const optional = <T>(key: string): T | null => (records.has(key) ? decodeRecord<T>(records.get(key)!) : null);
-    const { metadata = null, incarnation: described = "", only = null, view: describedView = "" } = optional<ObjectRecord>(OBJECT) ?? {};
+    const optional = <T>(key: string): T | null =>
+      records.has(key) ? decodeRecord<T>(records.get(key)!) : null;
+    const {
+      metadata = null,
+      incarnation: described = "",
+      only = null,
+      view: describedView = "",
+    } = optional<ObjectRecord>(OBJECT) ?? {};
     const reported = optional<ReportedRecord>(REPORTED);
     if (reported) this.reported.add(reported);
     const rebuilt = optional<string>(REBUILT);
     // A tab that has missed a rebuild may store new metadata, with the incarnation of its own copy.
     const rebuiltAt = rebuilt?.slice(rebuilt.indexOf(" ") + 1);
-    const hasBase = rebuiltAt && [...records.keys()].some((key) => key.startsWith(`${BASE}${rebuiltAt}/`));
-    const [incarnation = "", view = ""] = hasBase ? rebuiltAt.split("~") : [described, describedView];
+    const hasBase =
+      rebuiltAt && [...records.keys()].some((key) => key.startsWith(`${BASE}${rebuiltAt}/`));
+    const [incarnation = "", view = ""] = hasBase
+      ? rebuiltAt.split("~")
+      : [described, describedView];
     prepare?.(records, incarnation, view);
-    const isNew = (key: string): boolean => key.startsWith(EDIT) && !known.has(key) && !this.edits.has(key) && writerOf(key) !== this.writer;
-    const edits = [...records.keys()].filter(isNew).map((key) => ({ key, ...decodeEdit(records.get(key)!) }));
+    const isNew = (key: string): boolean =>
+      key.startsWith(EDIT) &&
+      !known.has(key) &&
+      !this.edits.has(key) &&
+      writerOf(key) !== this.writer;
+    const edits = [...records.keys()]
+      .filter(isNew)
+      .map((key) => ({ key, ...decodeEdit(records.get(key)!) }));
     edits.sort((a, b) => (precedes(a.key, a.edit, b.key, b.edit) ? -1 : 1));
-    for (const { key } of edits) this.order = Math.max(this.order, Number.parseInt(key.slice(EDIT.length)));
+    for (const { key } of edits)
+      this.order = Math.max(this.order, Number.parseInt(key.slice(EDIT.length)));
     const merged = this.newest(records, MERGED);
     return {
       metadata,
@@ -301,8 +361,11 @@ export class Journal {
       base: this.base.read(records),
       confirmed: () => this.base.all(records),
       edits,
-      merged: edits.length > 0 ? merged.map((key) => ({ key, ...decodeEdit(records.get(key)!) })) : [],
-      crossings: this.newest(records, CROSSING).map((key) => decodeRecord<Crossing>(records.get(key)!)),
+      merged:
+        edits.length > 0 ? merged.map((key) => ({ key, ...decodeEdit(records.get(key)!) })) : [],
+      crossings: this.newest(records, CROSSING).map((key) =>
+        decodeRecord<Crossing>(records.get(key)!),
+      ),
       maps: optional<MapAnswers>(MAPS) ?? [],
       gone: [...known].filter((key) => this.edits.has(key) && !records.has(key)),
       rebuilt: rebuilt === this.rebuilt ? null : rebuilt,

@@ -45,7 +45,13 @@ export class Leases {
         claim.state = "released";
         this.wake();
       };
-      const claim: Claim = { name, holder: randomId(), deadline: Date.now() + waitMax, state: "waiting", grant: () => resolve(release) };
+      const claim: Claim = {
+        name,
+        holder: randomId(),
+        deadline: Date.now() + waitMax,
+        state: "waiting",
+        grant: () => resolve(release),
+      };
       this.claims.add(claim);
       this.wake();
     });

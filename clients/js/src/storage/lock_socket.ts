@@ -19,7 +19,8 @@ const ATTEMPTS = 4;
 type Outcome = { release(): void } | "in use" | null;
 
 export async function lockSocket(path: string): Promise<Outcome> {
-  if (process.platform === "win32") return listen(`\\\\.\\pipe\\syncline-${digestOf(path.toLowerCase())}`);
+  if (process.platform === "win32")
+    return listen(`\\\\.\\pipe\\syncline-${digestOf(path.toLowerCase())}`);
   for (let attempt = 1; ; ++attempt) {
     const outcome = await contend(dirname(path), `.syncline-${digestOf(basename(path))}-`);
     if (outcome !== "in use" || attempt === ATTEMPTS) return outcome;
@@ -34,7 +35,8 @@ async function contend(directory: string, prefix: string): Promise<Outcome> {
   if (isLong && process.platform !== "linux") return null;
   // Linux has a short name for each open directory.
   const descriptor = isLong ? openSync(directory, "r") : null;
-  const addressOf = (name: string): string => join(descriptor === null ? directory : `/proc/self/fd/${descriptor}`, name);
+  const addressOf = (name: string): string =>
+    join(descriptor === null ? directory : `/proc/self/fd/${descriptor}`, name);
   const socket = await listen(addressOf(own));
   const release = (): void => {
     if (socket !== "in use") socket?.release();
@@ -43,7 +45,9 @@ async function contend(directory: string, prefix: string): Promise<Outcome> {
   let outcome: Outcome = null;
   try {
     let isContended = socket === "in use";
-    for (const name of readdirSync(directory).filter((each) => each.startsWith(prefix) && each !== own)) {
+    for (const name of readdirSync(directory).filter(
+      (each) => each.startsWith(prefix) && each !== own,
+    )) {
       if (await isListening(addressOf(name))) isContended = true;
       else rmSync(join(directory, name), { force: true });
     }
@@ -56,9 +60,13 @@ async function contend(directory: string, prefix: string): Promise<Outcome> {
 function listen(address: string): Promise<Outcome> {
   return new Promise<Outcome>((resolve) => {
     const server = createServer((socket) => socket.destroy()).unref();
-    server.on("error", ({ code }: NodeJS.ErrnoException) => resolve(code === "EADDRINUSE" ? "in use" : null));
+    server.on("error", ({ code }: NodeJS.ErrnoException) =>
+      resolve(code === "EADDRINUSE" ? "in use" : null),
+    );
     // Without `exclusive`, the primary of a cluster would listen. Other users must be able to tell that it has ended.
-    server.listen({ path: address, exclusive: true, writableAll: true }, () => resolve({ release: () => void server.close() }));
+    server.listen({ path: address, exclusive: true, writableAll: true }, () =>
+      resolve({ release: () => void server.close() }),
+    );
   }).catch(() => null);
 }
 

@@ -38,7 +38,9 @@ export class LogFile {
 
   static async open(path: string): Promise<LogFile> {
     const file = new LogFile(path);
-    const bytes = await readFile(path).catch((error) => (error.code === "ENOENT" ? Buffer.alloc(0) : Promise.reject(error)));
+    const bytes = await readFile(path).catch((error) =>
+      error.code === "ENOENT" ? Buffer.alloc(0) : Promise.reject(error),
+    );
     if (bytes.length === 0) await file.rewrite();
     else {
       file.replay(bytes);
@@ -51,7 +53,9 @@ export class LogFile {
     if (this.size > 2 * this.recordBytes + SLACK_BYTES) await this.rewrite();
     const frame = frameOf(changes);
     await this.handle.truncate(this.size); // drops what a crash or a failed write left behind
-    for (let done = 0; done < frame.length; ) done += (await this.handle.write(frame, done, frame.length - done, this.size + done)).bytesWritten;
+    for (let done = 0; done < frame.length;)
+      done += (await this.handle.write(frame, done, frame.length - done, this.size + done))
+        .bytesWritten;
     await this.handle.datasync();
     this.size += frame.length;
     changes.forEach((change) => this.apply(change));
@@ -60,24 +64,41 @@ export class LogFile {
   async close(): Promise<void> {
     if (this.hasRemains || this.size > 1.25 * this.recordBytes + CLOSING_SLACK_BYTES) {
       // No record is lost by a failure, and the next closing tries again.
-      await this.rewrite().catch((error) => this.hasRemains && console.warn(`syncline: ${this.path} still has the bytes of deleted objects: ${String(error)}`));
+      await this.rewrite().catch(
+        (error) =>
+          this.hasRemains &&
+          console.warn(
+            `syncline: ${this.path} still has the bytes of deleted objects: ${String(error)}`,
+          ),
+      );
     }
     await this.handle.close();
   }
 
   private replay(bytes: Buffer): void {
     if (!bytes.subarray(0, HEADER.length).equals(HEADER)) {
-      throw new SynclineError(500, "storage", `${this.path} is not a storage file of this version of @syncline/client`);
+      throw new SynclineError(
+        500,
+        "storage",
+        `${this.path} is not a storage file of this version of @syncline/client`,
+      );
     }
-    for (this.size = HEADER.length; this.size + FRAME_HEAD <= bytes.length; ) {
+    for (this.size = HEADER.length; this.size + FRAME_HEAD <= bytes.length;) {
       const rest = bytes.subarray(this.size);
       const end = FRAME_HEAD + rest.readUInt32LE();
       const body = rest.subarray(FRAME_HEAD, end);
       const headIntact = checksum(rest.subarray(0, 4)).equals(rest.subarray(4, 8));
       if (!headIntact || !checksum(body).equals(rest.subarray(8, FRAME_HEAD))) {
         // After a power loss, the unwritten part of the last frame may read as zeros.
-        if (headIntact ? end >= rest.length : rest.subarray(0, FRAME_HEAD).every((byte) => byte === 0)) return;
-        throw new SynclineError(500, "storage", `${this.path} is damaged at byte ${this.size}: restore it from a backup, or use a new file`);
+        if (
+          headIntact ? end >= rest.length : rest.subarray(0, FRAME_HEAD).every((byte) => byte === 0)
+        )
+          return;
+        throw new SynclineError(
+          500,
+          "storage",
+          `${this.path} is damaged at byte ${this.size}: restore it from a backup, or use a new file`,
+        );
       }
       changesOf(body).forEach((change) => this.apply(change));
       this.size += end;
@@ -86,7 +107,8 @@ export class LogFile {
 
   private apply({ url, key, value }: RecordChange): void {
     const records = this.records.get(url) ?? new Map<string, Uint8Array>();
-    const sizeOf = (bytes: Uint8Array | null | undefined): number => (bytes ? url.length + key.length + bytes.length : 0);
+    const sizeOf = (bytes: Uint8Array | null | undefined): number =>
+      bytes ? url.length + key.length + bytes.length : 0;
     this.recordBytes += sizeOf(value) - sizeOf(records.get(key));
     if (value) records.set(key, value);
     else if (records.delete(key)) this.hasRemains ||= key === OBJECT || records.size === 0;
@@ -96,7 +118,9 @@ export class LogFile {
 
   /** Replaces the file atomically by one that holds only the current records. */
   private async rewrite(): Promise<void> {
-    const frames = [...this.records].map(([url, records]) => frameOf([...records].map(([key, value]) => ({ url, key, value }))));
+    const frames = [...this.records].map(([url, records]) =>
+      frameOf([...records].map(([key, value]) => ({ url, key, value }))),
+    );
     const bytes = Buffer.concat([HEADER, ...frames]);
     const handle = await open(`${this.path}.new`, "w", 0o600);
     try {

@@ -21,20 +21,30 @@ export function urlIn(prefix: string, stored: string): string {
 
 /** The URL and key of each record of a part. */
 export async function keysIn(storage: Storage, prefix: string): Promise<[string, string][]> {
-  return (await storage.keys()).map(([url, key]): [string, string] => [urlIn(prefix, url), key]).filter(([url]) => url);
+  return (await storage.keys())
+    .map(([url, key]): [string, string] => [urlIn(prefix, url), key])
+    .filter(([url]) => url);
 }
 
 /** The changes that delete a part's records. */
 export async function deletionsOf(storage: Storage, prefix: string): Promise<RecordChange[]> {
-  return (await keysIn(storage, prefix)).map(([url, key]) => ({ url: prefix + url, key, value: null }));
+  return (await keysIn(storage, prefix)).map(([url, key]) => ({
+    url: prefix + url,
+    key,
+    value: null,
+  }));
 }
 
 /** The changes that add a part's records to another part, as if a second tab had written them there. */
-export async function copiesOf(storage: Storage, { from, to }: { from: string; to: string }): Promise<RecordChange[]> {
+export async function copiesOf(
+  storage: Storage,
+  { from, to }: { from: string; to: string },
+): Promise<RecordChange[]> {
   const changes: RecordChange[] = [];
   for (const url of new Set((await keysIn(storage, from)).map(([url]) => url))) {
     const present = await storage.read(to + url);
-    for (const [key, value] of await storage.read(from + url)) if (!present.has(key)) changes.push({ url: to + url, key, value });
+    for (const [key, value] of await storage.read(from + url))
+      if (!present.has(key)) changes.push({ url: to + url, key, value });
   }
   return changes;
 }
@@ -50,5 +60,7 @@ export async function hasEdits(storage: Storage, prefix: string): Promise<boolea
 
 /** Whether a part has unsent edits, but no confirmed object by which its hub could be recognized at another address. */
 export async function isStranded(storage: Storage, prefix: string): Promise<boolean> {
-  return !(await keysIn(storage, prefix)).some(([, key]) => key === OBJECT) && hasEdits(storage, prefix);
+  return (
+    !(await keysIn(storage, prefix)).some(([, key]) => key === OBJECT) && hasEdits(storage, prefix)
+  );
 }

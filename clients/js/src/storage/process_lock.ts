@@ -15,7 +15,8 @@ export async function lockProcess(path: string): Promise<() => void> {
     while (!create(lock, `${process.pid}${socket ? "\n" : ""}`)) {
       const holder = holderIn(lock);
       // A restarted container often gets the PID of the process that crashed.
-      if (!holder.endsWith("\n") && Number(holder) !== process.pid && isRunning(Number(holder))) throw inUse(path, holder);
+      if (!holder.endsWith("\n") && Number(holder) !== process.pid && isRunning(Number(holder)))
+        throw inUse(path, holder);
       rmSync(lock, { force: true });
     }
   } catch (error) {
@@ -29,7 +30,11 @@ export async function lockProcess(path: string): Promise<() => void> {
 }
 
 function inUse(path: string, holder: string): SynclineError {
-  return new SynclineError(409, "storage", `${path} is in use by PID ${holder.trim() || "?"}: stop that process or thread, or use another file`);
+  return new SynclineError(
+    409,
+    "storage",
+    `${path} is in use by PID ${holder.trim() || "?"}: stop that process or thread, or use another file`,
+  );
 }
 
 /** Returns false if the file exists. */

@@ -22,5 +22,9 @@ export function decodeRecord<T>(bytes: Uint8Array): T {
   const decoder = decoding.createDecoder(bytes);
   const format = decoding.readVarUint(decoder);
   if (format === FORMAT) return decoding.readAny(decoder) as T;
-  throw new SynclineError(500, "storage", `unsupported storage format ${format}: upgrade @syncline/client`);
+  throw new SynclineError(
+    500,
+    "storage",
+    `unsupported storage format ${format}: upgrade @syncline/client`,
+  );
 }

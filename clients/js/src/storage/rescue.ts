@@ -18,7 +18,13 @@ export class Rescued {
     this.own ??= this.prefix + randomId();
     try {
       localStorage.removeItem(this.own);
-      if (changes.length > 0) localStorage.setItem(this.own, JSON.stringify(changes.map(({ url, key, value }) => [url, key, value && toBase64(value)])));
+      if (changes.length > 0)
+        localStorage.setItem(
+          this.own,
+          JSON.stringify(
+            changes.map(({ url, key, value }) => [url, key, value && toBase64(value)]),
+          ),
+        );
     } catch {
       // The quota is a few megabytes, and the user may have blocked localStorage.
     }
@@ -27,10 +33,23 @@ export class Rescued {
   /** What other pages have left, with a function that removes it. Null if there is nothing. */
   find(): { changes: RecordChange[]; remove(): void } | null {
     try {
-      const names = globalThis.document ? Object.keys(localStorage).filter((name) => name.startsWith(this.prefix) && name !== this.own) : [];
-      const all = names.flatMap((name) => JSON.parse(localStorage.getItem(name) ?? "[]") as [string, string, string | null][]);
-      const changes = all.map(([url, key, value]) => ({ url, key, value: value === null ? null : fromBase64(value) }));
-      return names.length > 0 ? { changes, remove: () => names.forEach((name) => localStorage.removeItem(name)) } : null;
+      const names = globalThis.document
+        ? Object.keys(localStorage).filter(
+            (name) => name.startsWith(this.prefix) && name !== this.own,
+          )
+        : [];
+      const all = names.flatMap(
+        (name) =>
+          JSON.parse(localStorage.getItem(name) ?? "[]") as [string, string, string | null][],
+      );
+      const changes = all.map(([url, key, value]) => ({
+        url,
+        key,
+        value: value === null ? null : fromBase64(value),
+      }));
+      return names.length > 0
+        ? { changes, remove: () => names.forEach((name) => localStorage.removeItem(name)) }
+        : null;
     } catch {
       return null;
     }

@@ -11,7 +11,11 @@ const PAGE_EVENTS = ["pagehide", "pageshow", "visibilitychange"];
 export class StorageFailure extends SynclineError {
   constructor(cause: unknown) {
     const { name = "", message = String(cause) } = (cause ?? {}) as Partial<Error>;
-    super(500, "storage", `storage failed: ${[name === "Error" ? "" : name, message].filter(Boolean).join(": ")}`);
+    super(
+      500,
+      "storage",
+      `storage failed: ${[name === "Error" ? "" : name, message].filter(Boolean).join(": ")}`,
+    );
   }
 }
 
@@ -119,7 +123,8 @@ export class Store {
   }
 
   private readonly pageChanged = ({ type }: Event): void => {
-    if (type === "visibilitychange") return void (document.hidden && !this.hidden && this.backgrounded());
+    if (type === "visibilitychange")
+      return void (document.hidden && !this.hidden && this.backgrounded());
     this.hidden = type === "pagehide";
     this.rescueSoon();
   };
@@ -130,7 +135,9 @@ export class Store {
     this.rescuing = true;
     queueMicrotask(() => {
       this.rescuing = false;
-      this.storage.rescue?.(this.hidden ? [...new Map([...this.writing, ...this.waiting]).values()] : []);
+      this.storage.rescue?.(
+        this.hidden ? [...new Map([...this.writing, ...this.waiting]).values()] : [],
+      );
     });
   }
 
@@ -174,7 +181,8 @@ async function repeated<T>(call: () => Promise<T>): Promise<T> {
     try {
       return await call();
     } catch (error) {
-      if (!(error instanceof Cleared) || repeats === REPEATS_MAX) throw error instanceof SynclineError ? error : new StorageFailure(error);
+      if (!(error instanceof Cleared) || repeats === REPEATS_MAX)
+        throw error instanceof SynclineError ? error : new StorageFailure(error);
     }
   }
 }

@@ -29,13 +29,20 @@ export class StoredLists {
 
   /** Drops the oldest pages, so that there is room for the one at `key`. */
   async makeRoomFor(key: string): Promise<void> {
-    const others = [...(await this.readAll())].filter(([other]) => other !== key).sort(([, a], [, b]) => b.time - a.time);
+    const others = [...(await this.readAll())]
+      .filter(([other]) => other !== key)
+      .sort(([, a], [, b]) => b.time - a.time);
     for (const [old] of others.slice(PAGES_MAX - 1)) this.store.put(LISTS, old, null);
   }
 
   private async readAll(): Promise<Map<string, Stamped>> {
     try {
-      return new Map([...(await this.store.read(LISTS))].map(([key, bytes]) => [key, decodeRecord<Stamped>(bytes)]));
+      return new Map(
+        [...(await this.store.read(LISTS))].map(([key, bytes]) => [
+          key,
+          decodeRecord<Stamped>(bytes),
+        ]),
+      );
     } catch {
       // Lists work without the storage, and a failed write reports the fault.
       return new Map();

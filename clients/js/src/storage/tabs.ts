@@ -39,7 +39,13 @@ export class Tabs {
   /** Whether the next subscription must take its turn. `reconnected`: it is the first on a connection. */
   needsTurn(reconnected: boolean): boolean {
     const { replica } = this.object;
-    return reconnected || this.hasOrphans || this.isOvertaken || replica.compacted || (replica.rebuilding && (this.behind || !this.hasTurn));
+    return (
+      reconnected ||
+      this.hasOrphans ||
+      this.isOvertaken ||
+      replica.compacted ||
+      (replica.rebuilding && (this.behind || !this.hasTurn))
+    );
   }
 
   /** Waits until no other tab is sending the stored edits, and picks up those that are left. */
@@ -48,7 +54,8 @@ export class Tabs {
     const release = this.hasTurn ? null : await journal.lock();
     await this.pickUp();
     if (!release) return;
-    if (object.pending === 0 && !object.replica.compacted && !object.replica.rebuilding) return release();
+    if (object.pending === 0 && !object.replica.compacted && !object.replica.rebuilding)
+      return release();
     this.hasTurn = true;
     void atMost(UPLOAD_MAX, object.flush()).then(async () => {
       this.hasTurn = false;

@@ -7,7 +7,17 @@ import { SynclineError } from "../error.js";
 import { randomId } from "../random.js";
 import { ANONYMOUS } from "../rules.js";
 import { movesBetween } from "./moved_part.js";
-import { copiesOf, deletionsOf, FIRST, hasEdits, isStranded, keysIn, LIST, prefixOf, urlIn } from "./parts.js";
+import {
+  copiesOf,
+  deletionsOf,
+  FIRST,
+  hasEdits,
+  isStranded,
+  keysIn,
+  LIST,
+  prefixOf,
+  urlIn,
+} from "./parts.js";
 import { decodeRecord, encodeRecord, OBJECT } from "./records.js";
 import type { RecordChange, Storage } from "./storage.js";
 import { LISTS } from "./stored_lists.js";
@@ -114,7 +124,8 @@ export class UserStorage implements Storage {
     if (user?.identity && user.identity !== identity) return user.identity;
     const subject = subjectOf(token);
     // Until the hub has named a user, only the token tells that user from the next.
-    if (user && !user.identity && user.subject && user.subject !== subject) return user.subject.trim();
+    if (user && !user.identity && user.subject && user.subject !== subject)
+      return user.subject.trim();
     this.confirmed = { identity, subject };
     if (!user || (user.identity && (!subject || subject === user.subject))) return null;
     const wasNameless = !user.identity;
@@ -136,12 +147,21 @@ export class UserStorage implements Storage {
     if (this.isWiped) return;
     try {
       const { id, user, list } = await this.part();
-      const isSame = (other: User): boolean => (user.identity && other.identity ? user.identity === other.identity : user.subject !== "" && user.subject === other.subject);
+      const isSame = (other: User): boolean =>
+        user.identity && other.identity
+          ? user.identity === other.identity
+          : user.subject !== "" && user.subject === other.subject;
       this.storage.rescue?.([]);
       await this.locked(list, async () => {
         const changes: RecordChange[] = [];
-        for (const [each, { mark = "" }] of (await this.users(list)).filter(([each, other]) => each === id || isSame(other))) {
-          const marker = recordOf({ list, id: each, user: { hub: "", identity: "", subject: "", time: 0, mark, wiped: true } });
+        for (const [each, { mark = "" }] of (await this.users(list)).filter(
+          ([each, other]) => each === id || isSame(other),
+        )) {
+          const marker = recordOf({
+            list,
+            id: each,
+            user: { hub: "", identity: "", subject: "", time: 0, mark, wiped: true },
+          });
           changes.push(...(await deletionsOf(this.storage, prefixOf(each))), marker);
         }
         await this.storage.write(changes);
@@ -185,8 +205,15 @@ export class UserStorage implements Storage {
     const forward = (records: Pick<RecordChange, "url" | "key">[]): void => {
       const { chosen } = this;
       if (!chosen) return;
-      if (records.some(({ url, key }) => url === chosen.list && key === chosen.id)) this.part().then((part) => this.verify(part)).catch(() => {});
-      listener(records.map(({ url, key }) => ({ url: urlIn(chosen.prefix, url), key })).filter(({ url }) => url));
+      if (records.some(({ url, key }) => url === chosen.list && key === chosen.id))
+        this.part()
+          .then((part) => this.verify(part))
+          .catch(() => {});
+      listener(
+        records
+          .map(({ url, key }) => ({ url: urlIn(chosen.prefix, url), key }))
+          .filter(({ url }) => url),
+      );
     };
     return this.storage.watch?.(forward) ?? (() => {});
   }
@@ -206,13 +233,15 @@ export class UserStorage implements Storage {
 
   /** Throws Cleared unless the storage still has `part`, and 503 if it was wiped. */
   private async verify(part: Part): Promise<void> {
-    if (part.failure && (this.isWiped || part.failure.cause instanceof Cleared)) throw part.failure.cause;
+    if (part.failure && (this.isWiped || part.failure.cause instanceof Cleared))
+      throw part.failure.cause;
     if (part.failure) return;
     const record = (await this.storage.read(part.list, part.id)).get(part.id);
     const user = record && decodeRecord<User>(record);
     if (user?.wiped && user.mark === part.user.mark) this.noteWipe(part);
     // Another tab may have given a part without a user to the one who has signed in there.
-    if (user && user.mark === part.user.mark && ["", part.user.identity].includes(user.identity)) return;
+    if (user && user.mark === part.user.mark && ["", part.user.identity].includes(user.identity))
+      return;
     if (!part.failure) {
       part.failure = { cause: new Cleared() };
       this.choosing = null;
@@ -227,7 +256,8 @@ export class UserStorage implements Storage {
     if (this.isWiped) throw cause;
     this.isWiped = true;
     // A write may have passed its check just before the wipe.
-    const sweep = async (): Promise<void> => this.storage.write(await deletionsOf(this.storage, part.prefix));
+    const sweep = async (): Promise<void> =>
+      this.storage.write(await deletionsOf(this.storage, part.prefix));
     this.writing = this.writing.then(sweep, sweep).catch(() => {});
     this.handlers.wiped();
     throw cause;
@@ -238,10 +268,12 @@ export class UserStorage implements Storage {
   }
 
   private chooseAfter(earlier: Promise<unknown>): Promise<Part> {
-    return (this.choosing = earlier.then(() => this.choose()).catch((error) => {
-      this.choosing = null;
-      throw error;
-    }));
+    return (this.choosing = earlier
+      .then(() => this.choose())
+      .catch((error) => {
+        this.choosing = null;
+        throw error;
+      }));
   }
 
   private async choose(): Promise<Part> {
@@ -265,25 +297,58 @@ export class UserStorage implements Storage {
     const { chosen, storage, identity } = this;
     const [everyone, hub] = [await this.users(list), hubOf(this.login.hub)];
     const all: Entry[] = [];
-    for (const [id, user] of everyone) if (!user.isVisitor || id === chosen?.id || !(await hasEdits(storage, prefixOf(id)))) all.push([id, user]);
-    const current = all.find(([id, user]) => id === chosen?.id && user.mark === chosen.user.mark && ["", identity].includes(user.identity));
+    for (const [id, user] of everyone)
+      if (!user.isVisitor || id === chosen?.id || !(await hasEdits(storage, prefixOf(id))))
+        all.push([id, user]);
+    const current = all.find(
+      ([id, user]) =>
+        id === chosen?.id &&
+        user.mark === chosen.user.mark &&
+        ["", identity].includes(user.identity),
+    );
     if (current?.[1].wiped) this.noteWipe(chosen!);
-    const userAt = (address: string): Entry | undefined => this.find(all.filter(([, user]) => user.hub === address), claim);
-    const moved = this.find(all.filter(([id]) => id === claim.movedId), claim);
-    const sources = [moved, ...this.login.formerHubs.map((url) => userAt(hubOf(url)))].filter((entry) => entry !== undefined);
-    const [id, stored] = (current?.[1].identity ? current : userAt(hub)) ?? current ?? sources[0] ?? [everyone.length === 0 ? FIRST : randomId(), null];
+    const userAt = (address: string): Entry | undefined =>
+      this.find(
+        all.filter(([, user]) => user.hub === address),
+        claim,
+      );
+    const moved = this.find(
+      all.filter(([id]) => id === claim.movedId),
+      claim,
+    );
+    const sources = [moved, ...this.login.formerHubs.map((url) => userAt(hubOf(url)))].filter(
+      (entry) => entry !== undefined,
+    );
+    const [id, stored] = (current?.[1].identity ? current : userAt(hub)) ??
+      current ??
+      sources[0] ?? [everyone.length === 0 ? FIRST : randomId(), null];
     if (current && current[0] !== id) await this.handOver(list, current, id);
 
     const subject = [this.confirmed?.subject, claim.subject, stored?.subject].find(Boolean) ?? "";
     const earlier = claim.movedId === UNIDENTIFIED ? UNIDENTIFIED : undefined;
-    const user: User = { hub, earlier, identity: identity || (stored?.identity ?? ""), subject, time: Date.now(), mark: stored?.mark ?? randomId() };
+    const user: User = {
+      hub,
+      earlier,
+      identity: identity || (stored?.identity ?? ""),
+      subject,
+      time: Date.now(),
+      mark: stored?.mark ?? randomId(),
+    };
     const hasHadUser = everyone.some(([, other]) => other.wiped ?? isNamed(other));
-    if (!identity && claim.isVisitor && hasHadUser && (stored?.isVisitor || !(await hasEdits(storage, prefixOf(id))))) user.isVisitor = true;
+    if (
+      !identity &&
+      claim.isVisitor &&
+      hasHadUser &&
+      (stored?.isVisitor || !(await hasEdits(storage, prefixOf(id))))
+    )
+      user.isVisitor = true;
     const part: Part = { id, user, prefix: prefixOf(id), list, failure: null };
     const isLatest = all.find(([, other]) => other.hub === hub)?.[0] === id;
     try {
-      for (const source of sources.filter(([from]) => from !== id)) if (!(await this.move(list, source, id)) && source === moved) user.earlier = claim.movedId;
-      if (!isLatest || !equalityDeep({ earlier: undefined, ...stored, time: user.time }, user)) await storage.write([recordOf(part)]);
+      for (const source of sources.filter(([from]) => from !== id))
+        if (!(await this.move(list, source, id)) && source === moved) user.earlier = claim.movedId;
+      if (!isLatest || !equalityDeep({ earlier: undefined, ...stored, time: user.time }, user))
+        await storage.write([recordOf(part)]);
     } catch (cause) {
       // A full storage can still be read.
       part.failure = { cause };
@@ -294,9 +359,16 @@ export class UserStorage implements Storage {
   /** Moves the records from another address of the hub into the part `to`. Returns false if some must wait. */
   private async move(list: string, [id, user]: Entry, to: string): Promise<boolean> {
     const urls = new Set((await keysIn(this.storage, prefixOf(id))).map(([url]) => url));
-    const { changes, isComplete } = await movesBetween(this.storage, urls, { from: prefixOf(id), to: prefixOf(to) });
+    const { changes, isComplete } = await movesBetween(this.storage, urls, {
+      from: prefixOf(id),
+      to: prefixOf(to),
+    });
     // The hub may return to its earlier address.
-    if (changes.length > 0) await this.storage.write([...changes, recordOf({ list, id, user: { ...user, earlier: UNIDENTIFIED } })]);
+    if (changes.length > 0)
+      await this.storage.write([
+        ...changes,
+        recordOf({ list, id, user: { ...user, earlier: UNIDENTIFIED } }),
+      ]);
     return isComplete;
   }
 
@@ -304,15 +376,23 @@ export class UserStorage implements Storage {
   private async handOver(list: string, [id, user]: Entry, to: string): Promise<void> {
     const { storage } = this;
     const copies = await copiesOf(storage, { from: prefixOf(id), to: prefixOf(to) });
-    await storage.write([...copies, ...(await deletionsOf(storage, prefixOf(id))), recordOf({ list, id, user: { ...user, mark: randomId() } })]);
+    await storage.write([
+      ...copies,
+      ...(await deletionsOf(storage, prefixOf(id))),
+      recordOf({ list, id, user: { ...user, mark: randomId() } }),
+    ]);
   }
 
   private async warnOfStranded({ id, user, list }: Part, claim: Claim): Promise<void> {
     const known = [user.hub, ...this.login.formerHubs.map(hubOf)];
-    for (const [other, { hub }] of (await this.users(list)).filter((each) => each[0] !== id && this.find([each], claim))) {
+    for (const [other, { hub }] of (await this.users(list)).filter(
+      (each) => each[0] !== id && this.find([each], claim),
+    )) {
       if (known.includes(hub) || !(await isStranded(this.storage, prefixOf(other)))) continue;
       const url = `${new URL(this.login.hub).protocol}//${hub}`;
-      console.warn(`syncline: the storage has unsent edits for ${url}, which has never confirmed an object. If they belong to this hub, pass formerUrls: ["${url}"]`);
+      console.warn(
+        `syncline: the storage has unsent edits for ${url}, which has never confirmed an object. If they belong to this hub, pass formerUrls: ["${url}"]`,
+      );
     }
   }
 
@@ -323,11 +403,20 @@ export class UserStorage implements Storage {
   /** Returns the one of `users` that is this syncer's. */
   private find(users: Entry[], { subject, isVisitor }: Omit<Claim, "movedId">): Entry | undefined {
     const { identity } = this;
-    const candidates = users.filter(([, user]) => !user.wiped && (identity || !isVisitor || !isNamed(user)));
+    const candidates = users.filter(
+      ([, user]) => !user.wiped && (identity || !isVisitor || !isNamed(user)),
+    );
     // If the token could not be fetched, no other user can have signed in. So the last one is taken.
     const bySubject = candidates.filter(([, user]) => subject === null || user.subject === subject);
-    if (identity) return candidates.find(([, user]) => user.identity === identity) ?? bySubject.find(([, user]) => !user.identity);
-    return bySubject[0] ?? candidates.find(([, user]) => user.identity !== "" && subject?.endsWith(` ${user.identity}`));
+    if (identity)
+      return (
+        candidates.find(([, user]) => user.identity === identity) ??
+        bySubject.find(([, user]) => !user.identity)
+      );
+    return (
+      bySubject[0] ??
+      candidates.find(([, user]) => user.identity !== "" && subject?.endsWith(` ${user.identity}`))
+    );
   }
 
   private async locked<T>(list: string, work: () => Promise<T>): Promise<T> {
@@ -338,8 +427,13 @@ export class UserStorage implements Storage {
   private async copyList(list: string): Promise<void> {
     if (list === EARLIER_LIST) return;
     try {
-      const [users, copies] = [await this.storage.read(list), await this.storage.read(EARLIER_LIST)];
-      const changes = [...users].filter(([key, value]) => !equalityDeep(value, copies.get(key))).map(([key, value]) => ({ url: EARLIER_LIST, key, value }));
+      const [users, copies] = [
+        await this.storage.read(list),
+        await this.storage.read(EARLIER_LIST),
+      ];
+      const changes = [...users]
+        .filter(([key, value]) => !equalityDeep(value, copies.get(key)))
+        .map(([key, value]) => ({ url: EARLIER_LIST, key, value }));
       if (changes.length > 0) await this.storage.write(changes);
     } catch {
       // An earlier client cannot use this storage either.
@@ -354,12 +448,18 @@ export class UserStorage implements Storage {
   private async identify(list: string): Promise<Claim> {
     const { login } = this;
     const token = login.identity || this.confirmed ? "" : await login.token();
-    const subject = login.identity ? "" : (this.confirmed?.subject ?? (token === null ? null : subjectOf(token)));
-    const isKnown = subject && (await this.users(list)).some(([, user]) => user.subject === subject);
+    const subject = login.identity
+      ? ""
+      : (this.confirmed?.subject ?? (token === null ? null : subjectOf(token)));
+    const isKnown =
+      subject && (await this.users(list)).some(([, user]) => user.subject === subject);
     const isVisitor = !this.identity && !isKnown && (await login.isRejected()) && !subject;
     const claim = { subject, isVisitor };
     const users = (await this.users(list)).filter((user) => this.find([user], claim));
-    const here = this.find(users.filter(([, user]) => user.hub === hubOf(login.hub)), claim)?.[1];
+    const here = this.find(
+      users.filter(([, user]) => user.hub === hubOf(login.hub)),
+      claim,
+    )?.[1];
     if (here && here.earlier !== UNIDENTIFIED) return { ...claim, movedId: here.earlier };
     const known = [here?.hub, ...login.formerHubs.map(hubOf)];
     for (const [id] of users.filter(([, user]) => !known.includes(user.hub))) {
@@ -371,10 +471,14 @@ export class UserStorage implements Storage {
 
   /** Whether the hub has one of a part's objects. Null if it does not answer. */
   private async probe(prefix: string): Promise<boolean | null> {
-    const urls = (await keysIn(this.storage, prefix)).filter(([url, key]) => key === OBJECT && url !== LISTS).map(([url]) => url);
+    const urls = (await keysIn(this.storage, prefix))
+      .filter(([url, key]) => key === OBJECT && url !== LISTS)
+      .map(([url]) => url);
     const has = async (url: string): Promise<boolean | null> => {
       const record = (await this.storage.read(prefix + url)).get(OBJECT);
-      return !!record && this.login.has(url, decodeRecord<{ incarnation: string }>(record).incarnation);
+      return (
+        !!record && this.login.has(url, decodeRecord<{ incarnation: string }>(record).incarnation)
+      );
     };
     for (let at = 0; at < urls.length; at += PROBES_AT_ONCE) {
       const answers = await Promise.all(urls.slice(at, at + PROBES_AT_ONCE).map(has));
@@ -387,8 +491,13 @@ export class UserStorage implements Storage {
   /** By ID, the most recent first. An earlier client may have added some to the copy of the list. */
   private async users(list: string): Promise<Entry[]> {
     const readCopy = async (): Promise<Map<string, Uint8Array>> => this.storage.read(EARLIER_LIST);
-    const records = new Map([...(await readCopy().catch(() => [])), ...(await this.storage.read(list))]);
-    return [...records].map(([id, bytes]): Entry => [id, decodeRecord(bytes)]).sort(([, a], [, b]) => b.time - a.time);
+    const records = new Map([
+      ...(await readCopy().catch(() => [])),
+      ...(await this.storage.read(list)),
+    ]);
+    return [...records]
+      .map(([id, bytes]): Entry => [id, decodeRecord(bytes)])
+      .sort(([, a], [, b]) => b.time - a.time);
   }
 }
 
@@ -420,7 +529,9 @@ function subjectOf(token: string): string {
     const { iss = "", sub } = claims;
     if (typeof sub === "string") return `${iss} ${sub}`;
     // Two large numbers can parse to the same double.
-    const digits = [...payload.matchAll(/"sub"\s*:\s*(-?\d+)/g)].find((match) => Number(match[1]) === sub)?.[1];
+    const digits = [...payload.matchAll(/"sub"\s*:\s*(-?\d+)/g)].find(
+      (match) => Number(match[1]) === sub,
+    )?.[1];
     // Without `sub`, the hub takes the user from a claim that only it knows.
     return `${iss} ${digits ?? JSON.stringify(Object.entries(claims).filter(([name]) => !PER_TOKEN_CLAIMS.includes(name)))}`;
   } catch {

@@ -40,7 +40,8 @@ export class Marks {
   replaced(id: Y.ID): void {
     const { client, clock } = id;
     const item = itemAt(this.doc, id);
-    if (item?.content instanceof Y.ContentType && item.content.type.constructor === Y.Text) return this.replacedByText(item);
+    if (item?.content instanceof Y.ContentType && item.content.type.constructor === Y.Text)
+      return this.replacedByText(item);
     const last = this.open.get(client);
     if (last && last.clock + last.len === clock) return void ++last.len;
     const mark: Mark = { kind: "replacement", client, clock, len: 1 };
@@ -50,14 +51,24 @@ export class Marks {
 
   /** Marks the container `id` and its initial `content`. */
   created({ client, clock }: Y.ID, content: Units, was?: string): void {
-    this.marks.push({ kind: "creation", client, clock, len: 1, content, ...(was !== undefined && { was }) });
+    this.marks.push({
+      kind: "creation",
+      client,
+      clock,
+      len: 1,
+      content,
+      ...(was !== undefined && { was }),
+    });
   }
 
   /** Removes and returns the marks of the update that has `ids`. */
   take(ids: Ids[]): Mark[] {
     if (this.marks.length === 0) return [];
     const ranges = new Map(ids.map((range) => [range.client, range]));
-    const taken = clipped(this.marks, (client) => [ranges.get(client)?.from ?? 0, ranges.get(client)?.to ?? 0]);
+    const taken = clipped(this.marks, (client) => [
+      ranges.get(client)?.from ?? 0,
+      ranges.get(client)?.to ?? 0,
+    ]);
     this.keep((client) => [ranges.get(client)?.to ?? 0, Infinity]);
     return taken;
   }
@@ -74,7 +85,11 @@ export class Marks {
     const first = text._start?.id ?? id;
     let len = 0;
     for (let item = text._start; item; item = item.right) len += item.length;
-    this.created(id, { client: first.client, clock: first.clock, len }, old === text.toString() && len === text.length ? (old as string) : undefined);
+    this.created(
+      id,
+      { client: first.client, clock: first.clock, len },
+      old === text.toString() && len === text.length ? (old as string) : undefined,
+    );
   }
 
   private keep(range: (client: number) => [number, number]): void {
@@ -103,7 +118,12 @@ export class MarkIndex {
     return idsOf(update).flatMap(({ client, from, to }) => {
       const ranges = this.ranges.get(client) ?? [];
       const marks = [];
-      for (let at = firstEndingAfter(ranges, from); at < ranges.length && ranges[at]!.clock < to; ++at) marks.push(ranges[at]!.mark);
+      for (
+        let at = firstEndingAfter(ranges, from);
+        at < ranges.length && ranges[at]!.clock < to;
+        ++at
+      )
+        marks.push(ranges[at]!.mark);
       return clipped(marks, () => [from, to]);
     });
   }
@@ -112,10 +132,16 @@ export class MarkIndex {
 /** The marks of `update`, which was merged from several. They do not grow with the number of overwrites. */
 export function mergeMarks(update: Uint8Array, marks: Mark[]): Mark[] {
   if (marks.length === 0) return [];
-  const containers = new Set(Y.decodeUpdate(update).structs.flatMap((struct) => ((struct as Y.Item).content instanceof Y.ContentType ? idKey(struct.id) : [])));
+  const containers = new Set(
+    Y.decodeUpdate(update).structs.flatMap((struct) =>
+      (struct as Y.Item).content instanceof Y.ContentType ? idKey(struct.id) : [],
+    ),
+  );
   const creations = marks.filter((mark) => mark.kind === "creation" && containers.has(idKey(mark)));
   const { clients } = deletionsFrom(marks.filter(({ kind }) => kind === "replacement"));
-  const replacements = [...clients].flatMap(([client, ranges]) => ranges.map(({ clock, len }): Mark => ({ kind: "replacement", client, clock, len })));
+  const replacements = [...clients].flatMap(([client, ranges]) =>
+    ranges.map(({ clock, len }): Mark => ({ kind: "replacement", client, clock, len })),
+  );
   return [...creations, ...replacements];
 }
 
@@ -125,7 +151,17 @@ export function creationsIn(state: Uint8Array): Mark[] {
   const members = structs.filter(({ parent }) => typeof parent === "string");
   const end = (at: number): number => members[at + 1]?.id.clock ?? structs.at(-1)!.lastId.clock + 1;
   return members.flatMap(({ id: { client, clock }, content }, at): Mark[] =>
-    content instanceof Y.ContentType ? [{ kind: "creation", client, clock, len: 1, content: { client, clock: clock + 1, len: end(at) - clock - 1 } }] : [],
+    content instanceof Y.ContentType
+      ? [
+          {
+            kind: "creation",
+            client,
+            clock,
+            len: 1,
+            content: { client, clock: clock + 1, len: end(at) - clock - 1 },
+          },
+        ]
+      : [],
   );
 }
 
@@ -134,17 +170,27 @@ export function encodeMarks(marks: Mark[], more: Units[], declared?: Declaration
   const units = marks.flatMap((mark) => (mark.kind === "creation" ? [mark, mark.content] : [mark]));
   const set = updateOf([], deletionsFrom([...units, ...more])).subarray(1);
   if (!declared) return set;
-  const numbers = declared.moves.flatMap(({ from, to }) => [from.client, from.clock, to.client, to.clock]);
+  const numbers = declared.moves.flatMap(({ from, to }) => [
+    from.client,
+    from.clock,
+    to.client,
+    to.clock,
+  ]);
   return encoding.encode((encoder) => {
     encoding.writeUint8Array(encoder, set);
-    for (const number of [Number(declared.isComplete), declared.moves.length, ...numbers]) encoding.writeVarUint(encoder, number);
+    for (const number of [Number(declared.isComplete), declared.moves.length, ...numbers])
+      encoding.writeVarUint(encoder, number);
   });
 }
 
 /** Returns `marks` without the copies of `moves`. A copy that yielded to a rival would take the moved record along. */
 export function withoutCopies(marks: Mark[], moves: Move[]): Mark[] {
   const copies = deletionsFrom(moves.map(({ to }) => ({ ...to, len: 1 })));
-  return marks.flatMap((mark): Mark[] => (mark.kind === "creation" ? [mark] : outside([mark], copies).map((units) => ({ ...mark, ...units }))));
+  return marks.flatMap((mark): Mark[] =>
+    mark.kind === "creation"
+      ? [mark]
+      : outside([mark], copies).map((units) => ({ ...mark, ...units })),
+  );
 }
 
 function clipped(marks: Mark[], range: (client: number) => [number, number]): Mark[] {

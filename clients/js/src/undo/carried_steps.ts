@@ -4,7 +4,16 @@ import * as Y from "yjs";
 import { idKey, idsIn } from "../insertions.js";
 import { MoveLog } from "../moves/move_log.js";
 import type { Succession } from "../recovery/succession.js";
-import { deletionsFrom, inside, itemAt, originAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
+import {
+  deletionsFrom,
+  inside,
+  itemAt,
+  originAt,
+  outside,
+  rangeOf,
+  structsIn,
+  unitsIn,
+} from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import { newId } from "./kept_content.js";
 import { unitsWithin } from "./shared_records.js";
@@ -15,10 +24,13 @@ type Step = Y.UndoManager["undoStack"][number];
 export function carriedSteps(steps: Step[], succession: Succession): Step[] {
   const carrier = new StepCarrier(succession);
   const carried = steps.map((step) => carrier.carry(step));
-  return (carried.slice(carried.lastIndexOf(null) + 1) as Step[]).filter(({ insertions, deletions }) => insertions.clients.size + deletions.clients.size > 0);
+  return (carried.slice(carried.lastIndexOf(null) + 1) as Step[]).filter(
+    ({ insertions, deletions }) => insertions.clients.size + deletions.clients.size > 0,
+  );
 }
 
-const isRestorable = (item: Y.Item): boolean => item.deleted && !(item.content instanceof Y.ContentDeleted);
+const isRestorable = (item: Y.Item): boolean =>
+  item.deleted && !(item.content instanceof Y.ContentDeleted);
 
 /** Translates the steps of one stack, oldest first. */
 class StepCarrier {
@@ -44,18 +56,28 @@ class StepCarrier {
       }
       // A write that was not made has moved or replaced nothing.
       const origin = source ?? originAt(item, id.clock);
-      const former = origin && Y.isDeleted(step.deletions, origin) ? inside(this.withContent(origin), step.deletions) : [];
+      const former =
+        origin && Y.isDeleted(step.deletions, origin)
+          ? inside(this.withContent(origin), step.deletions)
+          : [];
       // A turn that moves a record twice makes only the second copy, but still deletes the source.
       if (now || !source || Y.isDeleted(undeleted, source)) stayed.push(former);
       // A member of a rejected copy stands for a value that the new document no longer knows.
       const isUnknown = item.parentSub !== null && Y.isDeleted(yielded, id);
       if (!now && !isUnknown) this.replaced.set(idKey(id), source ? [] : this.standingFor(former));
     }
-    const deleted = this.standingFor(outside(outside(unitsIn(step.deletions), undeleted), deletionsFrom(stayed.flat())));
+    const deleted = this.standingFor(
+      outside(outside(unitsIn(step.deletions), undeleted), deletionsFrom(stayed.flat())),
+    );
     const insertions = this.itemsFor(outside(unitsIn(step.insertions), yielded), () => true);
     const named = this.itemsFor(deleted, isRestorable);
-    const deletions = this.withLeftovers(named, [this.spared, this.itemsFor(stayed.flat(), isRestorable)]);
-    return insertions.clients.size > 0 && this.lacksValue(deleted) ? null : { ...step, insertions, deletions };
+    const deletions = this.withLeftovers(named, [
+      this.spared,
+      this.itemsFor(stayed.flat(), isRestorable),
+    ]);
+    return insertions.clients.size > 0 && this.lacksValue(deleted)
+      ? null
+      : { ...step, insertions, deletions };
   }
 
   /** Adds the `spared` units inside the containers among `deleted`. The author no longer saw them, but they went with those. */
@@ -63,8 +85,11 @@ class StepCarrier {
     if (spared.every(({ clients }) => clients.size === 0)) return deleted;
     const items = unitsIn(deleted).flatMap((units) => structsIn(this.succession.doc, units));
     const within = items.flatMap((item) => (item instanceof Y.Item ? unitsWithin(item) : []));
-    const isOverwritten = (item: Y.Item | null): boolean => item?.parentSub != null && item.right !== null;
-    const leftovers = spared.flatMap((each) => inside(within, each)).filter((units) => !isOverwritten(itemAt(this.succession.doc, units)));
+    const isOverwritten = (item: Y.Item | null): boolean =>
+      item?.parentSub != null && item.right !== null;
+    const leftovers = spared
+      .flatMap((each) => inside(within, each))
+      .filter((units) => !isOverwritten(itemAt(this.succession.doc, units)));
     return deletionsFrom([...unitsIn(deleted), ...leftovers]);
   }
 
@@ -90,9 +115,15 @@ class StepCarrier {
 
   /** The members and list elements among old units. */
   private valuesIn(all: Units[]): [Y.Item, Y.ID][] {
-    const isValue = (struct: unknown): struct is Y.Item => struct instanceof Y.Item && (struct.parentSub !== null || struct.parent instanceof Y.Array);
+    const isValue = (struct: unknown): struct is Y.Item =>
+      struct instanceof Y.Item && (struct.parentSub !== null || struct.parent instanceof Y.Array);
     return all.flatMap((units) =>
-      structsIn(this.succession.before, units).filter(isValue).flatMap((item) => idsIn(overlapOf(rangeOf(item), units)).map((id): [Y.Item, Y.ID] => [item, id])));
+      structsIn(this.succession.before, units)
+        .filter(isValue)
+        .flatMap((item) =>
+          idsIn(overlapOf(rangeOf(item), units)).map((id): [Y.Item, Y.ID] => [item, id]),
+        ),
+    );
   }
 
   private withContent(old: Y.ID): Units[] {
@@ -102,14 +133,30 @@ class StepCarrier {
 
   /** What deleting these old units has deleted in effect. */
   private standingFor(units: Units[]): Units[] {
-    const absent = this.replaced.size > 0 ? this.valuesIn(units).map(([, id]) => id).filter((id) => this.replaced.has(idKey(id))) : [];
-    return [...outside(units, deletionsFrom(absent.map((id) => ({ ...id, len: 1 })))), ...absent.flatMap((id) => this.replaced.get(idKey(id))!)];
+    const absent =
+      this.replaced.size > 0
+        ? this.valuesIn(units)
+            .map(([, id]) => id)
+            .filter((id) => this.replaced.has(idKey(id)))
+        : [];
+    return [
+      ...outside(units, deletionsFrom(absent.map((id) => ({ ...id, len: 1 })))),
+      ...absent.flatMap((id) => this.replaced.get(idKey(id))!),
+    ];
   }
 
   /** The new items for old units, as far as they pass `counts`. */
   private itemsFor(old: Units[], counts: (item: Y.Item) => boolean): Deletions {
-    const all = old.flatMap((units) => this.succession.runsIn(units)).map(({ to, len }) => ({ ...to, len }));
-    return deletionsFrom(all.flatMap((units) => structsIn(this.succession.doc, units).flatMap((struct) => (struct instanceof Y.Item && counts(struct) ? [overlapOf(rangeOf(struct), units)] : []))));
+    const all = old
+      .flatMap((units) => this.succession.runsIn(units))
+      .map(({ to, len }) => ({ ...to, len }));
+    return deletionsFrom(
+      all.flatMap((units) =>
+        structsIn(this.succession.doc, units).flatMap((struct) =>
+          struct instanceof Y.Item && counts(struct) ? [overlapOf(rangeOf(struct), units)] : [],
+        ),
+      ),
+    );
   }
 }
 

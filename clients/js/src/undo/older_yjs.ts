@@ -12,11 +12,17 @@ const isItem = (struct: unknown): struct is Y.Item => struct instanceof Y.Item;
  */
 export function relinkRestoredMembers(transaction: Y.Transaction): void {
   const { doc, beforeState } = transaction;
-  for (const item of tailsSince(doc, beforeState).flatMap(({ structs }) => structs.filter(isItem))) {
+  for (const item of tailsSince(doc, beforeState).flatMap(({ structs }) =>
+    structs.filter(isItem),
+  )) {
     if (!item.left || item.left.parent === item.parent) continue;
     const isDisplaced = (other: Y.Item): boolean =>
-      other.parent === item.parent && other.parentSub === item.parentSub && !other.right && other.id.clock < (beforeState.get(other.id.client) ?? 0);
-    const displaced = [...doc.store.clients.values()].flat().filter(isItem).find(isDisplaced) ?? null;
+      other.parent === item.parent &&
+      other.parentSub === item.parentSub &&
+      !other.right &&
+      other.id.clock < (beforeState.get(other.id.client) ?? 0);
+    const displaced =
+      [...doc.store.clients.values()].flat().filter(isItem).find(isDisplaced) ?? null;
     item.left.right = null;
     item.left = displaced;
     item.origin = displaced?.lastId ?? null;

@@ -16,11 +16,16 @@ export const restorations = new WeakMap<Y.Transaction, Restoration[]>();
 export const overtakenRemovals = new WeakMap<Y.Doc, Units[]>();
 
 export function noteOvertaken({ client, clock }: Y.ID, doc: Y.Doc): void {
-  (overtakenRemovals.get(doc) ?? overtakenRemovals.set(doc, []).get(doc)!).push({ client, clock, len: 1 });
+  (overtakenRemovals.get(doc) ?? overtakenRemovals.set(doc, []).get(doc)!).push({
+    client,
+    clock,
+    len: 1,
+  });
 }
 
 /** What stands for a unit, after any number of undone deletions. */
 export function latestCopy(doc: Y.Doc, id: Y.ID): Y.ID {
-  for (let item = itemAt(doc, id); item?.redone; item = itemAt(doc, id)) id = Y.createID(item.redone.client, item.redone.clock + id.clock - item.id.clock);
+  for (let item = itemAt(doc, id); item?.redone; item = itemAt(doc, id))
+    id = Y.createID(item.redone.client, item.redone.clock + id.clock - item.id.clock);
   return id;
 }

@@ -72,7 +72,13 @@ export class Edits {
 
   private join(other: ViewWrite | null): void {
     const { current } = this;
-    if (!current || other?.turn !== this.turn || other === current || current.partner === other.units) return;
+    if (
+      !current ||
+      other?.turn !== this.turn ||
+      other === current ||
+      current.partner === other.units
+    )
+      return;
     current.partner = other.units;
     this.note(other);
     this.note(current);

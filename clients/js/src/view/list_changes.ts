@@ -21,12 +21,17 @@ export function listChanges(list: Y.Array<unknown>, known: Y.ID[]): ListChanges 
   let index = 0; // in the list
   const isNext = ({ id, length }: Y.Item): boolean => {
     const candidate = known[next];
-    return candidate?.client === id.client && candidate.clock >= id.clock && candidate.clock < id.clock + length;
+    return (
+      candidate?.client === id.client &&
+      candidate.clock >= id.clock &&
+      candidate.clock < id.clock + length
+    );
   };
   // A rejected element is missing from the rebuilt document, without a tombstone.
   const isGone = (item: Y.Item | null): boolean => item?.parent !== list || item.deleted;
   const dropMissing = (): void => {
-    for (; next < known.length && isGone(itemAt(list.doc!, known[next]!)); ++next) ++spliceAt(splices, index).count;
+    for (; next < known.length && isGone(itemAt(list.doc!, known[next]!)); ++next)
+      ++spliceAt(splices, index).count;
   };
 
   for (const item of liveItems(list)) {
@@ -50,9 +55,15 @@ export function listChanges(list: Y.Array<unknown>, known: Y.ID[]): ListChanges 
 }
 
 /** As `listChanges` without the pass, for a view that shows the list as it was before `transaction`. That has changed `texts` in it. */
-export function listChangesIn(list: Y.Array<unknown>, transaction: Y.Transaction, texts: Y.Text[]): ListChanges {
+export function listChangesIn(
+  list: Y.Array<unknown>,
+  transaction: Y.Transaction,
+  texts: Y.Text[],
+): ListChanges {
   const splices: ListChanges["splices"] = [];
-  for (const { index, removed, inserted, id } of transaction.changed.has(list as never) ? stepsOf(list, transaction) : []) {
+  for (const { index, removed, inserted, id } of transaction.changed.has(list as never)
+    ? stepsOf(list, transaction)
+    : []) {
     const splice = spliceAt(splices, index);
     splice.count += removed;
     for (let at = 0; at < inserted.length; ++at) {
@@ -60,13 +71,19 @@ export function listChangesIn(list: Y.Array<unknown>, transaction: Y.Transaction
       splice.ids.push(Y.createID(id.client, id.clock + at));
     }
   }
-  return { splices, texts: texts.map((text): [number, unknown] => [indexerOf(list)(text._item!), text]).sort(([a], [b]) => a - b) };
+  return {
+    splices,
+    texts: texts
+      .map((text): [number, unknown] => [indexerOf(list)(text._item!), text])
+      .sort(([a], [b]) => a - b),
+  };
 }
 
 /** The last splice if it reaches `index`, or else a new one. */
 function spliceAt(splices: ListChanges["splices"], index: number): ListChanges["splices"][number] {
   const last = splices.at(-1);
-  if (!last || last.index + last.items.length < index) splices.push({ index, count: 0, items: [], ids: [] });
+  if (!last || last.index + last.items.length < index)
+    splices.push({ index, count: 0, items: [], ids: [] });
   return splices.at(-1)!;
 }
 

@@ -45,12 +45,15 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     if (index >= length) {
       const items = new Array<unknown>(index - length);
       items.push(value);
-      return this.edit([{ index: length, count: 0, items }], (_, values) => this.put(key, values.at(-1)));
+      return this.edit([{ index: length, count: 0, items }], (_, values) =>
+        this.put(key, values.at(-1)),
+      );
     }
     if (Object.is(this.target[index], value) && index in this.target && !whole) return;
     const old = this.target[index];
     whole ||= typeof value === "string" && isXml(old) && value !== old.toString();
-    if (whole || !this.assignScalar(index, value)) this.replace([{ index, count: 1, items: [value] }], whole);
+    if (whole || !this.assignScalar(index, value))
+      this.replace([{ index, count: 1, items: [value] }], whole);
   }
 
   erase(key: string): boolean {
@@ -73,7 +76,8 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     const splice = spliceOf(this.target.length);
     const { index, count, items } = splice;
     const removed = this.target.slice(index, index + count);
-    if (count > 0 || items.length > 0) this.edit([splice], (_, values) => this.splice(index, count, values));
+    if (count > 0 || items.length > 0)
+      this.edit([splice], (_, values) => this.splice(index, count, values));
     return removed;
   }
 
@@ -83,12 +87,14 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     const { target } = this;
     const next = target.slice();
     change(next);
-    const stays = (at: number): boolean => Object.is(target[at], next[at]) && at in target === at in next;
+    const stays = (at: number): boolean =>
+      Object.is(target[at], next[at]) && at in target === at in next;
     const runs: ListSplice[] = [];
     for (let index = 0; index < next.length; ++index) {
       let end = index;
       while (end < next.length && !stays(end)) ++end;
-      if (end > index) runs.push({ index, count: end - index, items: next.slice(index, end), moves });
+      if (end > index)
+        runs.push({ index, count: end - index, items: next.slice(index, end), moves });
       index = end;
     }
     if (runs.length > 0) this.replace(runs);
@@ -120,7 +126,11 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     const planned = live ? this.tree.plan?.lists.get(source) : undefined;
     this.ids = planned?.ids ?? (live ? elementIds(source) : []);
     this.texts = this.reading = null;
-    const values = this.mirrorAll(0, planned?.shared ?? (live ? source.toArray() : (source as unknown[])), planned?.given ?? given);
+    const values = this.mirrorAll(
+      0,
+      planned?.shared ?? (live ? source.toArray() : (source as unknown[])),
+      planned?.given ?? given,
+    );
     this.target.length = 0;
     this.target.length = values.length;
     values.forEach((value, at) => (this.target[at] = value));
@@ -180,7 +190,9 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     this.snapshots = previous.snapshots;
   }
 
-  protected preserveTexts(splices: Omit<Splice, "items">[] = [{ index: 0, count: this.target.length }]): void {
+  protected preserveTexts(
+    splices: Omit<Splice, "items">[] = [{ index: 0, count: this.target.length }],
+  ): void {
     let texts;
     for (const { index, count } of this.type ? splices : []) {
       for (let at = index; at < index + count; ++at) {
@@ -204,7 +216,11 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
       const { foresight } = tree.writer;
       if (!type || !reads.moves(this, key, value)) return false;
       // A forbidden write has to throw at its line.
-      if (foresight.judges && (foresight.forbids(type, null, "add") || foresight.forbids(type, null, "remove"))) return false;
+      if (
+        foresight.judges &&
+        (foresight.forbids(type, null, "add") || foresight.forbids(type, null, "remove"))
+      )
+        return false;
     }
     const reordering = tree.reordering ?? new Reordering(this);
     reordering.writing(index, value);
@@ -217,14 +233,24 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
   /** The fast path for a scalar over a scalar or a text. Returns false if it does not apply. */
   private assignScalar(index: number, value: unknown): boolean {
     const { tree, type } = this;
-    if (!type || !["string", "number", "boolean"].includes(typeof value) || !isScalar(this.target[index])) return false;
+    if (
+      !type ||
+      !["string", "number", "boolean"].includes(typeof value) ||
+      !isScalar(this.target[index])
+    )
+      return false;
     const old = this.stored(index);
     const commit = (): void => this.update(index, [value]);
     if (isText(old) && typeof value === "string") {
       tree.writeText(old, value, commit);
     } else {
       let id: Y.ID;
-      tree.replace(type, () => (id = replaceElement(type, this.ids[index]!, value, true)), () => ((this.ids[index] = id), commit()), "scalar");
+      tree.replace(
+        type,
+        () => (id = replaceElement(type, this.ids[index]!, value, true)),
+        () => ((this.ids[index] = id), commit()),
+        "scalar",
+      );
     }
     return true;
   }
@@ -241,7 +267,11 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     this.tree.catchUp();
     const { length } = this.target;
     if (wanted === length) return;
-    const splice = { index: Math.min(length, wanted), count: Math.max(0, length - wanted), items: new Array(Math.max(0, wanted - length)) };
+    const splice = {
+      index: Math.min(length, wanted),
+      count: Math.max(0, length - wanted),
+      items: new Array(Math.max(0, wanted - length)),
+    };
     this.edit([splice], () => this.define("length", { value: wanted }));
   }
 
@@ -267,18 +297,33 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
    * Makes `splices` in the document, then calls `record` to make each in the target. If there are
    * several, none may change the length.
    */
-  private edit(splices: ListSplice[], record: Recording, whole = false, script: ChangeSplice[] | null = null): void {
+  private edit(
+    splices: ListSplice[],
+    record: Recording,
+    whole = false,
+    script: ChangeSplice[] | null = null,
+  ): void {
     const { tree } = this;
-    const [old, given] = [splices.flatMap(({ index, count }) => this.target.slice(index, index + count)), splices.flatMap(({ items }) => items)];
+    const [old, given] = [
+      splices.flatMap(({ index, count }) => this.target.slice(index, index + count)),
+      splices.flatMap(({ items }) => items),
+    ];
     const commit = (shared: unknown[][] | null): void => {
       if (shared) for (const value of old) this.release(value);
-      splices.forEach((splice, n) => record(splice, shared ? this.mirrorAll(splice.index, shared[n]!, splice.items) : splice.items));
+      splices.forEach((splice, n) =>
+        record(
+          splice,
+          shared ? this.mirrorAll(splice.index, shared[n]!, splice.items) : splice.items,
+        ),
+      );
       this.changed();
     };
     if (!this.attached) return commit(null);
     if (this.json) {
       const shared = tree.converted(this, given, (kinds, at) =>
-        splices.map(({ index, items }) => Array.from(items, (item, n) => kinds.plain(item ?? null, `${at}/${index + n}`))),
+        splices.map(({ index, items }) =>
+          Array.from(items, (item, n) => kinds.plain(item ?? null, `${at}/${index + n}`)),
+        ),
       );
       const json = [...(this.json as unknown[])];
       splices.forEach(({ index, count }, n) => spliceSilently(json, index, count, shared[n]!));
@@ -292,10 +337,16 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
       plan: (plan, at) => splices.map((splice) => plan.splice(this, splice, at)),
       report: (assigned, planned) => {
         assigned.script = script;
-        if (script || splices.some(({ count, items }) => count > 0 && items.length > 0)) assigned.add(this.type!, planned.flatMap(({ ids }) => ids.map(slotOf)));
+        if (script || splices.some(({ count, items }) => count > 0 && items.length > 0))
+          assigned.add(
+            this.type!,
+            planned.flatMap(({ ids }) => ids.map(slotOf)),
+          );
       },
       commit: (planned) => {
-        splices.forEach(({ index, count }, n) => spliceSilently(this.ids, index, count, planned[n]!.ids));
+        splices.forEach(({ index, count }, n) =>
+          spliceSilently(this.ids, index, count, planned[n]!.ids),
+        );
         commit(planned.map(({ shared }) => shared));
       },
     });
@@ -303,10 +354,12 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
 
   /** Holes and `undefined`, which are shared as null, stay what they are for the writer. */
   private mirrorAll(index: number, shared: unknown[], given?: readonly unknown[]): unknown[] {
-    if (given?.length !== shared.length) return shared.map((value, at) => this.tree.mirror(value, this, undefined, index + at));
+    if (given?.length !== shared.length)
+      return shared.map((value, at) => this.tree.mirror(value, this, undefined, index + at));
     const values = new Array<unknown>(shared.length);
     shared.forEach((value, at) => {
-      if (value !== null || given[at] !== undefined) values[at] = this.tree.mirror(value, this, given[at], index + at);
+      if (value !== null || given[at] !== undefined)
+        values[at] = this.tree.mirror(value, this, given[at], index + at);
       else if (at in given) values[at] = undefined;
     });
     return values;

@@ -14,7 +14,10 @@ const SLICED_MAX = 1000;
 
 const METHODS = new Map<string | symbol, Method>();
 
-function defineMethod(name: string | symbol, body: (node: ListNode, args: unknown[], native: Method) => unknown): void {
+function defineMethod(
+  name: string | symbol,
+  body: (node: ListNode, args: unknown[], native: Method) => unknown,
+): void {
   const native = Reflect.get(Array.prototype, name) as Method | undefined;
   if (!native) return;
   METHODS.set(name, function (...args) {
@@ -42,10 +45,14 @@ for (const name of ["sort", "reverse", "fill", "copyWithin"]) {
 for (const name of DERIVING_METHODS) {
   defineMethod(name, (node, args, native) => {
     const sources = name === "filter" && typeof args[0] === "function" ? [] : null;
-    const result = native.apply(node.object, sources ? [noting(args[0] as Method, sources), ...args.slice(1)] : args) as unknown[];
+    const result = native.apply(
+      node.object,
+      sources ? [noting(args[0] as Method, sources), ...args.slice(1)] : args,
+    ) as unknown[];
     reads.clear();
     const cheap = name !== "slice" || node.target.length <= Math.max(SLICED_MAX, 2 * result.length);
-    if (cheap && node.type && node.tree.reordering?.node !== node) readings.derived(node, result, name, sources);
+    if (cheap && node.type && node.tree.reordering?.node !== node)
+      readings.derived(node, result, name, sources);
     return result;
   });
 }

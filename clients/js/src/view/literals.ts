@@ -13,7 +13,15 @@ import type { ViewTree } from "./tree.js";
 /** How many literals a use of the document compares. The others wait, so that a loop stays linear. */
 const RECENT_MAX = 16;
 
-const TRAP_NAMES = ["get", "set", "has", "ownKeys", "getOwnPropertyDescriptor", "defineProperty", "deleteProperty"] as const;
+const TRAP_NAMES = [
+  "get",
+  "set",
+  "has",
+  "ownKeys",
+  "getOwnPropertyDescriptor",
+  "defineProperty",
+  "deleteProperty",
+] as const;
 
 /** The traps of a linked view. Each brings in the literal's changes, and then does as usual. */
 const POLLING_TRAPS = Object.fromEntries(
@@ -49,7 +57,14 @@ export class Literals {
   /** Links `given`, if it is an empty literal, to the view `shown` that its assignment has made. */
   link(given: object, shown: unknown): void {
     const node = nodeOf(shown);
-    if (!node?.attached || nodeOf(given) || !isContainer(given) || !isEmpty(given) || !Object.isExtensible(given)) return;
+    if (
+      !node?.attached ||
+      nodeOf(given) ||
+      !isContainer(given) ||
+      !isEmpty(given) ||
+      !Object.isExtensible(given)
+    )
+      return;
     views.set(given, node.object);
     if (this.links.length === 0) queueMicrotask(() => this.end());
     const link = { node, literal: given, written: null };
@@ -64,7 +79,8 @@ export class Literals {
   }
 
   pollRecent(): void {
-    if (this.links.length > 0) for (const link of this.links.slice(-RECENT_MAX)) this.transfer(link, false);
+    if (this.links.length > 0)
+      for (const link of this.links.slice(-RECENT_MAX)) this.transfer(link, false);
   }
 
   pollNode(node: ViewNode): void {
@@ -75,7 +91,9 @@ export class Literals {
   private end(): void {
     this.poll();
     for (const { node } of this.links) {
-      for (const name of TRAP_NAMES) if (node.traps[name] === POLLING_TRAPS[name]) Reflect.set(node.traps, name, Object.getPrototypeOf(node.traps)[name]);
+      for (const name of TRAP_NAMES)
+        if (node.traps[name] === POLLING_TRAPS[name])
+          Reflect.set(node.traps, name, Object.getPrototypeOf(node.traps)[name]);
     }
     this.links = [];
     this.byNode.clear();
@@ -86,27 +104,47 @@ export class Literals {
     const { node, literal } = link;
     if (!link.written && isEmpty(literal)) return;
     this.tree.afterwards(() => {
-      if (Array.isArray(literal)) transferElements(literal, (link.written ??= []) as unknown[], node as ListNode, thorough);
-      else transferMembers(literal as Members, (link.written ??= Object.create(null)) as Members, node);
+      if (Array.isArray(literal))
+        transferElements(literal, (link.written ??= []) as unknown[], node as ListNode, thorough);
+      else
+        transferMembers(
+          literal as Members,
+          (link.written ??= Object.create(null)) as Members,
+          node,
+        );
     });
   }
 }
 
-function transferElements(literal: unknown[], written: unknown[], node: ListNode, thorough: boolean): void {
-  const appended = literal.length >= written.length && (!thorough || written.every((value, at) => equal(value, literal[at], open)));
+function transferElements(
+  literal: unknown[],
+  written: unknown[],
+  node: ListNode,
+  thorough: boolean,
+): void {
+  const appended =
+    literal.length >= written.length &&
+    (!thorough || written.every((value, at) => equal(value, literal[at], open)));
   const count = appended ? 0 : written.splice(0).length;
   const items = literal.slice(written.length);
   for (const item of items) written.push(copyOf(item));
-  if (count > 0 || items.length > 0) node.spliceBy((length) => ({ index: appended ? length : 0, count: Math.min(count, length), items }));
+  if (count > 0 || items.length > 0)
+    node.spliceBy((length) => ({
+      index: appended ? length : 0,
+      count: Math.min(count, length),
+      items,
+    }));
 }
 
 function transferMembers(literal: Members, written: Members, node: ViewNode): void {
   for (const [key, value] of Object.entries(literal)) {
     if (key in written && equal(written[key], value, open)) continue;
     written[key] = copyOf(value);
-    if (!Object.hasOwn(node.target, key) || !equal(Reflect.get(node.target, key), value, open)) node.assign(key, value);
+    if (!Object.hasOwn(node.target, key) || !equal(Reflect.get(node.target, key), value, open))
+      node.assign(key, value);
   }
-  for (const key in written) if (!Object.hasOwn(literal, key) && Reflect.deleteProperty(written, key)) node.erase(key);
+  for (const key in written)
+    if (!Object.hasOwn(literal, key) && Reflect.deleteProperty(written, key)) node.erase(key);
 }
 
 function isEmpty(literal: object): boolean {
@@ -119,5 +157,7 @@ function isEmpty(literal: object): boolean {
 function copyOf(value: unknown): unknown {
   if (nodeOf(value)) return value;
   if (Array.isArray(value)) return value.map(copyOf);
-  return isPlain(value) ? Object.fromEntries(Object.entries(value).map(([key, item]) => [key, copyOf(item)])) : value;
+  return isPlain(value)
+    ? Object.fromEntries(Object.entries(value).map(([key, item]) => [key, copyOf(item)]))
+    : value;
 }

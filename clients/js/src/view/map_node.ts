@@ -30,7 +30,9 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
   /** The keys of the shared map. Unlike Yjs, it does not pass every key that was ever deleted. */
   keys(): Iterable<string> {
     const { type } = this;
-    return type && type._map.size <= SCANNED_KEYS_MAX ? type.keys() : (this.liveKeys ??= new Set(Object.keys(this.target)));
+    return type && type._map.size <= SCANNED_KEYS_MAX
+      ? type.keys()
+      : (this.liveKeys ??= new Set(Object.keys(this.target)));
   }
 
   assign(key: string, value: unknown, whole = false): void {
@@ -45,9 +47,12 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     if (!type) return this.assignPlain(key, value);
     this.foreign?.delete(key);
     const old = type.get(key);
-    if (isText(old) && typeof value === "string" && !whole) return tree.writeText(old, value, () => this.store(key, value));
-    if (typeof value === "string" && isXml(old) && value !== old.toString()) return this.overwrite(key, value, true);
-    if (!isSimple(value) || !(isSimple(old) || old === undefined || old === null)) return this.overwrite(key, value, whole);
+    if (isText(old) && typeof value === "string" && !whole)
+      return tree.writeText(old, value, () => this.store(key, value));
+    if (typeof value === "string" && isXml(old) && value !== old.toString())
+      return this.overwrite(key, value, true);
+    if (!isSimple(value) || !(isSimple(old) || old === undefined || old === null))
+      return this.overwrite(key, value, whole);
     const change = (): void => tree.hot.set(type, key, value);
     if (tree.writer.writeQuietly(type, change)) this.store(key, value);
     else tree.write(change, () => this.store(key, value), "scalar");
@@ -91,7 +96,13 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     const add = (shared: unknown, key: string): void => {
       const value = this.tree.mirror(shared, this, given?.[key], key);
       if (key !== "__proto__") target[key] = value;
-      else Object.defineProperty(target, key, { value, writable: true, enumerable: true, configurable: true });
+      else
+        Object.defineProperty(target, key, {
+          value,
+          writable: true,
+          enumerable: true,
+          configurable: true,
+        });
     };
     if (source instanceof Y.Map) source.forEach(add);
     else for (const [key, shared] of Object.entries(source)) add(shared, key);
@@ -102,7 +113,8 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     for (const key of keys) {
       if (key === null) continue;
       const has = Object.hasOwn(this.target, key);
-      if (has === type.has(key) && (!has || this.tree.mirrors(this.target[key], type.get(key)))) continue;
+      if (has === type.has(key) && (!has || this.tree.mirrors(this.target[key], type.get(key))))
+        continue;
       if (this.tree.remote) (this.foreign ??= new Set()).add(key);
       else this.foreign?.delete(key);
       if (type.has(key)) this.exchange(key, type.get(key));
@@ -117,7 +129,12 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     let count = 0;
     for (const key in target) {
       const item = type._map.get(key);
-      if (!item || item.deleted || !tree.mirrors(target[key], item.content.getContent()[item.length - 1])) return false;
+      if (
+        !item ||
+        item.deleted ||
+        !tree.mirrors(target[key], item.content.getContent()[item.length - 1])
+      )
+        return false;
       ++count;
     }
     return count === type._map.size || count === type.size;
@@ -141,7 +158,9 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
   }
 
   protected preserveTexts(): void {
-    this.type?.forEach((live, key) => isText(live) && (this.texts ??= new Map()).set(key, live.toDelta()));
+    this.type?.forEach(
+      (live, key) => isText(live) && (this.texts ??= new Map()).set(key, live.toDelta()),
+    );
   }
 
   /** The keys of the target, and then the other ones that the shared map has ever had. */
@@ -163,8 +182,12 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
   }
 
   private assignPlain(key: string, value: unknown): void {
-    const json = this.tree.converted(this, [value], (kinds, at) => kinds.plain(value, `${at}/${key}`));
-    this.tree.writePlain(this, { ...this.json, [key]: json }, () => this.exchange(key, json, value));
+    const json = this.tree.converted(this, [value], (kinds, at) =>
+      kinds.plain(value, `${at}/${key}`),
+    );
+    this.tree.writePlain(this, { ...this.json, [key]: json }, () =>
+      this.exchange(key, json, value),
+    );
   }
 
   /** Shows `shared` under `key`, in a new view unless `given` has one for it. */

@@ -25,16 +25,24 @@ export function nodeOf(value: unknown): ViewNode | undefined {
  * Stores `value` as a new value, where an assignment would change the old one. Other clients'
  * concurrent edits inside the old value are lost. `parent` is an object or array of a view.
  */
-export function replace<T extends object, K extends keyof T>(parent: T, key: K, value: T[K] | Shareable): void {
+export function replace<T extends object, K extends keyof T>(
+  parent: T,
+  key: K,
+  value: T[K] | Shareable,
+): void {
   const node = nodeOf(parent);
-  if (!node) throw new TypeError("replace() expects a view: pass object.value or an object or array in it");
+  if (!node)
+    throw new TypeError("replace() expects a view: pass object.value or an object or array in it");
   node.assign(String(key), value, true);
 }
 
 /** The watchers of nodes that were just detached. They are called with the next change. */
 const displaced = new Set<() => void>();
 
-export abstract class ViewNode<T extends object = object, C extends Container = Container> extends Recorder<T> {
+export abstract class ViewNode<
+  T extends object = object,
+  C extends Container = Container,
+> extends Recorder<T> {
   readonly object: T;
   declare parent: ViewNode | null;
   /** The shared type that this node mirrors. Null if the node is detached or mirrors `json`. */
@@ -110,8 +118,10 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   /** The ID of the list element of `doc` that this node is, or last was. */
   elementIn(doc: Y.Doc): Y.ID | null {
     const { lastType, parent, element } = this;
-    if (lastType) return lastType.doc === doc && lastType.parent instanceof Y.Array ? lastType._item!.id : null;
-    if (parent?.type instanceof Y.Array && parent.type.doc === doc) return (parent as ListNode).ids[parent.keyOf(this) as number] ?? null;
+    if (lastType)
+      return lastType.doc === doc && lastType.parent instanceof Y.Array ? lastType._item!.id : null;
+    if (parent?.type instanceof Y.Array && parent.type.doc === doc)
+      return (parent as ListNode).ids[parent.keyOf(this) as number] ?? null;
     return element?.doc === doc ? element.id : null;
   }
 
@@ -131,7 +141,9 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
 
   /** As `children`, each with its key. */
   entries(): [string, ViewNode][] {
-    return Object.entries(this.target).flatMap(([key, value]) => (nodeOf(value)?.parent === this ? [[key, nodeOf(value)!]] : []));
+    return Object.entries(this.target).flatMap(([key, value]) =>
+      nodeOf(value)?.parent === this ? [[key, nodeOf(value)!]] : [],
+    );
   }
 
   /** Makes this detached node show the value of `other`, which is detached in turn. */
@@ -148,7 +160,8 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   preserve(): void {
     if (this.tree.plan?.keeps(this)) return;
     for (const value of Array.isArray(this.target) ? this.target : Object.values(this.target)) {
-      if (value instanceof Y.AbstractType) this.tree.preserved.set(value, { copy: value.clone(), text: String(value) });
+      if (value instanceof Y.AbstractType)
+        this.tree.preserved.set(value, { copy: value.clone(), text: String(value) });
     }
     this.preserveTexts();
     for (const child of this.children()) child.preserve();
@@ -170,15 +183,21 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
     // Otherwise it may have two places, of which the first counts.
     const isUnique = this.attached && !this.tree.reordering;
     let key;
-    if (Array.isArray(target)) key = indexNear(target, object, isUnique && typeof lastKey === "number" ? lastKey : 0);
-    else key = isUnique && target[lastKey] === object ? String(lastKey) : Object.keys(target).find((each) => target[each] === object);
+    if (Array.isArray(target))
+      key = indexNear(target, object, isUnique && typeof lastKey === "number" ? lastKey : 0);
+    else
+      key =
+        isUnique && target[lastKey] === object
+          ? String(lastKey)
+          : Object.keys(target).find((each) => target[each] === object);
     child.lastKey = key ?? lastKey;
     return key;
   }
 
   /** Makes this node's proxy act as that of `successor`, which has taken its place. */
   forwardTo(successor: ViewNode): void {
-    for (const child of this.children()) child.forwardTo(nodeOf(Reflect.get(successor.target, this.keyOf(child)!))!);
+    for (const child of this.children())
+      child.forwardTo(nodeOf(Reflect.get(successor.target, this.keyOf(child)!))!);
     const to = successor.object;
     const traps: ProxyHandler<T> = {
       get: (_, key) => Reflect.get(to, key),
@@ -191,7 +210,8 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
     };
     Object.assign(this.traps, traps);
     subjects.set(this.object, successor);
-    for (const [observer, observation] of this.observations ?? []) successor.observe(observer, observation);
+    for (const [observer, observation] of this.observations ?? [])
+      successor.observe(observer, observation);
   }
 
   /** A frozen copy of the content. Parts that did not change are shared with the previous copy. */
@@ -205,7 +225,9 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
       this.weight += 1 + (child?.weight ?? 0);
       return part;
     };
-    this.frozen = Array.isArray(target) ? target.map(copy) : Object.fromEntries(Object.entries(target).map(([key, value]) => [key, copy(value)]));
+    this.frozen = Array.isArray(target)
+      ? target.map(copy)
+      : Object.fromEntries(Object.entries(target).map(([key, value]) => [key, copy(value)]));
     readings.snapshotTaken(this, this.frozen);
     return Object.freeze(this.frozen);
   }
@@ -242,7 +264,8 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   private changedWithin(): void {
     this.frozen = undefined;
     if (this.parent) this.parent.changedWithin();
-    else if (displaced.size > 0) for (const watcher of [...displaced]) if (displaced.delete(watcher)) undisturbed(watcher);
+    else if (displaced.size > 0)
+      for (const watcher of [...displaced]) if (displaced.delete(watcher)) undisturbed(watcher);
     this.watchers?.forEach(undisturbed);
   }
 }
@@ -264,14 +287,18 @@ export const TRAPS: ProxyHandler<object> & ThisType<Traps<ViewNode>> = {
   set(target, key, value, receiver) {
     if (receiver !== this.node.object) return Reflect.set(target, key, value, receiver);
     this.node.assign(stringKey(key), value);
-    if (typeof value === "object" && value !== null) this.node.tree.literals.link(value, Reflect.get(target, key));
+    if (typeof value === "object" && value !== null)
+      this.node.tree.literals.link(value, Reflect.get(target, key));
     return true;
   },
   defineProperty(target, key, descriptor) {
     const current = Reflect.getOwnPropertyDescriptor(target, key);
     const { value, writable, enumerable, configurable } = { ...current, ...descriptor };
-    const ordinary = writable && (Array.isArray(target) && key === "length" ? !enumerable : enumerable && configurable);
-    if (!ordinary || descriptor.get || descriptor.set) throw unsupported(`an accessor or a restricted property "${String(key)}"`);
+    const ordinary =
+      writable &&
+      (Array.isArray(target) && key === "length" ? !enumerable : enumerable && configurable);
+    if (!ordinary || descriptor.get || descriptor.set)
+      throw unsupported(`an accessor or a restricted property "${String(key)}"`);
     this.node.assign(stringKey(key), value);
     return true;
   },
@@ -282,7 +309,11 @@ export const TRAPS: ProxyHandler<object> & ThisType<Traps<ViewNode>> = {
     throw unsupported("a prototype");
   },
   preventExtensions() {
-    throw new SynclineError(400, "malformed", "a view cannot be frozen or sealed: give a library such as immer a snapshot, or a copy from toJSON()");
+    throw new SynclineError(
+      400,
+      "malformed",
+      "a view cannot be frozen or sealed: give a library such as immer a snapshot, or a copy from toJSON()",
+    );
   },
 };
 

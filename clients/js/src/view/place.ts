@@ -38,10 +38,12 @@ function find(node: ViewNode): ViewNode | undefined {
   const parent = node.parent ?? node.former?.parent;
   const holder = parent && find(parent);
   if (!holder || Array.isArray(holder.target) !== Array.isArray(parent.target)) return undefined;
-  const at = (): ViewNode | undefined => nodeOf(Reflect.get(holder.target, (node.parent ? parent.keyOf(node) : node.former!.key) ?? ""));
+  const at = (): ViewNode | undefined =>
+    nodeOf(Reflect.get(holder.target, (node.parent ? parent.keyOf(node) : node.former!.key) ?? ""));
   if (!Array.isArray(holder.target)) return at();
   if (!node.parent) {
-    while (node.former!.successor?.former?.successor) node.former!.successor = node.former!.successor.former.successor;
+    while (node.former!.successor?.former?.successor)
+      node.former!.successor = node.former!.successor.former.successor;
     return node.former!.successor && find(node.former!.successor);
   }
   if (holder.type && holder.type === parent.lastType) return undefined; // the list stayed, and lost the element

@@ -9,7 +9,17 @@ import type { ViewNode } from "./node.js";
 const SNAPSHOTS_MAX = 4;
 
 /** The array methods whose result is a new array, made from the elements. */
-export const DERIVING_METHODS = ["filter", "map", "flatMap", "concat", "slice", "toSpliced", "toSorted", "toReversed", "with"];
+export const DERIVING_METHODS = [
+  "filter",
+  "map",
+  "flatMap",
+  "concat",
+  "slice",
+  "toSpliced",
+  "toSorted",
+  "toReversed",
+  "with",
+];
 
 /** The elements of a list at one time, as views or as snapshots. */
 export interface ListReading {
@@ -52,7 +62,8 @@ class Readings {
   /** Makes `reading` the base of `array`, and of the results of its methods. */
   tag(array: unknown[], reading: ListReading): void {
     this.lists.set(array, reading);
-    for (const [name, descriptor] of TAGGING_METHODS) Object.defineProperty(array, name, descriptor);
+    for (const [name, descriptor] of TAGGING_METHODS)
+      Object.defineProperty(array, name, descriptor);
   }
 
   /** The reading that `array` is the snapshot of, or that a method made it from. */
@@ -63,7 +74,10 @@ class Readings {
   /** Notes that `method` made `array` from the elements that `node` has now. `sources`: the indexes that a filter kept. */
   derived(node: ListNode, array: unknown[], method: string, sources: number[] | null): void {
     const reading = (node.reading ??= { node, ids: node.ids.slice(), values: node.target.slice() });
-    const isPart = (method === "filter" || method === "slice") && array.length < reading.values.length && reading.values.every(isScalar);
+    const isPart =
+      (method === "filter" || method === "slice") &&
+      array.length < reading.values.length &&
+      reading.values.every(isScalar);
     reading.part = isPart ? { values: array.slice(), sources } : null;
     if (method === "map" || method === "with") this.aligned.add(array);
     this.lists.set(array, reading);
@@ -75,7 +89,10 @@ class Readings {
     if (!part || (part.values.length === 0 && target.length > 1)) return undefined;
     const old = new Set(target);
     const kept = array.filter((value) => old.has(value));
-    return kept.length === part.values.length && kept.every((value, at) => Object.is(value, part.values[at])) ? part : undefined;
+    return kept.length === part.values.length &&
+      kept.every((value, at) => Object.is(value, part.values[at]))
+      ? part
+      : undefined;
   }
 
   /** The node that `value` is a snapshot of. */
@@ -86,8 +103,11 @@ class Readings {
   /** The reading of `node` that `array` came from, directly or through its elements. */
   baseOf(array: readonly unknown[], node: ListNode): ListReading | undefined {
     const reading = this.lists.get(array);
-    if (reading && (reading.node.lastType === node.type || reading.series === node.snapshots)) return reading;
-    const parts = node.snapshots ? array.filter((value) => this.sourceOf(value)?.lastType?.parent === node.type) : [];
+    if (reading && (reading.node.lastType === node.type || reading.series === node.snapshots))
+      return reading;
+    const parts = node.snapshots
+      ? array.filter((value) => this.sourceOf(value)?.lastType?.parent === node.type)
+      : [];
     if (parts.length === 0) return undefined;
     // The newest one, since the program may have seen and removed an element that an older one lacks.
     return node.snapshots!.find(({ values }) => parts.every(Set.prototype.has, new Set(values)));
@@ -97,13 +117,16 @@ class Readings {
 export const readings = new Readings();
 
 /** They are hidden members of each array, because deep comparisons would reject another prototype. */
-const TAGGING_METHODS = DERIVING_METHODS.filter((name) => name in []).map((name): [string, PropertyDescriptor] => {
-  function value(this: unknown[], ...args: unknown[]): unknown[] {
-    const result: unknown[] = Reflect.get(Array.prototype, name).apply(this, args);
-    const reading = readings.tagOf(this);
-    if (reading) readings.tag(result, reading);
-    if ((name === "map" || name === "with") && this === reading?.values) readings.aligned.add(result);
-    return result;
-  }
-  return [name, { value, writable: true, configurable: true }];
-});
+const TAGGING_METHODS = DERIVING_METHODS.filter((name) => name in []).map(
+  (name): [string, PropertyDescriptor] => {
+    function value(this: unknown[], ...args: unknown[]): unknown[] {
+      const result: unknown[] = Reflect.get(Array.prototype, name).apply(this, args);
+      const reading = readings.tagOf(this);
+      if (reading) readings.tag(result, reading);
+      if ((name === "map" || name === "with") && this === reading?.values)
+        readings.aligned.add(result);
+      return result;
+    }
+    return [name, { value, writable: true, configurable: true }];
+  },
+);

@@ -38,15 +38,22 @@ class Reads {
 
   /** Whether `list[key] = value` looks like the first step of a move. */
   moves(node: ListNode, key: string, value: unknown): boolean {
-    if (typeof value === "object" && value !== null) return nodeOf(value)?.parent === node && node.target[key as never] !== value;
+    if (typeof value === "object" && value !== null)
+      return nodeOf(value)?.parent === node && node.target[key as never] !== value;
     if (this.node !== node || value === undefined) return false;
     const { target } = node;
-    const from = (source: string | symbol): boolean => source !== key && arrayIndex(source) >= 0 && Object.is(target[source as never], value);
+    const from = (source: string | symbol): boolean =>
+      source !== key && arrayIndex(source) >= 0 && Object.is(target[source as never], value);
     if (from(this.probed)) return true;
     if (Object.is(target[key as never], value)) return false;
-    if ((this.last === key && from(this.previous)) || (this.previous === key && from(this.last))) return true;
+    if ((this.last === key && from(this.previous)) || (this.previous === key && from(this.last)))
+      return true;
     // The native sort reads every element before it writes.
-    return this.probed === String(target.length - 1) && target.includes(value) && new Set(target).size === target.length;
+    return (
+      this.probed === String(target.length - 1) &&
+      target.includes(value) &&
+      new Set(target).size === target.length
+    );
   }
 
   clear(): void {
@@ -92,7 +99,11 @@ export class Reordering {
 
   /** Whether `value` can be written without a conversion. */
   accepts(value: unknown): boolean {
-    return value === null || ["string", "number", "boolean"].includes(typeof value) || nodeOf(value)?.parent === this.node;
+    return (
+      value === null ||
+      ["string", "number", "boolean"].includes(typeof value) ||
+      nodeOf(value)?.parent === this.node
+    );
   }
 
   /** Whether the view at `index` is also still at its old index, so that it has to become a copy. */
@@ -106,8 +117,17 @@ export class Reordering {
     const { target } = this.node;
     const origin = value === undefined ? -1 : this.originOf(value, index);
     if (this.script && !Object.is(target[index], value)) {
-      const inserted = [...new Array(Math.max(0, index - target.length)).fill(null), toPlain(value ?? null, "", true)];
-      this.script.push(...removalAndInsertion({ index: Math.min(index, target.length), removed: Number(index < target.length), inserted }));
+      const inserted = [
+        ...new Array(Math.max(0, index - target.length)).fill(null),
+        toPlain(value ?? null, "", true),
+      ];
+      this.script.push(
+        ...removalAndInsertion({
+          index: Math.min(index, target.length),
+          removed: Number(index < target.length),
+          inserted,
+        }),
+      );
     }
     this.save(index);
     this.origins.set(index, origin);
@@ -117,7 +137,13 @@ export class Reordering {
   resizing(length: number): void {
     const { target } = this.node;
     const inserted = new Array(Math.max(0, length - target.length)).fill(null);
-    this.script?.push(...removalAndInsertion({ index: Math.min(length, target.length), removed: Math.max(0, target.length - length), inserted }));
+    this.script?.push(
+      ...removalAndInsertion({
+        index: Math.min(length, target.length),
+        removed: Math.max(0, target.length - length),
+        inserted,
+      }),
+    );
     for (let index = length; index < target.length; ++index) {
       this.save(index);
       this.origins.set(index, -1);
@@ -142,7 +168,8 @@ export class Reordering {
   private save(index: number): void {
     const { target } = this.node;
     this.displaced.set(target[index], this.originAt(index));
-    if (!this.old.has(index)) this.old.set(index, index < this.length && index in target ? target[index] : HOLE);
+    if (!this.old.has(index))
+      this.old.set(index, index < this.length && index in target ? target[index] : HOLE);
   }
 
   private originAt(index: number): number {
@@ -152,7 +179,12 @@ export class Reordering {
   private originOf(value: unknown, to: number): number {
     const { target } = this.node;
     const { probed, last, previous } = reads.of(this.node);
-    const read = [probed, last, previous].map(arrayIndex).find((index) => index >= 0 && index !== to && !this.origins.has(index) && Object.is(target[index], value));
+    const read = [probed, last, previous]
+      .map(arrayIndex)
+      .find(
+        (index) =>
+          index >= 0 && index !== to && !this.origins.has(index) && Object.is(target[index], value),
+      );
     if (read !== undefined) return this.originAt(read);
     if (Object.is(target[to], value)) return this.originAt(to);
     const found = this.displaced.get(value);
@@ -163,7 +195,9 @@ export class Reordering {
 
   private isPermutation(): boolean {
     const sources = new Set(this.origins.values());
-    return sources.size === this.origins.size && [...sources].every((index) => this.origins.has(index));
+    return (
+      sources.size === this.origins.size && [...sources].every((index) => this.origins.has(index))
+    );
   }
 
   /** One splice if the length has changed, and otherwise one for each run of written indexes. */
@@ -177,18 +211,29 @@ export class Reordering {
       for (const isWritten of this.native || written.length > 1 ? [true, false] : [false, true]) {
         for (let at = index; at < end; ++at) {
           const origin = this.originAt(at);
-          if (this.origins.has(at) === isWritten && origin >= index && origin < oldEnd && taken.size < taken.add(origin).size) known[at - index] = origin - index;
+          if (
+            this.origins.has(at) === isWritten &&
+            origin >= index &&
+            origin < oldEnd &&
+            taken.size < taken.add(origin).size
+          )
+            known[at - index] = origin - index;
         }
       }
       return { index, count: oldEnd - index, items: target.slice(index, end), known, moves };
     };
     const moves = this.isPermutation();
     if (target.length !== this.length) {
-      const start = [...written, ...this.origins.values()].reduce((least, index) => (index < 0 ? least : Math.min(least, index)), Math.min(this.length, target.length));
+      const start = [...written, ...this.origins.values()].reduce(
+        (least, index) => (index < 0 ? least : Math.min(least, index)),
+        Math.min(this.length, target.length),
+      );
       return [splice(start, this.length, target.length)];
     }
     const splices: ListSplice[] = [];
-    for (const index of written.filter((each) => each < this.length && !this.origins.has(each - 1))) {
+    for (const index of written.filter(
+      (each) => each < this.length && !this.origins.has(each - 1),
+    )) {
       let end = index;
       while (end < this.length && this.origins.has(end)) ++end;
       splices.push(splice(index, end, end));

@@ -7,7 +7,12 @@ import { occupant } from "./place.js";
 export function sameRecord(node: ViewNode): ViewNode | undefined {
   if (node.attached) return node;
   const now = occupant(node);
-  if (!now.attached || Array.isArray(now.target) !== Array.isArray(node.target) || sameKey(now.target, node.target) === false) return undefined;
+  if (
+    !now.attached ||
+    Array.isArray(now.target) !== Array.isArray(node.target) ||
+    sameKey(now.target, node.target) === false
+  )
+    return undefined;
   const parent = node.parent ?? node.former?.parent;
   return now.type === node.lastType && now.type ? now : parent && sameRecord(parent) && now;
 }

@@ -44,7 +44,11 @@ export interface Writer {
   reporting(): boolean;
   requireWriter(): void;
   /** Runs `change` in a transaction and then `commit` in the same one, unless the rules forbid it and it `mayThrow`. */
-  write(change: () => void, commit: (transaction: Y.Transaction) => void, mayThrow: (draft: Draft) => boolean): void;
+  write(
+    change: () => void,
+    commit: (transaction: Y.Transaction) => void,
+    mayThrow: (draft: Draft) => boolean,
+  ): void;
   /** The fast path for a change of `type` alone. Returns false, without writing, if it does not apply. */
   writeQuietly(type: Container, change: () => void): boolean;
 }
@@ -134,7 +138,11 @@ export class ViewTree {
     }
     const finish = (transaction: Y.Transaction): void => {
       if (alone) this.own = transaction;
-      this.finish(alone && extent !== "scalar" ? () => this.edits.record(unitsOf(transaction), extent === "value", commit) : commit);
+      this.finish(
+        alone && extent !== "scalar"
+          ? () => this.edits.record(unitsOf(transaction), extent === "value", commit)
+          : commit,
+      );
       if (!alone) this.caughtUp = progressOf(transaction);
     };
     this.writer.write(change, finish, this.mayThrow);
@@ -143,7 +151,8 @@ export class ViewTree {
   /** As `write`, for a change that replaces values in `type`, or in unobserved maps below it. */
   replace(type: Container, change: () => void, commit: () => void, extent: Extent): void {
     const units: Units[] | null = extent === "scalar" ? null : [];
-    if (!this.writer.writeQuietly(type, units ? () => this.hot.collect(units, change) : change)) this.write(change, commit, extent);
+    if (!this.writer.writeQuietly(type, units ? () => this.hot.collect(units, change) : change))
+      this.write(change, commit, extent);
     else this.finish(units ? () => this.edits.record(units, extent === "value", commit) : commit);
   }
 
@@ -166,14 +175,16 @@ export class ViewTree {
     let removed: RecordsByKey<ViewNode> | null = null;
     const planFor = (replaces: boolean): [Plan, R] =>
       this.converted(node, assignment.given, (kinds, at) => {
-        if (!assignment.whole) kinds.recordFor = (given) => removed?.find(given) ?? this.moves.removedRecord(given);
+        if (!assignment.whole)
+          kinds.recordFor = (given) => removed?.find(given) ?? this.moves.removedRecord(given);
         const plan = new Plan(kinds, replaces, assignment.whole);
         return [plan, assignment.plan(plan, at)];
       });
     let [plan, planned] = planFor(assignment.whole);
     // Only the whole plan shows a record that changes its list.
     if (!assignment.whole && (removed = plan.recordsThatReturn())) [plan, planned] = planFor(false);
-    if (!assignment.whole && plan.mayBeDenied(this.writer.foresight, node.type!)) [plan, planned] = planFor(true);
+    if (!assignment.whole && plan.mayBeDenied(this.writer.foresight, node.type!))
+      [plan, planned] = planFor(true);
     this.writer.swaps.check(plan.records);
     const change = (): void =>
       this.following(plan, () => {
@@ -182,7 +193,8 @@ export class ViewTree {
       });
     const commit = (): void =>
       this.following(plan, () => {
-        if (this.writer.reporting()) assignment.report(Assigned.of(this.doc._transaction!), planned);
+        if (this.writer.reporting())
+          assignment.report(Assigned.of(this.doc._transaction!), planned);
         plan.orderKeys();
         assignment.commit(planned);
       });
@@ -195,7 +207,9 @@ export class ViewTree {
     const path: [ViewNode, object][] = [[node, json]];
     for (; node.parent!.json; node = node.parent!) {
       const [holder, key] = [node.parent!.json, node.parent!.keyOf(node)!];
-      json = Array.isArray(holder) ? Object.assign([...holder], { [key]: json }) : { ...holder, [key]: json };
+      json = Array.isArray(holder)
+        ? Object.assign([...holder], { [key]: json })
+        : { ...holder, [key]: json };
       path.push([node.parent!, json]);
     }
     let stored: (() => void) | undefined;
@@ -207,7 +221,13 @@ export class ViewTree {
       }
       commit();
     };
-    if (!equalityDeep(node.json, json)) return this.replace(node.parent!.type!, () => (stored = node.parent!.storePlain(node, json)), finish, "value");
+    if (!equalityDeep(node.json, json))
+      return this.replace(
+        node.parent!.type!,
+        () => (stored = node.parent!.storePlain(node, json)),
+        finish,
+        "value",
+      );
     this.writer.requireWriter();
     this.finish(finish);
   }
@@ -215,7 +235,8 @@ export class ViewTree {
   /** Runs `convert`, which prepares `given` for storing in `node`. Adds the node's path to an error. */
   converted<R>(node: ViewNode, given: unknown[], convert: (kinds: Kinds, at: string) => R): R {
     const { busy } = this;
-    const attempt = (at: string): R => withTypedForms(this.writer.typedForms, () => convert(new Kinds(node), at));
+    const attempt = (at: string): R =>
+      withTypedForms(this.writer.typedForms, () => convert(new Kinds(node), at));
     this.busy = true;
     try {
       const result = attempt("");
@@ -225,7 +246,8 @@ export class ViewTree {
       // Finding the path takes a search in each ancestor, so it is done only now.
       if (error instanceof SynclineError && node.parent) attempt(node.pointer);
       // A comparison has no end in a cycle. The conversion reports it.
-      if (error instanceof RangeError) for (const value of given) new Kinds(node).convert(value, node.pointer);
+      if (error instanceof RangeError)
+        for (const value of given) new Kinds(node).convert(value, node.pointer);
       throw error;
     } finally {
       this.busy = busy;
@@ -275,7 +297,12 @@ export class ViewTree {
     const open = this.doc._transaction;
     if (open && this.hasCaughtUp(open)) return;
     if (this.reordering) this.settle();
-    if (transactions.every((each) => each === this.own || each === this.shown || each.changed.size === 0)) return;
+    if (
+      transactions.every(
+        (each) => each === this.own || each === this.shown || each.changed.size === 0,
+      )
+    )
+      return;
     this.previewed = transactions[0]!;
     for (const transaction of transactions) if (transaction !== this.own) this.refresh(transaction);
   }
@@ -299,13 +326,18 @@ export class ViewTree {
         const old = child.type?._item;
         if (!old) continue;
         // Most items are still under their key or behind their neighbour, which saves a search.
-        const likely = old.parentSub === null ? item?.right : (type as Container)._map.get(old.parentSub);
+        const likely =
+          old.parentSub === null ? item?.right : (type as Container)._map.get(old.parentSub);
         const id = translate(old.id);
         item = likely && Y.compareIDs(likely.id, id) ? likely : itemAt(doc, id);
-        rebind(child, item && item.parent === type && !item.deleted ? item.content.getContent()[0] : undefined);
+        rebind(
+          child,
+          item && item.parent === type && !item.deleted ? item.content.getContent()[0] : undefined,
+        );
       }
       bind(node, type as Container);
-      if (node instanceof ListNode) for (const id of node.ids) ({ client: id.client, clock: id.clock } = translate(id));
+      if (node instanceof ListNode)
+        for (const id of node.ids) ({ client: id.client, clock: id.clock } = translate(id));
       // Most maps are unchanged, and comparing them now saves a second pass over cold memory.
       if (!(node instanceof MapNode && node.isCurrent)) bound.push(node);
     };
@@ -318,7 +350,12 @@ export class ViewTree {
   }
 
   /** The value that a view shows for `shared`. `given`: what a local write converted to `shared`. `key`: its place in `parent`. */
-  mirror(shared: unknown, parent: ViewNode | null, given?: unknown, key: string | number = 0): unknown {
+  mirror(
+    shared: unknown,
+    parent: ViewNode | null,
+    given?: unknown,
+    key: string | number = 0,
+  ): unknown {
     if (typeof shared !== "object" || shared === null) return shared;
     if (isText(shared)) return units(shared);
     const live = shared instanceof Y.Map || shared instanceof Y.Array;
@@ -333,8 +370,16 @@ export class ViewTree {
     if (source) this.edits.inserted(source);
     const list = shared instanceof Y.Array || Array.isArray(shared);
     // A Yjs type or a typed form is no guide to the content.
-    const guide = isContainer(given) && Array.isArray(given) === list && (original || !isTyped(given)) ? (original?.target ?? given) : undefined;
-    const node: ViewNode = guide && original && !original.attached ? original : list ? new ListNode(this) : new MapNode(this);
+    const guide =
+      isContainer(given) && Array.isArray(given) === list && (original || !isTyped(given))
+        ? (original?.target ?? given)
+        : undefined;
+    const node: ViewNode =
+      guide && original && !original.attached
+        ? original
+        : list
+          ? new ListNode(this)
+          : new MapNode(this);
     if (original?.attached) {
       if (copies.size === 0) queueMicrotask(() => copies.clear());
       copies.set(original, node);
@@ -365,7 +410,10 @@ export class ViewTree {
   mirrors(value: unknown, shared: unknown): boolean {
     if (typeof shared !== "object") return Object.is(value, shared);
     const node = nodeOf(value);
-    if (node) return node.json ? equalityDeep(node.json, shared) : node.type !== null && node.type === shared;
+    if (node)
+      return node.json
+        ? equalityDeep(node.json, shared)
+        : node.type !== null && node.type === shared;
     if (isText(shared)) return value === units(shared);
     return Object.is(value, shared) || (value instanceof Uint8Array && equalityDeep(value, shared));
   }
@@ -383,15 +431,22 @@ export class ViewTree {
     const insertsMoved = (value: unknown): boolean => {
       if (!isContainer(value)) return false;
       const source = sourceOf(value);
-      return source ? !source.attached && edits.isMoving(source) : Object.values(value).some(insertsMoved);
+      return source
+        ? !source.attached && edits.isMoving(source)
+        : Object.values(value).some(insertsMoved);
     };
-    const removed = [...deleted].flatMap(({ content }) => (content instanceof Y.ContentType ? (nodeFor(content.type) ?? []) : []));
+    const removed = [...deleted].flatMap(({ content }) =>
+      content instanceof Y.ContentType ? (nodeFor(content.type) ?? []) : [],
+    );
     return !this.late && !given.some(insertsMoved) && !removed.some((node) => edits.isMoving(node));
   };
 
   /** Whether nothing has happened in `transaction` since a write of this view. */
   private hasCaughtUp(transaction: Y.Transaction): boolean {
-    return transaction === this.caughtUp?.transaction && progressOf(transaction).changes === this.caughtUp.changes;
+    return (
+      transaction === this.caughtUp?.transaction &&
+      progressOf(transaction).changes === this.caughtUp.changes
+    );
   }
 
   private following(plan: Plan, body: () => void): void {
@@ -445,7 +500,13 @@ export class ViewTree {
       copies.delete(original);
       const { parent, tree } = copy;
       const shared = copy.type ?? copy.json;
-      if (!parent || !shared || !equalityDeep(original.snapshot(), copy.snapshot()) || !isFree(original)) continue;
+      if (
+        !parent ||
+        !shared ||
+        !equalityDeep(original.snapshot(), copy.snapshot()) ||
+        !isFree(original)
+      )
+        continue;
       const index = parent.keyOf(copy)!;
       copy.detach();
       tree.mirror(shared, parent, original.object);
@@ -491,7 +552,15 @@ function sourceOf(value: unknown): ViewNode | undefined {
 
 /** Whether no part of a detached node has been inserted elsewhere. */
 function isFree(node: ViewNode): boolean {
-  return !node.attached && Object.values(node.target).every((value) => typeof value !== "object" || value === null || (nodeOf(value) ? isFree(nodeOf(value)!) : !isContainer(value)));
+  return (
+    !node.attached &&
+    Object.values(node.target).every(
+      (value) =>
+        typeof value !== "object" ||
+        value === null ||
+        (nodeOf(value) ? isFree(nodeOf(value)!) : !isContainer(value)),
+    )
+  );
 }
 
 interface Progress {
@@ -515,15 +584,23 @@ class CountedRanges<V> extends Map<number, V> {
 
 function progressOf(transaction: Y.Transaction): Progress {
   const { doc, deleteSet } = transaction;
-  const ranges = deleteSet.clients instanceof CountedRanges ? deleteSet.clients : new CountedRanges(deleteSet.clients);
+  const ranges =
+    deleteSet.clients instanceof CountedRanges
+      ? deleteSet.clients
+      : new CountedRanges(deleteSet.clients);
   deleteSet.clients = ranges;
-  return { transaction, changes: Y.getState(doc.store, doc.clientID) + HotKeys.of(doc).writes + ranges.lookups };
+  return {
+    transaction,
+    changes: Y.getState(doc.store, doc.clientID) + HotKeys.of(doc).writes + ranges.lookups,
+  };
 }
 
 /** The units that an open transaction has inserted and deleted. */
 function unitsOf(transaction: Y.Transaction): Units[] {
   const { doc, beforeState, deleteSet } = transaction;
-  const inserted = tailsSince(doc, beforeState, clientsOf(transaction)).map(({ client, clock }) => ({ client, clock, len: Y.getState(doc.store, client) - clock }));
+  const inserted = tailsSince(doc, beforeState, clientsOf(transaction)).map(
+    ({ client, clock }) => ({ client, clock, len: Y.getState(doc.store, client) - clock }),
+  );
   return [...inserted, ...unitsIn(deleteSet)];
 }
 
