@@ -12,7 +12,7 @@ export default defineConfig(({ mode }) => {
     base: "./",
     resolve: {
       alias: {
-        "@syncline/client/address": file("../clients/js/src/address.ts"),
+        "@syncline/client/address": file("../clients/js/src/base/address.ts"),
         "@syncline/client/object-observe": file("../clients/js/src/object-observe.ts"),
         "@syncline/client": file("../clients/js/src/index.ts"),
       },

@@ -3,7 +3,7 @@
 // A partial copy holds deleted structs in place of what is hidden, so merging it into a copy with
 // another view would delete that content. The hub therefore adds a mark to it: a client that has
 // only a GC struct, and whose ID is a hash of the view. Every storage keeps the mark, and state
-// vectors and delete sets carry it. clients/js/src/view_mark.ts has the same constants.
+// vectors and delete sets carry it. clients/js/src/document/view_mark.ts has the same constants.
 #pragma once
 
 #include <cstdint>

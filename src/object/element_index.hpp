@@ -1,5 +1,5 @@
 // Finds list elements by what a move keeps: a record's key, or else the whole value.
-// clients/js/src/moves/element_index.ts has the same rules.
+// clients/js/src/document/element_index.ts has the same rules.
 #pragma once
 
 #include <map>

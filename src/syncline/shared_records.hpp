@@ -1,6 +1,6 @@
 // SharedRecords: keeps undo from removing a record that is not this user's alone, once another user
 // has written in it. That is a node with a given ID, or a record that resume() has put back.
-// clients/js/src/undo/shared_records.ts does the same.
+// clients/js/src/writing/shared_records.ts does the same.
 #pragma once
 
 #include <set>

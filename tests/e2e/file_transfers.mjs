@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocket } from "ws";
-import { decode, encode } from "../../clients/js/dist/codec.js";
+import { decode, encode } from "../../clients/js/dist/protocol/codec.js";
 import { digest, digestOf, PART } from "./files_support.mjs";
 import { startTokenHub, tokenOf } from "./links_support.mjs";
 import { until } from "./providers.mjs";

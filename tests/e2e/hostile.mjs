@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { decode, encode } from "../../clients/js/dist/codec.js";
+import { decode, encode } from "../../clients/js/dist/protocol/codec.js";
 import { startHub, syncer, temporaryDirectory, unique, when, within } from "./support.mjs";
 
 const data = temporaryDirectory();

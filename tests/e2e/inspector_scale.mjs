@@ -5,7 +5,7 @@ import { once } from "node:events";
 import test from "node:test";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { decode, encode, SUBPROTOCOL, VERSION } from "../../clients/js/dist/codec.js";
+import { decode, encode, SUBPROTOCOL, VERSION } from "../../clients/js/dist/protocol/codec.js";
 import { rest, startBrowser, who } from "./inspector_support.mjs";
 import { tokenIssuer, until } from "./providers.mjs";
 import { run, startHub } from "./support.mjs";

@@ -4,7 +4,7 @@ import test from "node:test";
 import * as Y from "yjs";
 import { Reapplier } from "../../clients/js/dist/recovery/reapply.js";
 import { Translation } from "../../clients/js/dist/recovery/translation.js";
-import { Version } from "../../clients/js/dist/resume/version.js";
+import { Version } from "../../clients/js/dist/document/version.js";
 import { offlineSyncer } from "./js_support.mjs";
 import { startHub, syncer, unique } from "./support.mjs";
 

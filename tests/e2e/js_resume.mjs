@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
 import { fileStorage } from "@syncline/client/file-storage";
-import { decodeRecord, encodeRecord } from "../../clients/js/dist/storage/records.js";
+import { decodeRecord, encodeRecord } from "../../clients/js/dist/base/records.js";
 import { offlineSyncer } from "./js_support.mjs";
 import { startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 

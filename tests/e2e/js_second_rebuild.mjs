@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { liveText, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
-import { CORRECTION, decode } from "../../clients/js/dist/codec.js";
+import { CORRECTION, decode } from "../../clients/js/dist/protocol/codec.js";
 import { denying, offlineSyncer } from "./js_support.mjs";
 import { startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
 

@@ -4,7 +4,7 @@ import process from "node:process";
 import test from "node:test";
 import "@syncline/client/object-observe";
 import * as Y from "yjs";
-import { History } from "../../clients/js/dist/bindings/history.js";
+import { History } from "../../clients/js/dist/undo/history.js";
 import { offlineSyncer } from "./js_support.mjs";
 import { asking, holds, Running, startHub, syncer, unique, within } from "./support.mjs";
 

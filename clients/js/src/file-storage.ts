@@ -1,7 +1,7 @@
 // @syncline/client/file-storage: the Storage for Node.
 import { existsSync, mkdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { SynclineError } from "./error.js";
+import { SynclineError } from "./base/error.js";
 import { Locks } from "./storage/locks.js";
 import { LogFile } from "./storage/log_file.js";
 import { lockProcess } from "./storage/process_lock.js";

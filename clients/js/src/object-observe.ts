@@ -5,12 +5,12 @@ import {
   observe,
   observeArray,
   unobserve,
-} from "./observe/api.js";
+} from "./view/observe/api.js";
 
-export { observable } from "./observe/observable.js";
+export { observable } from "./view/observe/observable.js";
 export { deliverChangeRecords, getNotifier, observe, observeArray, unobserve };
-export type { Notifier, ObserveOptions } from "./observe/api.js";
-export type { ChangeRecord, ObserverCallback } from "./observe/records.js";
+export type { Notifier, ObserveOptions } from "./view/observe/api.js";
+export type { ChangeRecord, ObserverCallback } from "./view/observe/records.js";
 
 declare global {
   interface ObjectConstructor {

@@ -17,8 +17,8 @@ import { childrenSource, nodeValueSource, treeNodeKey } from "./bindings/childre
 import type { MaybeTree } from "./bindings/children.js";
 import { fileUrlKey, fileUrlSource, NO_FILE_URL } from "./bindings/file_urls.js";
 import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
-import { NO_HISTORY } from "./bindings/history.js";
-import type { UndoState } from "./bindings/history.js";
+import { NO_HISTORY } from "./undo/history.js";
+import type { UndoState } from "./undo/history.js";
 import { OPENING } from "./bindings/leases.js";
 import type { ObjectState } from "./bindings/leases.js";
 import { listKey, listSource, LOADING } from "./bindings/lists.js";
@@ -44,16 +44,16 @@ import type {
   Source,
   UseObjectOptions,
 } from "./bindings/sources.js";
-import type { Json } from "./codec.js";
-import type { ConnectionState } from "./connection.js";
-import type { Content } from "./data_object.js";
-import { logError } from "./error.js";
-import type { FileUrlOptions } from "./files.js";
+import type { Json } from "./protocol/codec.js";
+import type { ConnectionState } from "./protocol/connection.js";
+import type { Content } from "./client/data_object.js";
+import { logError } from "./base/error.js";
+import type { FileUrlOptions } from "./protocol/files.js";
 import { bindInput, viewOfRecord } from "./input/binding.js";
 import type { InputOptions, StringKey } from "./input/binding.js";
 import type { TextElement } from "./input/field.js";
-import type { WatchListOptions } from "./live_list.js";
-import type { Syncer, SyncerOptions } from "./syncer.js";
+import type { WatchListOptions } from "./client/live_list.js";
+import type { Syncer, SyncerOptions } from "./client/syncer.js";
 import { nodeOf } from "./view/node.js";
 import { occupant } from "./view/place.js";
 

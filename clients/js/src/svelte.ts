@@ -7,7 +7,7 @@ import { childrenSource, nodeValueSource, treeNodeKey } from "./bindings/childre
 import type { MaybeTree } from "./bindings/children.js";
 import { fileUrlKey, fileUrlSource } from "./bindings/file_urls.js";
 import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
-import type { UndoState } from "./bindings/history.js";
+import type { UndoState } from "./undo/history.js";
 import type { ObjectState } from "./bindings/leases.js";
 import { listKey, listSource } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
@@ -30,12 +30,12 @@ import type {
   Source,
   UseObjectOptions,
 } from "./bindings/sources.js";
-import type { Json } from "./codec.js";
-import type { ConnectionState } from "./connection.js";
-import type { Content } from "./data_object.js";
-import type { FileUrlOptions } from "./files.js";
-import type { WatchListOptions } from "./live_list.js";
-import type { Syncer } from "./syncer.js";
+import type { Json } from "./protocol/codec.js";
+import type { ConnectionState } from "./protocol/connection.js";
+import type { Content } from "./client/data_object.js";
+import type { FileUrlOptions } from "./protocol/files.js";
+import type { WatchListOptions } from "./client/live_list.js";
+import type { Syncer } from "./client/syncer.js";
 
 export type {
   AssignableSnapshot,

@@ -18,7 +18,7 @@ import { childrenSource, nodeValueSource, treeNodeKey } from "./bindings/childre
 import type { MaybeTree } from "./bindings/children.js";
 import { fileUrlKey, fileUrlSource } from "./bindings/file_urls.js";
 import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
-import type { UndoState } from "./bindings/history.js";
+import type { UndoState } from "./undo/history.js";
 import { listKey, listSource } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
@@ -40,13 +40,13 @@ import type {
   Source,
   UseObjectOptions,
 } from "./bindings/sources.js";
-import type { Json } from "./codec.js";
-import type { ConnectionState } from "./connection.js";
-import type { Content, DataObject } from "./data_object.js";
-import type { SynclineError } from "./error.js";
-import type { FileUrlOptions } from "./files.js";
-import type { WatchListOptions } from "./live_list.js";
-import type { Syncer } from "./syncer.js";
+import type { Json } from "./protocol/codec.js";
+import type { ConnectionState } from "./protocol/connection.js";
+import type { Content, DataObject } from "./client/data_object.js";
+import type { SynclineError } from "./base/error.js";
+import type { FileUrlOptions } from "./protocol/files.js";
+import type { WatchListOptions } from "./client/live_list.js";
+import type { Syncer } from "./client/syncer.js";
 
 export type {
   AssignableSnapshot,

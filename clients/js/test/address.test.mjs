@@ -1,7 +1,7 @@
 // Canonical forms of URLs and identities: the examples of tests/unit/bus/address_test.cpp.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { identityUrl, objectUrl } from "../dist/address.js";
+import { identityUrl, objectUrl } from "../dist/base/address.js";
 
 test("an object's canonical URL stays as it is", () => {
   for (const url of [

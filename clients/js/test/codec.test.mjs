@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import * as Y from "yjs";
-import { decode, encode, MalformedFrame } from "../dist/codec.js";
+import { decode, encode, MalformedFrame } from "../dist/protocol/codec.js";
 import { lacking } from "../dist/queue/queue.js";
-import { hasRefused, isOfAnother, mark, markRefused, stateOf, unmarked } from "../dist/incarnation.js";
-import { emptied, idsOf, pieces, without } from "../dist/updates.js";
+import { hasRefused, isOfAnother, mark, markRefused, stateOf, unmarked } from "../dist/document/incarnation.js";
+import { emptied, idsOf, pieces, without } from "../dist/document/updates.js";
 
 const golden = new URL("../../../tests/unit/bus/golden/messages.json", import.meta.url);
 const vectors = JSON.parse(readFileSync(golden, "utf8"));

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import { History } from "../dist/bindings/history.js";
+import { History } from "../dist/undo/history.js";
 import { wrapperFor } from "../dist/bindings/reactive.js";
 import { Counter, SharedSet, Tree } from "../dist/index.js";
 import { nodeOf } from "../dist/view/node.js";

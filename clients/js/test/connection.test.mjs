@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import FakeTimers from "@sinonjs/fake-timers";
-import { decode, encode } from "../dist/codec.js";
-import { Connection } from "../dist/connection.js";
+import { decode, encode } from "../dist/protocol/codec.js";
+import { Connection } from "../dist/protocol/connection.js";
 
 const EVENT = { type: "event", request: 0, channel: 1, name: "n", value: "x".repeat(10_000), by: "" };
 

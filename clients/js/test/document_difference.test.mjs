@@ -4,9 +4,9 @@ import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import * as prng from "lib0/prng";
 import * as Y from "yjs";
-import { difference } from "../dist/document_difference.js";
-import { fill, liveText, plain, toShared } from "../dist/json.js";
-import { documentOf } from "../dist/updates.js";
+import { difference } from "../dist/document/document_difference.js";
+import { fill, liveText, plain, toShared } from "../dist/document/json.js";
+import { documentOf } from "../dist/document/updates.js";
 import { repeat } from "./scenario.mjs";
 
 const FACTS = { by: null, local: false, cause: "refused" };

@@ -3,8 +3,8 @@
 import { WebSocketServer } from "ws";
 import { modifyAwarenessUpdate } from "y-protocols/awareness";
 import * as Y from "yjs";
-import { decode, encode } from "../dist/codec.js";
-import { standsOn } from "../dist/updates.js";
+import { decode, encode } from "../dist/protocol/codec.js";
+import { standsOn } from "../dist/document/updates.js";
 
 class Room {
   constructor(url, owner, nonce, access, state, incarnation, schema = null) {

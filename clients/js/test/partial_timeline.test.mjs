@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import * as prng from "lib0/prng";
 import * as Y from "yjs";
-import { SynclineError } from "../dist/error.js";
+import { SynclineError } from "../dist/base/error.js";
 import { queued } from "../dist/queue/queue.js";
 import { Rebase } from "../dist/recovery/rebase.js";
-import { describe } from "../dist/resume/describe.js";
-import { documentOf } from "../dist/updates.js";
+import { describe } from "../dist/rejected/resume/describe.js";
+import { documentOf } from "../dist/document/updates.js";
 
 const invalid = {
   kind: "rejected",

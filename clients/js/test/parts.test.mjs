@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import * as Y from "yjs";
 import { partsOf } from "../dist/queue/parts.js";
-import { deletionsFrom, updateOf } from "../dist/updates.js";
+import { deletionsFrom, updateOf } from "../dist/document/updates.js";
 
 /** Makes `writes` on a copy of `hub`, and applies their parts to `hub`. Returns its content after each. */
 function stages(hub, writes, { gc = true, viaView = false } = {}) {

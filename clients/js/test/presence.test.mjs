@@ -17,7 +17,7 @@ function pass(seconds) {
 
 const Y = await import("yjs");
 const { applyAwarenessUpdate } = await import("y-protocols/awareness");
-const { Presence } = await import("../dist/presence.js");
+const { Presence } = await import("../dist/document/presence.js");
 const { ALICE, BOARD, scenario } = await import("./scenario.mjs");
 
 scenario("idle objects have no timer and send nothing; those with a presence share one", async (hub, syncer) => {

@@ -1,7 +1,7 @@
 // What each kind of rejection calls for.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { CORRECTION } from "../dist/codec.js";
+import { CORRECTION } from "../dist/protocol/codec.js";
 import { reactionTo } from "../dist/recovery/reaction.js";
 
 const { none, deletes, rebuild } = CORRECTION;

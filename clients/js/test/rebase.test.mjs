@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import * as prng from "lib0/prng";
 import * as Y from "yjs";
-import { SynclineError } from "../dist/error.js";
+import { SynclineError } from "../dist/base/error.js";
 import { batchOf, divide } from "../dist/queue/batch.js";
 import { queued } from "../dist/queue/queue.js";
 import { Rebase } from "../dist/recovery/rebase.js";
 import { Savepoint } from "../dist/recovery/savepoint.js";
 import { Translation } from "../dist/recovery/translation.js";
-import { documentOf } from "../dist/updates.js";
+import { documentOf } from "../dist/document/updates.js";
 
 const invalid = {
   kind: "rejected",

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { SynclineError } from "../dist/index.js";
-import { unmarked } from "../dist/incarnation.js";
-import { updateOf } from "../dist/updates.js";
+import { unmarked } from "../dist/document/incarnation.js";
+import { updateOf } from "../dist/document/updates.js";
 import { ALICE, BOARD, BOB, repeat, scenario, until } from "./scenario.mjs";
 
 scenario("a forbidden write throws beforehand and is refused by the room when forced", async (hub, syncer) => {

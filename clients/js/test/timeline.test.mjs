@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import * as Y from "yjs";
-import { fill } from "../dist/json.js";
-import { surroundingsOf } from "../dist/resume/patch_builder.js";
-import { Timeline } from "../dist/resume/timeline.js";
-import { documentOf, rangeOf, unitsIn } from "../dist/updates.js";
+import { fill } from "../dist/document/json.js";
+import { surroundingsOf } from "../dist/rejected/resume/patch_builder.js";
+import { Timeline } from "../dist/rejected/resume/timeline.js";
+import { documentOf, rangeOf, unitsIn } from "../dist/document/updates.js";
 
 /** Makes `valid` and then `rejected` on `content`. Returns their timeline, and the JSON before and after the latter. */
 function timelineOf(content, valid, rejected) {

@@ -1,7 +1,7 @@
 // The undo history behind useUndo, with a second user.
 import assert from "node:assert/strict";
 import { setTime } from "../../../tests/conformance/virtual_time.mjs";
-import { History } from "../dist/bindings/history.js";
+import { History } from "../dist/undo/history.js";
 import { liveText } from "../dist/index.js";
 import { pair } from "./pair.mjs";
 

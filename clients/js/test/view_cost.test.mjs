@@ -4,7 +4,7 @@ import { mock } from "node:test";
 import * as Y from "yjs";
 import { liveText, UndoHistory } from "../dist/index.js";
 import { observe } from "../dist/object-observe.js";
-import { documentOf } from "../dist/updates.js";
+import { documentOf } from "../dist/document/updates.js";
 import { MapNode } from "../dist/view/map_node.js";
 import { nodeOf } from "../dist/view/node.js";
 import { pair } from "./pair.mjs";

@@ -2,7 +2,7 @@
 //
 // An assignment edits a record member by member, so in a partial copy each absent part would stay
 // with the other record's content. Only views show a swap: a copy may be an edit of either record.
-// clients/js/src/assign/swaps.ts does the same.
+// clients/js/src/view/assign/swaps.ts does the same.
 #pragma once
 
 #include <map>

@@ -17,7 +17,7 @@ const routes = Object.entries(parse(read("docs/reference/openapi.yaml")).paths).
 // Any type that the reference does not mark as the room's needs a row, also an undocumented one.
 const protocol = read("docs/reference/protocol.md");
 const fromRoom = all(protocol, /^ ?\d+ ← (\w+)/gm);
-const types = new Set([...all(protocol, /^ ?\d+ [→↔] (\w+)/gm), ...all(read("clients/js/src/codec.ts"), /^ {2}(\w+): \[\s*\d+,/gm)]);
+const types = new Set([...all(protocol, /^ ?\d+ [→↔] (\w+)/gm), ...all(read("clients/js/src/protocol/codec.ts"), /^ {2}(\w+): \[\s*\d+,/gm)]);
 
 const ops = {
   file: all(read("src/bus/files.hpp"), /const char\* k\w+ = "(\w+)"/g),

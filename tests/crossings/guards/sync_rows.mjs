@@ -1,6 +1,6 @@
 // The messages that a client of the sync protocol sends, as "TYPE" or "TYPE OP".
 import * as encoding from "lib0/encoding";
-import { encode } from "../../../clients/js/dist/codec.js";
+import { encode } from "../../../clients/js/dist/protocol/codec.js";
 import { FILE, firstState, NO_BYTES } from "./cell.mjs";
 import { identity } from "./hub.mjs";
 import * as is from "./kinds.mjs";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { request } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { WebSocket } from "ws";
-import { decode, encode } from "../../../clients/js/dist/codec.js";
+import { decode, encode } from "../../../clients/js/dist/protocol/codec.js";
 
 /** An error that the hub has sent. */
 export class Rejection extends Error {

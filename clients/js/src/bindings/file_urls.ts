@@ -1,7 +1,7 @@
 // A link to a file that stays valid, as the React, Vue and Svelte bindings show it.
-import type { SynclineError } from "../error.js";
-import type { FileReference, FileUrlOptions } from "../files.js";
-import { isTransient, RETRY_PAUSE } from "../requests.js";
+import type { SynclineError } from "../base/error.js";
+import type { FileReference, FileUrlOptions } from "../protocol/files.js";
+import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
 import { constant } from "./sources.js";
 import type { MaybeObject, Source } from "./sources.js";
 

@@ -1,7 +1,7 @@
 // Waits for the work that a component leaves behind when it unmounts.
-import type { DataObject } from "../data_object.js";
-import { SynclineError } from "../error.js";
-import type { Syncer } from "../syncer.js";
+import type { DataObject } from "../client/data_object.js";
+import { SynclineError } from "../base/error.js";
+import type { Syncer } from "../client/syncer.js";
 
 /** Milliseconds. The default outlasts the usual delays of debouncing and autosaving. Timers hold no more than 24 days. */
 const GRACE_PERIOD = 5000;

@@ -1,8 +1,8 @@
 // A live list as the React, Vue and Svelte bindings show it.
-import type { SynclineError } from "../error.js";
-import type { ListEntry, LiveList, WatchListOptions } from "../live_list.js";
-import { isTransient, RETRY_PAUSE } from "../requests.js";
-import type { Syncer } from "../syncer.js";
+import type { SynclineError } from "../base/error.js";
+import type { ListEntry, LiveList, WatchListOptions } from "../client/live_list.js";
+import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
+import type { Syncer } from "../client/syncer.js";
 import { constant } from "./sources.js";
 import type { Source } from "./sources.js";
 

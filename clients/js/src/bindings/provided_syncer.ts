@@ -1,7 +1,7 @@
 // The syncer of a SyncerProvider. It begins with the first subscription, which a server never makes.
-import { logError, SynclineError } from "../error.js";
-import { Syncer } from "../syncer.js";
-import type { SyncerOptions } from "../syncer.js";
+import { logError, SynclineError } from "../base/error.js";
+import { Syncer } from "../client/syncer.js";
+import type { SyncerOptions } from "../client/syncer.js";
 import { afterGrace, isInUse } from "./grace.js";
 import { Lease } from "./leases.js";
 import type { Source } from "./sources.js";

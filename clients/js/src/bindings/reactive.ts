@@ -1,6 +1,6 @@
 // Wraps views for frameworks that track reads, such as Vue and Svelte. A wrapper reads and writes its
 // view, and tells the framework which objects and arrays a computation has read.
-import { subjects } from "../observe/subject.js";
+import { subjects } from "../view/observe/subject.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 

@@ -1,7 +1,7 @@
 // A number that many add to at once. It is a map with a total for each copy that has added something,
 // and shares that form with the C++ and Python Counter.
-import { SynclineError } from "../error.js";
-import { randomId } from "../random.js";
+import { SynclineError } from "../base/error.js";
+import { randomId } from "../base/random.js";
 import { StoredMap } from "./stored_map.js";
 
 /** The stored form of a counter. Use it as the member's type, and `{}` as its initial value. */

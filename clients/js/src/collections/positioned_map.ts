@@ -1,9 +1,9 @@
 // The map of an OrderedList or a Tree, with its hierarchy. For a view, that follows the changes of the entries.
-import type { Members } from "../assign/content.js";
-import { SynclineError, undisturbed } from "../error.js";
-import { isPlain } from "../json.js";
-import { randomId } from "../random.js";
-import { sharedRecords } from "../undo/shared_records.js";
+import type { Members } from "../document/content.js";
+import { SynclineError, undisturbed } from "../base/error.js";
+import { isPlain } from "../document/json.js";
+import { randomId } from "../base/random.js";
+import { sharedRecords } from "../writing/shared_records.js";
 import { MapNode } from "../view/map_node.js";
 import { nodeOf } from "../view/node.js";
 import { Hierarchy, isWithin } from "./hierarchy.js";

@@ -1,5 +1,5 @@
 // The map that holds a collection: a given one, or the member of a parent, which the first write creates.
-import { SynclineError } from "../error.js";
+import { SynclineError } from "../base/error.js";
 import { viewOfLiteral } from "../view/literals.js";
 import { nodeOf } from "../view/node.js";
 

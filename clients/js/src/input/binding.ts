@@ -1,11 +1,11 @@
 // Binds an <input> or <textarea> to a string member, so that several users can type in it at once.
 // docs/internals/decisions/0118-bases-and-text-fields.md explains the design.
 import * as Y from "yjs";
-import type { TextEdit } from "../assign/words.js";
-import { History } from "../bindings/history.js";
-import type { DataObject } from "../data_object.js";
-import { isText, spliceOf } from "../difference.js";
-import { logError, refuseUnknown, SynclineError } from "../error.js";
+import type { TextEdit } from "../document/words.js";
+import { History } from "../undo/history.js";
+import type { DataObject } from "../client/data_object.js";
+import { isText, spliceOf } from "../document/difference.js";
+import { logError, refuseUnknown, SynclineError } from "../base/error.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import { occupant, watchPlace } from "../view/place.js";

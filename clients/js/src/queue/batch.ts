@@ -1,10 +1,10 @@
 // Merges queued edits into batches, which are stored and sent as one update. A batch keeps its members,
 // so that it can be divided if the hub rejects it. docs/internals/decisions/0095-whole-edits.md has the reasons.
 import * as Y from "yjs";
-import { idKey } from "../insertions.js";
-import type { Move } from "../moves/move_log.js";
-import { MarkIndex, mergeMarks } from "../tentative/marks.js";
-import type { Mark } from "../tentative/marks.js";
+import { idKey } from "../document/insertions.js";
+import type { Move } from "../writing/move_log.js";
+import { MarkIndex, mergeMarks } from "../writing/tentative/marks.js";
+import type { Mark } from "../writing/tentative/marks.js";
 import {
   deleteSetOf,
   deletionsFrom,
@@ -16,8 +16,8 @@ import {
   structsIn,
   unitsIn,
   updateOf,
-} from "../updates.js";
-import type { Deletions, Struct, Units } from "../updates.js";
+} from "../document/updates.js";
+import type { Deletions, Struct, Units } from "../document/updates.js";
 import { partsOf } from "./parts.js";
 import { queued } from "./queue.js";
 import type { Member, Queued } from "./queue.js";

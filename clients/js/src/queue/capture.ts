@@ -1,12 +1,12 @@
 // Makes the edit for a local update, with the marks that its writes have left.
 import type * as Y from "yjs";
-import { replacements } from "../assign/list_edits.js";
-import { HotKeys } from "../hot_keys.js";
-import { unmarked } from "../incarnation.js";
-import { idKey } from "../insertions.js";
-import { joinChains, MoveLog } from "../moves/move_log.js";
-import { Marks, withoutCopies } from "../tentative/marks.js";
-import type { Ids } from "../updates.js";
+import { replacements } from "../writing/list_edits.js";
+import { HotKeys } from "../writing/hot_keys.js";
+import { unmarked } from "../document/incarnation.js";
+import { idKey } from "../document/insertions.js";
+import { joinChains, MoveLog } from "../writing/move_log.js";
+import { Marks, withoutCopies } from "../writing/tentative/marks.js";
+import type { Ids } from "../document/updates.js";
 import type { Edit } from "./queue.js";
 import type { Whole } from "./wholes.js";
 

@@ -1,9 +1,9 @@
 // The local updates that the hub has not acknowledged, and their numbers on the current channel.
 import * as Y from "yjs";
-import { documentOf, pieces, rangeOf } from "../updates.js";
-import type { Units } from "../updates.js";
-import { viewOfUpdate, withoutView } from "../view_mark.js";
-import type { Views } from "../view_mark.js";
+import { documentOf, pieces, rangeOf } from "../document/updates.js";
+import type { Units } from "../document/updates.js";
+import { viewOfUpdate, withoutView } from "../document/view_mark.js";
+import type { Views } from "../document/view_mark.js";
 import { batchOf, divide, removalsOfEdited, runsOf } from "./batch.js";
 import { beyond, hasMore, incarnationOf, lacking, queued } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";

@@ -1,7 +1,7 @@
 // Divides an update into its single writes, which the hub can accept or reject one by one.
 import * as Y from "yjs";
-import { idKey, insertionsOf, placeKey, placeOf } from "../insertions.js";
-import type { Place } from "../insertions.js";
+import { idKey, insertionsOf, placeKey, placeOf } from "../document/insertions.js";
+import type { Place } from "../document/insertions.js";
 import {
   deletionsFrom,
   inOrder,
@@ -11,8 +11,8 @@ import {
   rangeOf,
   structsIn,
   unitsIn,
-} from "../updates.js";
-import type { Decoded, Struct, Units } from "../updates.js";
+} from "../document/updates.js";
+import type { Decoded, Struct, Units } from "../document/updates.js";
 import { squash } from "./squash.js";
 
 /** One write: a value with its content and with the deletion of what it replaces, or only a deletion. */

@@ -1,13 +1,13 @@
 // The local edits that the hub has not acknowledged, and how they relate to what the hub has.
 import * as Y from "yjs";
-import { clocksOf, stateOf } from "../incarnation.js";
-import type { Declaration } from "../moves/move_log.js";
-import type { Places } from "../paths.js";
-import type { Mark } from "../tentative/marks.js";
-import type { Restoration } from "../undo/restorations.js";
-import { deletionsFrom, inside, rangeOf, standsOn, updateOf, without } from "../updates.js";
-import type { Units } from "../updates.js";
-import { isViewMark } from "../view_mark.js";
+import { clocksOf, stateOf } from "../document/incarnation.js";
+import type { Declaration } from "../writing/move_log.js";
+import type { Places } from "../document/paths.js";
+import type { Mark } from "../writing/tentative/marks.js";
+import type { Restoration } from "../writing/restorations.js";
+import { deletionsFrom, inside, rangeOf, standsOn, updateOf, without } from "../document/updates.js";
+import type { Units } from "../document/updates.js";
+import { isViewMark } from "../document/view_mark.js";
 import type { Whole } from "./wholes.js";
 
 /** An update, with how it was made. */

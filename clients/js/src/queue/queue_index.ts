@@ -1,13 +1,13 @@
 // What an incoming update must be compared with in the queue. A catch-up brings thousands of updates,
 // so each one only probes this index.
 import * as Y from "yjs";
-import { idKey } from "../insertions.js";
-import type { Move } from "../moves/move_log.js";
-import { recordsAround } from "../moves/overtaken.js";
-import { predecessorsOf, successorsOf } from "../successors.js";
-import { Rivals } from "../tentative/rivals.js";
-import { contains, deletionsFrom, idsOf, inside, unitsIn } from "../updates.js";
-import type { Deletions, Ids } from "../updates.js";
+import { idKey } from "../document/insertions.js";
+import type { Move } from "../writing/move_log.js";
+import { recordsAround } from "../rejected/overtaken.js";
+import { predecessorsOf, successorsOf } from "../document/successors.js";
+import { Rivals } from "../writing/tentative/rivals.js";
+import { contains, deletionsFrom, idsOf, inside, unitsIn } from "../document/updates.js";
+import type { Deletions, Ids } from "../document/updates.js";
 import type { Queued } from "./queue.js";
 
 /** Valid until the queue changes. Its document may change. */

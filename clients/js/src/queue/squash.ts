@@ -1,7 +1,7 @@
 // Merges updates that were never sent into one that does not grow with the number of overwrites.
 import * as Y from "yjs";
-import { inOrder, mergeUpdates, outside, rangeOf, updateOf } from "../updates.js";
-import type { Struct } from "../updates.js";
+import { inOrder, mergeUpdates, outside, rangeOf, updateOf } from "../document/updates.js";
+import type { Struct } from "../document/updates.js";
 
 /** Merges `updates`. Values that the result itself deletes lose their content, and their runs merge. */
 export function squash(updates: Uint8Array[]): Uint8Array {

@@ -1,9 +1,9 @@
 // Divides the update of a turn into its edits. If the hub accepted only some writes of an edit, a value
 // would be half assigned, or a moved record would be removed but not inserted.
 import * as Y from "yjs";
-import { hasContent, insertionsOf } from "../insertions.js";
-import { deletionsFrom, inside, outside, rangeOf, unitAt, unitsIn } from "../updates.js";
-import type { Deletions, Struct, Units } from "../updates.js";
+import { hasContent, insertionsOf } from "../document/insertions.js";
+import { deletionsFrom, inside, outside, rangeOf, unitAt, unitsIn } from "../document/updates.js";
+import type { Deletions, Struct, Units } from "../document/updates.js";
 import { partsOf } from "./parts.js";
 import type { Part } from "./parts.js";
 

@@ -3,10 +3,10 @@
 import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
-import type { Position } from "../codec.js";
-import { unmarked } from "../incarnation.js";
+import type { Position } from "../protocol/codec.js";
+import { unmarked } from "../document/incarnation.js";
 import type { Outbox } from "../queue/outbox.js";
-import { outside, unitsIn } from "../updates.js";
+import { outside, unitsIn } from "../document/updates.js";
 
 /** The updates are replaced by a snapshot when they have grown by this many bytes, and by twice the largest one. */
 const GROWTH_BYTES_MIN = 1024 * 1024;

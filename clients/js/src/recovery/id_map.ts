@@ -2,8 +2,8 @@
 // docs/reference/protocol.md specifies the encoding.
 import * as decoding from "lib0/decoding";
 import * as Y from "yjs";
-import { hash } from "../incarnation.js";
-import { firstEndingAfter } from "../updates.js";
+import { hash } from "../document/incarnation.js";
+import { firstEndingAfter } from "../document/updates.js";
 
 /** `len` old units from `clock` on, which have consecutive new IDs from `to` on. */
 export interface Run {

@@ -2,19 +2,19 @@
 // docs/internals/decisions/0031-edits-after-a-rejection.md explains the rules.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import type { Foresight } from "../foresight.js";
-import { clocksOf } from "../incarnation.js";
-import { idKey, insertionsOf, isLive, placeIn, placeOf, valueAt } from "../insertions.js";
-import { writesOvertaken } from "../moves/overtaken.js";
-import { newContainers, Sources } from "../moves/sources.js";
-import { deletedBy, Paths, removalsIn } from "../paths.js";
-import { recreateDerived } from "../peers/derived_containers.js";
+import type { Foresight } from "../writing/foresight.js";
+import { clocksOf } from "../document/incarnation.js";
+import { idKey, insertionsOf, isLive, placeIn, placeOf, valueAt } from "../document/insertions.js";
+import { writesOvertaken } from "../rejected/overtaken.js";
+import { newContainers, Sources } from "./sources.js";
+import { deletedBy, Paths, removalsIn } from "../document/paths.js";
+import { recreateDerived } from "../writing/peers/derived_containers.js";
 import { partsOf } from "../queue/parts.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { mergeWholes } from "../queue/wholes.js";
-import type { Creation, Mark } from "../tentative/marks.js";
-import { mergeCreation } from "../tentative/merge.js";
-import { meetsRemovedRival, memberOf, sameKind } from "../tentative/rivals.js";
+import type { Creation, Mark } from "../writing/tentative/marks.js";
+import { mergeCreation } from "../writing/tentative/merge.js";
+import { meetsRemovedRival, memberOf, sameKind } from "../writing/tentative/rivals.js";
 import {
   deleteUnits,
   deletionsFrom,
@@ -30,17 +30,17 @@ import {
   unitAt,
   unitsIn,
   updateSince,
-} from "../updates.js";
-import type { Decoded, Deletions, Struct, Units } from "../updates.js";
-import type { Views } from "../view_mark.js";
+} from "../document/updates.js";
+import type { Decoded, Deletions, Struct, Units } from "../document/updates.js";
+import type { Views } from "../document/view_mark.js";
 import type { IdMap } from "./id_map.js";
 import { RejectedAmounts } from "./rejected_amounts.js";
 import { RivalValues, UNPLACED } from "./rival_values.js";
 import { Targets } from "./targets.js";
 import type { Target, Type } from "./targets.js";
 import { entriesIn, Translation } from "./translation.js";
-import { isRemoval, writesOf } from "./writes.js";
-import type { Write, WriteFilter } from "./writes.js";
+import { isRemoval, writesOf } from "../rejected/writes.js";
+import type { Write, WriteFilter } from "../rejected/writes.js";
 
 export interface Reapplied {
   /** What the hub needs, or null if it has everything that could be made. */

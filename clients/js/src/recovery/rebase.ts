@@ -2,16 +2,16 @@
 // rejection, a rival, a compaction, a changed view, a restore, or another tab's rebuild.
 // docs/internals/decisions/0031-edits-after-a-rejection.md has the reasons.
 import * as Y from "yjs";
-import { SynclineError } from "../error.js";
-import { clocksOf, isMark } from "../incarnation.js";
-import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../moves/overtaken.js";
-import { OvertakenMoves } from "../moves/overtaken_moves.js";
-import { removedElements } from "../moves/overtaken_removals.js";
-import { placesOf } from "../paths.js";
+import { SynclineError } from "../base/error.js";
+import { clocksOf, isMark } from "../document/incarnation.js";
+import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../rejected/overtaken.js";
+import { OvertakenMoves } from "../rejected/overtaken_moves.js";
+import { removedElements } from "../rejected/overtaken_removals.js";
+import { placesOf } from "../document/paths.js";
 import { divide } from "../queue/batch.js";
 import { deletionOf, queued } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
-import { mergeContent } from "../tentative/merge.js";
+import { mergeContent } from "../writing/tentative/merge.js";
 import {
   deleteUnits,
   deletionsFrom,
@@ -20,9 +20,9 @@ import {
   outside,
   rangeOf,
   unitsIn,
-} from "../updates.js";
-import type { Decoded, Deletions, Struct, Units } from "../updates.js";
-import { viewOfDocument } from "../view_mark.js";
+} from "../document/updates.js";
+import type { Decoded, Deletions, Struct, Units } from "../document/updates.js";
+import { viewOfDocument } from "../document/view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import { repeatedInsertion } from "./lost_denials.js";
 import { Made, Reapplier } from "./reapply.js";
@@ -32,7 +32,7 @@ import type { Succession } from "./succession.js";
 import { UndoneEdits } from "./undone_edits.js";
 import { keptAgainst } from "./unnoticed.js";
 import { UnseenParts } from "./unseen_parts.js";
-import type { Write } from "./writes.js";
+import type { Write } from "../rejected/writes.js";
 
 /** The hub's state, as the hub has sent it or the storage has kept it. */
 export interface HubState extends Pick<Context, "url" | "rules"> {

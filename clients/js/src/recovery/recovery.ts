@@ -3,29 +3,29 @@
 // Until the rebuild ends, the program keeps its document and the queue keeps the edits as they were
 // made. An attempt starts from the hub's state and sends the awaited edits. A further rejection pauses it.
 import * as Y from "yjs";
-import type { Cause } from "../changes.js";
-import type { MessageOf, Position } from "../codec.js";
-import type { Creation } from "../creation.js";
-import { SynclineError } from "../error.js";
-import { baseOf, unmarked } from "../incarnation.js";
-import { idKey } from "../insertions.js";
-import { ContestedRemovals } from "../moves/overtaken_removals.js";
+import type { Cause } from "../document/changes.js";
+import type { MessageOf, Position } from "../protocol/codec.js";
+import type { Creation } from "../document/creation.js";
+import { SynclineError } from "../base/error.js";
+import { baseOf, unmarked } from "../document/incarnation.js";
+import { idKey } from "../document/insertions.js";
+import { ContestedRemovals } from "../rejected/overtaken_removals.js";
 import type { Outbox } from "../queue/outbox.js";
 import { beyond, clocksAfter, hasMore, incarnationOf } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
-import type { History } from "../resume/timeline.js";
+import type { History } from "../rejected/resume/timeline.js";
 import type { StoredCopy } from "../storage/journal.js";
-import { documentOf, standsOn } from "../updates.js";
-import { viewOf, viewOfDocument } from "../view_mark.js";
+import { documentOf, standsOn } from "../document/updates.js";
+import { viewOf, viewOfDocument } from "../document/view_mark.js";
 import { Compactions } from "./compaction.js";
 import type { Compaction } from "./compaction.js";
 import { ConfirmedState } from "./confirmed.js";
 import type { IdMap } from "./id_map.js";
-import type { Notices } from "./notices.js";
+import type { Notices } from "../rejected/notices.js";
 import { Rebase } from "./rebase.js";
 import type { HubState, Origin, Outcome, Rebased, Step, Trial } from "./rebase.js";
-import { writesOf } from "./writes.js";
-import type { Write } from "./writes.js";
+import { writesOf } from "../rejected/writes.js";
+import type { Write } from "../rejected/writes.js";
 
 /** What a replica knows about its document and the hub's object, besides the hub's message. */
 export interface Copy {

@@ -3,8 +3,8 @@
 import * as Y from "yjs";
 import { isTotal } from "../collections/counter.js";
 import type { Edit } from "../queue/queue.js";
-import { memberOf } from "../tentative/rivals.js";
-import type { Deletions } from "../updates.js";
+import { memberOf } from "../writing/tentative/rivals.js";
+import type { Deletions } from "../document/updates.js";
 import type { Target, Type } from "./targets.js";
 
 /** One writer's member of one counter. */

@@ -1,10 +1,10 @@
 // Finds the value that another client has put where a tentative write of an old document goes.
 // docs/internals/decisions/0075-tentative-writes.md has the rules.
 import * as Y from "yjs";
-import { idKey, isLive, valueAt } from "../insertions.js";
-import { memberOf, replacedBy, startOfRange } from "../tentative/rivals.js";
-import { itemAt } from "../updates.js";
-import type { Units } from "../updates.js";
+import { idKey, isLive, valueAt } from "../document/insertions.js";
+import { memberOf, replacedBy, startOfRange } from "../writing/tentative/rivals.js";
+import { itemAt } from "../document/updates.js";
+import type { Units } from "../document/updates.js";
 import type { Run } from "./id_map.js";
 import type { Context } from "./reapply.js";
 import type { Target, Targets, Type } from "./targets.js";

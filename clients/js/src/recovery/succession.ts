@@ -1,6 +1,6 @@
 // How a document relates to the rebuilt one that takes its place, so that undo can go on.
 import type * as Y from "yjs";
-import type { Deletions, Units } from "../updates.js";
+import type { Deletions, Units } from "../document/updates.js";
 import type { Run } from "./id_map.js";
 
 /** Valid until either document changes. */

@@ -1,9 +1,9 @@
 // Finds the place in a rebuilt document for a struct of an old one.
 import * as Y from "yjs";
-import { idKey, placeOf } from "../insertions.js";
-import type { Place } from "../insertions.js";
-import { firstEndingAfter, itemAt } from "../updates.js";
-import type { Ids } from "../updates.js";
+import { idKey, placeOf } from "../document/insertions.js";
+import type { Place } from "../document/insertions.js";
+import { firstEndingAfter, itemAt } from "../document/updates.js";
+import type { Ids } from "../document/updates.js";
 import type { Translation } from "./translation.js";
 
 export type Type = Y.AbstractType<unknown>;

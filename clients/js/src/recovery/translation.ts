@@ -4,11 +4,11 @@
 // derives the same new ID, and finds an edit that another one has already reapplied. The hub may also have
 // accepted the original of a reapplied unit, which then stands for it.
 import * as Y from "yjs";
-import { isLive } from "../insertions.js";
-import { predecessorsOf, successorOf, successorsOf } from "../successors.js";
-import type { Restoration } from "../undo/restorations.js";
-import { itemAt, rangeOf, structsIn } from "../updates.js";
-import type { Units } from "../updates.js";
+import { isLive } from "../document/insertions.js";
+import { predecessorsOf, successorOf, successorsOf } from "../document/successors.js";
+import type { Restoration } from "../writing/restorations.js";
+import { itemAt, rangeOf, structsIn } from "../document/updates.js";
+import type { Units } from "../document/updates.js";
 import type { IdMap, Run } from "./id_map.js";
 
 /** A client that holds an old client's units from the clock `from` on. */

@@ -1,11 +1,11 @@
 // A local edit as it is stored. It names the place of each value, so that it can be reapplied and
 // described after another tab has replaced the copy that it was made on.
 import * as Y from "yjs";
-import type { Path } from "../changes.js";
-import type { Removal } from "../paths.js";
+import type { Path } from "../document/changes.js";
+import type { Removal } from "../document/paths.js";
 import type { Edit } from "../queue/queue.js";
-import type { Mark } from "../tentative/marks.js";
-import { decodeRecord, encodeRecord } from "./records.js";
+import type { Mark } from "../writing/tentative/marks.js";
+import { decodeRecord, encodeRecord } from "../base/records.js";
 
 type StoredPlace = [
   id: string,

@@ -1,5 +1,5 @@
 // The Storage for browsers: one IndexedDB database, which the tabs of an origin may share.
-import { SynclineError, undisturbed } from "../error.js";
+import { SynclineError, undisturbed } from "../base/error.js";
 import { Leases } from "./lease.js";
 import type { Lease } from "./lease.js";
 import { Rescued } from "./rescue.js";

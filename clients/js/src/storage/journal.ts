@@ -16,21 +16,21 @@
 // Tabs may share the records. An ID is ORDER-WRITER, and a journal deletes only records that it has
 // taken in or written, so no tab can drop another tab's edit unseen.
 import type * as Y from "yjs";
-import type { Creation } from "../creation.js";
-import { baseOf } from "../incarnation.js";
-import { placesOf } from "../paths.js";
+import type { Creation } from "../document/creation.js";
+import { baseOf } from "../document/incarnation.js";
+import { placesOf } from "../document/paths.js";
 import type { Edit, Queued } from "../queue/queue.js";
-import { randomId } from "../random.js";
+import { randomId } from "../base/random.js";
 import type { MapAnswers } from "../recovery/compaction.js";
 import type { Crossing } from "../recovery/id_map.js";
-import type { RejectedEdits } from "../recovery/rejected.js";
-import { ReportedUnits } from "../recovery/reported.js";
-import type { ReportedRecord } from "../recovery/reported.js";
-import type { Metadata } from "../rights.js";
-import type { Only } from "../selection.js";
+import type { RejectedEdits } from "../rejected/rejected.js";
+import { ReportedUnits } from "../rejected/reported.js";
+import type { ReportedRecord } from "../rejected/reported.js";
+import type { Metadata } from "../replica/rights.js";
+import type { Only } from "../protocol/selection.js";
 import { Base, BASE } from "./base.js";
 import { decodeEdit, encodeEdit } from "./edit_record.js";
-import { decodeRecord, encodeRecord, OBJECT } from "./records.js";
+import { decodeRecord, encodeRecord, OBJECT } from "../base/records.js";
 import { StorageFailure } from "./store.js";
 import type { Store } from "./store.js";
 

@@ -1,6 +1,6 @@
 // Locks among tabs, for pages without the Web Locks API, which needs a secure context. Each is a record
 // that its holder renews, so it is free again soon after that tab has died.
-import { randomId } from "../random.js";
+import { randomId } from "../base/random.js";
 
 /** Milliseconds. A tab in the background may run its timers only once a second. */
 const DURATION = 3000;

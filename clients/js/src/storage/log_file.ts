@@ -12,8 +12,8 @@ import type { FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
-import { SynclineError } from "../error.js";
-import { OBJECT } from "./records.js";
+import { SynclineError } from "../base/error.js";
+import { OBJECT } from "../base/records.js";
 import type { RecordChange } from "./storage.js";
 
 const HEADER = Buffer.from("syncline-js 1\n");

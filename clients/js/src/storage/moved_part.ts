@@ -1,8 +1,8 @@
 // Joins two parts of a storage that turn out to belong to one hub. The second began while that hub did not
 // answer at its new address.
-import { REJECTED } from "../recovery/rejected.js";
+import { REJECTED } from "../rejected/rejected.js";
 import { CREATION, EDIT, MERGED } from "./journal.js";
-import { OBJECT } from "./records.js";
+import { OBJECT } from "../base/records.js";
 import type { RecordChange, Storage } from "./storage.js";
 
 /**

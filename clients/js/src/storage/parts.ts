@@ -1,7 +1,7 @@
 // The records of one part of a storage. A part's URLs begin with its prefix (users.ts).
-import type { Creation } from "../creation.js";
+import type { Creation } from "../document/creation.js";
 import { CREATION, EDIT } from "./journal.js";
-import { decodeRecord, OBJECT } from "./records.js";
+import { decodeRecord, OBJECT } from "../base/records.js";
 import type { RecordChange, Storage } from "./storage.js";
 
 /** The URL of the list of users, which is in no part. */

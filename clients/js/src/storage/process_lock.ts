@@ -3,7 +3,7 @@
 // The file PATH.lock names the holder's PID. Clients before 0.5 know only that file, and it also
 // decides where no socket can be bound. A newline after the PID says that the holder has a socket.
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import { SynclineError } from "../error.js";
+import { SynclineError } from "../base/error.js";
 import { lockSocket } from "./lock_socket.js";
 
 /** Takes the lock for `path`, and resolves to its release. The lock of a holder that has ended is taken over. */

@@ -1,7 +1,7 @@
 // Changes that a closing page could not write to IndexedDB any more. They wait in localStorage, which
 // is synchronous, until the next access of any tab writes them.
 import { fromBase64, toBase64 } from "lib0/buffer";
-import { randomId } from "../random.js";
+import { randomId } from "../base/random.js";
 import type { RecordChange } from "./storage.js";
 
 export class Rescued {

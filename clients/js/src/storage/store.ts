@@ -1,5 +1,5 @@
 // Writes to a Storage in the background, with group commit. The changes of one turn are atomic.
-import { SynclineError } from "../error.js";
+import { SynclineError } from "../base/error.js";
 import type { RecordChange, Storage } from "./storage.js";
 import { Cleared } from "./users.js";
 

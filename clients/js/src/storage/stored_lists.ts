@@ -1,6 +1,6 @@
 // The last known pages of live lists, so that a program that starts offline can show them.
-import type { Entry } from "../codec.js";
-import { decodeRecord, encodeRecord } from "./records.js";
+import type { Entry } from "../protocol/codec.js";
+import { decodeRecord, encodeRecord } from "../base/records.js";
 import type { Store } from "./store.js";
 
 /** The URL of the records. Each has its list's query as its key. */

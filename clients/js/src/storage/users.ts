@@ -3,9 +3,9 @@
 // A list in the storage names the users. The first user's URLs have no prefix, so a storage that
 // predates the list belongs to the first one that opens it.
 import { equalityDeep } from "lib0/function";
-import { SynclineError } from "../error.js";
-import { randomId } from "../random.js";
-import { ANONYMOUS } from "../rules.js";
+import { SynclineError } from "../base/error.js";
+import { randomId } from "../base/random.js";
+import { ANONYMOUS } from "../protocol/rules.js";
 import { movesBetween } from "./moved_part.js";
 import {
   copiesOf,
@@ -18,7 +18,7 @@ import {
   prefixOf,
   urlIn,
 } from "./parts.js";
-import { decodeRecord, encodeRecord, OBJECT } from "./records.js";
+import { decodeRecord, encodeRecord, OBJECT } from "../base/records.js";
 import type { RecordChange, Storage } from "./storage.js";
 import { LISTS } from "./stored_lists.js";
 

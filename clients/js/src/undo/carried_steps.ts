@@ -1,8 +1,8 @@
 // Translates the steps of an undo history for a rebuilt document.
 // docs/internals/decisions/0105-undo-across-rebuilds.md has the rules.
 import * as Y from "yjs";
-import { idKey, idsIn } from "../insertions.js";
-import { MoveLog } from "../moves/move_log.js";
+import { idKey, idsIn } from "../document/insertions.js";
+import { MoveLog } from "../writing/move_log.js";
 import type { Succession } from "../recovery/succession.js";
 import {
   deletionsFrom,
@@ -13,10 +13,10 @@ import {
   rangeOf,
   structsIn,
   unitsIn,
-} from "../updates.js";
-import type { Deletions, Units } from "../updates.js";
+} from "../document/updates.js";
+import type { Deletions, Units } from "../document/updates.js";
 import { newId } from "./kept_content.js";
-import { unitsWithin } from "./shared_records.js";
+import { unitsWithin } from "../writing/shared_records.js";
 
 type Step = Y.UndoManager["undoStack"][number];
 

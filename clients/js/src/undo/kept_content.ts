@@ -3,8 +3,8 @@
 import * as Y from "yjs";
 import type { Run } from "../recovery/id_map.js";
 import type { Succession } from "../recovery/succession.js";
-import { itemAt, originAt, outside, rangeOf } from "../updates.js";
-import type { Units } from "../updates.js";
+import { itemAt, originAt, outside, rangeOf } from "../document/updates.js";
+import type { Units } from "../document/updates.js";
 
 type Type = Y.AbstractType<unknown>;
 type Stored = Y.Item | Y.GC;

@@ -1,6 +1,6 @@
 // A repair for Yjs before 13.6.31. It changes nothing with later versions.
 import * as Y from "yjs";
-import { tailsSince } from "../updates.js";
+import { tailsSince } from "../document/updates.js";
 
 const isItem = (struct: unknown): struct is Y.Item => struct instanceof Y.Item;
 

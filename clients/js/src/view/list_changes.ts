@@ -3,10 +3,10 @@
 // Yjs keeps the order of its items, so one pass over both finds the exact
 // splices. Unlike a Yjs event, this works at any time and across documents that share IDs.
 import * as Y from "yjs";
-import { liveItems } from "../live_items.js";
-import type { Splice } from "../observe/splices.js";
-import { indexerOf, stepsOf } from "../sequences.js";
-import { itemAt } from "../updates.js";
+import { liveItems } from "../document/live_items.js";
+import type { Splice } from "./observe/splices.js";
+import { indexerOf, stepsOf } from "../document/sequences.js";
+import { itemAt } from "../document/updates.js";
 
 export interface ListChanges {
   /** In order. Each index assumes that the earlier splices were made. */

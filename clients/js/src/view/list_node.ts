@@ -1,15 +1,15 @@
 // The view of a Y.Array: a plain array.
 import * as Y from "yjs";
-import { isScalar } from "../assign/content.js";
-import { isXml, textOf } from "../assign/kinds.js";
-import { replaceElement, storedAt } from "../assign/list_edits.js";
-import type { ListSplice } from "../assign/list_plan.js";
-import type { ChangeSplice } from "../changes.js";
-import { isText } from "../difference.js";
-import { spliceSilently } from "../observe/recorder.js";
-import { arrayIndex } from "../observe/records.js";
-import type { Splice } from "../observe/splices.js";
-import { slotOf } from "./assigned.js";
+import { isScalar } from "../document/content.js";
+import { isXml, textOf } from "./assign/kinds.js";
+import { replaceElement, storedAt } from "../writing/list_edits.js";
+import type { ListSplice } from "./assign/list_plan.js";
+import type { ChangeSplice } from "../document/changes.js";
+import { isText } from "../document/difference.js";
+import { spliceSilently } from "./observe/recorder.js";
+import { arrayIndex } from "./observe/records.js";
+import type { Splice } from "./observe/splices.js";
+import { slotOf } from "../document/assigned.js";
 import { elementIds, listChanges } from "./list_changes.js";
 import type { ListChanges } from "./list_changes.js";
 import { LIST_TRAPS } from "./list_traps.js";

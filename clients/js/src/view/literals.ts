@@ -1,10 +1,10 @@
 // Keeps an empty literal that was assigned to a member or index linked to its view until the end of the
 // turn, so that `(board.tags ??= []).push(tag)` is shared. Nothing intercepts writes to a literal, so it
 // is compared with a copy: when its view or the document is used, and at the end of the turn.
-import { equal } from "../assign/content.js";
-import type { Members } from "../assign/content.js";
-import { open } from "../assign/kinds.js";
-import { isContainer, isPlain } from "../json.js";
+import { equal } from "../document/content.js";
+import type { Members } from "../document/content.js";
+import { open } from "./assign/kinds.js";
+import { isContainer, isPlain } from "../document/json.js";
 import type { ListNode } from "./list_node.js";
 import { nodeOf } from "./node.js";
 import type { Traps, ViewNode } from "./node.js";

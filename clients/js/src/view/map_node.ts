@@ -1,8 +1,8 @@
 // The view of a Y.Map: a plain object.
 import * as Y from "yjs";
-import type { Members } from "../assign/content.js";
-import { isXml, textOf } from "../assign/kinds.js";
-import { isText } from "../difference.js";
+import type { Members } from "../document/content.js";
+import { isXml, textOf } from "./assign/kinds.js";
+import { isText } from "../document/difference.js";
 import { nodeOf, TRAPS, ViewNode } from "./node.js";
 import type { ViewTree } from "./tree.js";
 

@@ -4,10 +4,10 @@
 // transaction. A node whose value was removed is detached: it keeps its content and acts as a plain
 // value until it is inserted again.
 import * as Y from "yjs";
-import { SynclineError, undisturbed } from "../error.js";
-import type { Shareable } from "../json.js";
-import { Recorder } from "../observe/recorder.js";
-import { subjects } from "../observe/subject.js";
+import { SynclineError, undisturbed } from "../base/error.js";
+import type { Shareable } from "../document/json.js";
+import { Recorder } from "./observe/recorder.js";
+import { subjects } from "./observe/subject.js";
 import type { ViewWrite } from "./edits.js";
 import type { ListNode } from "./list_node.js";
 import { readings } from "./readings.js";

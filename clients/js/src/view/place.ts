@@ -1,5 +1,5 @@
 // Follows the place of a view, so that a user interface shows the value that replaced it.
-import { sameKey } from "../assign/content.js";
+import { sameKey } from "../document/content.js";
 import { nodeOf } from "./node.js";
 import type { ViewNode } from "./node.js";
 import { nodeFor } from "./tree.js";

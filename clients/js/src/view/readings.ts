@@ -1,7 +1,7 @@
 // Remembers which view a snapshot or a derived array was read from, and what the view held then.
 // When the program assigns it back, that reading is the base: other clients' later changes stay.
 import type * as Y from "yjs";
-import { isScalar } from "../assign/content.js";
+import { isScalar } from "../document/content.js";
 import type { ListNode } from "./list_node.js";
 import type { ViewNode } from "./node.js";
 

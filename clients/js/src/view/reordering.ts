@@ -1,12 +1,12 @@
 // Index writes that move the elements of a list: a swap, or a native method that was called through
 // Array.prototype, as lodash and Vue do. Written one by one, they would replace every element that
 // they shift. So they change only the view at first, and then reach the document as one edit.
-import { unpaired } from "../assign/sequence.js";
-import { removalAndInsertion } from "../changes.js";
-import type { ChangeSplice } from "../changes.js";
-import type { ListSplice } from "../assign/list_plan.js";
-import { toPlain } from "../json.js";
-import { arrayIndex } from "../observe/records.js";
+import { unpaired } from "../document/sequence.js";
+import { removalAndInsertion } from "../document/changes.js";
+import type { ChangeSplice } from "../document/changes.js";
+import type { ListSplice } from "./assign/list_plan.js";
+import { toPlain } from "../document/json.js";
+import { arrayIndex } from "./observe/records.js";
 import type { ListNode } from "./list_node.js";
 import { nodeOf } from "./node.js";
 

@@ -1,5 +1,5 @@
 // Finds the live node for a write that was prepared on an earlier one.
-import { sameKey } from "../assign/content.js";
+import { sameKey } from "../document/content.js";
 import type { ViewNode } from "./node.js";
 import { occupant } from "./place.js";
 

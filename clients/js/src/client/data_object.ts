@@ -1,0 +1,410 @@
+// A data object as programs use it: its document, its view, its presence and its events.
+// replica.ts keeps it in sync with the hub.
+import { applyAwarenessUpdate } from "y-protocols/awareness";
+import type { Awareness } from "y-protocols/awareness";
+import * as Y from "yjs";
+import { Swaps } from "../view/assign/swaps.js";
+import { isPeerUrl } from "../base/address.js";
+import { changesOf, shortenPathSearches } from "../document/changes.js";
+import type { Cause } from "../document/changes.js";
+import type { Json, Message } from "../protocol/codec.js";
+import { difference } from "../document/document_difference.js";
+import { Draft } from "../writing/draft.js";
+import { Emitter } from "../base/emitter.js";
+import { SynclineError, undisturbed } from "../base/error.js";
+import type { DataObjectEvents } from "../rejected/events.js";
+import type { FileReference, Files, FileUrlOptions, StoredFile, TransferOptions, UploadOptions } from "../protocol/files.js";
+import { HotKeys } from "../writing/hot_keys.js";
+import { plain } from "../document/json.js";
+import { LocalUpdates } from "../writing/local_updates.js";
+import { Presence } from "../document/presence.js";
+import { Questions } from "../protocol/questions.js";
+import type { Answerer } from "../protocol/questions.js";
+import type { Rebased } from "../recovery/rebase.js";
+import type { RejectedEdit } from "../rejected/rejected.js";
+import type { Succession } from "../recovery/succession.js";
+import { Replica } from "../replica/replica.js";
+import type { MayWrite } from "../replica/rights.js";
+import type { Journal } from "../storage/journal.js";
+import { restorations } from "../writing/restorations.js";
+import { ValueUpdates } from "./value_updates.js";
+import type { UpdateFunction, UpdateOptions } from "./value_updates.js";
+import { ViewTree } from "../view/tree.js";
+import { Remote } from "../replica/wire.js";
+import type { Wire } from "../replica/wire.js";
+
+/** The content of an object whose type is not given. */
+export type Content = Record<string, any>;
+
+/** A live copy of a shared object. `T` is the type of its content; it is not checked at run time. */
+export class DataObject<T extends object = Content> extends Emitter<DataObjectEvents> {
+  /** @internal */
+  readonly replica: Replica;
+  /** @internal */
+  readonly valueUpdates: ValueUpdates;
+  /** @internal Called for a rebuilt document, before the program can write to it. */
+  onReplaced: ((succession: Succession | null) => void) | null = null;
+
+  private document!: Y.Doc;
+  private updates!: LocalUpdates;
+  private presence!: Presence;
+  /** The channel of the last presence message. */
+  private presenceChannel = 0;
+  private tree: ViewTree | null = null;
+  /** The last transaction in which the view changed. */
+  private viewed: Y.Transaction | null = null;
+  /** Whether `changed` events are computed. They are costly, so that starts with the first listener. */
+  private reporting: boolean;
+  private over: SynclineError | null = null;
+  private readonly questions = new Questions(
+    () => this.replica.channel.id,
+    (message) => this.wire.send(message),
+  );
+
+  /** @internal Use Syncer's open(), create() or subscribe(). */
+  constructor(
+    private readonly wire: Wire,
+    /** The object's URL in canonical form. */
+    readonly url: string,
+    doc: Y.Doc,
+    journal: Journal | null,
+  ) {
+    super();
+    this.reporting = wire.trace !== null;
+    this.valueUpdates = new ValueUpdates(this, wire);
+    this.replica = new Replica(
+      wire,
+      url,
+      {
+        doc: () => this.document,
+        seal: () => this.seal(),
+        replaceDocument: (...all) => this.replaceDocument(...all),
+        channelOpened: () => {
+          this.presence.renew();
+          this.questions.opened();
+        },
+        received: (message) => this.received(message),
+        emit: (name, event) => this.emit(name, event),
+        end: (error) => this.end(error),
+      },
+      journal,
+    );
+    this.adopt(doc, {});
+  }
+
+  /**
+   * The content as a plain object that is live at any depth: writes to it are shared, and other
+   * clients' writes appear in it. It stays valid after `rebuilt`. A write throws 400 for a value that
+   * cannot be shared, and 403 if the rules are known to forbid it.
+   */
+  get value(): T {
+    this.tree ??= new ViewTree(this.document, {
+      foresight: this.replica.rights.foresight,
+      swaps: new Swaps({
+        isPartial: () => this.replica.selection.view !== "",
+        mayLackPartOf: (map, key) => this.replica.rights.mayLackPartOf(map, key, this.replica.selection.held),
+      }),
+      typedForms: this.wire.typedForms,
+      hasHub: !isPeerUrl(this.url),
+      reporting: () => this.reporting,
+      requireWriter: () => this.requireWriter(),
+      object: this,
+      write: (change, commit, checked) => this.write(change, commit, checked),
+      writeQuietly: (type, change) => {
+        this.requireWriter();
+        return !this.replica.rights.foresight.judges && this.updates.writeQuietly(type, change);
+      },
+    });
+    this.tree.refreshOpen();
+    return this.tree.root.object as T;
+  }
+  /** The Yjs document. It is replaced at `rebuilt`. */
+  get doc(): Y.Doc {
+    this.tree?.settle();
+    return this.document;
+  }
+  /** The content as a Y.Map. It is replaced at `rebuilt`. */
+  get data(): Y.Map<any> {
+    return this.doc.getMap("data");
+  }
+  /**
+   * Presence, as the awareness of y-protocols. It is replaced at `rebuilt`. A state of more than
+   * 64 KiB of JSON throws `too_large` and leaves the previous one in place.
+   */
+  get awareness(): Awareness {
+    return this.presence;
+  }
+  /** The owner's identity. */
+  get owner(): string {
+    return this.replica.rights.metadata.owner;
+  }
+  /** The name of the access preset, or the rule set. */
+  get access(): Json {
+    return this.replica.rights.metadata.access;
+  }
+  /** The object's JSON Schema, or null. */
+  get schema(): Json {
+    return this.replica.rights.metadata.schema;
+  }
+  /** How much this session may write. */
+  get mayWrite(): MayWrite {
+    return this.replica.rights.metadata.mayWrite;
+  }
+  /** Counts the changes of owner and access rules. */
+  get epoch(): number {
+    return this.replica.rights.metadata.epoch;
+  }
+  /** False if the hub keeps the object in memory only. */
+  get durable(): boolean {
+    return this.replica.rights.metadata.durable;
+  }
+  /** The number of local updates that the hub has not acknowledged. */
+  get pending(): number {
+    return this.replica.pending + (this.updates.batching || this.tree?.reordering ? 1 : 0);
+  }
+  /** The local edits that were undone, oldest first. They stay until `syncer.resume()` or `syncer.discard()`. */
+  get rejected(): RejectedEdit[] {
+    return this.wire.rejected.list(this.url);
+  }
+  /** Why the copy is no longer synchronised, or null while it is. */
+  get ended(): SynclineError | null {
+    return this.over;
+  }
+  /** A copy of the content. */
+  toJSON(): T {
+    return plain(this.data) as T;
+  }
+
+  override on<N extends keyof DataObjectEvents>(name: N, listener: (event: DataObjectEvents[N]) => void): () => void {
+    if (name === "changed" && !this.reporting) {
+      this.reporting = true;
+      this.reportChanges();
+    }
+    return super.on(name, listener);
+  }
+
+  /**
+   * Makes the writes of `body`, through `data` or `value`, as one edit: one message, one `changed`,
+   * and accepted or rejected as a whole. Throws 403 if the rules are known to forbid any
+   * of them. Then none is made, and the shared types that `body` inserted are empty. The same holds
+   * if the SynclineError of an invalid write ends `body`. Other exceptions keep the earlier writes.
+   */
+  transact<R>(body: (data: Y.Map<any>) => R): R {
+    this.requireWriter();
+    this.updates.seal();
+    // Inside another transaction or its observers, the hub receives more at once than `body` writes.
+    const alone = this.document._transactionCleanups.length === 0;
+    return this.document.transact((transaction) => {
+      let result: R;
+      try {
+        result = body(this.data);
+      } catch (error) {
+        if (alone && transaction.local && error instanceof SynclineError) this.takeBack(transaction);
+        throw error;
+      }
+      this.tree?.settle();
+      if (alone && transaction.local) this.check(transaction);
+      return result;
+    });
+  }
+
+  /**
+   * Reads the value at `pointer` from the hub, and stores what `change` makes of it, unless the value
+   * has changed meanwhile. Then it tries again, so `change` may run several times. Resolves to the
+   * stored value once this copy has it. Errors: 503 offline; 408 "deadline"; those of `Syncer.edit`.
+   */
+  update<V = any>(pointer: string, change: UpdateFunction<V>, options: UpdateOptions = {}): Promise<V> {
+    return this.valueUpdates.update(pointer, change, options);
+  }
+
+  /**
+   * Stores a file at the hub, outside the document. Resolves, once it is durable, to the reference that
+   * the program writes into the object. Errors: 403, 413; 503 "offline"; 400 "unsupported" for peer://.
+   */
+  upload(data: Blob | ArrayBuffer | ArrayBufferView, options: UploadOptions = {}): Promise<FileReference> {
+    return this.wire.files.upload(this, data as Blob | BufferSource, options);
+  }
+
+  /** Fetches a file by its reference or ID. Errors: 403; 404 "no_file"; 503 "offline". */
+  download(file: Pick<FileReference, "file"> | string, options: TransferOptions = {}): Promise<Blob> {
+    return this.wire.files.download(this, file, options);
+  }
+
+  /**
+   * Resolves to an HTTP link to a file, for `<img>`, `<video>` and downloads. It holds no token, and has this syncer's right to
+   * read, for at most two hours and no longer than its token. Errors: as `download`; 400 "no_link_secret" from a cluster.
+   */
+  async fileUrl(file: Pick<FileReference, "file"> | string, options: FileUrlOptions = {}): Promise<string> {
+    return (await this.wire.files.link(this, file, options)).url;
+  }
+
+  /** @internal */
+  get fileCalls(): Files {
+    return this.wire.files;
+  }
+
+  /** Deletes a file, even if the object or its history refers to it. Errors: as `download`. */
+  deleteFile(file: Pick<FileReference, "file"> | string): Promise<void> {
+    return this.wire.files.delete(this, file);
+  }
+
+  /** All files of the object. Needs the right `administer`. */
+  files(): Promise<StoredFile[]> {
+    return this.wire.files.list(this);
+  }
+
+  /** Resolves when the hub has acknowledged or rejected every local change so far. Rejects if the copy ends. */
+  flush(): Promise<void> {
+    if (this.over) return Promise.reject(this.over);
+    this.seal();
+    const isSettled = this.replica.watchQueue();
+    if (isSettled()) return Promise.resolve();
+    return new Promise((resolve, reject) => {
+      const check = (): unknown => isSettled() && finish();
+      const off = [this.on("pending", check), this.on("synced", check), this.on("ended", (error) => finish(error))];
+      const finish = (error?: SynclineError): void => {
+        off.forEach((end) => end());
+        if (error) reject(error);
+        else resolve();
+      };
+    });
+  }
+
+  /**
+   * Answers requests for the object while this identity owns it, until the returned function is
+   * called. `action` is "execute:METHOD", or "subscribe" for join requests to a private object.
+   */
+  handle(action: string, answerer: Answerer): () => void {
+    return this.questions.handle(action, answerer);
+  }
+
+  /** @internal The number of the channel in use, or 0. */
+  get channel(): number {
+    return this.replica.channel.id;
+  }
+
+  /** @internal Queues the view writes of this turn. */
+  seal(): void {
+    this.tree?.literals.poll();
+    this.updates.seal();
+  }
+
+  /** @internal */
+  disconnected(): void {
+    this.replica.disconnected();
+    this.presence.disconnected();
+  }
+
+  /** @internal */
+  end(error: SynclineError): void {
+    if (this.over) return;
+    this.seal();
+    this.over = error;
+    this.updates.stop();
+    this.replica.stop(error);
+    undisturbed(() => this.presence.destroy());
+    if (error.code === 410) this.emit("deleted", error);
+    this.emit("ended", error);
+  }
+
+  private requireWriter(): void {
+    if (this.over) throw this.over;
+    this.replica.rights.requireWriter();
+  }
+
+  private write(change: () => void, commit: (transaction: Y.Transaction) => void, mayThrow: (draft: Draft) => boolean): void {
+    this.requireWriter();
+    const separate = this.document._transaction === null;
+    this.updates.write((transaction) => {
+      change();
+      if (separate) this.check(transaction, mayThrow);
+      this.viewed = transaction;
+      commit(transaction);
+    });
+  }
+
+  /** Takes the open transaction back and throws, if the rules forbid part of it. */
+  private check(transaction: Y.Transaction, mayThrow?: (draft: Draft) => boolean): void {
+    const denial = !this.replica.rebuilding && this.replica.rights.veto(transaction, mayThrow);
+    if (!denial) return;
+    this.tree?.takenBack(transaction);
+    throw denial;
+  }
+
+  private takeBack(transaction: Y.Transaction): void {
+    this.tree?.settle();
+    const draft = new Draft(transaction);
+    if (!draft.reversible) return;
+    draft.takeBack();
+    this.tree?.takenBack(transaction);
+  }
+
+  private received(message: Message): void {
+    if (message.type === "presence") this.receivedPresence(message.channel, message.awareness);
+    else if (message.type === "event") this.emit("event", { name: message.name, value: message.value, by: message.by });
+    else if (message.type === "asked") void this.questions.asked(message);
+  }
+
+  private receivedPresence(channel: number, update: Uint8Array): void {
+    // A channel's first message has all states. The hub does not report who left between two channels.
+    if (channel !== this.presenceChannel) this.presence.keepOnly(update);
+    this.presenceChannel = channel;
+    applyAwarenessUpdate(this.presence, update, "remote");
+  }
+
+  private replaceDocument({ doc, translate, succession }: Rebased, cause: Cause): void {
+    const before = this.data;
+    const presence = this.presence.getLocalState();
+    const others = this.presence.encodeOthers();
+    this.updates.stop();
+    undisturbed(() => this.presence.destroy());
+    this.adopt(doc, presence);
+    this.tree?.reload(doc, translate);
+    this.onReplaced?.(cause === "recreated" ? null : succession());
+    let changes = this.reporting ? difference(before, this.data, cause) : null;
+    this.emit("rebuilt", doc);
+    // A listener of that event may have added the first one for changes.
+    changes ??= this.reporting ? difference(before, this.data, cause) : [];
+    // After the event, so that the listeners of the new awareness are notified.
+    if (!this.over) undisturbed(() => applyAwarenessUpdate(this.presence, others, "remote"));
+    if (changes.length > 0) this.emit("changed", changes);
+  }
+
+  private adopt(doc: Y.Doc, presence: Content | null): void {
+    this.document = doc;
+    doc.getMap("data"); // gives the root its type before updates arrive
+    if (isPeerUrl(this.url)) HotKeys.of(doc).deriveFirstUses();
+    this.updates = new LocalUpdates(doc, {
+      sealing: () => doc === this.document && this.tree?.settle(),
+      transacted: (transaction) => doc === this.document && this.tree?.transacted(transaction),
+      ignores: (transaction) => this.replica.ignores(transaction),
+      captured: (update, clients, transaction) =>
+        this.replica.captured(update, {
+          clients,
+          wholes: transaction ? undefined : this.tree!.edits.take(),
+          knowsMoves: !transaction || transaction === this.viewed,
+          // `instanceof Y.UndoManager` would add that class to every bundle.
+          isUndo: transaction && Array.isArray(transaction.origin?.undoStack) && transaction.origin.trackedOrigins instanceof Set,
+          restored: transaction && restorations.get(transaction),
+        }),
+    });
+    if (this.reporting) this.reportChanges();
+    this.presence = new Presence(doc, presence, (awareness) => {
+      const { channel } = this;
+      if (channel !== 0) this.wire.send({ type: "presence", request: 0, channel, awareness });
+    });
+  }
+
+  private reportChanges(): void {
+    const { document, url, wire } = this;
+    document.on("beforeObserverCalls", shortenPathSearches);
+    this.data.observeDeep((events, { origin }) => {
+      if (document !== this.document) return;
+      const local = !(origin instanceof Remote);
+      const by = local ? wire.identity : origin.by;
+      if (!local) wire.trace?.({ from: "object", to: "hyperty", message: "report change", url, by: by ?? "" });
+      const changes = changesOf(events, by, local);
+      if (changes.length > 0) this.emit("changed", changes);
+    });
+  }
+}

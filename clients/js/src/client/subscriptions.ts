@@ -1,0 +1,150 @@
+// The objects that a syncer has open: one copy per URL.
+import * as Y from "yjs";
+import { DataObject } from "./data_object.js";
+import { SynclineError } from "../base/error.js";
+import { REJECTED } from "../rejected/rejected.js";
+import { CREATION, EDIT, Journal } from "../storage/journal.js";
+import { OBJECT } from "../base/records.js";
+import type { RecordChange } from "../storage/storage.js";
+import type { Store } from "../storage/store.js";
+import { Subscription } from "./subscription.js";
+import type { Intent, Session } from "./subscription.js";
+import type { Wire } from "../replica/wire.js";
+
+export class Subscriptions {
+  private readonly all = new Map<string, Subscription>();
+
+  constructor(
+    private readonly session: Session,
+    private readonly wire: Wire,
+    private readonly store: Store | null,
+  ) {}
+
+  get objects(): DataObject[] {
+    return [...this.all.values()].map(({ object }) => object);
+  }
+
+  get(url: string): Subscription | undefined {
+    return this.all.get(url);
+  }
+
+  /**
+   * Returns the copy of `url`, and opens it if necessary. `doc` is the document to use. With
+   * `intent.patient` the program persists that document itself, so the storage leaves it alone.
+   */
+  async open(url: string, intent: Intent, doc?: Y.Doc): Promise<DataObject> {
+    const known = this.all.get(url);
+    if (!known) return this.add(url, intent, doc).select(intent.only);
+    const creates = intent.creation?.orOpen === false;
+    const isReused = !creates && (!doc || doc === known.object.doc);
+    known.onOpen?.(isReused);
+    if (isReused) {
+      known.keepOpen();
+      known.fallback ??= intent.creation;
+      return known.select(intent.only);
+    }
+    if (!known.closing)
+      throw new SynclineError(
+        409,
+        "exists",
+        `${url} is already open in this syncer${creates ? "" : ", with another Y.Doc"}`,
+      );
+    await known.closing.catch(() => {});
+    return this.open(url, intent, doc);
+  }
+
+  /** Reads the rejected edits from the storage, and opens the objects that have edits to send. */
+  async resume(): Promise<void> {
+    const keys = (await this.store?.keys()) ?? [];
+    const urlsWith = (...prefixes: string[]): Set<string> =>
+      new Set(
+        keys
+          .filter(([, key]) => prefixes.some((prefix) => key.startsWith(prefix)))
+          .map(([url]) => url),
+      );
+    for (const url of urlsWith(REJECTED)) await this.wire.rejected.read(url);
+    if (this.session.state() === "closed") return;
+    const unsent = [...urlsWith(EDIT, CREATION)];
+    await Promise.allSettled(
+      unsent.map(
+        (url) =>
+          (this.all.get(url) ?? this.add(url, { creation: null, patient: false, only: null }))
+            .opened,
+      ),
+    );
+  }
+
+  /** The sorted URLs of the open and the stored objects. */
+  async urls(): Promise<string[]> {
+    await this.store?.save().catch(() => {}); // the store reports that itself
+    const stored = ((await this.store?.keys()) ?? [])
+      .filter(([, key]) => key === OBJECT || key === CREATION)
+      .map(([url]) => url);
+    const open = this.objects
+      .filter(({ replica }) => replica.confirmed || replica.creation)
+      .map(({ url }) => url);
+    return [...new Set([...stored, ...open])].sort();
+  }
+
+  /** Ends the copy of `url` at once, and deletes everything that is stored for it. */
+  async forget(url: string): Promise<void> {
+    const object = this.all.get(url)?.object;
+    const channel = object?.channel;
+    object?.end(new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
+    if (channel) this.wire.send({ type: "unsubscribe", request: 0, channel });
+    for (const edit of this.wire.rejected.list(url)) this.wire.rejected.discard(edit);
+    // This keeps a running compaction from writing the base again.
+    object?.replica.journal?.clear();
+    await this.store?.deleteAll(url);
+    await this.store?.save();
+  }
+
+  /** Deletes the stored copy of `url` after a request has shown a kick. An open copy, here or in a tab with unsent edits, does that itself. */
+  kicked(url: string): void {
+    const copyIn = (keys: string[]): string[] =>
+      keys.some((key) => key.startsWith(EDIT))
+        ? []
+        : keys.filter((key) => !key.startsWith(REJECTED));
+    if (!this.all.has(url)) this.store?.deleteAll(url, copyIn).catch(this.store.failed);
+  }
+
+  /** Handles records that some tab, possibly this one, has written or deleted. */
+  storageChanged(records: Pick<RecordChange, "url" | "key">[]): void {
+    for (const url of new Set(
+      records.filter(({ key }) => key.startsWith(REJECTED)).map(({ url }) => url),
+    ))
+      this.wire.rejected.read(url).catch(() => {});
+    for (const { url, key } of records) this.all.get(url)?.tabs?.changed(key);
+  }
+
+  /** Writes everything that is in memory to a storage that has lost it. */
+  storageCleared(): void {
+    for (const { replica } of this.objects) replica.storageCleared();
+    this.wire.rejected.rewrite();
+  }
+
+  connected(): void {
+    for (const subscription of this.all.values()) void subscription.attach(true);
+  }
+
+  disconnected(): void {
+    for (const { object, tabs } of [...this.all.values()]) {
+      object.disconnected();
+      tabs?.catchUp();
+    }
+  }
+
+  private add(url: string, intent: Intent, doc = new Y.Doc()): Subscription {
+    const { store, wire } = this;
+    const object = new DataObject(
+      wire,
+      url,
+      doc,
+      store && !intent.patient ? new Journal(store, url, wire.rejected) : null,
+    );
+    object.on("ended", () => this.all.get(url)?.object === object && this.all.delete(url));
+    const subscription = new Subscription(this.session, object, intent);
+    this.all.set(url, subscription);
+    return subscription;
+  }
+}

@@ -1,0 +1,647 @@
+// A client of one hub: the public API for objects and requests.
+import * as Y from "yjs";
+import { identityUrl, objectUrl } from "../base/address.js";
+import { withTypedForms } from "../document/typed.js";
+import { COMPACT } from "../protocol/codec.js";
+import type { EditOp, Entry, Json, JsonInput, Message, MessageName, MessageOf, UnknownMessage } from "../protocol/codec.js";
+import { Connection } from "../protocol/connection.js";
+import type { ConnectionState, WebSocketConstructor } from "../protocol/connection.js";
+import { creationOf, initialState } from "../document/creation.js";
+import type { CreateOptions, Initial } from "../document/creation.js";
+import type { Content, DataObject } from "./data_object.js";
+import type { Description } from "../protocol/description.js";
+import { isConditional, mayWrite, sendEdit } from "../replica/edit.js";
+import type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from "../replica/edit.js";
+import { Emitter } from "../base/emitter.js";
+import { logError, refuseUnknown, SynclineError } from "../base/error.js";
+import { Files } from "../protocol/files.js";
+import { baseOf, stateOf } from "../document/incarnation.js";
+import { fill } from "../document/json.js";
+import { LiveLists } from "./live_list.js";
+import type { LiveList, WatchListOptions } from "./live_list.js";
+import { placeOf } from "../protocol/place.js";
+import type { ReadOptions } from "../protocol/place.js";
+import { RejectedEdits } from "../rejected/rejected.js";
+import type { RejectedEdit } from "../rejected/rejected.js";
+import { after, atMost, isTransient, Requests } from "../protocol/requests.js";
+import type { Request, RequestOptions } from "../protocol/requests.js";
+import { applyPatch } from "../rejected/resume/apply.js";
+import { ANONYMOUS } from "../protocol/rules.js";
+import { selectionOf } from "../protocol/selection.js";
+import type { Storage } from "../storage/storage.js";
+import { StorageFailure, Store } from "../storage/store.js";
+import { StoredLists } from "../storage/stored_lists.js";
+import { UserStorage } from "../storage/users.js";
+import type { Login } from "../storage/users.js";
+import { Subscriptions } from "./subscriptions.js";
+import type { Trace } from "../base/trace.js";
+import { versionArgument, versionFrom, versionListFrom } from "../protocol/versions.js";
+import type { RevertResult, Version, VersionId, VersionList, VersionQuery } from "../protocol/versions.js";
+import type { Wire } from "../replica/wire.js";
+
+export interface SyncerOptions {
+  /** This client's identity, `hyperty://DOMAIN/NAME`. It may be left out if the token names it. */
+  identity?: string;
+  /** The hub: `ws://HOST:PORT`, or the whole URL of its `/sync` endpoint. */
+  url: string;
+  /** A token, or a function that is called for each connection and before the current token expires. */
+  token?: string | (() => string | Promise<string>);
+  /** Keeps objects and unsent edits across restarts: `indexedDbStorage()` or `fileStorage()`. */
+  storage?: Storage;
+  /** Earlier values of `url` for the same hub. What the storage has for them is used for `url`, also offline. */
+  formerUrls?: readonly string[];
+  /** The WebSocket class. Node before 22 has none; pass that of the package `ws`. */
+  WebSocket?: WebSocketConstructor;
+  /** Milliseconds until a request fails with 408, including the time to connect. 30 s by default; may be Infinity. */
+  timeout?: number;
+  /** If false, a written object with the member "$type" is data, and never names a stored kind. */
+  typedForms?: boolean;
+  /** Receives every step of every change, for charts and debugging. */
+  trace?: (step: Trace) => void;
+}
+
+/** The options of `Syncer.open`. All but `only` apply only if the call creates the object. */
+export interface OpenOptions<T extends object = Content> extends CreateOptions {
+  /** The content of a new object; `{}` by default. */
+  initial?: Initial<T>;
+  /** As for `subscribe`. */
+  only?: readonly string[] | null | undefined;
+}
+
+export interface SubscribeOptions {
+  /** A document that the program persists itself. */
+  doc?: Y.Doc;
+  /** The paths to subscribe to, such as "/rooms/kitchen". By default the whole object. */
+  only?: readonly string[] | null;
+}
+
+/** The stored size of an object before and after `Syncer.compact`. */
+export interface CompactResult {
+  bytesBefore: number;
+  bytesAfter: number;
+}
+
+/** What one identity can offer another. */
+export type Asked = "ownership" | "invitation";
+
+export type SyncerEvents = {
+  /** The connection's state changed. `error` is the cause of a failure. */
+  state: { state: ConnectionState; error: SynclineError | null };
+  invitation: { url: string; from: string; schema: Json; summary: Json };
+  /** The owner offers an object to this identity. Answer with takeOver() or decline(). */
+  offer: { url: string; from: string; until: Date };
+  /** An offer or invitation of this identity was declined, possibly while it was offline. */
+  declined: { url: string; what: Asked; by: string; reason: string };
+  /** The storage failed. Objects work on in memory, and the write is retried. Logged if there is no listener. */
+  storageError: SynclineError;
+  /** The hub delays this identity's edits because of the quota that `reason` names. No edit is lost. */
+  throttled: SynclineError;
+};
+
+// commonjs/format.cts reads this, so that `require` does not load a second client.
+Reflect.set(globalThis, Symbol.for("syncline.Doc"), Y.Doc);
+
+const NO_WEBSOCKET = 'no global WebSocket: pass the option "WebSocket", for example from the package ws';
+const REPEATABLE: RequestOptions = { repeatable: true };
+/** The requests that may go on as another user. */
+const READS: MessageName[] = ["subscribe", "partial_subscribe", "read", "describe", "list", "watch_list"];
+/** The most entries that the hub returns in one answer. */
+const LIST_PAGE = 1000;
+/** Milliseconds that a connection attempt may delay an object that the storage could open. */
+const CONNECT_WAIT = 3000;
+
+/**
+ * Opens shared objects through a hub and keeps them in sync. It connects at once and reconnects by
+ * itself. Changes and requests made offline are sent when the hub is reachable. Each request ends
+ * with its answer or a SynclineError.
+ */
+export class Syncer extends Emitter<SyncerEvents> {
+  private readonly link: Connection;
+  /** @internal */
+  readonly requests: Requests;
+  private readonly userStorage: UserStorage | null;
+  private readonly store: Store | null;
+  private readonly wire: Wire;
+  /** @internal */
+  readonly subscriptions: Subscriptions;
+  private readonly lists: LiveLists;
+  /** Resolves when the storage has been searched for unsent and rejected edits. */
+  private resumed: Promise<void> = Promise.resolve();
+  private identityNow: string;
+  /** The identity of the last connection, unless that was anonymous. */
+  private lastUser = "";
+  /** Whether the hub has rejected the client for good since then, so that no request of that user is waiting. */
+  private wasRefused = false;
+  /** Why the last connection or attempt has ended. Null while connected. */
+  private failure: SynclineError | null = null;
+
+  /**
+   * Throws 400 for an invalid or unknown option. Without a WebSocket class or with an unavailable storage,
+   * as in server rendering, the state is "refused" and each request fails with 400.
+   */
+  constructor(options: SyncerOptions) {
+    super();
+    const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, ...others } = options ?? {};
+    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], ...rest } = others;
+    refuseUnknown(rest);
+    if (!Array.isArray(formerUrls)) throw new SynclineError(400, "malformed", 'invalid option "formerUrls": expected an array of hub URLs');
+    const formerHubs = formerUrls.map(endpoint);
+    const hub = endpoint(url);
+    this.identityNow = identity && identityUrl(identity);
+    this.link = new Connection(
+      { url: hub, identity: this.identityNow, token, WebSocket: storage?.unavailable ?? WebSocket ?? NO_WEBSOCKET },
+      {
+        state: (state, error) => this.stateChanged(state, error),
+        welcome: (welcome) => this.welcomed(welcome),
+        message: (message) => this.received(message),
+      },
+    );
+    const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
+    this.requests = new Requests(this.link, timeout, (url) => this.subscriptions.kicked(url));
+    this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(storage, { hub, formerHubs }, token);
+    this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
+    const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
+    this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
+    this.wire = this.makeWire(trace, typedForms);
+    const session = { requests: this.requests, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
+    this.subscriptions = new Subscriptions(session, this.wire, this.store);
+    this.store?.watch((records) => this.subscriptions.storageChanged(records));
+    this.resumeStored();
+    this.link.open();
+  }
+
+  /** This client's identity, as the hub confirmed it. */
+  get identity(): string {
+    return this.identityNow;
+  }
+  get state(): ConnectionState {
+    return this.link.state;
+  }
+  /** The time of the next connection attempt, as Date.now() counts; 0 if none is planned. */
+  get retryAt(): number {
+    return this.link.retryAt;
+  }
+  /** Connects now instead of after the pause. */
+  reconnect(): void {
+    this.link.open();
+  }
+
+  /**
+   * Opens an object, and creates it with `initial` if it does not exist. If several clients race, the
+   * initial content appears once. With a storage this works offline. Errors: 400, 403, 408, 422.
+   */
+  async open<T extends object = Content>(url: string, options: OpenOptions<T> = {}): Promise<DataObject<T>> {
+    url = objectUrl(url);
+    const { initial = {}, only = null, ...settings } = options;
+    const creation = creationOf(withTypedForms(this.wire.typedForms, () => initialState(url, initial)), settings, true);
+    return (await this.subscriptions.open(url, { creation, patient: false, only: selectionOf(only) })) as DataObject<T>;
+  }
+
+  /**
+   * Creates an object that this identity owns. `initial` is its content, or a Y.Doc. With a storage
+   * this works offline. Errors: 409 (it exists), 400, 403, 408, 422 (it violates its schema).
+   */
+  async create<T extends object = Content>(url: string, initial?: Initial<T> | Y.Doc, options: CreateOptions = {}): Promise<DataObject<T>> {
+    url = objectUrl(url);
+    const doc = initial instanceof Y.Doc ? initial : new Y.Doc();
+    if (initial !== undefined && initial !== doc) doc.transact(() => withTypedForms(this.wire.typedForms, () => fill(doc.getMap("data"), initial as object)));
+    const creation = creationOf(stateOf(doc), options, false);
+    this.wire.trace?.({ from: "hyperty", to: "object", message: "new", url, by: this.identity });
+    this.wire.trace?.({ from: "syncer", to: "bus", message: "post shared object", url, by: this.identity });
+    return (await this.subscriptions.open(url, { creation, patient: false, only: null }, doc)) as DataObject<T>;
+  }
+
+  /**
+   * Opens an object that exists. The same URL gives the same copy, and a stored copy is returned at
+   * once. With `doc`, a document that the program persists itself, the call waits for the hub without
+   * a timeout. Each call of `subscribe` or `open` sets the paths of the one copy, and waits for their
+   * content unless the hub is out of reach. Errors: 400, 404, 403, 408, 410; 409 if the object is open with another `doc`.
+   */
+  async subscribe<T extends object = Content>(url: string, { doc, only = null, ...rest }: SubscribeOptions = {}): Promise<DataObject<T>> {
+    url = objectUrl(url);
+    refuseUnknown(rest);
+    return (await this.subscriptions.open(url, { creation: null, patient: doc !== undefined, only: selectionOf(only) }, doc)) as DataObject<T>;
+  }
+
+  /**
+   * Ends the local copy once the hub has its edits; opening the object before that keeps it. Without a
+   * storage, the copy ends after `timeout` at the latest, and 408 reports unacknowledged edits. With
+   * one, it also ends while offline, and the edits are sent when the object or the storage is next opened.
+   */
+  async unsubscribe(url: string): Promise<void> {
+    await this.subscriptions.get(objectUrl(url))?.close();
+  }
+
+  /** Ends the local copy at once and deletes it from the storage, with its unsent and rejected edits. */
+  async forget(url: string): Promise<void> {
+    await this.resumed;
+    await this.subscriptions.forget(objectUrl(url));
+  }
+
+  /** The sorted URLs of the open objects and of those in the storage. It does not need the hub. Errors: 500, 503 after `close`. */
+  async objects(): Promise<string[]> {
+    if (this.state === "closed") throw closedError();
+    return this.subscriptions.urls();
+  }
+
+  /** The edits that were undone, of one object or of all, oldest first. This includes objects that are not open. */
+  async rejected(url?: string): Promise<RejectedEdit[]> {
+    await this.resumed;
+    return this.wire.rejected.list(url === undefined ? url : objectUrl(url));
+  }
+
+  /**
+   * Repeats a rejected edit of an open object as one new edit, and drops it. It follows moved records by
+   * their keys, and puts back those whose removal has overtaken it. An error changes nothing: 403;
+   * 404 if its place is gone; 409 `text_changed`, `ambiguous_key`, `moved_meanwhile` or `not_resumable`.
+   */
+  resume(edit: RejectedEdit): Promise<void> {
+    return this.wire.rejected.resume(edit, (patch) => {
+      const object = this.subscriptions.get(edit.url)?.object;
+      if (!object?.replica.confirmed && !object?.replica.creation) throw new SynclineError(404, "not_found", `${edit.url} is not open, so the edit cannot be reapplied`);
+      object.transact(() => applyPatch(patch, object.doc));
+    });
+  }
+
+  /** Drops a rejected edit, also from the storage. */
+  discard(edit: RejectedEdit): void {
+    this.wire.rejected.discard(edit);
+  }
+
+  /** Deletes the object everywhere. */
+  async delete(url: string): Promise<void> {
+    await this.requests.send({ type: "delete", url });
+  }
+
+  /**
+   * Rewrites the object to the size of its content. Open copies carry on with a new document; see the
+   * event `rebuilt`. Needs `administer`. Errors: 403, 404; 400 `unknown_message` from an older hub.
+   */
+  async compact(url: string): Promise<CompactResult> {
+    const answer = expect(await this.requests.send({ type: "compact", url, mode: COMPACT.now }), "value");
+    const sizes = answer.value as { bytes_before: number; bytes_after: number };
+    return { bytesBefore: sizes.bytes_before, bytesAfter: sizes.bytes_after };
+  }
+
+  /** Lets the hub compact the object by itself, or stops that. Errors: as `compact`. */
+  async setAutoCompact(url: string, enabled: boolean): Promise<void> {
+    if (typeof enabled !== "boolean") throw new SynclineError(400, "malformed", `invalid argument "enabled": expected true or false, got ${String(enabled)}`);
+    await this.requests.send({ type: "compact", url, mode: enabled ? COMPACT.autoOn : COMPACT.autoOff }, REPEATABLE);
+  }
+
+  /**
+   * Gives the object other access rules: "owner", "open", "private", or a rule set. `ifEpoch`: only
+   * while the object has that epoch; 0: whatever it has. Errors: 403, 400, 409 (`epoch`).
+   */
+  async setAccess(url: string, access: JsonInput, { ifEpoch = 0, ...rest } = {}): Promise<void> {
+    refuseUnknown(rest);
+    await this.changeRights({ type: "set_access", url, access: access as Json, if_epoch: ifEpoch });
+  }
+
+  /** Lets an identity read a private object, and tells it. */
+  async invite(url: string, identity: string): Promise<void> {
+    await this.requests.send({ type: "invite", url, identity }, REPEATABLE);
+  }
+
+  /** Ends an identity's subscriptions and keeps it out until it is invited again. */
+  async kick(url: string, identity: string, reason = ""): Promise<void> {
+    await this.requests.send({ type: "kick", url, identity, reason }, REPEATABLE);
+  }
+
+  /**
+   * Offers the object to another owner, who has 24 h to take it over; "" takes the offer back.
+   * `atOnce` skips the offer and needs the right to administer. The old owner stays among the invited, who
+   * may read a private object, unless they `leave`. Errors: 403, 409 (`pending`, `epoch`).
+   */
+  async transfer(
+    url: string,
+    to: string,
+    { atOnce = false, leave = false, ifEpoch = 0, ...rest } = {},
+  ): Promise<void> {
+    refuseUnknown(rest);
+    await this.changeRights({ type: "transfer", url, to, at_once: atOnce, leave, if_epoch: ifEpoch });
+  }
+
+  /** Accepts the ownership that was offered. Errors: 403 where nothing is offered (any more). */
+  async takeOver(url: string): Promise<void> {
+    await this.changeRights({ type: "take_over", url }, REPEATABLE);
+  }
+
+  /** Declines an offer or invitation. The sender receives `declined`, now or when it reconnects. */
+  async decline(url: string, what: Asked, reason = ""): Promise<void> {
+    await this.requests.send({ type: "decline", url, what, reason }, REPEATABLE);
+  }
+
+  /** Calls a method of the object's owner. Errors: 403, 503 (no handler), 408, and the method's own. */
+  async execute(url: string, method: string, parameters: JsonInput = null): Promise<Json> {
+    return expect(await this.requests.send({ type: "execute", url, method, parameters: parameters as Json }), "value").value;
+  }
+
+  /** Sends an event to the other subscribers of an object that is open here. It is not stored. */
+  async sendEvent(url: string, name: string, value: JsonInput = null): Promise<void> {
+    url = objectUrl(url);
+    const object = this.subscriptions.get(url)?.object;
+    if (object?.replica.compacted) await atMost(this.requests.timeout, this.offline(object.once("rebuilt")));
+    const channel = object?.channel ?? 0;
+    if (channel === 0) throw new SynclineError(503, "unsubscribed", `cannot send an event: ${url} is not subscribed or the hub is not connected`);
+    await this.requests.send({ type: "event", channel, name, value: value as Json, by: "" });
+  }
+
+  /** The JSON value at a pointer ("" is the whole tree), without subscribing. */
+  async read(url: string, pointer = "", options: ReadOptions = {}): Promise<Json> {
+    const answer = await this.requests.send({ type: "read", url, ...placeOf(options), pointer }, REPEATABLE);
+    return expect(answer, "value").value;
+  }
+
+  /**
+   * One page of the object's versions. This and the following calls need the right `history` or `administer`,
+   * and see the changes that the hub has: flush() local ones first. Errors: 403, 409 (`no_history`).
+   */
+  async history(url: string, { after, before, limit, named, ...rest }: VersionQuery = {}): Promise<VersionList> {
+    refuseUnknown(rest);
+    return versionListFrom(await this.askHistory(url, "list", { after, before, limit, named }));
+  }
+
+  /** As `read`, at a past version. Errors: as `history`; 404 (`no_version`). */
+  async readAt(url: string, at: VersionId, pointer = "", options: ReadOptions = {}): Promise<Json> {
+    return this.askHistory(url, "read", { at: versionArgument(at), ...placeOf(options), pointer });
+  }
+
+  /** All roots at a past version, in a new document that is not connected. Errors: as `readAt`. */
+  async docAt(url: string, at: VersionId): Promise<Y.Doc> {
+    const update = await this.askHistory(url, "export", { at: versionArgument(at) });
+    const doc = new Y.Doc();
+    Y.applyUpdate(doc, update as unknown as Uint8Array);
+    return doc;
+  }
+
+  /** Restores the content of a version as a new change by this identity. Errors: as `readAt`, and those of a write. */
+  async revert(url: string, at: VersionId): Promise<RevertResult> {
+    return (await this.askHistory(url, "revert", { at: versionArgument(at) })) as unknown as RevertResult;
+  }
+
+  /** Names a version, which exempts it from retention. Needs the right to write too. Errors: as `readAt`; 409 (`name_taken`). */
+  async nameVersion(url: string, at: VersionId, name: string): Promise<Version> {
+    return versionFrom(await this.askHistory(url, "name", { at: versionArgument(at), name: name ?? "" }));
+  }
+
+  /** Removes the name of a version, if it has one. Errors: as `readAt`. */
+  async removeVersionName(url: string, at: VersionId): Promise<void> {
+    await this.askHistory(url, "name", { at: versionArgument(at), name: null });
+  }
+
+  /** Facts about an object: owner, access, sequence, subscribers, sizes, roots. */
+  async describe(url: string): Promise<Description> {
+    return expect(await this.requests.send({ type: "describe", url }, REPEATABLE), "value").value as Description;
+  }
+
+  /** The objects this identity may read, in order of URL: all after `after`, or the first `limit` of them. */
+  async list(glob = "**", { after = "", limit = Infinity, ...rest } = {}): Promise<Entry[]> {
+    refuseUnknown(rest);
+    const entries: Entry[] = [];
+    while (entries.length < limit) {
+      const page = Math.min(limit - entries.length, LIST_PAGE);
+      const from = entries.at(-1)?.url ?? after;
+      const answer = await this.requests.send({ type: "list", glob, after: from, limit: page }, REPEATABLE);
+      const more = expect(answer, "entries").entries;
+      entries.push(...more);
+      if (more.length < page) break;
+    }
+    return entries;
+  }
+
+  /**
+   * As `list`, but the hub keeps the page current, and each entry has the values at the paths `only`.
+   * With a storage and offline, it resolves to the page that this query had last.
+   * Close the list when it is no longer needed. Errors: 400, 408; 429 for too many lists.
+   */
+  watchList<T extends object = Content>(glob = "**", options: WatchListOptions = {}): Promise<LiveList<T>> {
+    return this.lists.open(glob, options) as Promise<LiveList<T>>;
+  }
+
+  /**
+   * Has the hub apply `ops` in one step, all or none, without a subscription. It is never sent twice.
+   * Errors: 409 "test_failed" or "base_conflict"; "unknown_outcome"; those of a write.
+   * Its result also passes for a `Promise<void>`.
+   */
+  edit(url: string, ops: PlainEditOp[], options?: ReadOptions): Promise<EditResult & void>;
+  edit<Void = unknown>(url: string, ops: EditOp[], options?: ReadOptions): EditPromise<ConditionalEditResult & Void>;
+  async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult | ConditionalEditResult> {
+    const { results, warnings, seq } = await sendEdit(this.requests, url, placeOf(options), ops, this.wire.typedForms);
+    for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);
+    if (!isConditional(ops)) return { warnings };
+    if (mayWrite(ops)) await this.subscriptions.get(objectUrl(url))?.object.valueUpdates.reach(seq);
+    return { results, warnings };
+  }
+
+  /**
+   * Resolves to the round-trip time to the hub in milliseconds. On a new syncer it waits for the first
+   * connection attempt. Errors: 408, 503 without a connection.
+   */
+  ping(): Promise<number> {
+    return this.requests.ping();
+  }
+
+  /** Resolves when the hub has acknowledged or rejected every local change so far, including stored ones. */
+  async flush(): Promise<void> {
+    if (this.store) await this.resumed;
+    await Promise.all(this.subscriptions.objects.map((object) => object.flush()));
+  }
+
+  /** Resolves when a reload would find the open objects with every local change so far. Errors: 500, 400 without a storage. */
+  async save(): Promise<void> {
+    if (!this.store) throw new SynclineError(400, "malformed", 'save() needs the option "storage"; flush() waits for the hub');
+    for (const object of this.subscriptions.objects) object.seal();
+    await this.store.verify();
+  }
+
+  /** Ends every object and the connection. The objects stay readable. Resolves when the storage is closed. */
+  close(): Promise<void> {
+    const error = closedError();
+    const { objects } = this.subscriptions;
+    for (const object of objects) object.end(error);
+    this.lists.close();
+    this.wire.files.disconnected(error);
+    this.requests.failAll(error);
+    this.link.close();
+    return Promise.allSettled([this.resumed, ...objects.map(({ replica }) => replica.journal?.close())]).then(() => this.store?.close());
+  }
+
+  /**
+   * Signs out: closes the syncer, and deletes its user's objects, unsent edits and rejected edits from the
+   * storage, for every hub. That user's other syncers on the storage close too. Errors: 409, 500.
+   */
+  async wipe(): Promise<void> {
+    await this.userStorage?.identified();
+    await this.close();
+    await this.userStorage?.wipe().catch((error: unknown) => Promise.reject(error instanceof SynclineError ? error : new StorageFailure(error)));
+  }
+
+  /** Sends the stored edits, and reads the rejected ones. */
+  private resumeStored(): void {
+    const failed = (error: SynclineError): void => this.store?.failed(error);
+    this.resumed = this.subscriptions.resume().catch((error: unknown) => (error instanceof StorageFailure ? void failed(error) : Promise.reject(error)));
+    this.resumed.catch(failed);
+  }
+
+  /** The part of `storage` that belongs to this syncer's identity and hub. */
+  private partOf(storage: Storage, { hub, formerHubs }: Pick<Login, "hub" | "formerHubs">, token: NonNullable<SyncerOptions["token"]>): UserStorage {
+    if (typeof storage?.write !== "function") {
+      throw new SynclineError(400, "malformed", 'invalid option "storage": expected indexedDbStorage(name) or fileStorage(path)');
+    }
+    const login: Login = {
+      hub,
+      formerHubs,
+      identity: this.identityNow,
+      token: async () => {
+        let fetched: string | null = null;
+        await atMost(CONNECT_WAIT, (async () => (fetched = typeof token === "function" ? ((await token()) ?? "") : token || (new URL(hub).searchParams.get("token") ?? "")))());
+        return fetched;
+      },
+      isRejected: () => this.offline(this.once("state")).then(() => this.failure?.code === 401),
+      has: async (url, incarnation) => {
+        let has: boolean | null = null;
+        await this.offline(this.describe(url).then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) || error.code === 401 ? null : false)));
+        return has;
+      },
+    };
+    return new UserStorage(storage, login, {
+      cleared: () => this.subscriptions.storageCleared(),
+      wiped: () => void this.close().catch(logError),
+      signedIn: () => this.resumeStored(),
+    });
+  }
+
+  private makeWire(trace: SyncerOptions["trace"], typedForms: boolean): Wire {
+    const { link, requests } = this;
+    const identity = (): string => this.identityNow;
+    return {
+      get identity() {
+        return identity();
+      },
+      get connected() {
+        return link.state === "connected";
+      },
+      get messageBytesMax() {
+        return link.messageBytesMax;
+      },
+      get privileged() {
+        return link.privileged;
+      },
+      get wholeUpdates() {
+        return link.features.includes("whole");
+      },
+      get moves() {
+        return link.features.includes("moves");
+      },
+      get tentative() {
+        return link.features.includes("tentative");
+      },
+      typedForms,
+      channels: new Map(),
+      rejected: new RejectedEdits(this.store),
+      files: new Files(requests, () => link.state, link.url, (listener) => this.on("state", ({ state }) => state === "connected" && listener())),
+      trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
+      changesRights: (url) => requests.isWaiting(url, "set_access", "transfer", "take_over"),
+      send: (message) => link.send(message),
+      edit: (url, ops) => this.edit(url, ops),
+      resubscribe: (url) => void this.subscriptions.get(url)?.attach(),
+    };
+  }
+
+  private async askHistory(url: string, op: string, given: Record<string, Json | undefined>): Promise<Json> {
+    const defined = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as Json;
+    const answer = await this.requests.send({ type: "history", url, op, arguments: defined }, { repeatable: op !== "revert" });
+    return expect(answer, "value").value;
+  }
+
+  private changeRights(request: Request & { url: string }, options: RequestOptions = {}): Promise<Message> {
+    const answered = (): void => this.subscriptions.get(objectUrl(request.url))?.object.replica.rights.done(request as Message);
+    return this.requests.send(request, { ...options, answered });
+  }
+
+  /** Resolves when the hub cannot be reached, or when `until` settles. */
+  private offline(until: Promise<unknown>): Promise<void> {
+    return new Promise((resolve) => {
+      const finish = (): void => {
+        off();
+        clearTimeout(timer);
+        resolve();
+      };
+      const check = (): unknown => this.state === "connected" || this.state === "connecting" || finish();
+      const off = this.on("state", check);
+      const timer = after(CONNECT_WAIT, () => this.state === "connected" || finish());
+      until.then(finish, finish);
+      check();
+    });
+  }
+
+  private stateChanged(state: ConnectionState, error: SynclineError | null): void {
+    if (state !== "connecting") this.failure = error;
+    this.wasRefused ||= state === "refused";
+    if (state !== "connected") {
+      const why = error ?? new SynclineError(503, "unavailable", "the connection was lost");
+      if (state !== "connecting") this.wire.files.disconnected(why);
+      this.requests.disconnected(why, state === "refused");
+      this.lists.disconnected(why);
+      this.subscriptions.disconnected();
+    }
+    this.emit("state", { state, error });
+  }
+
+  private welcomed(welcome: MessageOf<"welcome">): void {
+    const identity = welcome.identity || this.identityNow;
+    const earlier = this.lastUser !== identity && this.lastUser;
+    const hasObjects = earlier && this.subscriptions.objects.some(({ replica }) => replica.confirmed || replica.pending > 0);
+    const user = hasObjects ? earlier : this.userStorage?.confirm(identity, this.link.token);
+    if (user) return this.link.refuse(new SynclineError(401, "other_identity", `the objects of ${user} are open, but the hub names ${identity}: use a new Syncer`));
+    if (earlier && !this.wasRefused) this.requests.failAll(new SynclineError(401, "other_identity", `the request was made as ${earlier}, but the hub now names ${identity}`), READS);
+    this.lastUser = identity === ANONYMOUS ? "" : identity;
+    this.wasRefused = false;
+    this.identityNow = identity;
+    this.requests.connected();
+    this.subscriptions.connected();
+    this.lists.connected();
+  }
+
+  private received(message: Message | UnknownMessage): void {
+    if (message.type === "unknown") return;
+    if (message.request !== 0) this.requests.received(message);
+    else if (message.type === "pong") this.requests.ponged(message.nonce);
+    else if ("list" in message) this.lists.received(message);
+    else if (message.type === "invitation") {
+      const { url, from, schema, summary } = message;
+      this.emit("invitation", { url, from, schema, summary });
+    } else if (message.type === "offer") {
+      this.emit("offer", { url: message.url, from: message.from, until: new Date(message.until_ms) });
+    } else if (message.type === "declined") {
+      const { url, by, reason } = message;
+      if (!this.emit("declined", { url, what: message.what as Asked, by, reason })) return;
+      // Until this is confirmed, the hub repeats the notice on each connection.
+      this.requests.send({ type: "heard", url, what: message.what, by }, REPEATABLE).catch(() => {});
+    } else if (message.type === "refused" && message.code === 429) {
+      this.emit("throttled", new SynclineError(message.code, message.reason, message.message));
+    } else if ("channel" in message) this.wire.channels.get(message.channel)?.received(message);
+  }
+}
+
+function closedError(): SynclineError {
+  return new SynclineError(503, "unavailable", "the syncer is closed");
+}
+
+function expect<N extends MessageName>(answer: Message, type: N): MessageOf<N> {
+  if (answer.type === type) return answer as MessageOf<N>;
+  throw new SynclineError(500, "internal", `unexpected answer "${answer.type}" from the hub: expected "${type}"`);
+}
+
+/** The WebSocket URL of a hub: `/sync` if no path is given, and ws(s) for http(s). */
+function endpoint(text: string): string {
+  let url: URL;
+  try {
+    url = new URL(text.replace(/^http/, "ws"));
+  } catch {
+    throw new SynclineError(400, "malformed", `invalid hub URL "${text}": expected ws://HOST:PORT`);
+  }
+  if (url.pathname === "/" || url.pathname === "") url.pathname = "/sync";
+  return url.href;
+}

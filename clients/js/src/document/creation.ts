@@ -1,0 +1,97 @@
+// An object that this client is creating, or will create when it reaches the hub.
+import * as Y from "yjs";
+import type { Json, JsonInput, MessageOf } from "../protocol/codec.js";
+import { refuseUnknown, SynclineError } from "../base/error.js";
+import { baseOf, hash } from "./incarnation.js";
+import { fill } from "./json.js";
+import { randomId } from "../base/random.js";
+
+type WithTexts<T> = T extends string
+  ? T | Y.Text
+  : T extends Uint8Array | Y.AbstractType<never> | Y.Text
+    ? T
+    : { [K in keyof T]: WithTexts<T[K]> };
+
+/** The initial content for type `T`: any string may be a Y.Text. `T` is not inferred from it, since `[]` says too little. */
+export type Initial<T> = [T] extends [infer Given]
+  ? string extends keyof Given
+    ? Given
+    : WithTexts<Given>
+  : never;
+
+/** The settings of a new object. */
+export interface CreateOptions {
+  /** "owner" (the default), "open", "private", or a rule set. */
+  access?: JsonInput;
+  /** A JSON Schema that the object must always satisfy. The hub rejects other writes with 422. */
+  schema?: JsonInput;
+  /** The identities that may read a private object. Each receives an invitation. */
+  invite?: string[];
+  /** If false, the hub keeps the object in memory only. */
+  durable?: boolean;
+}
+
+export interface Creation extends Required<CreateOptions> {
+  access: Json;
+  schema: Json;
+  /** Makes the request repeatable: the hub recognises its own object by it. */
+  nonce: string;
+  /** The initial content, as an update. */
+  state: Uint8Array;
+  /** An object that already exists is opened instead. */
+  orOpen: boolean;
+}
+
+/** Throws 400 for an invalid option. */
+export function creationOf(state: Uint8Array, options: CreateOptions, orOpen: boolean): Creation {
+  const { access = "owner", schema = null, invite = [], durable = true, ...rest } = options;
+  refuseUnknown(rest);
+  if (!Array.isArray(invite))
+    throw new SynclineError(
+      400,
+      "malformed",
+      'invalid option "invite": expected an array of identities',
+    );
+  return {
+    access: access as Json,
+    schema: schema as Json,
+    invite,
+    durable,
+    nonce: randomId(),
+    state,
+    orOpen,
+  };
+}
+
+/**
+ * Encodes `initial` under a client ID that follows from the content. Clients that open an object
+ * offline with the same initial content therefore edit the same Yjs items, and their edits merge.
+ */
+export function initialState(url: string, initial: object): Uint8Array {
+  const draft = new Y.Doc();
+  draft.clientID = 0;
+  draft.transact(() => fill(draft.getMap("data"), initial));
+  const doc = new Y.Doc();
+  doc.clientID = hash(`${url} ${Y.encodeStateAsUpdate(draft).join()}`);
+  doc.transact(() =>
+    draft
+      .getMap("data")
+      .forEach((value, key) =>
+        doc.getMap("data").set(key, value instanceof Y.AbstractType ? value.clone() : value),
+      ),
+  );
+  return Y.encodeStateAsUpdate(doc);
+}
+
+/** Whether the hub made the object for a Yjs client, no client has written to it, and this one may. */
+export function isUnusedRoom({
+  state_vector,
+  position,
+  owner,
+  may_write,
+}: MessageOf<"subscribed">): boolean {
+  const isEmpty =
+    Y.decodeStateVector(state_vector).size === 0 &&
+    baseOf(position.incarnation) === position.incarnation;
+  return isEmpty && may_write !== "none" && owner === "";
+}

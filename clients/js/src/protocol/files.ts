@@ -1,0 +1,406 @@
+// The files of objects: uploads and downloads, part by part over the syncer's connection, and links.
+import { encodeUtf8 } from "lib0/string";
+import { isPeerUrl } from "../base/address.js";
+import type { Message, MessageOf } from "./codec.js";
+import type { ConnectionState } from "./connection.js";
+import { refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
+import type { Requests } from "./requests.js";
+import { TransferWindow } from "./transfer_window.js";
+
+/** The result of an upload. Write it into the object. */
+export type FileReference = { file: string; size: number; type: string };
+
+/** An entry of `DataObject.files`. */
+export interface StoredFile extends FileReference {
+  /** The identity that has uploaded it. */
+  by: string;
+  created: Date;
+}
+
+export interface TransferOptions {
+  /** Cancels the transfer, which then rejects with the signal's reason. */
+  signal?: AbortSignal | undefined;
+  /** Called after each part, with the bytes that the hub has stored, or that have arrived from it. */
+  onProgress?: ((progress: { bytes: number; total: number }) => void) | undefined;
+}
+
+export interface UploadOptions extends TransferOptions {
+  /** The media type. By default that of the Blob, or else "application/octet-stream". */
+  type?: string | undefined;
+}
+
+export interface FileUrlOptions {
+  /** The name under which a browser saves the file. */
+  name?: string | undefined;
+}
+
+/** What a transfer needs of its object. */
+export interface FileOwner {
+  readonly url: string;
+  readonly ended: SynclineError | null;
+  /** 0 until the hub has confirmed the object on this connection. */
+  readonly channel: number;
+}
+
+type Fields = Partial<Pick<MessageOf<"file">, "file" | "offset" | "size" | "media_type" | "bytes">>;
+/** Sends one request of a call. */
+type Ask = (op: string, fields?: Fields) => Promise<Message>;
+/** A request that was sent. */
+type Started = { reply: Promise<unknown> };
+
+/** The size of each part but the last. It is fixed by the protocol. */
+const PART_BYTES = 256 * 1024;
+/** Transfers of more than a part that are in progress. Uploads are fewer, since the hub ends one that pauses too long. */
+const UPLOADS_AT_ONCE = 2;
+const DOWNLOADS_AT_ONCE = 6;
+/** The parts that are on their way on a fast connection. */
+const PARTS_AT_ONCE = 3;
+/** A request for a small file counts as at least these bytes, so that 16 to 48 are on their way. */
+const REQUEST_BYTES = 16 * 1024;
+/** Milliseconds between two looks at a connection or a subscription that is being made. */
+const LOOK_EVERY = 20;
+
+/** Uploads and downloads never wait for each other, nor small files for large ones. */
+class Direction {
+  /** The large transfers, and the bytes of their parts. */
+  private readonly turns: TransferWindow;
+  private readonly parts = new TransferWindow(PART_BYTES, PARTS_AT_ONCE * PART_BYTES);
+  private readonly smallFiles = new TransferWindow(PART_BYTES, PARTS_AT_ONCE * PART_BYTES);
+
+  constructor(atOnce: number) {
+    this.turns = new TransferWindow(atOnce);
+  }
+
+  /** Runs `work` in the turn of a file of `size` bytes. */
+  run<R>(size: number, work: () => Promise<R>): Promise<R> {
+    return isSmall(size)
+      ? this.smallFiles.run(Math.max(size, REQUEST_BYTES), work)
+      : this.turns.run(1, work);
+  }
+
+  /** Calls `start` for one part after another. Only one waits for the window, so that transfers take turns. REQUIRES: inside `run`. */
+  async eachPart(
+    total: number,
+    stop: AbortSignal,
+    onProgress: TransferOptions["onProgress"],
+    start: (offset: number) => Promise<Started>,
+  ): Promise<void> {
+    const open: Promise<unknown>[] = [];
+    let reported: Promise<void> = Promise.resolve();
+    for (let offset = 0; offset < total; offset += PART_BYTES) {
+      if (open.length === PARTS_AT_ONCE) await open.shift();
+      const bytes = Math.min(offset + PART_BYTES, total);
+      const { reply } = await (isSmall(total)
+        ? start(offset)
+        : this.startPart(bytes - offset, () => start(offset)));
+      reported = Promise.all([reported, reply]).then(() => report(stop, onProgress, bytes, total));
+      // Only the first failure is awaited.
+      reported.catch(() => {});
+      open.push(reported);
+    }
+    await reported;
+    stop.throwIfAborted();
+  }
+
+  /** Resolves when the part was sent. It occupies the window until its reply. */
+  private startPart(bytes: number, start: () => Promise<Started>): Promise<Started> {
+    return new Promise((resolve, reject) => {
+      const send = async (): Promise<unknown> => {
+        const started = await start();
+        resolve(started);
+        return started.reply;
+      };
+      this.parts.run(bytes, send).catch(reject);
+    });
+  }
+}
+
+/** A syncer's calls for files. */
+export class Files {
+  /** The calls in progress. */
+  private readonly calls = new Map<AbortController, FileOwner>();
+  private readonly uploads = new Direction(UPLOADS_AT_ONCE);
+  private readonly downloads = new Direction(DOWNLOADS_AT_ONCE);
+  /** False once the hub has ignored the content of a `begin`, as those of earlier versions do. */
+  private beginsWithContent = true;
+
+  constructor(
+    private readonly requests: Requests,
+    private readonly state: () => ConnectionState,
+    private readonly hubUrl: string,
+    /** Calls `listener` at each new connection. Returns the function that ends this. */
+    readonly onConnected: (listener: () => void) => () => void,
+  ) {}
+
+  isRunning(object: FileOwner): boolean {
+    return [...this.calls.values()].includes(object);
+  }
+
+  /** Fails all calls in progress. */
+  disconnected(error: SynclineError): void {
+    this.beginsWithContent = true;
+    for (const call of [...this.calls.keys()])
+      call.abort(error.code === 503 ? offline(error.message) : error);
+  }
+
+  async upload(
+    object: FileOwner,
+    data: Blob | BufferSource,
+    options: UploadOptions,
+  ): Promise<FileReference> {
+    const { type, signal, onProgress, ...rest } = checked(options);
+    refuseUnknown(rest);
+    const blob = blobOf(data);
+    const { size } = blob;
+    const read = async (offset: number): Promise<Uint8Array> =>
+      new Uint8Array(await blob.slice(offset, offset + PART_BYTES).arrayBuffer());
+    return this.call(object, signal, (ask, stop, commit) =>
+      this.uploads.run(size, async () => {
+        const content =
+          isSmall(size) && size > 0 && this.beginsWithContent ? { bytes: await read(0) } : null;
+        const begun = valueOf<FileReference>(
+          await ask("begin", { size, media_type: String(type ?? blob.type), ...content }),
+        );
+        const { file } = begun;
+        const isStored = content !== null && begun.size === size;
+        if (content) this.beginsWithContent = isStored;
+        try {
+          if (isStored) report(stop, onProgress, size, size);
+          else
+            await this.uploads.eachPart(size, stop, onProgress, async (offset) => ({
+              reply: ask("write", { file, offset, bytes: await read(offset) }),
+            }));
+          commit();
+          return isStored ? begun : valueOf<FileReference>(await ask("finish", { file, size }));
+        } catch (error) {
+          this.send(object.url, isStored ? "delete" : "abort", { file }).catch(() => {});
+          throw error;
+        }
+      }),
+    );
+  }
+
+  async download(
+    object: FileOwner,
+    reference: Pick<FileReference, "file"> | string,
+    options: TransferOptions,
+  ): Promise<Blob> {
+    const { signal, onProgress, ...rest } = checked(options);
+    refuseUnknown(rest);
+    const file = idOf(reference);
+    // The reference's size is only a hint. It lets a small file's content be asked for at once.
+    const hint = Number((reference as FileReference).size);
+    const expected = hint > 0 && isSmall(hint) ? hint : 0;
+    return this.call(object, signal, async (ask, stop) => {
+      const parts: Blob[] = [];
+      const read = async (offset: number): Promise<void> => {
+        const { bytes } = (await ask("read", { file, offset })) as MessageOf<"file_part">;
+        parts[offset / PART_BYTES] = new Blob([bytes as Uint8Array<ArrayBuffer>]);
+      };
+      // If that read fails, it is repeated below.
+      const [about] = await this.downloads.run(expected, () =>
+        Promise.all([ask("describe", { file }), expected > 0 ? read(0).catch(() => {}) : null]),
+      );
+      const { size, type } = valueOf<FileReference>(about);
+      if (parts[0]?.size === size) report(stop, onProgress, size, size);
+      else
+        await this.downloads.run(size, () =>
+          this.downloads.eachPart(size, stop, onProgress, async (offset) => ({
+            reply: read(offset),
+          })),
+        );
+      return new Blob(parts, { type });
+    });
+  }
+
+  /** Resolves to a link, and the milliseconds for which it is valid. */
+  async link(
+    object: FileOwner,
+    reference: Pick<FileReference, "file"> | string,
+    options: FileUrlOptions,
+  ): Promise<{ url: string; validFor: number }> {
+    if (typeof options !== "object" || options === null)
+      throw new SynclineError(
+        400,
+        "malformed",
+        'invalid options: expected an object, such as { name: "plan.pdf" }',
+      );
+    const { name = "", ...rest } = options;
+    refuseUnknown(rest);
+    if (typeof name !== "string")
+      throw new SynclineError(400, "malformed", 'invalid option "name": expected a string');
+    const fields = { file: idOf(reference), bytes: encodeUtf8(name) };
+    const link = valueOf<{ url: string; valid_ms: number }>(
+      await this.call(object, undefined, (ask) => ask("link", fields)),
+    );
+    // This keeps a proxy's path prefix, and drops the query, which may hold a token.
+    const { protocol, host, pathname } = new URL(this.hubUrl);
+    return {
+      url: `${protocol.replace("ws", "http")}//${host}${pathname.replace(/\/(sync)?$/, "")}${link.url}`,
+      validFor: link.valid_ms,
+    };
+  }
+
+  async delete(object: FileOwner, reference: Pick<FileReference, "file"> | string): Promise<void> {
+    const file = idOf(reference);
+    await this.call(object, undefined, (ask) => ask("delete", { file }));
+  }
+
+  list(object: FileOwner): Promise<StoredFile[]> {
+    return this.call(object, undefined, async (ask) => {
+      const files: StoredFile[] = [];
+      for (;;) {
+        const page = valueOf<(FileReference & { by: string; created_ms: number })[]>(
+          await ask("list", { file: files.at(-1)?.file ?? "" }),
+        );
+        if (page.length === 0) return files;
+        for (const { created_ms, ...entry } of page)
+          files.push({ ...entry, created: new Date(created_ms) });
+      }
+    });
+  }
+
+  /** Runs `work`, and rejects at once if the connection is lost, or if `signal` aborts before `work` has called `commit`. */
+  private async call<R>(
+    object: FileOwner,
+    signal: AbortSignal | undefined,
+    work: (ask: Ask, stop: AbortSignal, commit: () => void) => Promise<R>,
+  ): Promise<R> {
+    signal?.throwIfAborted();
+    const call = new AbortController();
+    const stop = call.signal;
+    const cancel = (): void => call.abort(signal?.reason);
+    const commit = (): void => signal?.removeEventListener("abort", cancel);
+    const ask: Ask = async (op, fields) => {
+      stop.throwIfAborted();
+      return this.send(object.url, op, fields);
+    };
+    signal?.addEventListener("abort", cancel);
+    this.calls.set(call, object);
+    try {
+      const stopped = new Promise<never>((_, reject) =>
+        stop.addEventListener("abort", () => reject(stop.reason as Error)),
+      );
+      return await Promise.race([
+        stopped,
+        this.confirmed(object, stop).then(() => work(ask, stop, commit)),
+      ]);
+    } finally {
+      commit();
+      this.calls.delete(call);
+    }
+  }
+
+  /** Waits for a connection attempt, and for an object that was created offline to reach the hub. */
+  private async confirmed(object: FileOwner, stop: AbortSignal): Promise<void> {
+    if (isPeerUrl(object.url))
+      throw new SynclineError(
+        400,
+        "unsupported",
+        `${object.url} cannot have files: only a durable object at a hub can`,
+      );
+    const until = performance.now() + this.requests.timeout;
+    for (;;) {
+      stop.throwIfAborted();
+      if (object.ended) throw object.ended;
+      const state = this.state();
+      if (state !== "connected" && state !== "connecting") throw offline(`the syncer is ${state}`);
+      if (object.channel !== 0) return;
+      if (performance.now() > until)
+        throw new SynclineError(
+          408,
+          "timeout",
+          `the hub has not confirmed ${object.url} in ${this.requests.timeout} ms`,
+        );
+      await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY));
+    }
+  }
+
+  private async send(url: string, op: string, fields: Fields = {}): Promise<Message> {
+    if (this.state() !== "connected") throw offline(`the syncer is ${this.state()}`);
+    try {
+      return await this.requests.send({
+        type: "file",
+        url,
+        op,
+        file: "",
+        offset: 0,
+        size: 0,
+        media_type: "",
+        bytes: new Uint8Array(),
+        ...fields,
+      });
+    } catch (error) {
+      throw (error as SynclineError).reason === "unknown_message"
+        ? new SynclineError(
+            400,
+            "unknown_message",
+            `the hub does not support ${op === "link" ? "links to files" : "files"}: upgrade it`,
+          )
+        : error;
+    }
+  }
+}
+
+function isSmall(size: number): boolean {
+  return size < PART_BYTES;
+}
+
+/** Throws if the transfer was stopped, also by `onProgress`. */
+function report(
+  stop: AbortSignal,
+  onProgress: TransferOptions["onProgress"],
+  bytes: number,
+  total: number,
+): void {
+  stop.throwIfAborted();
+  undisturbed(() => onProgress?.({ bytes, total }));
+  stop.throwIfAborted();
+}
+
+function checked<Options extends TransferOptions>(options: Options): Options {
+  if (typeof options !== "object" || options === null)
+    throw new SynclineError(
+      400,
+      "malformed",
+      'invalid options: expected an object, such as { type: "image/png" }',
+    );
+  const { signal, onProgress } = options;
+  if (signal !== undefined && typeof signal?.throwIfAborted !== "function")
+    throw new SynclineError(
+      400,
+      "malformed",
+      'invalid option "signal": expected an AbortSignal, such as controller.signal',
+    );
+  if (onProgress !== undefined && typeof onProgress !== "function")
+    throw new SynclineError(400, "malformed", 'invalid option "onProgress": expected a function');
+  return options;
+}
+
+function offline(why: string): SynclineError {
+  return new SynclineError(503, "offline", `files need a connection to the hub: ${why}`);
+}
+
+function blobOf(data: Blob | BufferSource): Blob {
+  if (data instanceof ArrayBuffer || ArrayBuffer.isView(data)) return new Blob([data]);
+  if (typeof data?.arrayBuffer === "function" && typeof data.slice === "function") return data;
+  throw new SynclineError(
+    400,
+    "malformed",
+    "upload() takes a Blob, a File, an ArrayBuffer or a typed array",
+  );
+}
+
+function idOf(reference: Pick<FileReference, "file"> | string): string {
+  const id: unknown = typeof reference === "string" ? reference : reference?.file;
+  if (typeof id === "string" && id !== "") return id;
+  throw new SynclineError(
+    400,
+    "malformed",
+    'invalid file: expected the result of upload(), or its member "file"',
+  );
+}
+
+function valueOf<T>(answer: Message): T {
+  return (answer as MessageOf<"value">).value as T;
+}

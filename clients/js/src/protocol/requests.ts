@@ -1,0 +1,268 @@
+// The requests that wait for an answer from the hub. Each ends with its answer or a SynclineError.
+import { encode } from "./codec.js";
+import type { Message, MessageName, MessageOf } from "./codec.js";
+import { objectUrl } from "../base/address.js";
+import type { Connection } from "./connection.js";
+import { SynclineError } from "../base/error.js";
+
+/** Milliseconds for an answer that another client has to give. That client has 30 s. */
+const PROLONGED = 40_000;
+/** Milliseconds until a request is repeated that the hub could not process. */
+export const RETRY_PAUSE = 1000;
+
+export type Request = { [N in MessageName]: Omit<MessageOf<N>, "request"> }[MessageName];
+
+export interface RequestOptions {
+  /** It may be sent again on a new connection, because the hub carries it out at most once. */
+  repeatable?: boolean;
+  /** It has no timeout, and is repeated after a transient error. */
+  patient?: boolean;
+  /** How an error says that the hub may have carried it out: in its message, or also by the reason "unknown_outcome". */
+  unknownOutcome?: "message" | "reason";
+  /** Called with the answer before any later message is handled. `repeated`: it was sent more than once. */
+  answered?(answer: Message, repeated: boolean): void;
+}
+
+interface Waiting extends RequestOptions {
+  message: Message;
+  frame: Uint8Array;
+  sent: boolean;
+  repeated: boolean;
+  timer?: ReturnType<typeof setTimeout> | undefined;
+  resolve(answer: Message): void;
+  reject(error: SynclineError): void;
+}
+
+export class Requests {
+  private readonly waiting = new Map<number, Waiting>();
+  /** The number of waiting requests, by type and URL. */
+  private readonly counts = new Map<string, number>();
+  private readonly pings = new Map<number, (error: SynclineError | null) => void>();
+  /** Sends the pings that wait for the first connection attempt. Null once that has ended. */
+  private earlyPings: (() => void)[] | null = [];
+  /** Request 1 of every connection is its hello. */
+  private nextId = 2;
+  private nextNonce = 1;
+  /** Why the hub has rejected this client, or null. */
+  private refusal: SynclineError | null = null;
+
+  constructor(
+    private readonly link: Connection,
+    readonly timeout: number,
+    /** Gets the URL of a request that the hub has rejected because of a kick. */
+    private readonly kicked: (url: string) => void,
+  ) {}
+
+  /** Sends a request now, or when there is a connection. */
+  send(body: Request, options: RequestOptions = {}): Promise<Message> {
+    const id = this.nextId++;
+    return new Promise((resolve, reject) => {
+      if (this.link.state === "closed")
+        throw new SynclineError(503, "unavailable", "the syncer is closed");
+      if (this.refusal) throw this.refusal;
+      const message = { ...checked(body), request: id } as Message;
+      this.waiting.set(id, {
+        ...options,
+        message,
+        frame: encode(message),
+        sent: false,
+        repeated: false,
+        resolve,
+        reject,
+      });
+      this.count(message, 1);
+      this.allow(id, this.timeout);
+      this.dispatch(id);
+    });
+  }
+
+  /** Resolves to the round-trip time in milliseconds. It waits for the first connection attempt, and for no later one. */
+  ping(): Promise<number> {
+    const nonce = this.nextNonce++;
+    let start = 0;
+    return new Promise((resolve, reject) => {
+      const timer = after(this.timeout, () => this.ponged(nonce, timedOut("ping", this.timeout)));
+      this.pings.set(nonce, (error) => {
+        clearTimeout(timer);
+        if (error) reject(error);
+        else resolve(Date.now() - start);
+      });
+      const send = (): void => {
+        start = Date.now();
+        if (!this.link.send({ type: "ping", request: 0, nonce }))
+          this.ponged(nonce, new SynclineError(503, "unavailable", "not connected to the hub"));
+      };
+      if (this.earlyPings) this.earlyPings.push(send);
+      else send();
+    });
+  }
+
+  /** Whether a request of one of these types is waiting for `url`. */
+  isWaiting(url: string, ...types: MessageName[]): boolean {
+    return types.some((type) => this.counts.has(`${type} ${url}`));
+  }
+
+  /** The requests that have no answer yet. */
+  get unanswered(): Message[] {
+    return Array.from(this.waiting.values(), ({ message }) => message);
+  }
+
+  connected(): void {
+    this.refusal = null;
+    for (const id of [...this.waiting.keys()]) this.dispatch(id);
+    this.sendEarlyPings();
+  }
+
+  /** Fails the requests that cannot wait for the next connection. `refused`: there will be none. */
+  disconnected(error: SynclineError, refused: boolean): void {
+    this.refusal = refused ? error : null;
+    for (const [id, waiting] of [...this.waiting]) {
+      if (refused || (waiting.sent && !waiting.repeatable)) this.settle(id, error);
+      else if (waiting.sent) Object.assign(waiting, { sent: false, repeated: true });
+    }
+    if (this.link.state !== "connecting") this.sendEarlyPings();
+    for (const nonce of [...this.pings.keys()]) this.ponged(nonce, error);
+  }
+
+  failAll(error: SynclineError, except: MessageName[] = []): void {
+    for (const [id, { message }] of [...this.waiting])
+      if (!except.includes(message.type)) this.settle(id, error);
+  }
+
+  ponged(nonce: number, error: SynclineError | null = null): void {
+    this.pings.get(nonce)?.(error);
+    this.pings.delete(nonce);
+  }
+
+  /** Handles a message that carries a request ID. */
+  received(message: Message): void {
+    const id = message.request;
+    const waiting = this.waiting.get(id);
+    if (message.type === "provisional") {
+      this.allow(id, PROLONGED);
+    } else if (!waiting) {
+      this.closeChannelOf(message);
+    } else if (message.type !== "refused") {
+      this.settle(id, message);
+      waiting.answered?.(message, waiting.repeated);
+    } else if (waiting.patient && isTransient(message)) {
+      waiting.sent = false;
+      setTimeout(() => this.dispatch(id), RETRY_PAUSE);
+    } else {
+      if (message.code !== 408 && message.code < 500) delete waiting.unknownOutcome;
+      if (message.reason === "kicked" && "url" in waiting.message) this.kicked(waiting.message.url);
+      this.settle(
+        id,
+        new SynclineError(message.code, message.reason, message.message, message.rule),
+      );
+    }
+  }
+
+  /** Closes the channel that an answer opened, because it is no longer wanted. */
+  closeChannelOf(answer: Message): void {
+    if (answer.type === "subscribed" || answer.type === "created")
+      this.link.send({ type: "unsubscribe", request: 0, channel: answer.channel });
+  }
+
+  /** Without a connection they fail with 503, as any ping does. */
+  private sendEarlyPings(): void {
+    const sends = this.earlyPings ?? [];
+    this.earlyPings = null;
+    for (const send of sends) send();
+  }
+
+  private dispatch(id: number): void {
+    const waiting = this.waiting.get(id);
+    if (!waiting || waiting.sent || this.link.state !== "connected") return;
+    try {
+      waiting.sent = this.link.sendFrame(waiting.message.type, waiting.frame);
+    } catch (error) {
+      this.settle(id, error as SynclineError);
+    }
+  }
+
+  /** Gives the answer this many milliseconds from now. */
+  private allow(id: number, milliseconds: number): void {
+    const waiting = this.waiting.get(id);
+    if (!waiting || waiting.patient) return;
+    clearTimeout(waiting.timer);
+    waiting.timer = after(milliseconds, () => {
+      // The answer may be behind a large message on a slow connection. Connection notices a dead one.
+      if (waiting.sent && this.link.busy) this.allow(id, milliseconds);
+      else this.settle(id, timedOut(waiting.message.type, milliseconds));
+    });
+  }
+
+  private settle(id: number, answer: Message | SynclineError): void {
+    const waiting = this.waiting.get(id);
+    if (!waiting) return;
+    this.waiting.delete(id);
+    this.count(waiting.message, -1);
+    clearTimeout(waiting.timer);
+    if (answer instanceof SynclineError)
+      waiting.reject(
+        waiting.sent && waiting.unknownOutcome
+          ? unknownOutcome(answer, waiting.unknownOutcome)
+          : answer,
+      );
+    else waiting.resolve(answer);
+  }
+
+  private count(message: Message, step: 1 | -1): void {
+    if (!("url" in message)) return;
+    const key = `${message.type} ${message.url}`;
+    const count = (this.counts.get(key) ?? 0) + step;
+    if (count === 0) this.counts.delete(key);
+    else this.counts.set(key, count);
+  }
+}
+
+/** Whether the same request may succeed later. */
+export function isTransient({ code }: { code: number }): boolean {
+  return code === 408 || code === 429 || code >= 500;
+}
+
+/** As setTimeout, but Infinity never fires. setTimeout would fire at once from 2^31 ms. */
+export function after(
+  milliseconds: number,
+  then: () => void,
+): ReturnType<typeof setTimeout> | undefined {
+  return milliseconds < 2 ** 31 ? setTimeout(then, milliseconds) : undefined;
+}
+
+/** Waits until `work` settles, but no longer than `milliseconds`. */
+export async function atMost(milliseconds: number, work: Promise<unknown>): Promise<void> {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  await Promise.race([
+    work.catch(() => {}),
+    new Promise<void>((resolve) => (timer = after(milliseconds, resolve))),
+  ]);
+  clearTimeout(timer);
+}
+
+function unknownOutcome(
+  { code, reason, message }: SynclineError,
+  stated: "message" | "reason",
+): SynclineError {
+  if (stated === "message")
+    return new SynclineError(code, reason, `${message}; the outcome of the edit is unknown`);
+  return new SynclineError(
+    code === 408 || code >= 500 ? code : 503,
+    "unknown_outcome",
+    `the outcome of the edit is unknown, so read the value before you repeat it: ${message}`,
+  );
+}
+
+function timedOut(type: string, milliseconds: number): SynclineError {
+  return new SynclineError(408, "timeout", `${type} request timed out after ${milliseconds} ms`);
+}
+
+/** Makes the request's URL canonical. Throws 400 if an argument is missing. */
+function checked(body: Request): Request {
+  const whole = "url" in body ? { ...body, url: objectUrl(body.url) } : body;
+  for (const [name, value] of Object.entries(whole)) {
+    if (value === undefined)
+      throw new SynclineError(400, "malformed", `missing argument "${name}" for ${body.type}`);
+  }
+  return whole;
+}

@@ -1,0 +1,38 @@
+// What a data object tells the application that follows it.
+import type * as Y from "yjs";
+import type { Change } from "../document/changes.js";
+import type { Json } from "../protocol/codec.js";
+import type { SynclineError } from "../base/error.js";
+import type { RejectedEdit } from "./rejected.js";
+
+/** A local write that the room refused. The object no longer has it. */
+export interface Refusal {
+  error: SynclineError;
+  /** JSON pointers to what was refused, where the room names them. */
+  paths: string[];
+  /** What was undone, as it is kept in `object.rejected`. Null if the client cannot tell. */
+  edit: RejectedEdit | null;
+  /** The document from now on. */
+  doc: Y.Doc;
+}
+
+export type DataObjectEvents = {
+  /** Something changed, here or elsewhere. */
+  changed: Change[];
+  /** A local write was refused. After `rebuilt`, where the document had to be replaced. Without a listener, it is logged as a warning. */
+  refused: Refusal;
+  /** `doc`, `data` and `awareness` are new ones; those from before are dead. */
+  rebuilt: Y.Doc;
+  /** The number of local changes not acknowledged yet. */
+  pending: number;
+  /** Everything local is acknowledged, and the copy is up to date. */
+  synced: null;
+  /** Owner, access rules or the own right to write changed. */
+  access: null;
+  /** Somebody told everybody else who is here. */
+  event: { name: string; value: Json; by: string };
+  /** The object was deleted; `ended` follows. */
+  deleted: SynclineError;
+  /** The copy follows no longer: deleted, unsubscribed, or the right to read withdrawn. */
+  ended: SynclineError;
+};

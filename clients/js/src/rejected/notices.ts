@@ -1,0 +1,111 @@
+// The `refused` events of an object that wait until its document no longer has their edits.
+import type * as Y from "yjs";
+import type { SynclineError } from "../base/error.js";
+import type { Refusal } from "./events.js";
+import { stateOf } from "../document/incarnation.js";
+import { movedMeanwhile } from "./overtaken.js";
+import { describe } from "./resume/describe.js";
+import type { Described } from "./resume/describe.js";
+import type { History } from "./resume/timeline.js";
+import type { RejectedEdits } from "./rejected.js";
+import { origins, writesOf } from "./writes.js";
+import type { Write } from "./writes.js";
+
+export type Notice = Omit<Refusal, "doc">;
+
+const LOGGED_PATHS_MAX = 8;
+
+function pointerOf({ root, path }: Write): string {
+  const pointer = path
+    .map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`)
+    .join("");
+  return root === "data" || root === "" ? pointer : `${root}:${pointer}`;
+}
+
+export class Notices {
+  private waiting: Notice[] = [];
+
+  constructor(
+    readonly url: string,
+    private readonly kept: RejectedEdits,
+    private readonly history: () => History,
+    /** Returns those writes that no earlier report has listed. */
+    private readonly admit: (writes: Write[]) => Write[],
+  ) {}
+
+  /** Whether the document is being replaced by another object at the same URL. */
+  get replacing(): boolean {
+    return this.waiting.some(
+      ({ error }) => error.reason === "recreated" || error.reason === "exists",
+    );
+  }
+
+  /** Keeps `writes` for the program, and queues their event. */
+  add(error: SynclineError, paths: string[], writes: Write[]): void {
+    this.addAll([{ error, paths, writes }]);
+  }
+
+  /** As `add`, for the edits of one document in their order. `rebuilt` is as in `History`. */
+  addAll(all: { error: SynclineError; paths: string[]; writes: Write[] }[], rebuilt?: Y.Doc): void {
+    const reports = all.map((report) => ({ ...report, writes: this.admit(report.writes) }));
+    const parts = describe(reports, () => ({ ...this.history(), rebuilt }));
+    reports.forEach(({ error, paths, writes }, at) => {
+      if (writes.length === 0 && all[at]!.writes.some((write) => origins.get(write)?.source.gone))
+        return this.addFromOtherTabs();
+      // A report must not keep the old document alive.
+      for (const write of writes) origins.delete(write);
+      for (const part of parts[at]!) this.keep(error, paths, part);
+    });
+  }
+
+  /** Reports the removals that another client's move has overtaken, if there are any. */
+  addRemovals(removals: Described[]): void {
+    for (const part of removals) this.keep(movedMeanwhile("writes were", this.url), [], part);
+  }
+
+  private keep(error: SynclineError, paths: string[], { writes, patch }: Described): void {
+    this.waiting.push({ error, paths, edit: this.kept.add(this.url, error, writes, patch) });
+  }
+
+  /** As `add`, but does nothing if there are no writes. */
+  addLost(error: SynclineError, writes: Write[]): void {
+    if (writes.length > 0) this.add(error, [], writes);
+  }
+
+  /** As `add`, for an update that `doc` has applied. */
+  addUpdate(error: SynclineError, paths: string[], update: Uint8Array, doc: Y.Doc): void {
+    this.add(error, paths, writesOf(update, doc));
+  }
+
+  /** As `add`, for all of `doc`. Resuming that would double the elements that the hub's object has too. */
+  addCopy(error: SynclineError, doc: Y.Doc): void {
+    const writes = writesOf(stateOf(doc), doc);
+    for (const write of writes) origins.delete(write);
+    this.add(error, [], writes);
+  }
+
+  /** Queues the events for the edits that other tabs have kept as rejected. */
+  addFromOtherTabs(): void {
+    for (const edit of this.kept.takeNews(this.url))
+      this.waiting.push({ error: edit.error, paths: [], edit });
+  }
+
+  /** Logs a notice that no listener has received. */
+  warn({ error, paths, edit }: Notice): void {
+    const all = new Set(paths.length > 0 ? paths : edit?.writes.map(pointerOf));
+    const where =
+      all.size > 0
+        ? ` at ${[...all]
+            .slice(0, LOGGED_PATHS_MAX)
+            .map((path) => JSON.stringify(path))
+            .join(", ")}`
+        : "";
+    console.warn(
+      `syncline: an edit of ${this.url}${where} was rejected (${error.code} ${error.reason}): ${error.message}`,
+    );
+  }
+
+  take(): Notice[] {
+    return this.waiting.splice(0);
+  }
+}

@@ -1,0 +1,207 @@
+// Finds the queued writes inside records that another client has moved or removed. The object lacks them, so
+// their author must be told. A client cannot always tell a move from a removal.
+import * as Y from "yjs";
+import { SynclineError } from "../base/error.js";
+import { idKey } from "../document/insertions.js";
+import type { Edit } from "../queue/queue.js";
+import type { QueueIndex } from "../queue/queue_index.js";
+import { origins, writesOf } from "./writes.js";
+import type { Write } from "./writes.js";
+import type { History } from "./resume/timeline.js";
+import { deletionsFrom, idsOf, inside, itemAt, rangeOf, structsIn, unitsIn } from "../document/updates.js";
+import type { Deletions, Units } from "../document/updates.js";
+import { RecordGroups } from "./overtaken_groups.js";
+import { ContestedRemovals, isRemovedElement, removedElements } from "./overtaken_removals.js";
+
+/** The error for a move, or for writes inside an element, that another client's move has overtaken. */
+export function movedMeanwhile(what: "a move was" | "writes were", url: string): SynclineError {
+  return new SynclineError(
+    409,
+    "moved_meanwhile",
+    `${what} undone because another client has moved, changed or removed the record in ${url}`,
+  );
+}
+
+const holderOf = (item: Y.Item): Y.Item | null => (item.parent as Y.AbstractType<unknown>)._item;
+/** A shared type in a list, or a map in a map. */
+const isRecord = (struct: unknown): struct is Y.Item =>
+  struct instanceof Y.Item &&
+  !struct.deleted &&
+  struct.content instanceof Y.ContentType &&
+  (struct.parentSub === null
+    ? struct.parent instanceof Y.Array
+    : struct.content.type instanceof Y.Map);
+
+/** By document and update: the IDs of the records that it writes in. */
+const known = new WeakMap<Y.Doc, WeakMap<Uint8Array, Y.ID[]>>();
+
+export function recordsAround(update: Uint8Array, doc: Y.Doc): Y.ID[] {
+  const surroundings = known.get(doc) ?? known.set(doc, new WeakMap()).get(doc)!;
+  if (!surroundings.has(update)) {
+    const { structs, ds } = Y.decodeUpdate(update);
+    const holders = new Set<Y.Item>();
+    for (const struct of [...structs.map(rangeOf), ...unitsIn(ds)].flatMap((units) =>
+      structsIn(doc, units),
+    )) {
+      for (
+        let holder = struct instanceof Y.Item ? holderOf(struct) : null;
+        holder && !holders.has(holder);
+        holder = holderOf(holder)
+      )
+        holders.add(holder);
+    }
+    surroundings.set(
+      update,
+      [...holders].filter(isRecord).map(({ id }) => id),
+    );
+  }
+  return surroundings.get(update)!;
+}
+
+/** The writes of `edits`, which `doc` has applied, inside the live records of `doc` that are gone. */
+export function writesOvertaken(
+  edits: readonly Edit[],
+  doc: Y.Doc,
+  isGone: (element: Y.ID) => boolean,
+): Write[] {
+  const own = edits.filter(({ relayed }) => !relayed).map(({ update }) => update);
+  const gone = new Set(
+    own
+      .flatMap((update) => recordsAround(update, doc).filter(isGone))
+      .map((id) => itemAt(doc, id))
+      .filter(isRecord),
+  );
+  if (gone.size === 0) return [];
+  const isInside = (id: Y.ID): boolean => {
+    let holder = itemAt(doc, id);
+    do holder = holder && holderOf(holder);
+    while (holder && !gone.has(holder));
+    return holder !== null;
+  };
+  const isShown = (id: Y.ID, len: number): boolean =>
+    structsIn(doc, { ...id, len }).some(({ deleted }) => !deleted);
+  const touching = own.filter((update) => recordsAround(update, doc).some(isGone));
+  const writes = touching.flatMap((update) =>
+    writesOf(update, doc, {
+      inserted: (id, len) => isInside(id) && isShown(id, len),
+      deleted: isInside,
+    }),
+  );
+  // The edits are resumed as their net change, which includes what they have overwritten themselves.
+  // Yjs has forgotten the places of the units in a deleted type.
+  const within = (all: Units[]): Units[] =>
+    inside(
+      all,
+      deletionsFrom(
+        all
+          .flatMap((units) => structsIn(doc, units))
+          .filter((struct) => struct instanceof Y.GC || isInside(struct.id))
+          .map(rangeOf),
+      ),
+    );
+  const decoded = own.map((update) => Y.decodeUpdate(update));
+  const [inserted, deleted] = [
+    within(decoded.flatMap(({ structs }) => structs.map(rangeOf))),
+    within(decoded.flatMap(({ ds }) => unitsIn(ds))),
+  ];
+  const source = {
+    doc,
+    updates: own,
+    inserted,
+    deleted,
+    gone: Array.from(gone, ({ id }) => idKey(id)),
+  };
+  const groups = new RecordGroups(
+    Array.from(gone, ({ id }) => id),
+    edits,
+    doc,
+  );
+  for (const origin of writes.map((write) => origins.get(write)!))
+    Object.assign(origin, { source, group: groups.groupOf(origin.id) });
+  return writes;
+}
+
+/** The units that the overtaken ones among `writes` stand for. */
+export function overtakenUnits(writes: Write[]): Units[] {
+  return [...new Set(writes.map((write) => origins.get(write)?.source))].flatMap((source) =>
+    source?.gone ? source.inserted : [],
+  );
+}
+
+/** Whether `write` inserts one of `units`. */
+export function isAmong(write: Write, units: Deletions): boolean {
+  const origin = origins.get(write);
+  return origin !== undefined && Y.isDeleted(units, origin.id);
+}
+
+/** Whether a hub with these clocks has `edit`. Clocks cannot tell that of a mere deletion. */
+export function hasReached({ update }: Edit, clocks: Map<number, number>): boolean {
+  const ids = idsOf(update);
+  return ids.length > 0 && ids.every(({ client, to }) => to <= (clocks.get(client) ?? 0));
+}
+
+/**
+ * For each update of the hub's `log`, which ends at `clocks`: how much of the `queue` the hub had with that update.
+ * The log has queued edits if their answers were lost.
+ */
+export function clocksAlong(
+  log: Uint8Array[],
+  clocks: Map<number, number>,
+  queue: readonly Edit[],
+): Map<number, number>[] {
+  const sent = new Set(
+    queue
+      .flatMap(({ update }) => idsOf(update))
+      .filter(({ client, from }) => from < (clocks.get(client) ?? 0))
+      .map(({ client }) => client),
+  );
+  const all = log.map(() => clocks);
+  let earlier = new Map(Array.from(sent, (client) => [client, clocks.get(client)!]));
+  for (let at = sent.size > 0 ? log.length - 1 : 0; at > 0; --at) {
+    for (const { client, from } of idsOf(log[at]!))
+      if (sent.has(client)) earlier = new Map(earlier).set(client, from);
+    all[at - 1] = earlier;
+  }
+  return all;
+}
+
+/**
+ * The queued writes inside the records that `updates`, which the document lacks, remove, and the removals that both make.
+ * `accepted` has the hub's clocks at a catch-up. Otherwise only possible moves count:
+ * more would fill the rejected edits of a game that removes its entities.
+ */
+export function overtakenBy(
+  updates: Uint8Array[],
+  index: QueueIndex,
+  history: () => History,
+  accepted?: Map<number, number>,
+): { writes: Write[]; removals: ContestedRemovals | null } | null {
+  const { items: queue, doc } = index;
+  if (queue.length === 0) return null;
+  const removing = updates
+    .map((update) => Y.decodeUpdate(update))
+    .filter(({ structs }) => accepted || structs.length > 0);
+  const deleted = removing.flatMap(({ ds }) => unitsIn(ds));
+  const removed = deleted.flatMap((units) => structsIn(doc, units));
+  const records = new Set(
+    removed
+      .filter(isRecord)
+      .filter(({ parentSub }) => accepted || parentSub === null)
+      .map(({ id }) => idKey(id)),
+  );
+  // Clients that overwrite one plain element while online must not pay for a comparison.
+  const isType = (struct: unknown): boolean =>
+    struct instanceof Y.Item && struct.content instanceof Y.ContentType;
+  const mayContest =
+    removed.some(isRemovedElement) &&
+    (accepted || removing.some(({ structs }) => structs.some(isType)));
+  if (!mayContest && ![...records].some((record) => index.writesIn(record))) return null;
+  const unsent = accepted ? queue.filter((edit) => !hasReached(edit, accepted)) : queue;
+  const applied = mayContest ? unsent.filter(({ unapplied }) => !unapplied) : [];
+  const contested = inside(removedElements(applied, doc), deletionsFrom(deleted));
+  return {
+    writes: writesOvertaken(unsent, doc, (id) => records.has(idKey(id))),
+    removals:
+      contested.length > 0 ? new ContestedRemovals(contested, doc, applied, history()) : null,
+  };
+}

@@ -1,0 +1,178 @@
+// Repeats a rejected edit on the current document.
+import * as Y from "yjs";
+import { isTuple } from "../../document/content.js";
+import { fromTyped, isTyped } from "../../document/typed.js";
+import { newTotalKey } from "../../collections/counter.js";
+import { units } from "../../document/difference.js";
+import { SynclineError } from "../../base/error.js";
+import { MoveLog } from "../../writing/move_log.js";
+import { Paths } from "../../document/paths.js";
+import { itemAt, structsIn } from "../../document/updates.js";
+import type { MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
+import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
+import { CURRENT, hashOf, valueOf } from "../../document/version.js";
+import type { Element, Type } from "../../document/version.js";
+
+/** The new IDs of both halves of each move. */
+type Halves = Record<"from" | "to", Map<string, Y.ID>>;
+
+const outdatedMove = (): SynclineError =>
+  new SynclineError(
+    409,
+    "moved_meanwhile",
+    `${CANNOT} an element that it moves has since been changed, moved or removed`,
+  );
+
+/** Must run in a transaction that a SynclineError takes back. */
+export function applyPatch(patch: Patch, doc: Y.Doc): void {
+  if (patch.isOutdated) throw outdatedMove();
+  const halves: Halves = { from: new Map(), to: new Map() };
+  const visit = (node: PatchNode, parent?: Target): void => {
+    const target = new Target(doc, node, parent);
+    if (node.isWithdrawn && target.isMissing) return;
+    for (const edit of node.members ?? []) editMember(edit, target);
+    for (const splice of node.splices ?? []) editList(splice, target, halves);
+    for (const edit of node.text ?? []) editText(edit, target);
+    for (const lookup of node.removals ?? []) {
+      if (!lookup) throw ambiguous(`an element of ${target.pointer}`);
+      const element = target.findElement(lookup);
+      if (element) (element.list as Y.Array<unknown>).delete(new Paths(doc).indexOf(element.id));
+    }
+    for (const child of node.children) visit(child, target);
+  };
+  for (const root of patch.roots) visit(root);
+  for (const [move, to] of halves.to)
+    if (halves.from.has(move)) MoveLog.of(doc).copied(halves.from.get(move)!, to);
+}
+
+function editMember(edit: MemberEdit, target: Target): void {
+  const type = target.require();
+  const at = `${target.pointer}/${edit.key}`;
+  if (!(type instanceof Y.Map)) {
+    const node = type as Y.XmlElement;
+    return "value" in edit
+      ? node.setAttribute(edit.key, fromTyped(edit.value, at) as string)
+      : node.removeAttribute(edit.key);
+  }
+  if (edit.type === "delete") return type.delete(edit.key);
+  if (edit.type === "add") return addMember(type, edit.key, edit.value, at);
+  // A total of its own, since the writer's may have grown since.
+  if (edit.type === "count") return void type.set(newTotalKey(), edit.amount);
+  if (edit.was !== undefined && target.isCopy && CURRENT.json(type.get(edit.key)) !== edit.was)
+    throw textChanged(at);
+  type.set(edit.key, fromTyped(edit.value, at));
+}
+
+/** The writer saw no value here, so a container that another client has made meanwhile stays. */
+function addMember(map: Y.Map<unknown>, key: string, value: unknown, at: string): void {
+  const now = valueOf(CURRENT.member(map, key));
+  const {
+    $type = "",
+    entries = {},
+    values = [],
+  } = (isTyped(value) ? value : {}) as { $type?: string; entries?: object; values?: unknown[] };
+  // Two positions must not become one list of both.
+  const isPosition =
+    now instanceof Y.Array && values.length > 1 && values.length === now.length && isTuple(values);
+  if ($type === "map" && now instanceof Y.Map)
+    for (const [name, entry] of Object.entries(entries))
+      addMember(now, name, entry, `${at}/${name}`);
+  else if ($type === "array" && now instanceof Y.Array && !isPosition)
+    now.push(values.map((each) => fromTyped(each, at)));
+  else map.set(key, fromTyped(value, at));
+}
+
+/** The index before or behind a unit, or undefined if `type` does not have it. */
+function indexAt(type: Type, unit: StoredId, side: "before" | "behind"): number | undefined {
+  const id = Y.createID(...unit);
+  const item = itemAt(type.doc!, id);
+  return item?.parent === type
+    ? new Paths(type.doc!).indexOf(id) + Number(side === "behind" && !item.deleted)
+    : undefined;
+}
+
+/** A splice goes to where its removed elements are now, nearest to where they were. An element that has changed stays. */
+function editList(
+  { index, left, removed, inserted }: Splice,
+  target: Target,
+  halves: Halves,
+): void {
+  const list = target.require() as Y.Array<unknown>;
+  const isXml = (list as Type) instanceof Y.XmlFragment;
+  let at =
+    (isXml && left ? indexAt(list, left, "behind") : undefined) ?? Math.min(index, list.length);
+  const elements = removed.length > 0 ? CURRENT.elements(list) : [];
+  const replaces = removed.length === inserted.length && !isXml;
+  // The numbers of a position are overwritten, whatever they are now.
+  const isPosition =
+    replaces &&
+    index + removed.length <= elements.length &&
+    [elements, inserted].every((each) => isTuple(each.map(({ value }) => value)));
+  for (const { hash, move, moved } of removed) {
+    // The writer's later edits of a copy have gone to its source, which may then equal the copy.
+    const matches = ({ value }: Element): boolean =>
+      moved ? moved.includes(hashOf(CURRENT.typed(value))) : hashOf(CURRENT.json(value)) === hash;
+    const found = isPosition && !move ? at : nearest(elements, at, matches);
+    if (found < 0 && move) throw outdatedMove();
+    if (found < 0 && replaces)
+      throw new SynclineError(
+        404,
+        "not_found",
+        `${CANNOT} the element that it replaces in ${target.pointer} was changed or removed`,
+      );
+    if (found < 0) continue;
+    const [element] = elements.splice((at = found), 1);
+    if (move) halves.from.set(move, element!.id);
+    list.delete(at);
+  }
+  if (inserted.length > 0)
+    list.insert(
+      at,
+      inserted.map(({ value }) => fromTyped(value, target.pointer)),
+    );
+  const copies = inserted.some(({ move }) => move) ? CURRENT.elements(list) : [];
+  inserted.forEach(({ move }, offset) => move && halves.to.set(move, copies[at + offset]!.id));
+}
+
+/** The index of the match that is nearest to `index`, or -1. */
+function nearest<T>(values: T[], index: number, matches: (value: T) => boolean): number {
+  for (let distance = 0; distance <= values.length; ++distance) {
+    for (const at of [index - distance, index + distance])
+      if (at in values && matches(values[at]!)) return at;
+  }
+  return -1;
+}
+
+function editText(edit: TextEdit, target: Target): void {
+  const text = target.require() as Y.Text;
+  if ("inserted" in edit) {
+    const { left, right } = edit;
+    const anchored =
+      !left || target.isCopy
+        ? undefined
+        : (indexAt(text, left, "behind") ?? (right ? indexAt(text, right, "before") : text.length));
+    const runs = edit.inserted.map(({ insert, attributes }) => ({
+      insert: fromTyped(insert, target.pointer),
+      attributes: { ...attributes },
+    }));
+    const retain = anchored ?? Math.min(edit.index, text.length);
+    return text.applyDelta(retain > 0 ? [{ retain }, ...runs] : runs);
+  }
+  const { id, index, old, formats } = edit;
+  const change = (at: number, length: number): void =>
+    formats ? text.format(at, length, formats) : text.delete(at, length);
+  if (indexAt(text, id, "before") === undefined) {
+    if (!units(text).startsWith(old, index)) throw textChanged(target.pointer);
+    return change(index, old.length);
+  }
+  // Others may have typed between these characters.
+  const [client, clock] = id;
+  for (const struct of structsIn(text.doc!, { client, clock, len: old.length })) {
+    const first = Math.max(clock, struct.id.clock);
+    if (!struct.deleted)
+      change(
+        indexAt(text, [client, first], "before")!,
+        Math.min(clock + old.length, struct.id.clock + struct.length) - first,
+      );
+  }
+}

@@ -1,0 +1,99 @@
+// Leads from the writes of reports to their patches.
+import type { SynclineError } from "../../base/error.js";
+import { placeOf } from "../../document/insertions.js";
+import { groupBy } from "../overtaken_groups.js";
+import { nameRecord, origins } from "../writes.js";
+import type { Write, WriteSource } from "../writes.js";
+import { deleteSetOf, itemAt, unitsIn } from "../../document/updates.js";
+import type { Patch } from "./patch.js";
+import { PatchBuilder, surroundingsOf } from "./patch_builder.js";
+import { Timeline } from "./timeline.js";
+import type { History } from "./timeline.js";
+import { Version } from "../../document/version.js";
+
+type Report = { error: SynclineError; writes: Write[] };
+
+/** Writes that are resumed together. `patch` is null if they are not known exactly. */
+export interface Described {
+  writes: Write[];
+  patch: Patch | null;
+}
+
+const WITH_DELETED = new Version(() => true);
+
+/** The edits of another incarnation are described with an empty document. */
+const sourcesOf = ({ writes }: Report): WriteSource[] =>
+  [...new Set(writes.flatMap((write) => origins.get(write)?.source ?? []))].filter(
+    ({ doc }) => doc.store.clients.size > 0,
+  );
+
+/** Divides each report into the parts that can be resumed apart. A report builds on the earlier ones of its document. */
+export function describe(reports: Report[], history: () => History): Described[][] {
+  const parts = new Map<Report, Described[]>();
+  for (const related of groupBy(reports, (report) => sourcesOf(report)[0]?.doc))
+    describeInOneDocument(related, history).forEach((each, at) => parts.set(related[at]!, each));
+  return reports.map((report) => parts.get(report)!);
+}
+
+/** The groups come in the order of their paths, in which removed records get their old indexes back. */
+function groupsOf(writes: Write[]): Write[][] {
+  const groupOf = (write: Write): string | undefined => origins.get(write)?.group;
+  return writes.every(groupOf)
+    ? groupBy(writes, groupOf).sort(([a], [b]) => byPath(a!, b!))
+    : [writes];
+}
+
+function byPath({ path: a }: Write, { path: b }: Write): number {
+  const at = a.findIndex((step, depth) => depth < b.length && step !== b[depth]);
+  return at < 0 ? a.length - b.length : a[at]! < b[at]! ? -1 : 1;
+}
+
+function describeInOneDocument(reports: Report[], history: () => History): Described[][] {
+  const sources = reports.map(sourcesOf);
+  const local = sources.flat()[0]?.doc;
+  if (!local) return reports.map(({ writes }) => [{ writes, patch: null }]);
+  const past = history();
+  const effects = sources.map((all) => ({
+    inserted: all.flatMap(({ inserted }) => inserted),
+    deleted: all.flatMap(({ deleted }) => deleted),
+  }));
+  const withdrawn = past.queue.flatMap(({ update }) => unitsIn(deleteSetOf(update)));
+  const timeline = new Timeline(
+    local,
+    past,
+    effects,
+    withdrawn,
+    sources.flat().flatMap((source) => source.updates),
+  );
+  const surroundings = surroundingsOf(
+    timeline.after(0),
+    past.queue.flatMap(({ declared }) => declared?.moves ?? []),
+    timeline.isWithdrawn,
+  );
+  // Another client may bring back what the hub has lost, and then it would be there twice.
+  const resent = new Set(past.queue.filter(({ restores }) => restores).map(({ update }) => update));
+  return reports.map(({ error, writes }, at) => {
+    if (sources[at]!.some((source) => source.updates.some((update) => resent.has(update))))
+      return [{ writes, patch: null }];
+    const [before, after, gone] = [
+      timeline.after(at),
+      timeline.after(at + 1),
+      new Set(sources[at]!.flatMap((source) => source.gone ?? [])),
+    ];
+    return groupsOf(writes).map((group) => {
+      const builder = new PatchBuilder(before, after, surroundings, gone);
+      for (const write of group) {
+        const origin = origins.get(write);
+        const item = origin?.source.doc === local ? itemAt(timeline.doc, origin.id) : null;
+        builder.add(item);
+        // The local document has forgotten the key of a record that was moved or removed since.
+        if (item && !write.record && write.root !== "")
+          nameRecord(write, placeOf(item), timeline.doc, WITH_DELETED);
+      }
+      return {
+        writes: group,
+        patch: builder.finish(timeline.doc, error.reason === "moved_meanwhile"),
+      };
+    });
+  });
+}

@@ -1,0 +1,77 @@
+// Applies the updates that a replica does not send: those from the hub and from the storage.
+// It reports the queued writes that they overtake.
+import * as Y from "yjs";
+import { undisturbed } from "../base/error.js";
+import { HotKeys } from "../writing/hot_keys.js";
+import { movedMeanwhile, overtakenBy } from "../rejected/overtaken.js";
+import type { Outbox } from "../queue/outbox.js";
+import { deletionOf } from "../queue/queue.js";
+import type { Edit } from "../queue/queue.js";
+import type { Notices } from "../rejected/notices.js";
+import type { Recovery } from "../recovery/recovery.js";
+import type { ReplicaHost } from "./replica.js";
+import type { Selection } from "../protocol/selection.js";
+import { deleteUnits, unitsIn } from "../document/updates.js";
+import type { Units } from "../document/updates.js";
+import { Remote } from "./wire.js";
+
+export class Inbox {
+  /** Whether updates are being applied, or their observers run. */
+  applying = false;
+
+  constructor(
+    private readonly host: Pick<ReplicaHost, "doc" | "seal">,
+    private readonly outbox: Outbox,
+    private readonly recovery: Recovery,
+    private readonly notices: Notices,
+    private readonly selection: Selection,
+    private readonly enqueue: (edit: Edit) => void,
+  ) {}
+
+  /** Applies updates that the hub has, and deletes the local replacements that lose to them. `accepted`: the hub's clocks, at a catch-up. */
+  applyRemote(updates: Uint8Array[], by = "", accepted?: Map<number, number>): void {
+    const { outbox, notices, recovery } = this;
+    const doc = this.host.doc();
+    for (const update of updates) {
+      recovery.confirmed.add(update);
+      if (this.selection.view) outbox.noteArrival(update);
+    }
+    const overtaken = overtakenBy(updates, outbox.indexIn(doc), recovery.history, accepted);
+    if (overtaken?.writes.length)
+      notices.add(movedMeanwhile("writes were", notices.url), [], overtaken.writes);
+    let losers: Units[] = [];
+    // In one transaction, so that observers never see an element together with its rival.
+    this.apply(updates, by, (transaction) => {
+      if (outbox.indexIn(doc).rivals.isEmpty) return;
+      for (const update of updates) outbox.confirm(Y.parseUpdateMeta(update).to, doc);
+      losers = updates.flatMap((update) =>
+        outbox.indexIn(doc).rivals.losersTo(update, (client) => HotKeys.of(doc).owns(client)),
+      );
+      deleteUnits(transaction, losers);
+    });
+    if (overtaken?.removals) notices.addRemovals(overtaken.removals.returnedIn(doc));
+    if (losers.length > 0) this.enqueue(deletionOf(losers));
+  }
+
+  /** Applies the stored edits of this user, who is `by`. */
+  applyStored(updates: Uint8Array[], by: string): void {
+    // A stored edit may be concurrent with content that this copy shows, which must not pass for masked.
+    this.apply(updates, by, ({ deleteSet }) => {
+      for (const update of this.selection.view ? updates : [])
+        this.outbox.noteArrival(update, unitsIn(deleteSet));
+    });
+  }
+
+  /** Applies updates in one transaction, which `then` ends. An observer that throws does not interrupt the caller. */
+  apply(updates: Uint8Array[], by = "", then?: (transaction: Y.Transaction) => void): void {
+    if (updates.length === 0) return;
+    this.host.seal();
+    this.applying = true;
+    const body = (transaction: Y.Transaction): void => {
+      for (const update of updates) Y.applyUpdate(transaction.doc, update);
+      then?.(transaction);
+    };
+    undisturbed(() => Y.transact(this.host.doc(), body, new Remote(by || null), false));
+    this.applying = false;
+  }
+}

@@ -1,0 +1,928 @@
+// The protocol side of one data object: its channel, its position in the hub's log, and its queue.
+//
+// Local updates are queued and sent one by one; the hub acknowledges them cumulatively once they are
+// stored. After a lost connection the replica subscribes again from its position and sends what is
+// still queued; the hub skips what it already has. Whenever that is not enough, recovery/ rebuilds the document.
+import * as Y from "yjs";
+import { isPeerUrl } from "../base/address.js";
+import type { Cause } from "../document/changes.js";
+import { Channel } from "./channel.js";
+import type { Message, MessageOf, Part, Position } from "../protocol/codec.js";
+import { isUnusedRoom } from "../document/creation.js";
+import type { Creation } from "../document/creation.js";
+import { SynclineError, undisturbed } from "../base/error.js";
+import type { DataObjectEvents } from "../rejected/events.js";
+import { Inbox } from "./inbox.js";
+import {
+  baseOf,
+  clocksOf,
+  hasRefused,
+  isOfAnother,
+  mark,
+  markedIncarnation,
+  markRefused,
+  stateOf,
+  unmarked,
+} from "../document/incarnation.js";
+import { clocksAlong } from "../rejected/overtaken.js";
+import { DoublingWarning } from "../writing/peers/doubling_warning.js";
+import { editOf } from "../queue/capture.js";
+import type { Capture } from "../queue/capture.js";
+import { Outbox } from "../queue/outbox.js";
+import { beyond, deletedAlone, hasMore, incarnationOf, takesAway } from "../queue/queue.js";
+import type { Edit, Queued } from "../queue/queue.js";
+import type { Compactions } from "../recovery/compaction.js";
+import { deletesUsedRecord } from "../recovery/lost_denials.js";
+import { Notices } from "../rejected/notices.js";
+import type { Notice } from "../rejected/notices.js";
+import { hasDependents, meetsRival, reactionTo } from "../recovery/reaction.js";
+import type { Reaction } from "../recovery/reaction.js";
+import type { Rebased, Trial } from "../recovery/rebase.js";
+import { Recovery } from "../recovery/recovery.js";
+import type { RebuildOptions } from "../recovery/recovery.js";
+import { endangersOthers, hasUndoneEdit, meetsUnsentTombstone } from "../recovery/undone_edits.js";
+import { holdsRejected } from "../recovery/unnoticed.js";
+import { ReportedUnits } from "../rejected/reported.js";
+import { Rights } from "./rights.js";
+import type { MayWrite } from "./rights.js";
+import { Selection } from "../protocol/selection.js";
+import { takeIn } from "./intake.js";
+import type { Journal, StoredCopy } from "../storage/journal.js";
+import { successorsOf } from "../document/successors.js";
+import { creationsIn } from "../writing/tentative/marks.js";
+import type { Trace } from "../base/trace.js";
+import { documentOf, idsOf, tidiesUp, without } from "../document/updates.js";
+import { unitsOfView, viewOf, viewOfDocument } from "../document/view_mark.js";
+import { Remote } from "./wire.js";
+import type { Wire } from "./wire.js";
+
+/** What a replica needs from its data object. */
+export interface ReplicaHost {
+  doc(): Y.Doc;
+  /** Queues the view writes of this turn. */
+  seal(): void;
+  /** Continues on a rebuilt document. */
+  replaceDocument(rebuilt: Rebased, cause: Cause): void;
+  channelOpened(): void;
+  /** Handles a message about presence, an event or a call. */
+  received(message: Message): void;
+  /** Returns whether the event has a listener. */
+  emit<N extends keyof DataObjectEvents>(name: N, event: DataObjectEvents[N]): boolean;
+  end(error: SynclineError): void;
+}
+
+export class Replica {
+  readonly rights: Rights;
+  readonly channel: Channel;
+  /** Set while the hub has not confirmed that the object exists. */
+  creation: Creation | null = null;
+  readonly selection = new Selection();
+
+  private readonly outbox = new Outbox((edit, sequence) => this.transmit(edit, sequence));
+  private readonly inbox: Inbox;
+  private readonly notices: Notices;
+  private readonly recovery: Recovery;
+  private readonly doubling: DoublingWarning | null;
+  private incarnation = "";
+  private position: Position | null = null;
+  /** The pending subscription asks for the hub's whole state. */
+  private whole = false;
+  /** The stored base, from the last read until the next subscription. */
+  private stored: (() => Uint8Array[]) | null = null;
+
+  constructor(
+    private readonly wire: Wire,
+    private readonly url: string,
+    private readonly host: ReplicaHost,
+    readonly journal: Journal | null,
+  ) {
+    this.channel = new Channel(wire, this);
+    this.rights = new Rights(wire, url, () => this.channel.isOpen);
+    this.doubling = isPeerUrl(url) ? new DoublingWarning(url) : null;
+    const reported = journal?.reported ?? new ReportedUnits();
+    this.notices = new Notices(
+      url,
+      wire.rejected,
+      () => this.recovery.history(),
+      (writes) => reported.admit(writes, this.incarnation),
+    );
+    this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) =>
+      this.post(item, edit),
+    );
+    this.inbox = new Inbox(host, this.outbox, this.recovery, this.notices, this.selection, (edit) =>
+      this.enqueue(edit),
+    );
+  }
+
+  get pending(): number {
+    return this.outbox.items.length;
+  }
+
+  get compactions(): Compactions {
+    return this.recovery.compactions;
+  }
+
+  get rebuilding(): boolean {
+    return this.recovery.active;
+  }
+
+  /** Whether the document, or a stored edit, is known to predate a compaction. */
+  get compacted(): boolean {
+    return this.compactions.wanted.length > 0;
+  }
+
+  /** Whether the hub has ever confirmed the object, in this session or a stored one. */
+  get confirmed(): boolean {
+    return this.incarnation !== "";
+  }
+
+  /** Returns a test for whether the hub has answered everything that is queued now. */
+  watchQueue(): () => boolean {
+    const { last } = this.outbox;
+    return () => {
+      // The content of a document from elsewhere is queued only when the hub has said what it lacks.
+      const known = this.position !== null || (this.doc.store.clients.size === 0 && !this.creation);
+      return known && !this.rebuilding && !this.compacted && this.outbox.first > last;
+    };
+  }
+
+  // ---- Opening ----
+
+  /** Makes this the replica of an object that does not exist yet. */
+  propose(creation: Creation): void {
+    this.creation = creation;
+    const { access, schema, durable } = creation;
+    this.rights.learn({ owner: this.wire.identity, access, schema, durable, mayWrite: "all" });
+    this.inbox.apply([creation.state]);
+    this.journal?.proposed(creation);
+  }
+
+  /** Continues from the storage. Without `all`, it takes only what other tabs have added to this document. */
+  restore(copy: StoredCopy, all: boolean): void {
+    const { host, inbox, outbox, pending } = this;
+    host.seal();
+    this.recovery.dropPaused();
+    if (all) this.stored = copy.confirmed;
+    this.compactions.stored = {
+      incarnation: copy.incarnation,
+      maps: copy.maps,
+      crossings: copy.crossings,
+    };
+    if (copy.creation) this.propose(copy.creation);
+    if (copy.metadata) {
+      Object.assign(this.selection, { wanted: copy.only, held: copy.only, view: copy.view });
+      this.rights.learn(copy.metadata);
+      this.markIncarnation(this.doc, copy.incarnation);
+    }
+    const apply = (updates: Uint8Array[], own: boolean): void =>
+      own ? inbox.applyStored(updates, this.wire.identity) : inbox.applyRemote(updates);
+    if (
+      takeIn(
+        copy,
+        {
+          outbox,
+          recovery: this.recovery,
+          journal: this.journal!,
+          doc: this.doc,
+          incarnation: this.incarnation,
+          apply,
+        },
+        all,
+      )
+    )
+      this.recovery.begin({ wait: false });
+    if (this.pending !== pending) host.emit("pending", this.pending);
+  }
+
+  /** Writes the whole copy to a storage that has lost it. */
+  storageCleared(): void {
+    const { confirmed } = this.recovery;
+    this.host.seal();
+    // The document also has the queued edits. That does no harm, since a rejection asks the hub for its state.
+    const state = (): Uint8Array =>
+      stateOf(confirmed.isComplete && !this.rebuilding ? documentOf(confirmed.updates) : this.doc);
+    this.journal?.rewrite(
+      this.confirmed ? { metadata: this.rights.metadata, state: state() } : null,
+      this.creation,
+      this.outbox.items,
+    );
+  }
+
+  /** Rebuilds the document from the stored state, unless one of the stored edits must wait for the hub. */
+  rebaseStored(copy: StoredCopy): void {
+    const { doc, recovery, incarnation, creation } = this;
+    const rebuilt = recovery.rebaseOffline(
+      doc,
+      incarnation,
+      creation ? { ...copy, confirmed: () => [creation.state] } : copy,
+    );
+    if (!rebuilt) return;
+    this.stored = () => rebuilt.state;
+    this.install(rebuilt, incarnation, null);
+  }
+
+  /** The fields of the next `subscribe` request. */
+  request(): Pick<MessageOf<"subscribe">, "url" | "since" | "state_vector" | "live"> {
+    const whole = (this.whole ||= this.rebuilding || this.creation !== null || this.compacted);
+    this.selection.ask(this.compacted && this.outbox.items.length > 0);
+    const since = this.rebuilding ? this.recovery.confirmed.position : whole ? null : this.position;
+    // The hub continues a partial copy only if it gets the mark of its view.
+    const marks = unitsOfView(since && whole ? viewOfDocument(this.doc) : "").map(
+      ({ client, len }) => [client, len] as const,
+    );
+    return {
+      url: this.url,
+      since,
+      state_vector: Y.encodeStateVector(whole ? new Map(marks) : clocksOf(this.doc)),
+      live: true,
+    };
+  }
+
+  /** `earlier`: a previous request may have created the object, so the replica must still subscribe. */
+  created(
+    { channel, epoch, owner, access, position }: MessageOf<"created">,
+    earlier: boolean,
+  ): void {
+    // This message does not say how much the session may write.
+    this.rights.learn({ owner, access, epoch, mayWrite: "all" }, !this.wire.privileged);
+    this.markIncarnation(this.doc, position.incarnation);
+    this.journal?.described(this.rights.metadata, position.incarnation);
+    this.journal?.received(this.creation!.state);
+    if (!earlier) this.recovery.confirmed.reset([this.creation!.state], position);
+    this.creation = null;
+    this.whole = false;
+    if (earlier || this.rebuilding || this.selection.wanted) return this.wire.resubscribe(this.url);
+    this.position = position;
+    this.openChannel(channel);
+  }
+
+  /** `wanted`: what `open` would have created. */
+  subscribed(
+    message: MessageOf<"subscribed"> & { read_paths?: string[] },
+    wanted: Creation | null,
+  ): void {
+    this.host.seal();
+    if (isUnusedRoom(message)) this.fill(wanted);
+    const { channel, epoch, owner, access, position, durable, schema } = message;
+    const { whole, creation, doc } = this;
+    this.closeChannel();
+    this.channel.open(channel);
+    const from = this.incarnationAt(position.incarnation);
+    if (this.needsIdMaps(from, position.incarnation)) return this.reopen();
+    const clocks = Y.decodeStateVector(message.state_vector);
+    const compaction =
+      from === position.incarnation ? null : this.compactions.get(from, position.incarnation);
+    const end = (client: number): number =>
+      (compaction ? compaction.ids?.end(client) : clocks.get(client)) ?? 0;
+    const isKnown =
+      !creation ||
+      (compaction && this.confirmed) ||
+      (creation.orOpen && idsOf(creation.state).every(({ client, to }) => to <= end(client)));
+    if (
+      isKnown &&
+      !compaction &&
+      !this.notices.replacing &&
+      isOfAnother(doc.store.clients.keys(), this.url, position.incarnation)
+    )
+      return this.recreated();
+
+    const mayWrite = message.may_write as MayWrite;
+    this.rights.learn({
+      owner,
+      access,
+      epoch,
+      durable,
+      mayWrite,
+      schema,
+      readPaths: message.read_paths ?? [],
+    });
+    if (!message.complete) this.rights.foresight.forgetAuthors();
+    this.whole = false;
+    if (viewOf(clocks) !== viewOfDocument(doc) && clocksOf(doc).size > 0) this.viewChanged();
+    if (isKnown && !compaction && !this.rebuilding && this.resume(message, clocks, whole))
+      return this.followSelection();
+    if (!whole) return this.reopen();
+
+    if (isKnown && !compaction) this.addLost(message);
+    const isNew = this.position === null && !this.journal;
+    const result = this.recovery.start(
+      {
+        doc,
+        creation: isKnown ? null : creation,
+        compaction,
+        mayWrite: this.mayWrite,
+        bytesMax: this.channel.bytesMax,
+        hasStorage: this.journal !== null,
+        isNew,
+      },
+      message,
+    );
+    if (!result) return this.reopen();
+    this.position = position;
+    this.channel.cancelRetry();
+    this.continueRebuild(result);
+  }
+
+  /** The hub would send another part of the object than the document has. */
+  viewChanged(): void {
+    this.recovery.viewChanged();
+  }
+
+  /** The connection is gone, and the channel with it. */
+  disconnected(): void {
+    this.closeChannel();
+    this.whole = false;
+    this.recovery.dropPaused();
+    this.recovery.confirmed.disconnected(this.position);
+  }
+
+  /** Ends the subscription. Edits that can never reach the hub are kept as rejected. */
+  stop(error: SynclineError): void {
+    this.closeChannel();
+    this.channel.cancelRetry();
+    // Any other denial may pass, so the stored copy outlives it.
+    const isFinal = error.code === 410 || error.reason === "kicked";
+    if (isFinal || (!this.journal && (error.code === 403 || error.code === 404)))
+      this.notices.add(error, [], this.recovery.abandon(this.doc));
+    if (isFinal) this.journal?.erase();
+    this.reportRefusals(({ edit }) => edit !== null);
+  }
+
+  /** Gives up an object that the hub will not create. `keep`: the program may have written to it. */
+  abandon(error: SynclineError, keep: boolean): void {
+    this.host.seal();
+    this.outbox.take(() => true);
+    if (keep) this.notices.addCopy(error, this.doc);
+    this.journal?.clear();
+  }
+
+  /** Makes the initial content of `open` the first edit of an object that exists. */
+  private fill(wanted: Creation | null): void {
+    const creation = this.creation ?? (clocksOf(this.doc).size === 0 ? wanted : null);
+    if (!creation?.orOpen) return;
+    this.creation = null;
+    this.inbox.apply([creation.state]);
+    // It is relayed, since other clients derive the same client ID from the same content.
+    const item = this.outbox.add(
+      {
+        update: creation.state,
+        marks: creationsIn(creation.state),
+        relayed: true,
+        viaView: false,
+        restores: false,
+      },
+      this.outbox.items[0],
+      { number: 0 },
+    );
+    this.journal?.queued(item, this.doc);
+  }
+
+  /** Continues on the same document. Returns false, and begins a rebuild, if that is not possible. */
+  private resume(
+    message: MessageOf<"subscribed">,
+    clocks: Map<number, number>,
+    whole: boolean,
+  ): boolean {
+    const { doc, outbox, mayWrite } = this;
+    const { confirmed } = this.recovery;
+    outbox.confirm(clocks, doc);
+    const deletions = this.mayHaveDeletions(message);
+    const first = this.position === null;
+    // The document may hold what the hub rejected before a session could rebuild it.
+    const tainted =
+      mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
+    const updates = message.missing.map(({ update }) => update);
+    const state = (): Uint8Array[] => [...confirmed.updates, ...updates.map(unmarked)];
+    const isUndone =
+      this.pending > 0 &&
+      ((hasUndoneEdit(outbox.items, clocks) && endangersOthers(outbox.items, doc, clocks, state)) ||
+        meetsUnsentTombstone(updates, doc, clocks));
+    const diverges =
+      tainted ||
+      this.wasReapplied(clocks) ||
+      this.collides(message.missing, true) ||
+      isUndone ||
+      deletesUsedRecord(updates, outbox.items, doc, clocks);
+    // A hub that was restored from a backup may have lost a part of the confirmed state.
+    if (tainted || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
+    if (!message.complete) confirmed.noteDifference(updates);
+    if (diverges) this.recovery.keepBase();
+    confirmed.extend(diverges ? updates.map(unmarked) : [], message.position);
+    if (!diverges) {
+      this.creation = null;
+      this.compactions.clear();
+      this.position = message.position;
+      this.catchUp(message);
+    }
+    if (deletions)
+      outbox.take(({ relayed, keys, marks }) => relayed && keys.length === 0 && marks.length === 0);
+    this.addLost(message);
+    const more = hasMore(doc, message.state_vector, outbox.items);
+    if (mayWrite && !this.creation && (more || deletions))
+      outbox.addMissing(doc, message.state_vector, { own: first, bytesMax: this.channel.bytesMax });
+    if (diverges) {
+      this.recovery.begin({ wait: tainted });
+      return false;
+    }
+    if (!mayWrite && this.revertReader(message, more, deletions, whole)) return true;
+    this.openChannel(message.channel);
+    this.host.emit("access", null);
+    this.reportRefusals();
+    return true;
+  }
+
+  private addLost({ state_vector }: MessageOf<"subscribed">): void {
+    if (this.stored && this.mayWrite && !this.creation)
+      this.outbox.addLost(this.doc, this.stored, state_vector, this.channel.bytesMax);
+    this.stored = null;
+  }
+
+  /** Whether another tab or an earlier session has reapplied local edits under new IDs. */
+  private wasReapplied(hubClocks: Map<number, number>): boolean {
+    const ahead = [...clocksOf(this.doc)]
+      .filter(([client, clock]) => clock > (hubClocks.get(client) ?? 0))
+      .map(([client]) => client);
+    return ahead.some((client) => successorsOf(client, (each) => hubClocks.has(each)).length > 0);
+  }
+
+  // ---- Local updates ----
+
+  /** Whether a transaction must not be sent. A reader may not send the formats that Yjs cleans up by itself. */
+  ignores(transaction: Y.Transaction): boolean {
+    return (
+      transaction.origin instanceof Remote ||
+      (this.inbox.applying && !this.mayWrite && tidiesUp(transaction))
+    );
+  }
+
+  captured(update: Uint8Array, capture: Capture): void {
+    this.trace("hyperty", "object", "change");
+    this.trace("object", "syncer", "report change");
+    // A persistence provider may apply its content at any time.
+    if (
+      this.position &&
+      isOfAnother(
+        capture.clients.map(({ client }) => client),
+        this.url,
+        this.position.incarnation,
+      )
+    )
+      return this.recreated();
+    const edit = editOf(update, this.doc, capture, this.selection.view !== "");
+    if (!edit.relayed) this.rights.foresight.noteAuthor(update, this.wire.identity, this.doc);
+    this.doubling?.check(edit, this.doc);
+    edit.unaware = this.recovery.hidesEdits;
+    this.enqueue(edit);
+  }
+
+  private enqueue(edit: Edit): void {
+    const item = this.outbox.add(edit);
+    this.journal?.queued(item, this.doc);
+    if (!this.channel.isOpen && !this.rebuilding) {
+      const { schema, mayWrite } = this.rights.metadata;
+      this.outbox.mergeBacklog(
+        this.doc,
+        this.channel.bytesMax,
+        schema !== null || mayWrite === "paths",
+        (merged) => this.journal?.merged(merged, this.doc),
+      );
+    }
+    this.host.emit("pending", this.pending);
+    this.sendQueue();
+  }
+
+  private get doc(): Y.Doc {
+    return this.host.doc();
+  }
+
+  private get mayWrite(): boolean {
+    return this.rights.metadata.mayWrite !== "none";
+  }
+
+  private sendQueue(): void {
+    if (!this.channel.isOpen || this.rebuilding) return;
+    // The hub has answered what a provisional edit was waiting for.
+    if (this.outbox.items[0]?.original) return this.rebuild({ wait: false });
+    // A schema validates only the result of an update, so there each edit is sent by itself.
+    if (
+      this.rights.metadata.schema === null &&
+      this.outbox.mergeUnsent(
+        this.channel.bytesMax,
+        this.rights.foresight.judges ? this.doc : undefined,
+      )
+    )
+      this.host.emit("pending", this.pending);
+    // A listener's write may send the queue meanwhile.
+    for (const item of this.outbox.unsent)
+      if (item.sequence === 0 && (this.rebuilding || item.original || !this.post(item, item)))
+        return;
+  }
+
+  /** Sends `edit` for `item`. Returns false if it could not. */
+  private post(item: Queued, edit: Edit): boolean {
+    if (edit.update.length <= this.channel.bytesMax) return this.outbox.send(item, edit);
+    // The hub would close the connection at such a message, every time.
+    const message = `an edit of ${edit.update.length} bytes exceeds the hub's limit of ${this.channel.bytesMax} bytes`;
+    this.reject(
+      item,
+      new SynclineError(413, "too_large", message),
+      [],
+      this.mayWrite ? "divide" : "reject",
+    );
+    return false;
+  }
+
+  private transmit(edit: Edit, sequence: number): boolean {
+    if (!this.channel.transmit(edit, sequence, this.journal !== null)) return false;
+    this.trace("syncer", "bus", "post report change");
+    return true;
+  }
+
+  private acknowledged(upto: number): void {
+    // The queue and the stored edits stay as they were made until the rebuild replaces all of them at once.
+    const items = this.outbox.acknowledged(upto, { keep: this.rebuilding });
+    if (items.length === 0) return;
+    this.trace("bus", "syncer", "acknowledge");
+    if (this.rebuilding) {
+      for (const item of items)
+        if (!this.recovery.outcomeOf(item)) this.recovery.settle(item, { kind: "accepted" });
+      return this.continueRebuild(this.recovery.resume());
+    }
+    for (const { update } of items) this.recovery.confirmed.add(update);
+    this.advanceConfirmed();
+    this.journal?.acknowledged(items.flatMap(({ keys }) => keys));
+    this.host.emit("pending", this.pending);
+    if (this.outbox.items[0]?.original) this.sendQueue();
+    this.reportSynced();
+  }
+
+  // ---- Messages from the hub ----
+
+  received(message: Message): void {
+    this.host.seal();
+    if (
+      "channel" in message &&
+      message.channel !== this.channel.id &&
+      message.type !== "ack" &&
+      message.type !== "update_refused"
+    )
+      return;
+    switch (message.type) {
+      case "updated":
+        return this.updated(message);
+      case "ack":
+        if (message.channel === this.channel.id) this.advance(message.seq);
+        return this.acknowledged(message.upto);
+      case "update_refused":
+        return this.updateRefused(message);
+      case "current":
+        return this.advance(message.seq);
+      case "changed": {
+        const { owner, access, epoch } = message;
+        this.rights.learn({ owner, access, epoch, mayWrite: message.may_write as MayWrite });
+        this.journal?.described(this.rights.metadata, this.incarnation);
+        return void this.host.emit("access", null);
+      }
+      case "unsubscribed":
+        return this.unsubscribed(message);
+      case "deleted":
+        return this.host.end(new SynclineError(410, "gone", `${this.url} was deleted`));
+      default:
+        return this.host.received(message);
+    }
+  }
+
+  private updated(message: MessageOf<"updated">): void {
+    // Subscribing again from the position fills a gap.
+    if (this.position && message.first > this.position.seq + 1) return this.reopen();
+    this.rights.metadata.epoch = message.epoch;
+    if (this.rebuilding) {
+      for (const { update } of message.parts) this.recovery.received(unmarked(update));
+    } else if (this.collides(message.parts)) {
+      return this.rebuild({ wait: false });
+    } else {
+      this.apply(message.parts);
+      this.reportRefusals();
+    }
+    this.advance(message.seq);
+    // The position may include a queued edit whose acknowledgement is still to come.
+    if (this.pending === 0) this.advanceConfirmed();
+  }
+
+  private advanceConfirmed(): void {
+    this.host.seal();
+    if (this.position && this.channel.isOpen && !this.rebuilding)
+      this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
+  }
+
+  private collides(parts: Part[], isCatchUp = false): boolean {
+    return parts.some(({ update }) => this.outbox.collides(update, this.doc, isCatchUp));
+  }
+
+  private catchUp({ position, missing, state_vector }: MessageOf<"subscribed">): void {
+    this.markIncarnation(this.doc, position.incarnation);
+    const clocks = Y.decodeStateVector(state_vector);
+    this.selection.hold(viewOf(clocks));
+    this.journal?.select(this.selection.held, this.selection.view);
+    this.journal?.described(this.rights.metadata, position.incarnation);
+    // The hub rejects all edits of a reader, who would be told twice.
+    this.apply(
+      missing,
+      this.mayWrite
+        ? clocksAlong(
+            missing.map(({ update }) => update),
+            clocks,
+            this.outbox.items,
+          )
+        : [],
+    );
+  }
+
+  /** Whether the hub may lack deletions, which state vectors do not show: after a restore, or of a document from elsewhere. */
+  private mayHaveDeletions({ complete, missing }: MessageOf<"subscribed">): boolean {
+    if (complete || this.doc.store.clients.size === 0) return false;
+    return (
+      !this.journal ||
+      deletedAlone(
+        this.doc,
+        [...missing, ...this.outbox.items].map(({ update }) => update),
+      ) !== null
+    );
+  }
+
+  /** `accepted`: the hub's clocks with each part, at a catch-up. */
+  private apply(parts: Part[], accepted: Map<number, number>[] = []): void {
+    for (const [at, { by, update }] of parts.entries()) {
+      this.trace("bus", "syncer", "post report change", by);
+      this.trace("syncer", "object", "change", by);
+      this.rights.foresight.noteAuthor(update, by, this.doc);
+      const content = unmarked(update);
+      this.journal?.received(content);
+      this.inbox.applyRemote([content], by, accepted[at]);
+    }
+  }
+
+  private markIncarnation(doc: Y.Doc, incarnation: string): void {
+    this.incarnation = incarnation;
+    undisturbed(() => mark(doc, this.url, incarnation, new Remote(null)));
+  }
+
+  /** Whether the copy shows the hub's updates up to `seq`. */
+  hasReached(seq: number): boolean {
+    return !this.rebuilding && this.position !== null && this.position.seq >= seq;
+  }
+
+  private advance(seq: number): void {
+    if (this.position && seq > this.position.seq)
+      this.position = { incarnation: this.position.incarnation, seq };
+  }
+
+  private unsubscribed({ code, reason }: MessageOf<"unsubscribed">): void {
+    this.closeChannel();
+    if (code === 503 && reason === "compacted") {
+      this.compactions.want(this.incarnation);
+      return this.reopen();
+    }
+    if (code === 503) return reason === "view_changed" ? this.reopen() : this.channel.retryLater();
+    // An explanation may follow the reason: "kicked: be kind".
+    this.host.end(
+      new SynclineError(
+        code,
+        reason.replace(/:.*/s, ""),
+        `the hub ended the subscription to ${this.url} (${reason})`,
+      ),
+    );
+  }
+
+  // ---- Compaction ----
+
+  /** The incarnation that the document's IDs belong to, if the hub has `incarnation`. Empty if it is not known. */
+  private incarnationAt(incarnation: string): string {
+    const base = baseOf(incarnation);
+    // A copy that `open` made offline has the object's first IDs, if both began with the same content.
+    return (
+      this.incarnation ||
+      (this.creation?.orOpen ? base : markedIncarnation(this.doc, this.url, base))
+    );
+  }
+
+  /** Whether the hub, at `to`, has compacted the document or a stored edit, and a map is still to be requested. */
+  private needsIdMaps(from: string, to: string): boolean {
+    if (from === to && this.recovery.isPaused) return false;
+    const all = this.notices.replacing
+      ? []
+      : [
+          from,
+          ...this.outbox.items
+            .filter(incarnationOf)
+            .flatMap((item) => [item.incarnation ?? to, incarnationOf(item) ?? to]),
+        ];
+    const missing = all.filter(
+      (each) => each !== to && baseOf(each) === baseOf(to) && !this.compactions.get(each, to),
+    );
+    for (const each of missing) this.compactions.want(each);
+    return missing.length > 0;
+  }
+
+  // ---- Rejections ----
+
+  private updateRefused(message: MessageOf<"update_refused">): void {
+    const item = this.outbox.refused(message.sequence);
+    if (!item || this.recovery.outcomeOf(item)) return;
+    const { code, reason, paths } = message;
+    this.trace("bus", "syncer", `refuse: ${reason}`);
+    // Other clients restore their own lost content when they reconnect.
+    const needsOthers =
+      item.relayed &&
+      (reason === "client_id_taken" || reason === "gap") &&
+      message.channel === this.channel.id;
+    const waitsForOthers = needsOthers ? this.channel.waitForOthers(reason) : undefined;
+    const { rebuilding, mayWrite } = this;
+    const situation = {
+      waitsForOthers,
+      rebuilding,
+      mayWrite,
+      hasStorage: this.journal !== null,
+      wholeUpdates: this.wire.wholeUpdates,
+    };
+    const reaction = reactionTo(message, item, {
+      ...situation,
+      hasDependents: () => hasDependents(item.update, this.doc, this.outbox.items),
+    });
+    if (reaction === "retry")
+      return message.channel === this.channel.id ? this.channel.retryLater() : undefined;
+    const error = new SynclineError(code, reason, message.message, message.rule);
+    if (reaction !== "delete in place") return this.reject(item, error, paths, reaction);
+    this.outbox.take((each) => each === item);
+    this.notices.addUpdate(error, paths, item.update, this.doc);
+    const deletes = new Uint8Array([0, ...message.deletes]); // an update without structs
+    for (const update of [item.update, deletes]) this.recovery.confirmed.add(update);
+    this.inbox.apply([deletes]);
+    this.reportRefusals();
+    this.host.emit("pending", this.pending);
+    this.reportSynced();
+  }
+
+  private reject(item: Queued, error: SynclineError, paths: string[], reaction: Reaction): void {
+    const { reason } = error;
+    // Resent content may be a part of the confirmed state.
+    if (item.relayed) this.recovery.confirmed.drop();
+    const partly = reaction === "reject in part";
+    if (partly || reaction === "rebuild") ++item.setbacks;
+    const isResent =
+      reaction === "rebuild" || (reaction === "divide" && this.outbox.split(item, this.doc));
+    if (!isResent) this.recovery.settle(item, { kind: "rejected", error, paths, partly });
+    if (!meetsRival(reason)) undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
+    this.rebuild({ wait: !meetsRival(reason), isRejection: true });
+  }
+
+  /** Starts a rebuild if the document of a session that may only read was changed. Returns whether it did. */
+  private revertReader(
+    { missing, state_vector }: MessageOf<"subscribed">,
+    more: boolean,
+    deletions: boolean,
+    whole: boolean,
+  ): boolean {
+    const updates = missing.map(({ update }) => update);
+    const alone = deletions
+      ? deletedAlone(this.doc, [...updates, ...this.outbox.items.map(({ update }) => update)])
+      : null;
+    if (more || (whole && alone && updates.some((update) => takesAway(alone, update)))) {
+      const changes = without(
+        beyond(this.doc, state_vector, this.outbox.items),
+        new Map(),
+        updates,
+      );
+      this.notices.addUpdate(
+        this.rights.denied("; changes made offline were undone"),
+        [],
+        changes,
+        this.doc,
+      );
+      this.rebuild({ wait: true });
+      return true;
+    }
+    if (whole || !alone) return false;
+    // Only the hub knows what the deleted IDs held.
+    this.position = null;
+    this.reopen(true);
+    return true;
+  }
+
+  /** Nothing of a deleted object may be mixed into the new one at its URL. */
+  private recreated(): void {
+    if (!this.notices.replacing) {
+      const message = `${this.url} was deleted and created again; local changes to the old object were undone`;
+      this.notices.add(
+        new SynclineError(410, "recreated", message),
+        [],
+        this.recovery.abandon(this.doc),
+      );
+    }
+    this.rebuild({ wait: false });
+  }
+
+  // ---- Rebuilding ----
+
+  /** Asks for the hub's state. The hub drops the updates that wait for a rejected one when their channel ends. */
+  private rebuild(options: RebuildOptions): void {
+    this.recovery.begin(options);
+    if (!this.channel.isOpen) return;
+    this.channel.unsubscribe();
+    this.wire.resubscribe(this.url);
+  }
+
+  /** Sends the next edits of the rebuild, or replaces the document. */
+  private continueRebuild(rebuilt: Rebased | Trial | null): void {
+    const { host } = this;
+    if (!rebuilt) return;
+    if ("steps" in rebuilt) return this.recovery.send(rebuilt);
+    this.creation = null;
+    this.selection.hold(viewOfDocument(rebuilt.doc));
+    this.journal?.select(this.selection.held, this.selection.view);
+    this.install(rebuilt, this.position!.incarnation, this.position);
+    host.seal();
+    host.emit("pending", this.pending);
+    host.channelOpened();
+    this.sendQueue();
+    this.followSelection();
+    host.emit("access", null);
+    this.reportRefusals();
+    this.reportSynced();
+  }
+
+  /** Continues on a rebuilt document, in the storage and in the program. */
+  private install(rebuilt: Rebased, incarnation: string, position: Position | null): void {
+    const { journal, compactions } = this;
+    const { doc, state, merged, crossings } = rebuilt;
+    const cause = this.recovery.finish(rebuilt, position);
+    if (incarnation) this.markIncarnation(doc, incarnation);
+    journal?.keepPast(merged, crossings);
+    journal?.replace(
+      this.creation ?? {
+        metadata: this.rights.metadata,
+        incarnation,
+        state: state[0]!,
+        maps: compactions.keep(incarnation),
+      },
+      this.outbox.items,
+      doc,
+    );
+    compactions.clear();
+    this.host.replaceDocument(rebuilt, cause);
+  }
+
+  private reportRefusals(filter: (notice: Notice) => boolean = () => true): void {
+    for (const notice of this.notices.take().filter(filter)) {
+      this.trace("object", "hyperty", `refused: ${notice.error.reason}`);
+      if (!this.host.emit("refused", { ...notice, doc: this.doc })) this.notices.warn(notice);
+    }
+  }
+
+  // ---- The channel ----
+
+  private openChannel(channel: number): void {
+    this.channel.cancelRetry();
+    this.channel.open(channel);
+    this.outbox.rewind();
+    this.host.channelOpened();
+    this.sendQueue();
+    this.reportSynced();
+  }
+
+  private closeChannel(): void {
+    this.channel.close();
+    this.outbox.rewind();
+    this.recovery.interrupt();
+  }
+
+  /** Ends the channel and subscribes on a new one. `whole`: ask for the hub's whole state. */
+  reopen(whole = false): void {
+    this.whole = whole;
+    this.channel.unsubscribe();
+    this.closeChannel();
+    this.wire.resubscribe(this.url);
+  }
+
+  private followSelection(): void {
+    // A provisional edit is reapplied once more, which takes a document that has its places.
+    if (!this.selection.isHeld && !this.outbox.items.some(({ original }) => original))
+      this.reopen();
+  }
+
+  private reportSynced(): void {
+    this.host.seal();
+    if (this.pending > 0 || !this.channel.isOpen || this.rebuilding) return;
+    this.channel.synced();
+    this.host.emit("synced", null);
+  }
+
+  private trace(
+    from: Trace["from"],
+    to: Trace["to"],
+    message: string,
+    by = this.wire.identity,
+  ): void {
+    this.wire.trace?.({ from, to, message, url: this.url, by });
+  }
+}

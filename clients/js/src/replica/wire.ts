@@ -1,0 +1,43 @@
+// What a data object needs from its syncer.
+import type { EditOp, Message } from "../protocol/codec.js";
+import type { ConditionalEditResult } from "./edit.js";
+import type { Files } from "../protocol/files.js";
+import type { RejectedEdits } from "../rejected/rejected.js";
+import type { Trace } from "../base/trace.js";
+
+export interface Wire {
+  /** Whether typed forms in assigned values name kinds. */
+  readonly typedForms: boolean;
+  readonly identity: string;
+  readonly connected: boolean;
+  /** The size of the largest message that the hub accepts. */
+  readonly messageBytesMax: number;
+  /** Whether the session's token may let it act as the owner, or override the rules. */
+  readonly privileged: boolean;
+  /** Whether the hub accepts `tentative_update`. */
+  readonly tentative: boolean;
+  /** Whether the hub accepts `whole_update`. */
+  readonly wholeUpdates: boolean;
+  /** Whether the hub checks the moves that an update declares. */
+  readonly moves: boolean;
+  /** The receiver of each channel's messages. Replicas add and remove themselves. */
+  readonly channels: Map<number, { received(message: Message): void }>;
+  readonly rejected: RejectedEdits;
+  readonly files: Files;
+  /** Null unless the program passed the `trace` option. */
+  readonly trace: ((step: Omit<Trace, "at">) => void) | null;
+  /** Whether a request to change the object's rules or owner is waiting for its answer. */
+  changesRights(url: string): boolean;
+  send(message: Message): boolean;
+  edit(url: string, ops: EditOp[]): Promise<ConditionalEditResult>;
+  /** Subscribes on a new channel. The answer arrives at the replica's `subscribed`. */
+  resubscribe(url: string): void;
+}
+
+/** The origin of transactions that apply other clients' changes. */
+export class Remote {
+  constructor(
+    /** The author's identity, or null if it is unknown. */
+    readonly by: string | null,
+  ) {}
+}

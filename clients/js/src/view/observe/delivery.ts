@@ -1,0 +1,52 @@
+// The pending records of each callback, and their delivery in a microtask.
+import { logError } from "../../base/error.js";
+import type { ChangeRecord, ObserverCallback } from "./records.js";
+
+/** A callback and its one queue, which all objects that it observes share. */
+export class Observer {
+  private static readonly all = new WeakMap<ObserverCallback, Observer>();
+  private static readonly due = new Set<Observer>();
+  private static registrations = 0;
+
+  /** Callbacks run in the order of their first registration. */
+  private readonly rank = Observer.registrations++;
+  private records: ChangeRecord[] = [];
+
+  private constructor(private readonly callback: ObserverCallback) {}
+
+  static find(callback: ObserverCallback): Observer | undefined {
+    return Observer.all.get(callback);
+  }
+
+  static of(callback: ObserverCallback): Observer {
+    const observer = Observer.find(callback) ?? new Observer(callback);
+    Observer.all.set(callback, observer);
+    return observer;
+  }
+
+  enqueue(record: ChangeRecord): void {
+    if (Observer.due.size === 0) queueMicrotask(Observer.deliverAll);
+    Observer.due.add(this);
+    this.records.push(record);
+  }
+
+  /** Calls the callback with its pending records. Returns false if there were none. */
+  deliver(): boolean {
+    const { callback, records } = this;
+    if (records.length === 0) return false;
+    this.records = [];
+    Observer.due.delete(this);
+    try {
+      callback(records);
+    } catch (error) {
+      logError(error); // ES7 lets no exception escape a delivery
+    }
+    return true;
+  }
+
+  private static deliverAll(): void {
+    while (Observer.due.size > 0) {
+      for (const observer of [...Observer.due].sort((a, b) => a.rank - b.rank)) observer.deliver();
+    }
+  }
+}

@@ -1,0 +1,27 @@
+// Warns of the list edits that only a hub can merge.
+import type * as Y from "yjs";
+import type { Edit } from "../../queue/queue.js";
+import { itemAt } from "../../document/updates.js";
+
+/** The documents in which one write has removed elements of a list and inserted others. */
+export const withReplacedElements = new WeakSet<Y.Doc>();
+
+/** For one peer:// object. */
+export class DoublingWarning {
+  private isGiven = false;
+
+  constructor(private readonly url: string) {}
+
+  /** Logs the warning at the first edit that moves or replaces a list element. `doc` has applied the edit. */
+  check({ marks, declared }: Edit, doc: Y.Doc): void {
+    if (this.isGiven) return;
+    this.isGiven =
+      withReplacedElements.has(doc) ||
+      !!declared?.moves.length ||
+      marks.some((mark) => mark.kind === "replacement" || itemAt(doc, mark)?.parentSub === null);
+    if (!this.isGiven) return;
+    console.warn(
+      `syncline: ${this.url}: a list element was moved or replaced; if two peers do that at once, the list keeps both results: use an OrderedList or a map`,
+    );
+  }
+}

@@ -1,0 +1,185 @@
+// Pairs the initial content of a container with the content of its rival.
+// docs/internals/decisions/0075-tentative-writes.md has the rules.
+import * as Y from "yjs";
+import { fingerprint, isTuple, KEY_NAMES, keyOf, sameKey } from "../../document/content.js";
+import { commonSubsequence, pairInOrder } from "../../document/sequence.js";
+import { units } from "../../document/difference.js";
+import { plain } from "../../document/json.js";
+import { updateOf } from "../../document/updates.js";
+import type { Struct, Units } from "../../document/updates.js";
+import type { Creation } from "./marks.js";
+import { memberOf, sameKind } from "./rivals.js";
+
+type Type = Y.AbstractType<unknown>;
+type List = Y.Array<unknown> | Y.XmlFragment;
+
+/** Receives each unit that yields, with the rival's unit that stands for it, or null if there is none. */
+export type Yield = (ours: Y.ID, theirs: Y.ID | null) => void;
+
+/**
+ * Makes a creation yield to `rival`, and returns false if it replaces that instead. `update` has the creation.
+ * Plain members and positions do not yield to a rival that `wasDeleted` by their writer, since they are newer.
+ */
+export function mergeCreation(
+  mark: Creation,
+  update: Uint8Array,
+  rival: Type,
+  wasDeleted: boolean,
+  give: Yield,
+): boolean {
+  const { client, clock } = mark.content;
+  const initial = mark.was === undefined ? initialValue(mark, update) : undefined;
+  if (areOtherRecords(initial, rival) || (wasDeleted && arePositions(initial, rival))) return false;
+  give(Y.createID(mark.client, mark.clock), rival._item!.id);
+  if (mark.was === undefined) mergeContent(initial, rival, give, wasDeleted);
+  else
+    mergeString(mark.was, (at) => Y.createID(client, clock + at), rival as unknown as Y.Text, give);
+  return true;
+}
+
+function areOtherRecords(ours: unknown, theirs: unknown): boolean {
+  const keysOf = (map: Y.Map<unknown>): unknown =>
+    Object.fromEntries(KEY_NAMES.map((name) => [name, map.get(name)]));
+  return (
+    ours instanceof Y.Map &&
+    theirs instanceof Y.Map &&
+    sameKey(keysOf(ours), keysOf(theirs)) === false
+  );
+}
+
+function arePositions(ours: unknown, theirs: unknown): boolean {
+  return (
+    ours instanceof Y.Array &&
+    theirs instanceof Y.Array &&
+    ours.length > 1 &&
+    ours.length === theirs.length &&
+    isTuple(ours.toArray()) &&
+    isTuple(theirs.toArray())
+  );
+}
+
+/** Makes the content of `ours` yield to that of `theirs`, if they are containers of one kind. */
+export function mergeContent(
+  ours: unknown,
+  theirs: unknown,
+  give: Yield,
+  wasDeleted = false,
+): void {
+  if (!sameKind(ours, theirs)) return;
+  if (ours instanceof Y.Map) mergeMembers(ours, theirs as Type, give, wasDeleted);
+  else if (ours instanceof Y.Array || ours instanceof Y.XmlFragment)
+    mergeElements(ours, theirs as List, give, wasDeleted);
+  else if (ours instanceof Y.Text) mergeText(ours, theirs as Y.Text, give);
+}
+
+function mergeMembers(ours: Y.Map<unknown>, theirs: Type, give: Yield, wasDeleted: boolean): void {
+  for (const [key, value] of ours) {
+    const other = memberOf(theirs, key);
+    if (
+      other === undefined ||
+      (other === null && value instanceof Y.AbstractType) ||
+      areOtherRecords(value, other)
+    )
+      continue;
+    if (wasDeleted && (!sameKind(value, other) || arePositions(value, other))) continue;
+    pair(ours._map.get(key)!.lastId, value, theirs._map.get(key)!.lastId, other, give, wasDeleted);
+  }
+}
+
+function mergeElements(ours: List, theirs: List, give: Yield, wasDeleted: boolean): void {
+  const [values, others] = [ours.toArray(), theirs.toArray()];
+  const [ids, otherIds] = [liveIds(ours), liveIds(theirs)];
+  if (arePositions(ours, theirs)) return ids.forEach((id, at) => give(id, otherIds[at]!));
+  const identities = (list: unknown[]): string[] => list.map(plain).map(identityOf);
+  pairInOrder(identities(others), identities(values)).forEach((other, at) => {
+    if (other >= 0) pair(ids[at]!, values[at], otherIds[other]!, others[other], give, wasDeleted);
+  });
+}
+
+function mergeText(ours: Y.Text, theirs: Y.Text, give: Yield): void {
+  const start = units(theirs).indexOf(units(ours));
+  if (start < 0) return;
+  const otherIds = liveIds(theirs);
+  liveIds(ours).forEach((id, at) => give(id, otherIds[start + at]!));
+}
+
+function mergeString(
+  was: string,
+  idAt: (index: number) => Y.ID,
+  theirs: Y.Text,
+  give: Yield,
+): void {
+  const [letters, others, otherIds] = [[...was], [...units(theirs)], liveIds(theirs)];
+  let end = 0;
+  const starts = others.map(({ length }) => (end += length) - length);
+  let index = 0;
+  commonSubsequence(others, letters).forEach((other, at) => {
+    for (let half = 0; half < letters[at]!.length; ++half)
+      give(idAt(index++), other < 0 ? null : otherIds[starts[other]! + half]!);
+  });
+}
+
+function pair(
+  id: Y.ID,
+  value: unknown,
+  otherId: Y.ID,
+  other: unknown,
+  give: Yield,
+  wasDeleted: boolean,
+): void {
+  give(id, otherId);
+  if (sameKind(value, other)) return mergeContent(value, other, give, wasDeleted);
+  if (value instanceof Y.AbstractType) dropContent(value, give);
+}
+
+function dropContent(type: Type, give: Yield): void {
+  const items = [...type._map.values()];
+  for (let item = type._start; item; item = item.right) items.push(item);
+  for (const { id, length, content } of items) {
+    for (let at = 0; at < length; ++at) give(Y.createID(id.client, id.clock + at), null);
+    if (content instanceof Y.ContentType) dropContent(content.type, give);
+  }
+}
+
+/** Equal for equal elements, and for records with the same key. */
+function identityOf(json: unknown): string {
+  const name = KEY_NAMES.find((each) => keyOf(json, each) !== undefined);
+  return name
+    ? JSON.stringify([name, keyOf(json, name)])
+    : `=${fingerprint(json, (value) => value)}`;
+}
+
+function liveIds({ _start }: Pick<Type, "_start">): Y.ID[] {
+  const ids = [];
+  for (let item = _start; item; item = item.right) {
+    for (let at = 0; !item.deleted && item.countable && at < item.length; ++at)
+      ids.push(Y.createID(item.id.client, item.id.clock + at));
+  }
+  return ids;
+}
+
+/** The container of `mark` with only its initial content, under the same IDs in a document of its own. */
+function initialValue(mark: Creation, update: Uint8Array): unknown {
+  const { structs } = Y.decodeUpdate(update);
+  const within = ({ client, clock, len }: Units): Struct[] =>
+    structs.filter(({ id }) => id.client === client && id.clock >= clock && id.clock < clock + len);
+  const [{ id, content }] = within(mark) as [Y.Item];
+  const initial = within(mark.content);
+  const last = initial.at(-1);
+  const length = mark.content.clock + mark.content.len - (last?.id.clock ?? 0);
+  // Yjs has merged what was appended in the same turn into the last struct.
+  if (last instanceof Y.Item && length < last.length) last.content.splice((last.length = length));
+  const all = [
+    new Y.Item(id, null, null, null, null, "data" as never, "value", content),
+    ...initial,
+  ];
+  const starts = all.filter(({ id }, at) => id.clock > 0 && id.client !== all[at - 1]?.id.client);
+  const doc = new Y.Doc();
+  Y.applyUpdate(
+    doc,
+    updateOf([...starts.map(({ id }) => new Y.GC(Y.createID(id.client, 0), id.clock)), ...all], {
+      clients: new Map(),
+    }),
+  );
+  return doc.getMap("data").get("value");
+}
