@@ -20,6 +20,7 @@ node_modules/.bin/prettier --log-level warn --check "${client[@]}"
 
 echo "check: layers"
 cmake -P tests/tidy/check_layers.cmake
+(cd clients/js && ../../node_modules/.bin/depcruise --config layers.config.js src)
 
 echo "check: the code for Windows and macOS"
 tools/ports/check.sh

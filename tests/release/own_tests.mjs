@@ -6,7 +6,7 @@
 // PATTERN selects suites by a name such as "e2d1f60 tests/e2e/rest.mjs".
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import test from "node:test";
@@ -31,6 +31,22 @@ const END_TO_END = /^(cli_(?!bench|demo)\w+|js_(?!support|todo|kanban|frameworks
 /** A test file that names a module of the client, other than its entry points. */
 const INTERNAL_MODULE = /"\.\.\/dist\/(?!index\.js|react\.js)/;
 
+/** The internal modules that older tests import, and their paths today. */
+const MOVED_MODULES = {
+  "codec.js": "protocol/codec.js",
+  "updates.js": "document/updates.js",
+  "bindings/history.js": "undo/history.js",
+  "resume/version.js": "document/version.js",
+  "storage/records.js": "base/records.js",
+};
+
+function rewriteMovedImports(folder) {
+  for (const name of readdirSync(folder, { recursive: true }).filter((name) => name.endsWith(".mjs"))) {
+    const source = readFileSync(join(folder, name), "utf8");
+    writeFileSync(join(folder, name), source.replace(/(?<=\/dist\/)[\w/]+\.js/g, (path) => MOVED_MODULES[path] ?? path));
+  }
+}
+
 /** Returns a folder with the release's tests, in which the product is today's. */
 function unpack(commit) {
   const folder = join(tree, "own_tests", commit);
@@ -38,6 +54,7 @@ function unpack(commit) {
   mkdirSync(folder, { recursive: true });
   const archive = execFileSync("git", ["archive", commit], { cwd: root, maxBuffer: Infinity });
   execFileSync("tar", ["-x", "-C", folder], { input: archive });
+  rewriteMovedImports(folder);
   for (const path of ["clients/js/node_modules", "clients/js/dist"]) symlinkSync(join(root, path), join(folder, path));
   return folder;
 }

@@ -1,10 +1,17 @@
-// The bytes of a stored record: a format version, then one value in lib0's `any` encoding.
+// The keys and bytes of stored records: a format version, then one value in lib0's `any` encoding.
 import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
 import { SynclineError } from "./error.js";
 
-/** The key of the record that every confirmed copy has (journal.ts). */
+// The keys and key prefixes of an object's records. storage/journal.ts describes each.
 export const OBJECT = "object";
+export const CREATION = "creation";
+export const EDIT = "edit/";
+export const MERGED = "merged/";
+export const REBUILT = "rebuilt";
+
+/** The URL of the pages of live lists. Each has its list's query as its key. */
+export const LISTS = "syncline://storage/lists";
 
 const FORMAT = 1;
 /** Most records fit in here. An encoder would otherwise allocate several buffers for each. */

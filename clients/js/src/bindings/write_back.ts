@@ -1,25 +1,24 @@
 // Writes the difference between a snapshot and a changed copy of it into the live content.
 // docs/internals/decisions/0118-bases-and-text-fields.md has the reasons.
 import type * as Y from "yjs";
-import type { Snapshot } from "./sources.js";
-import { isText, units } from "../document/difference.js";
 import { SynclineError } from "../base/error.js";
-import { isContainer, isPlain } from "../document/json.js";
+import { equal, isTuple, sameKey } from "../document/content.js";
+import type { Members } from "../document/content.js";
+import { isText, units } from "../document/difference.js";
+import { isContainer, isPlain, withTypedForms } from "../document/json.js";
+import { forEachGap, longestChain } from "../document/sequence.js";
+import { wordEdits } from "../document/words.js";
+import type { TextEdit } from "../document/words.js";
+import { divergence, nameOf, rebased } from "../view/assign/base.js";
+import { isTypedOver, open } from "../view/assign/kinds.js";
+import type { ListSplice } from "../view/assign/list_plan.js";
 import type { ListNode } from "../view/list_node.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import { readings } from "../view/readings.js";
 import type { ListReading } from "../view/readings.js";
 import { sameRecord } from "../view/same_record.js";
-import { divergence, nameOf, rebased } from "../view/assign/base.js";
-import { equal, isTuple, sameKey } from "../document/content.js";
-import type { Members } from "../document/content.js";
-import { isTypedOver, open } from "../view/assign/kinds.js";
-import type { ListSplice } from "../view/assign/list_plan.js";
-import { forEachGap, longestChain } from "../document/sequence.js";
-import { withTypedForms } from "../document/typed.js";
-import { wordEdits } from "../document/words.js";
-import type { TextEdit } from "../document/words.js";
+import type { Snapshot } from "./sources.js";
 
 /**
  * Writes what differs between `snapshot` and `changed`, as one transaction, and keeps all changes made since the

@@ -24,14 +24,14 @@ import type { Rebased } from "../recovery/rebase.js";
 import type { RejectedEdit } from "../rejected/rejected.js";
 import type { Succession } from "../recovery/succession.js";
 import { Replica } from "../replica/replica.js";
-import type { MayWrite } from "../replica/rights.js";
 import type { Journal } from "../storage/journal.js";
 import { restorations } from "../writing/restorations.js";
 import { ValueUpdates } from "./value_updates.js";
 import type { UpdateFunction, UpdateOptions } from "./value_updates.js";
 import { ViewTree } from "../view/tree.js";
-import { Remote } from "../replica/wire.js";
 import type { Wire } from "../replica/wire.js";
+import type { MayWrite } from "../protocol/metadata.js";
+import { Remote } from "../document/remote.js";
 
 /** The content of an object whose type is not given. */
 export type Content = Record<string, any>;

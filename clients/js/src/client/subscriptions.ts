@@ -1,15 +1,15 @@
 // The objects that a syncer has open: one copy per URL.
 import * as Y from "yjs";
-import { DataObject } from "./data_object.js";
 import { SynclineError } from "../base/error.js";
+import { CREATION, EDIT, OBJECT } from "../base/records.js";
 import { REJECTED } from "../rejected/rejected.js";
-import { CREATION, EDIT, Journal } from "../storage/journal.js";
-import { OBJECT } from "../base/records.js";
+import type { Wire } from "../replica/wire.js";
+import { Journal } from "../storage/journal.js";
 import type { RecordChange } from "../storage/storage.js";
 import type { Store } from "../storage/store.js";
+import { DataObject } from "./data_object.js";
 import { Subscription } from "./subscription.js";
 import type { Intent, Session } from "./subscription.js";
-import type { Wire } from "../replica/wire.js";
 
 export class Subscriptions {
   private readonly all = new Map<string, Subscription>();

@@ -1,7 +1,6 @@
 // A client of one hub: the public API for objects and requests.
 import * as Y from "yjs";
 import { identityUrl, objectUrl } from "../base/address.js";
-import { withTypedForms } from "../document/typed.js";
 import { COMPACT } from "../protocol/codec.js";
 import type { EditOp, Entry, Json, JsonInput, Message, MessageName, MessageOf, UnknownMessage } from "../protocol/codec.js";
 import { Connection } from "../protocol/connection.js";
@@ -16,7 +15,7 @@ import { Emitter } from "../base/emitter.js";
 import { logError, refuseUnknown, SynclineError } from "../base/error.js";
 import { Files } from "../protocol/files.js";
 import { baseOf, stateOf } from "../document/incarnation.js";
-import { fill } from "../document/json.js";
+import { fill, withTypedForms } from "../document/json.js";
 import { LiveLists } from "./live_list.js";
 import type { LiveList, WatchListOptions } from "./live_list.js";
 import { placeOf } from "../protocol/place.js";

@@ -1,8 +1,8 @@
 // Shares one object's stored edits with the other tabs that use the storage.
-import type { DataObject } from "./data_object.js";
+import { EDIT, REBUILT } from "../base/records.js";
 import { atMost } from "../protocol/requests.js";
-import { EDIT, REBUILT } from "../storage/journal.js";
 import type { Journal, StoredCopy } from "../storage/journal.js";
+import type { DataObject } from "./data_object.js";
 
 /** Milliseconds that a tab may keep others waiting while it sends the stored edits. */
 const UPLOAD_MAX = 10_000;

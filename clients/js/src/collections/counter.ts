@@ -1,16 +1,11 @@
 // A number that many add to at once. It is a map with a total for each copy that has added something,
 // and shares that form with the C++ and Python Counter.
 import { SynclineError } from "../base/error.js";
-import { randomId } from "../base/random.js";
+import { newTotalKey } from "../document/counter_totals.js";
 import { StoredMap } from "./stored_map.js";
 
 /** The stored form of a counter. Use it as the member's type, and `{}` as its initial value. */
 export type CounterTotals = Record<string, number>;
-
-/** A recovery tells a running total by its key. */
-const KEY = /^counter:[0-9a-z]{12}$/;
-export const isTotal = (key: string | null | undefined): key is string => KEY.test(key ?? "");
-export const newTotalKey = (): string => `counter:${randomId().slice(0, 12)}`;
 
 /** By document, since a rebuilt one may lack a total that is still on its way. */
 const keys = new WeakMap<object, string>();

@@ -38,6 +38,9 @@ export interface Units {
   len: number;
 }
 
+/** Units that one edit has inserted and deleted. Wholes that overlap are one edit. */
+export type Whole = Units[];
+
 /** The structs of `doc` that have some of these units. */
 export function structsIn(doc: Y.Doc, { client, clock, len }: Units): (Y.Item | Y.GC)[] {
   if (len <= 0 || clock >= Y.getState(doc.store, client)) return [];

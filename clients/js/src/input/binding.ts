@@ -1,11 +1,11 @@
 // Binds an <input> or <textarea> to a string member, so that several users can type in it at once.
 // docs/internals/decisions/0118-bases-and-text-fields.md explains the design.
 import * as Y from "yjs";
-import type { TextEdit } from "../document/words.js";
-import { History } from "../undo/history.js";
+import { logError, refuseUnknown, SynclineError } from "../base/error.js";
 import type { DataObject } from "../client/data_object.js";
 import { isText, spliceOf } from "../document/difference.js";
-import { logError, refuseUnknown, SynclineError } from "../base/error.js";
+import type { TextEdit } from "../document/words.js";
+import { History } from "../undo/history.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import { occupant, watchPlace } from "../view/place.js";
@@ -122,7 +122,7 @@ class Binding {
   }
 
   private get object(): DataObject<object> {
-    return this.node.tree.writer.object;
+    return this.node.tree.writer.object as DataObject<object>;
   }
 
   /** A microtask could run between a keystroke and its "input" listener, and overwrite it. A new value ends a composition. */

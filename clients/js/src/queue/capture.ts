@@ -1,14 +1,13 @@
 // Makes the edit for a local update, with the marks that its writes have left.
 import type * as Y from "yjs";
-import { replacements } from "../writing/list_edits.js";
-import { HotKeys } from "../writing/hot_keys.js";
 import { unmarked } from "../document/incarnation.js";
 import { idKey } from "../document/insertions.js";
+import type { Ids, Whole } from "../document/updates.js";
+import { HotKeys } from "../writing/hot_keys.js";
+import { replacements } from "../writing/list_edits.js";
 import { joinChains, MoveLog } from "../writing/move_log.js";
 import { Marks, withoutCopies } from "../writing/tentative/marks.js";
-import type { Ids } from "../document/updates.js";
 import type { Edit } from "./queue.js";
-import type { Whole } from "./wholes.js";
 
 /** How an update was made. */
 export interface Capture {

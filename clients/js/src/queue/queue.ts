@@ -6,9 +6,8 @@ import type { Places } from "../document/paths.js";
 import type { Mark } from "../writing/tentative/marks.js";
 import type { Restoration } from "../writing/restorations.js";
 import { deletionsFrom, inside, rangeOf, standsOn, updateOf, without } from "../document/updates.js";
-import type { Units } from "../document/updates.js";
+import type { Units, Whole } from "../document/updates.js";
 import { isViewMark } from "../document/view_mark.js";
-import type { Whole } from "./wholes.js";
 
 /** An update, with how it was made. */
 export interface Edit {

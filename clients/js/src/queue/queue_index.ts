@@ -2,12 +2,12 @@
 // so each one only probes this index.
 import * as Y from "yjs";
 import { idKey } from "../document/insertions.js";
-import type { Move } from "../writing/move_log.js";
-import { recordsAround } from "../rejected/overtaken.js";
+import { recordsAround } from "../document/records_around.js";
 import { predecessorsOf, successorsOf } from "../document/successors.js";
-import { Rivals } from "../writing/tentative/rivals.js";
 import { contains, deletionsFrom, idsOf, inside, unitsIn } from "../document/updates.js";
 import type { Deletions, Ids } from "../document/updates.js";
+import type { Move } from "../writing/move_log.js";
+import { Rivals } from "../writing/tentative/rivals.js";
 import type { Queued } from "./queue.js";
 
 /** Valid until the queue changes. Its document may change. */

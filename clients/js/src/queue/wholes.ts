@@ -3,12 +3,9 @@
 import * as Y from "yjs";
 import { hasContent, insertionsOf } from "../document/insertions.js";
 import { deletionsFrom, inside, outside, rangeOf, unitAt, unitsIn } from "../document/updates.js";
-import type { Deletions, Struct, Units } from "../document/updates.js";
+import type { Deletions, Struct, Units, Whole } from "../document/updates.js";
 import { partsOf } from "./parts.js";
 import type { Part } from "./parts.js";
-
-/** Units that one edit has inserted and deleted. Wholes that overlap are one edit. */
-export type Whole = Units[];
 
 export const hasSeveralUnits = (whole: Whole): boolean =>
   whole.length > 1 || (whole[0]?.len ?? 0) > 1;

@@ -3,10 +3,19 @@
 // The hub keeps a denied element or character as a tombstone, which looks like one that another client has deleted.
 // If it gets that insertion again, it rejects the former with `refused_before`, and acknowledges the latter.
 import * as Y from "yjs";
-import { hasReached, recordsAround } from "../rejected/overtaken.js";
-import type { Edit } from "../queue/queue.js";
-import { deletionsFrom, idsOf, itemAt, originAt, rangeOf, sliceOf, updateOf } from "../document/updates.js";
+import { recordsAround } from "../document/records_around.js";
+import {
+  deletionsFrom,
+  idsOf,
+  itemAt,
+  originAt,
+  rangeOf,
+  sliceOf,
+  updateOf,
+} from "../document/updates.js";
 import type { Struct } from "../document/updates.js";
+import type { Edit } from "../queue/queue.js";
+import { hasReached } from "../rejected/overtaken.js";
 import type { Translation } from "./translation.js";
 
 /** An edit that repeats one insertion among `structs` that `doc` has as a tombstone, or null. It changes nothing at the hub. */

@@ -3,29 +3,28 @@
 // Until the rebuild ends, the program keeps its document and the queue keeps the edits as they were
 // made. An attempt starts from the hub's state and sends the awaited edits. A further rejection pauses it.
 import * as Y from "yjs";
-import type { Cause } from "../document/changes.js";
-import type { MessageOf, Position } from "../protocol/codec.js";
-import type { Creation } from "../document/creation.js";
 import { SynclineError } from "../base/error.js";
+import type { Cause } from "../document/changes.js";
+import type { Creation } from "../document/creation.js";
 import { baseOf, unmarked } from "../document/incarnation.js";
 import { idKey } from "../document/insertions.js";
-import { ContestedRemovals } from "../rejected/overtaken_removals.js";
+import { documentOf, standsOn } from "../document/updates.js";
+import { viewOf, viewOfDocument } from "../document/view_mark.js";
+import type { MessageOf, Position } from "../protocol/codec.js";
 import type { Outbox } from "../queue/outbox.js";
 import { beyond, clocksAfter, hasMore, incarnationOf } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
+import type { Notices } from "../rejected/notices.js";
+import { ContestedRemovals } from "../rejected/overtaken_removals.js";
 import type { History } from "../rejected/resume/timeline.js";
-import type { StoredCopy } from "../storage/journal.js";
-import { documentOf, standsOn } from "../document/updates.js";
-import { viewOf, viewOfDocument } from "../document/view_mark.js";
+import { writesOf } from "../rejected/writes.js";
+import type { Write } from "../rejected/writes.js";
 import { Compactions } from "./compaction.js";
 import type { Compaction } from "./compaction.js";
 import { ConfirmedState } from "./confirmed.js";
 import type { IdMap } from "./id_map.js";
-import type { Notices } from "../rejected/notices.js";
 import { Rebase } from "./rebase.js";
 import type { HubState, Origin, Outcome, Rebased, Step, Trial } from "./rebase.js";
-import { writesOf } from "../rejected/writes.js";
-import type { Write } from "../rejected/writes.js";
 
 /** What a replica knows about its document and the hub's object, besides the hub's message. */
 export interface Copy {
@@ -39,6 +38,13 @@ export interface Copy {
   hasStorage: boolean;
   /** The program persists the document itself, and this session has not subscribed before. */
   isNew: boolean;
+}
+
+/** The hub's state as the storage last saw it. */
+export interface StoredState {
+  incarnation: string;
+  view: string;
+  confirmed(): Uint8Array[];
 }
 
 export interface RebuildOptions {
@@ -195,11 +201,7 @@ export class Recovery {
   }
 
   /** Rebases `doc`, which is of `incarnation`, on the stored state. Returns null if only the hub can place one of the edits. */
-  rebaseOffline(
-    doc: Y.Doc,
-    incarnation: string,
-    stored: Pick<StoredCopy, "incarnation" | "view" | "confirmed">,
-  ): Rebased | null {
+  rebaseOffline(doc: Y.Doc, incarnation: string, stored: StoredState): Rebased | null {
     const compactions = this.compactions.inStorage();
     const clocks = clocksAfter(this.outbox.items, Y.encodeStateVector(doc));
     const needsHub = this.outbox.items.some((item) => {

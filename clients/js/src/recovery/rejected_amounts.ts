@@ -1,10 +1,10 @@
 // Keeps the amounts of rejected edits out of a counter. A writer stores its part as a running total, so
 // each later addition also contains a rejected amount.
 import * as Y from "yjs";
-import { isTotal } from "../collections/counter.js";
+import { isTotal } from "../document/counter_totals.js";
+import type { Deletions } from "../document/updates.js";
 import type { Edit } from "../queue/queue.js";
 import { memberOf } from "../writing/tentative/rivals.js";
-import type { Deletions } from "../document/updates.js";
 import type { Target, Type } from "./targets.js";
 
 /** One writer's member of one counter. */

@@ -3,15 +3,24 @@
 import * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
 import { idKey } from "../document/insertions.js";
+import { holderOf, isRecord, recordsAround } from "../document/records_around.js";
+import {
+  deletionsFrom,
+  idsOf,
+  inside,
+  itemAt,
+  rangeOf,
+  structsIn,
+  unitsIn,
+} from "../document/updates.js";
+import type { Deletions, Units } from "../document/updates.js";
 import type { Edit } from "../queue/queue.js";
 import type { QueueIndex } from "../queue/queue_index.js";
-import { origins, writesOf } from "./writes.js";
-import type { Write } from "./writes.js";
-import type { History } from "./resume/timeline.js";
-import { deletionsFrom, idsOf, inside, itemAt, rangeOf, structsIn, unitsIn } from "../document/updates.js";
-import type { Deletions, Units } from "../document/updates.js";
 import { RecordGroups } from "./overtaken_groups.js";
 import { ContestedRemovals, isRemovedElement, removedElements } from "./overtaken_removals.js";
+import type { History } from "./resume/timeline.js";
+import { origins, writesOf } from "./writes.js";
+import type { Write } from "./writes.js";
 
 /** The error for a move, or for writes inside an element, that another client's move has overtaken. */
 export function movedMeanwhile(what: "a move was" | "writes were", url: string): SynclineError {
@@ -20,42 +29,6 @@ export function movedMeanwhile(what: "a move was" | "writes were", url: string):
     "moved_meanwhile",
     `${what} undone because another client has moved, changed or removed the record in ${url}`,
   );
-}
-
-const holderOf = (item: Y.Item): Y.Item | null => (item.parent as Y.AbstractType<unknown>)._item;
-/** A shared type in a list, or a map in a map. */
-const isRecord = (struct: unknown): struct is Y.Item =>
-  struct instanceof Y.Item &&
-  !struct.deleted &&
-  struct.content instanceof Y.ContentType &&
-  (struct.parentSub === null
-    ? struct.parent instanceof Y.Array
-    : struct.content.type instanceof Y.Map);
-
-/** By document and update: the IDs of the records that it writes in. */
-const known = new WeakMap<Y.Doc, WeakMap<Uint8Array, Y.ID[]>>();
-
-export function recordsAround(update: Uint8Array, doc: Y.Doc): Y.ID[] {
-  const surroundings = known.get(doc) ?? known.set(doc, new WeakMap()).get(doc)!;
-  if (!surroundings.has(update)) {
-    const { structs, ds } = Y.decodeUpdate(update);
-    const holders = new Set<Y.Item>();
-    for (const struct of [...structs.map(rangeOf), ...unitsIn(ds)].flatMap((units) =>
-      structsIn(doc, units),
-    )) {
-      for (
-        let holder = struct instanceof Y.Item ? holderOf(struct) : null;
-        holder && !holders.has(holder);
-        holder = holderOf(holder)
-      )
-        holders.add(holder);
-    }
-    surroundings.set(
-      update,
-      [...holders].filter(isRecord).map(({ id }) => id),
-    );
-  }
-  return surroundings.get(update)!;
 }
 
 /** The writes of `edits`, which `doc` has applied, inside the live records of `doc` that are gone. */

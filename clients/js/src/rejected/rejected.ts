@@ -1,9 +1,8 @@
 // The edits that were undone, kept until the program discards them.
 import { SynclineError } from "../base/error.js";
 import { randomId } from "../base/random.js";
-import type { Patch } from "./resume/patch.js";
 import { decodeRecord, encodeRecord } from "../base/records.js";
-import type { Store } from "../storage/store.js";
+import type { Patch } from "./resume/patch.js";
 import type { Write } from "./writes.js";
 
 /** A local edit that is no longer in its object. */
@@ -22,6 +21,14 @@ export interface RejectedEdit {
 /** The records of version 0.3 have no `patch`. */
 type Stored = { patch?: Patch | undefined } & Pick<RejectedEdit, "time" | "writes"> &
   Pick<SynclineError, "code" | "reason" | "message" | "rule">;
+
+/** The part of storage/store.ts that rejected edits use. */
+interface RecordStore {
+  put(url: string, key: string, value: Uint8Array | null): void;
+  read(url: string): Promise<Map<string, Uint8Array>>;
+  lock(name: string): Promise<() => void>;
+  save(): Promise<void>;
+}
 
 /** The calls of `resume` that wait together share one lock, one read and one save. */
 interface Round {
@@ -45,7 +52,7 @@ export class RejectedEdits {
   private readonly rounds = new Map<string, Round>();
   private added = 0;
 
-  constructor(private readonly store: Store | null) {}
+  constructor(private readonly store: RecordStore | null) {}
 
   /** The edits of one object, or of all, oldest first. */
   list(url?: string): RejectedEdit[] {

@@ -2,18 +2,18 @@
 // It reports the queued writes that they overtake.
 import * as Y from "yjs";
 import { undisturbed } from "../base/error.js";
-import { HotKeys } from "../writing/hot_keys.js";
-import { movedMeanwhile, overtakenBy } from "../rejected/overtaken.js";
+import { Remote } from "../document/remote.js";
+import { deleteUnits, unitsIn } from "../document/updates.js";
+import type { Units } from "../document/updates.js";
+import type { Selection } from "../protocol/selection.js";
 import type { Outbox } from "../queue/outbox.js";
 import { deletionOf } from "../queue/queue.js";
 import type { Edit } from "../queue/queue.js";
-import type { Notices } from "../rejected/notices.js";
 import type { Recovery } from "../recovery/recovery.js";
+import type { Notices } from "../rejected/notices.js";
+import { movedMeanwhile, overtakenBy } from "../rejected/overtaken.js";
+import { HotKeys } from "../writing/hot_keys.js";
 import type { ReplicaHost } from "./replica.js";
-import type { Selection } from "../protocol/selection.js";
-import { deleteUnits, unitsIn } from "../document/updates.js";
-import type { Units } from "../document/updates.js";
-import { Remote } from "./wire.js";
 
 export class Inbox {
   /** Whether updates are being applied, or their observers run. */

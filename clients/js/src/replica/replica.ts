@@ -5,14 +5,11 @@
 // still queued; the hub skips what it already has. Whenever that is not enough, recovery/ rebuilds the document.
 import * as Y from "yjs";
 import { isPeerUrl } from "../base/address.js";
+import { SynclineError, undisturbed } from "../base/error.js";
+import type { Trace } from "../base/trace.js";
 import type { Cause } from "../document/changes.js";
-import { Channel } from "./channel.js";
-import type { Message, MessageOf, Part, Position } from "../protocol/codec.js";
 import { isUnusedRoom } from "../document/creation.js";
 import type { Creation } from "../document/creation.js";
-import { SynclineError, undisturbed } from "../base/error.js";
-import type { DataObjectEvents } from "../rejected/events.js";
-import { Inbox } from "./inbox.js";
 import {
   baseOf,
   clocksOf,
@@ -24,8 +21,13 @@ import {
   stateOf,
   unmarked,
 } from "../document/incarnation.js";
-import { clocksAlong } from "../rejected/overtaken.js";
-import { DoublingWarning } from "../writing/peers/doubling_warning.js";
+import { Remote } from "../document/remote.js";
+import { successorsOf } from "../document/successors.js";
+import { documentOf, idsOf, tidiesUp, without } from "../document/updates.js";
+import { unitsOfView, viewOf, viewOfDocument } from "../document/view_mark.js";
+import type { Message, MessageOf, Part, Position } from "../protocol/codec.js";
+import type { MayWrite } from "../protocol/metadata.js";
+import { Selection } from "../protocol/selection.js";
 import { editOf } from "../queue/capture.js";
 import type { Capture } from "../queue/capture.js";
 import { Outbox } from "../queue/outbox.js";
@@ -33,8 +35,6 @@ import { beyond, deletedAlone, hasMore, incarnationOf, takesAway } from "../queu
 import type { Edit, Queued } from "../queue/queue.js";
 import type { Compactions } from "../recovery/compaction.js";
 import { deletesUsedRecord } from "../recovery/lost_denials.js";
-import { Notices } from "../rejected/notices.js";
-import type { Notice } from "../rejected/notices.js";
 import { hasDependents, meetsRival, reactionTo } from "../recovery/reaction.js";
 import type { Reaction } from "../recovery/reaction.js";
 import type { Rebased, Trial } from "../recovery/rebase.js";
@@ -42,18 +42,18 @@ import { Recovery } from "../recovery/recovery.js";
 import type { RebuildOptions } from "../recovery/recovery.js";
 import { endangersOthers, hasUndoneEdit, meetsUnsentTombstone } from "../recovery/undone_edits.js";
 import { holdsRejected } from "../recovery/unnoticed.js";
+import type { DataObjectEvents } from "../rejected/events.js";
+import { Notices } from "../rejected/notices.js";
+import type { Notice } from "../rejected/notices.js";
+import { clocksAlong } from "../rejected/overtaken.js";
 import { ReportedUnits } from "../rejected/reported.js";
-import { Rights } from "./rights.js";
-import type { MayWrite } from "./rights.js";
-import { Selection } from "../protocol/selection.js";
-import { takeIn } from "./intake.js";
 import type { Journal, StoredCopy } from "../storage/journal.js";
-import { successorsOf } from "../document/successors.js";
+import { DoublingWarning } from "../writing/peers/doubling_warning.js";
 import { creationsIn } from "../writing/tentative/marks.js";
-import type { Trace } from "../base/trace.js";
-import { documentOf, idsOf, tidiesUp, without } from "../document/updates.js";
-import { unitsOfView, viewOf, viewOfDocument } from "../document/view_mark.js";
-import { Remote } from "./wire.js";
+import { Channel } from "./channel.js";
+import { Inbox } from "./inbox.js";
+import { takeIn } from "./intake.js";
+import { Rights } from "./rights.js";
 import type { Wire } from "./wire.js";
 
 /** What a replica needs from its data object. */

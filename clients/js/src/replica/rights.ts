@@ -1,27 +1,13 @@
 // What the hub last said about an object's owner and rules, and the client-side access check.
 import type * as Y from "yjs";
-import type { Json, Message } from "../protocol/codec.js";
-import { Draft } from "../writing/draft.js";
 import { SynclineError } from "../base/error.js";
-import { Foresight } from "../writing/foresight.js";
+import type { Message } from "../protocol/codec.js";
+import type { Metadata } from "../protocol/metadata.js";
 import { ANONYMOUS, mayLackPartOf } from "../protocol/rules.js";
 import type { Only } from "../protocol/selection.js";
+import { Draft } from "../writing/draft.js";
+import { Foresight } from "../writing/foresight.js";
 import type { Wire } from "./wire.js";
-
-/** "all": everything; "none": nothing; "paths": the rules decide path by path. */
-export type MayWrite = "all" | "none" | "paths";
-
-/** An object's metadata, as this session sees it. */
-export interface Metadata {
-  owner: string;
-  access: Json;
-  schema: Json;
-  mayWrite: MayWrite;
-  epoch: number;
-  durable: boolean;
-  /** The patterns of the rules that hide parts of the copy, as "ROOT:/PATTERN". */
-  readPaths?: string[];
-}
 
 export class Rights {
   readonly metadata: Metadata = {

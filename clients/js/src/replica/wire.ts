@@ -1,9 +1,9 @@
 // What a data object needs from its syncer.
+import type { Trace } from "../base/trace.js";
 import type { EditOp, Message } from "../protocol/codec.js";
-import type { ConditionalEditResult } from "./edit.js";
 import type { Files } from "../protocol/files.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
-import type { Trace } from "../base/trace.js";
+import type { ConditionalEditResult } from "./edit.js";
 
 export interface Wire {
   /** Whether typed forms in assigned values name kinds. */
@@ -32,12 +32,4 @@ export interface Wire {
   edit(url: string, ops: EditOp[]): Promise<ConditionalEditResult>;
   /** Subscribes on a new channel. The answer arrives at the replica's `subscribed`. */
   resubscribe(url: string): void;
-}
-
-/** The origin of transactions that apply other clients' changes. */
-export class Remote {
-  constructor(
-    /** The author's identity, or null if it is unknown. */
-    readonly by: string | null,
-  ) {}
 }

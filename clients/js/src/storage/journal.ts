@@ -16,31 +16,35 @@
 // Tabs may share the records. An ID is ORDER-WRITER, and a journal deletes only records that it has
 // taken in or written, so no tab can drop another tab's edit unseen.
 import type * as Y from "yjs";
+import { randomId } from "../base/random.js";
+import {
+  CREATION,
+  decodeRecord,
+  EDIT,
+  encodeRecord,
+  MERGED,
+  OBJECT,
+  REBUILT,
+} from "../base/records.js";
 import type { Creation } from "../document/creation.js";
 import { baseOf } from "../document/incarnation.js";
 import { placesOf } from "../document/paths.js";
+import type { Metadata } from "../protocol/metadata.js";
+import type { Only } from "../protocol/selection.js";
 import type { Edit, Queued } from "../queue/queue.js";
-import { randomId } from "../base/random.js";
 import type { MapAnswers } from "../recovery/compaction.js";
 import type { Crossing } from "../recovery/id_map.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
 import { ReportedUnits } from "../rejected/reported.js";
 import type { ReportedRecord } from "../rejected/reported.js";
-import type { Metadata } from "../replica/rights.js";
-import type { Only } from "../protocol/selection.js";
 import { Base, BASE } from "./base.js";
 import { decodeEdit, encodeEdit } from "./edit_record.js";
-import { decodeRecord, encodeRecord, OBJECT } from "../base/records.js";
 import { StorageFailure } from "./store.js";
 import type { Store } from "./store.js";
 
-export const CREATION = "creation";
 const CROSSING = "crossing/";
-export const EDIT = "edit/";
 const MAPS = "maps";
 const REPORTED = "reported";
-export const MERGED = "merged/";
-export const REBUILT = "rebuilt";
 
 /** The merged edits that are kept, and the crossings. A write that needs an older one is rejected. */
 const PAST_MAX = 16;

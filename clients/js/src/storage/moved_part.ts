@@ -1,8 +1,7 @@
 // Joins two parts of a storage that turn out to belong to one hub. The second began while that hub did not
 // answer at its new address.
+import { CREATION, EDIT, MERGED, OBJECT } from "../base/records.js";
 import { REJECTED } from "../rejected/rejected.js";
-import { CREATION, EDIT, MERGED } from "./journal.js";
-import { OBJECT } from "../base/records.js";
 import type { RecordChange, Storage } from "./storage.js";
 
 /**

@@ -1,7 +1,6 @@
 // The records of one part of a storage. A part's URLs begin with its prefix (users.ts).
+import { CREATION, decodeRecord, EDIT, OBJECT } from "../base/records.js";
 import type { Creation } from "../document/creation.js";
-import { CREATION, EDIT } from "./journal.js";
-import { decodeRecord, OBJECT } from "../base/records.js";
 import type { RecordChange, Storage } from "./storage.js";
 
 /** The URL of the list of users, which is in no part. */

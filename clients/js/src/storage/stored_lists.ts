@@ -1,10 +1,8 @@
 // The last known pages of live lists, so that a program that starts offline can show them.
+import { decodeRecord, encodeRecord, LISTS } from "../base/records.js";
 import type { Entry } from "../protocol/codec.js";
-import { decodeRecord, encodeRecord } from "../base/records.js";
 import type { Store } from "./store.js";
 
-/** The URL of the records. Each has its list's query as its key. */
-export const LISTS = "syncline://storage/lists";
 /** The most pages that stay stored. Opening a further list drops the page that the hub sent longest ago. */
 const PAGES_MAX = 32;
 

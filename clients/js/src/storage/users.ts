@@ -5,6 +5,7 @@
 import { equalityDeep } from "lib0/function";
 import { SynclineError } from "../base/error.js";
 import { randomId } from "../base/random.js";
+import { decodeRecord, encodeRecord, LISTS, OBJECT } from "../base/records.js";
 import { ANONYMOUS } from "../protocol/rules.js";
 import { movesBetween } from "./moved_part.js";
 import {
@@ -18,9 +19,7 @@ import {
   prefixOf,
   urlIn,
 } from "./parts.js";
-import { decodeRecord, encodeRecord, OBJECT } from "../base/records.js";
 import type { RecordChange, Storage } from "./storage.js";
-import { LISTS } from "./stored_lists.js";
 
 /** Where earlier clients have the list. A copy there keeps their users apart after a downgrade. Not every Storage accepts this URL. */
 const EARLIER_LIST = "";

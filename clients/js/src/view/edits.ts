@@ -1,6 +1,6 @@
 // Records which units the view writes of a turn have changed together, since all of them leave as one update.
 // The removal of a record and its insertion elsewhere are one edit.
-import type { Whole } from "../queue/wholes.js";
+import type { Whole } from "../document/updates.js";
 import type { ViewNode } from "./node.js";
 
 /** One call or assignment. */

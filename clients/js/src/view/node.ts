@@ -5,15 +5,13 @@
 // value until it is inserted again.
 import * as Y from "yjs";
 import { SynclineError, undisturbed } from "../base/error.js";
-import type { Shareable } from "../document/json.js";
-import { Recorder } from "./observe/recorder.js";
-import { subjects } from "./observe/subject.js";
+import type { Container, Shareable } from "../document/json.js";
 import type { ViewWrite } from "./edits.js";
 import type { ListNode } from "./list_node.js";
+import { Recorder } from "./observe/recorder.js";
+import { subjects } from "./observe/subject.js";
 import { readings } from "./readings.js";
 import type { ViewTree } from "./tree.js";
-
-export type Container = Y.Map<unknown> | Y.Array<unknown>;
 
 /** The node behind a view, or undefined for any other value. */
 export function nodeOf(value: unknown): ViewNode | undefined {

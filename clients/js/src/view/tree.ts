@@ -2,24 +2,23 @@
 // docs/internals/decisions/0030-views-mirror-the-document.md explains the design.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import { isXml, Kinds } from "./assign/kinds.js";
-import { editText, Plan } from "./assign/plan.js";
-import type { Swaps } from "./assign/swaps.js";
-import { isTyped, withTypedForms } from "../document/typed.js";
-import type { DataObject } from "../client/data_object.js";
-import { isText, units } from "../document/difference.js";
-import type { Draft } from "../writing/draft.js";
 import { logError, SynclineError } from "../base/error.js";
-import type { Foresight } from "../writing/foresight.js";
-import { HotKeys } from "../writing/hot_keys.js";
-import { isContainer } from "../document/json.js";
-import { MoveLog } from "../writing/move_log.js";
+import { Assigned } from "../document/assigned.js";
+import { isText, units } from "../document/difference.js";
+import { isContainer, isTyped, withTypedForms } from "../document/json.js";
+import type { Container } from "../document/json.js";
 import type { RecordsByKey } from "../document/record_keys.js";
+import { Remote } from "../document/remote.js";
 import { clientsOf } from "../document/single_writes.js";
 import { itemAt, tailsSince, unitsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
-import { Remote } from "../replica/wire.js";
-import { Assigned } from "../document/assigned.js";
+import type { Draft } from "../writing/draft.js";
+import type { Foresight } from "../writing/foresight.js";
+import { HotKeys } from "../writing/hot_keys.js";
+import { MoveLog } from "../writing/move_log.js";
+import { isXml, Kinds } from "./assign/kinds.js";
+import { editText, Plan } from "./assign/plan.js";
+import type { Swaps } from "./assign/swaps.js";
 import { Edits } from "./edits.js";
 import { FormerViews } from "./former_views.js";
 import { listChangesIn } from "./list_changes.js";
@@ -27,13 +26,14 @@ import { ListNode } from "./list_node.js";
 import { Literals } from "./literals.js";
 import { MapNode } from "./map_node.js";
 import { nodeOf } from "./node.js";
-import type { Container, ViewNode } from "./node.js";
+import type { ViewNode } from "./node.js";
 import { readings } from "./readings.js";
 import type { Reordering } from "./reordering.js";
 
 /** How a view changes its document. The writing methods throw if the write is not allowed. */
 export interface Writer {
-  readonly object: DataObject<object>;
+  /** The `DataObject` that the view belongs to. */
+  readonly object: { transact<R>(body: () => R): R };
   readonly foresight: Foresight;
   readonly swaps: Swaps;
   /** Whether typed forms in assigned values name kinds. */
@@ -176,7 +176,8 @@ export class ViewTree {
     const planFor = (replaces: boolean): [Plan, R] =>
       this.converted(node, assignment.given, (kinds, at) => {
         if (!assignment.whole)
-          kinds.recordFor = (given) => removed?.find(given) ?? this.moves.removedRecord(given);
+          kinds.recordFor = (given) =>
+            removed?.find(given) ?? (this.moves.removedRecord(given) as ViewNode | undefined);
         const plan = new Plan(kinds, replaces, assignment.whole);
         return [plan, assignment.plan(plan, at)];
       });

@@ -3,14 +3,14 @@
 // It encodes them itself instead of listening to "update", because Yjs would then encode every write
 // of a view, although all writes of a turn leave as one update.
 import * as Y from "yjs";
-import { collectInBulk, collectInBulkAfter } from "../document/bulk_deletions.js";
 import { logError } from "../base/error.js";
-import { HotKeys } from "./hot_keys.js";
+import { collectInBulk, collectInBulkAfter } from "../document/bulk_deletions.js";
+import type { Container } from "../document/json.js";
 import { followSequences } from "../document/sequences.js";
 import { clientsOf, SingleWrites } from "../document/single_writes.js";
 import { idsOfTail, tailsSince, updateOfTails } from "../document/updates.js";
 import type { Deletions, Ids, Tail } from "../document/updates.js";
-import type { Container } from "../view/node.js";
+import { HotKeys } from "./hot_keys.js";
 
 /** The events that Yjs emits for a transaction. */
 const EVENTS = [

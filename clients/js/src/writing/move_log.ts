@@ -2,11 +2,10 @@
 // docs/internals/decisions/0098-declared-moves.md has the rules.
 import * as Y from "yjs";
 import { idKey, itemsIn } from "../document/insertions.js";
-import type { Whole } from "../queue/wholes.js";
-import { contains, idsOf, inside, itemAt, rangeOf } from "../document/updates.js";
-import type { Units } from "../document/updates.js";
-import type { ViewNode } from "../view/node.js";
+import type { Container } from "../document/json.js";
 import { RecordsByKey } from "../document/record_keys.js";
+import { contains, idsOf, inside, itemAt, rangeOf } from "../document/updates.js";
+import type { Units, Whole } from "../document/updates.js";
 
 type Type = Y.AbstractType<unknown>;
 
@@ -21,6 +20,14 @@ export interface Declaration {
   moves: Move[];
   /** It has no further move. That matters only for a partial copy. */
   isComplete: boolean;
+}
+
+/** The view of a record that was removed from a list. */
+export interface RemovedRecord {
+  readonly target: object;
+  readonly attached: boolean;
+  readonly lastType: Container | null;
+  elementIn(doc: Y.Doc): Y.ID | null;
 }
 
 /** One move for each chain of moves, from its first source to its last copy. */
@@ -50,7 +57,7 @@ export class MoveLog {
   /** By their sources, in the order in which they were made. */
   private readonly copies = new Map<string, Move>();
   /** The records that were removed since the last update, with the elements that they were. */
-  private removed = new RecordsByKey<ViewNode>();
+  private removed = new RecordsByKey<RemovedRecord>();
 
   /** By such an element: all units in it. Yjs forgets their places at the end of the transaction. */
   private readonly contents = new Map<string, Units[]>();
@@ -79,7 +86,7 @@ export class MoveLog {
     if (value instanceof Y.AbstractType && !value.doc) this.replacements.add(value);
   }
 
-  noteRemoved(record: ViewNode): void {
+  noteRemoved(record: RemovedRecord): void {
     this.removed.add(record.target, record);
     const { lastType } = record;
     if (lastType?._item)
@@ -87,7 +94,7 @@ export class MoveLog {
   }
 
   /** The removed record that has the key of `given`. */
-  removedRecord(given: object): ViewNode | undefined {
+  removedRecord(given: object): RemovedRecord | undefined {
     const record = this.removed.find(given);
     return record?.attached ? undefined : record;
   }

@@ -1,17 +1,17 @@
 // Repeats a rejected edit on the current document.
 import * as Y from "yjs";
-import { isTuple } from "../../document/content.js";
-import { fromTyped, isTyped } from "../../document/typed.js";
-import { newTotalKey } from "../../collections/counter.js";
-import { units } from "../../document/difference.js";
 import { SynclineError } from "../../base/error.js";
-import { MoveLog } from "../../writing/move_log.js";
+import { isTuple } from "../../document/content.js";
+import { newTotalKey } from "../../document/counter_totals.js";
+import { units } from "../../document/difference.js";
+import { fromTyped, isTyped } from "../../document/json.js";
 import { Paths } from "../../document/paths.js";
 import { itemAt, structsIn } from "../../document/updates.js";
-import type { MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
-import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
 import { CURRENT, hashOf, valueOf } from "../../document/version.js";
 import type { Element, Type } from "../../document/version.js";
+import { MoveLog } from "../../writing/move_log.js";
+import type { MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
+import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
 
 /** The new IDs of both halves of each move. */
 type Halves = Record<"from" | "to", Map<string, Y.ID>>;

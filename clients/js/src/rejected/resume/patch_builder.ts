@@ -1,8 +1,7 @@
 // Makes the patch of a rejected edit, from the versions before and after it.
 import * as Y from "yjs";
 import type { Members } from "../../document/content.js";
-import { isTotal } from "../../collections/counter.js";
-import { idKey, itemsIn, valueAt } from "../../document/insertions.js";
+import { isTotal } from "../../document/counter_totals.js";
 import {
   ElementIndex,
   identityOf,
@@ -10,11 +9,12 @@ import {
   memberNamesOf,
   recordsWithKey,
 } from "../../document/element_index.js";
-import type { Move } from "../../writing/move_log.js";
+import { idKey, itemsIn, valueAt } from "../../document/insertions.js";
 import { itemAt } from "../../document/updates.js";
-import type { Lookup, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
 import { formatsAfter, hashOf, kindOf, textOf, valueOf } from "../../document/version.js";
 import type { Element, Type, Version } from "../../document/version.js";
+import type { Move } from "../../writing/move_log.js";
+import type { Lookup, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
 
 /** What the edits of one timeline share. */
 export interface Surroundings {

@@ -1,17 +1,17 @@
 // Finds the shared types of a patch in the current document. src/object/record_finder.cpp has the same rules.
 import * as Y from "yjs";
-import { fromTyped } from "../../document/typed.js";
 import { SynclineError } from "../../base/error.js";
-import { isLive } from "../../document/insertions.js";
 import { ElementIndex, hasMembers } from "../../document/element_index.js";
-import { sharedRecords } from "../../writing/shared_records.js";
+import { isLive } from "../../document/insertions.js";
+import { fromTyped } from "../../document/json.js";
 import { itemAt } from "../../document/updates.js";
+import { CURRENT, hashOf, kindOf, KINDS, valueOf } from "../../document/version.js";
+import type { Element, Type } from "../../document/version.js";
 import { viewOfDocument } from "../../document/view_mark.js";
+import { sharedRecords } from "../../writing/shared_records.js";
 import { isKeyed, keyedRecords } from "./keyed_records.js";
 import type { Found } from "./keyed_records.js";
 import type { Lookup, PatchNode } from "./patch.js";
-import { CURRENT, hashOf, kindOf, KINDS, valueOf } from "../../document/version.js";
-import type { Element, Type } from "../../document/version.js";
 
 export const CANNOT = "the edit cannot be reapplied:";
 export const textChanged = (at: string): SynclineError =>

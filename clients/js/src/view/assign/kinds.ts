@@ -1,17 +1,25 @@
 // Converts assigned values to the Yjs kinds that are stored at their place, or beside it.
 import * as Y from "yjs";
+import { equal, isScalar, sameKey } from "../../document/content.js";
 import { isText, units } from "../../document/difference.js";
-import { convert, isContainer, isPlain, plain, toPlain, unshareable } from "../../document/json.js";
-import type { Conversion } from "../../document/json.js";
+import {
+  contentOfTyped,
+  convert,
+  fromTyped,
+  isContainer,
+  isPlain,
+  isTyped,
+  plain,
+  toPlain,
+  unshareable,
+} from "../../document/json.js";
+import type { Conversion, TypedForm } from "../../document/json.js";
 import { recordKey, RecordsByKey } from "../../document/record_keys.js";
+import { wordEdits } from "../../document/words.js";
 import type { MapNode } from "../map_node.js";
 import { nodeOf } from "../node.js";
 import type { ViewNode } from "../node.js";
 import { readings } from "../readings.js";
-import { equal, isScalar, sameKey } from "../../document/content.js";
-import { contentOfTyped, fromTyped, isTyped } from "../../document/typed.js";
-import type { TypedForm } from "../../document/typed.js";
-import { wordEdits } from "../../document/words.js";
 
 /** How many siblings show the kinds of a new value. */
 export const SIBLINGS_MAX = 8;

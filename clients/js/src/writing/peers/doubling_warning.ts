@@ -1,7 +1,8 @@
 // Warns of the list edits that only a hub can merge.
 import type * as Y from "yjs";
-import type { Edit } from "../../queue/queue.js";
 import { itemAt } from "../../document/updates.js";
+import type { Declaration } from "../move_log.js";
+import type { Mark } from "../tentative/marks.js";
 
 /** The documents in which one write has removed elements of a list and inserted others. */
 export const withReplacedElements = new WeakSet<Y.Doc>();
@@ -13,7 +14,10 @@ export class DoublingWarning {
   constructor(private readonly url: string) {}
 
   /** Logs the warning at the first edit that moves or replaces a list element. `doc` has applied the edit. */
-  check({ marks, declared }: Edit, doc: Y.Doc): void {
+  check(
+    { marks, declared }: { marks: Mark[]; declared?: Declaration | undefined },
+    doc: Y.Doc,
+  ): void {
     if (this.isGiven) return;
     this.isGiven =
       withReplacedElements.has(doc) ||

@@ -1,0 +1,17 @@
+// What the hub tells a subscriber about an object, besides its content.
+import type { Json } from "./codec.js";
+
+/** "all": everything; "none": nothing; "paths": the rules decide path by path. */
+export type MayWrite = "all" | "none" | "paths";
+
+/** An object's metadata, as this session sees it. */
+export interface Metadata {
+  owner: string;
+  access: Json;
+  schema: Json;
+  mayWrite: MayWrite;
+  epoch: number;
+  durable: boolean;
+  /** The patterns of the rules that hide parts of the copy, as "ROOT:/PATTERN". */
+  readPaths?: string[];
+}
