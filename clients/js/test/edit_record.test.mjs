@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import * as Y from "yjs";
-import { queued } from "../dist/queue/queue.js";
+import { queued } from "../dist/queue/edit.js";
 import { decodeEdit, encodeEdit } from "../dist/storage/edit_record.js";
 
 const id = { client: 7, clock: 1 };

@@ -4,7 +4,7 @@ import test from "node:test";
 import * as prng from "lib0/prng";
 import * as Y from "yjs";
 import { SynclineError } from "../dist/base/error.js";
-import { queued } from "../dist/queue/queue.js";
+import { queued } from "../dist/queue/edit.js";
 import { Rebase } from "../dist/recovery/rebase.js";
 import { describe } from "../dist/rejected/resume/describe.js";
 import { documentOf } from "../dist/document/updates.js";

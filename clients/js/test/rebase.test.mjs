@@ -5,7 +5,7 @@ import * as prng from "lib0/prng";
 import * as Y from "yjs";
 import { SynclineError } from "../dist/base/error.js";
 import { batchOf, divide } from "../dist/queue/batch.js";
-import { queued } from "../dist/queue/queue.js";
+import { queued } from "../dist/queue/edit.js";
 import { Rebase } from "../dist/recovery/rebase.js";
 import { Savepoint } from "../dist/recovery/savepoint.js";
 import { Translation } from "../dist/recovery/translation.js";

@@ -2,9 +2,6 @@
 // so that it can be divided if the hub rejects it. docs/internals/decisions/0095-whole-edits.md has the reasons.
 import * as Y from "yjs";
 import { idKey } from "../document/insertions.js";
-import type { Move } from "../writing/move_log.js";
-import { MarkIndex, mergeMarks } from "../writing/tentative/marks.js";
-import type { Mark } from "../writing/tentative/marks.js";
 import {
   deleteSetOf,
   deletionsFrom,
@@ -18,9 +15,12 @@ import {
   updateOf,
 } from "../document/updates.js";
 import type { Deletions, Struct, Units } from "../document/updates.js";
+import type { Move } from "../writing/move_log.js";
+import { MarkIndex, mergeMarks } from "../writing/tentative/marks.js";
+import type { Mark } from "../writing/tentative/marks.js";
+import { queued } from "./edit.js";
+import type { Member, Queued } from "./edit.js";
 import { partsOf } from "./parts.js";
-import { queued } from "./queue.js";
-import type { Member, Queued } from "./queue.js";
 import { squash } from "./squash.js";
 import { editsOf, hasSeveralUnits, mergeWholes, overwritesIn } from "./wholes.js";
 

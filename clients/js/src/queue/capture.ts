@@ -7,7 +7,7 @@ import { HotKeys } from "../writing/hot_keys.js";
 import { replacements } from "../writing/list_edits.js";
 import { joinChains, MoveLog } from "../writing/move_log.js";
 import { Marks, withoutCopies } from "../writing/tentative/marks.js";
-import type { Edit } from "./queue.js";
+import type { Edit } from "./edit.js";
 
 /** How an update was made. */
 export interface Capture {

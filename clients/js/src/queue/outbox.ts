@@ -5,8 +5,9 @@ import type { Units } from "../document/updates.js";
 import { viewOfUpdate, withoutView } from "../document/view_mark.js";
 import type { Views } from "../document/view_mark.js";
 import { batchOf, divide, removalsOfEdited, runsOf } from "./batch.js";
-import { beyond, hasMore, incarnationOf, lacking, queued } from "./queue.js";
-import type { Edit, Queued } from "./queue.js";
+import { incarnationOf, plainEdit, queued } from "./edit.js";
+import type { Edit, Queued } from "./edit.js";
+import { beyond, hasMore, lacking } from "./queue.js";
 import { QueueIndex } from "./queue_index.js";
 import { SentItems } from "./sent_items.js";
 
@@ -22,9 +23,7 @@ const BACKLOG_BYTES_WITHOUT_GAIN = 64 * 1024;
 const BACKLOG_BYTES_GUARDED = 256 * 1024;
 
 /** What an item may begin with, besides its edit. */
-type ItemState = Partial<
-  Pick<Queued, "number" | "fixed" | "unapplied" | "incarnation" | "inOtherView">
->;
+type ItemState = Partial<Pick<Queued, "number" | "fixed" | "unapplied">>;
 
 export class Outbox {
   /** The number of the last update that was added. */
@@ -111,8 +110,7 @@ export class Outbox {
       const unapplied = (edit: Edit): Queued => ({
         ...queued(edit, number),
         fixed: true,
-        unapplied: true,
-        incarnation: incarnationOf(item),
+        unapplied: { incarnation: incarnationOf(item), inOtherView: false },
       });
       const before = original.past.map(unapplied);
       for (const each of before) past.push(each);
@@ -177,7 +175,7 @@ export class Outbox {
     this.queue = [
       ...restoring,
       ...updates.map((update) =>
-        queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0),
+        queued({ ...plainEdit(update), relayed: true, restores: !own }, 0),
       ),
       ...this.queue,
     ];

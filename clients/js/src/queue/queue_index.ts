@@ -8,7 +8,7 @@ import { contains, deletionsFrom, idsOf, inside, unitsIn } from "../document/upd
 import type { Deletions, Ids } from "../document/updates.js";
 import type { Move } from "../writing/move_log.js";
 import { Rivals } from "../writing/tentative/rivals.js";
-import type { Queued } from "./queue.js";
+import type { Queued } from "./edit.js";
 
 /** Valid until the queue changes. Its document may change. */
 export class QueueIndex {

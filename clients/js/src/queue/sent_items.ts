@@ -1,5 +1,5 @@
 // The queued items that were sent on the current channel. An answer of the hub costs no pass over the queue.
-import type { Queued } from "./queue.js";
+import type { Queued } from "./edit.js";
 
 /** The sequence of an update that must wait for the next channel. */
 const NEVER_ACKNOWLEDGED = Infinity;

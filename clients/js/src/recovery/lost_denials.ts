@@ -14,7 +14,8 @@ import {
   updateOf,
 } from "../document/updates.js";
 import type { Struct } from "../document/updates.js";
-import type { Edit } from "../queue/queue.js";
+import { plainEdit } from "../queue/edit.js";
+import type { Edit } from "../queue/edit.js";
 import { hasReached } from "../rejected/overtaken.js";
 import type { Translation } from "./translation.js";
 
@@ -35,13 +36,7 @@ export function repeatedInsertion(structs: Struct[], doc: Y.Doc, ids: Translatio
         null,
         sliceOf(struct, old).content,
       );
-      return {
-        update: updateOf([copy], deletionsFrom([])),
-        marks: [],
-        relayed: false,
-        viaView: false,
-        restores: false,
-      };
+      return plainEdit(updateOf([copy], deletionsFrom([])));
     }
   }
   return null;

@@ -1,10 +1,10 @@
 // Decides what the hub's rejection of a queued update calls for.
 import * as Y from "yjs";
+import { itemsIn } from "../document/insertions.js";
+import { contains, idsOf, structsIn } from "../document/updates.js";
 import { CORRECTION } from "../protocol/codec.js";
 import type { MessageOf } from "../protocol/codec.js";
-import { itemsIn } from "../document/insertions.js";
-import type { Queued } from "../queue/queue.js";
-import { contains, idsOf, structsIn } from "../document/updates.js";
+import type { Queued } from "../queue/edit.js";
 
 /** An edit is rejected if this many rebuilds have not removed the cause that the hub names. */
 const SETBACKS_MAX = 8;

@@ -2,19 +2,9 @@
 // docs/internals/decisions/0031-edits-after-a-rejection.md explains the rules.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import type { Foresight } from "../writing/foresight.js";
 import { clocksOf } from "../document/incarnation.js";
 import { idKey, insertionsOf, isLive, placeIn, placeOf, valueAt } from "../document/insertions.js";
-import { writesOvertaken } from "../rejected/overtaken.js";
-import { newContainers, Sources } from "./sources.js";
 import { deletedBy, Paths, removalsIn } from "../document/paths.js";
-import { recreateDerived } from "../writing/peers/derived_containers.js";
-import { partsOf } from "../queue/parts.js";
-import type { Edit, Queued } from "../queue/queue.js";
-import { mergeWholes } from "../queue/wholes.js";
-import type { Creation, Mark } from "../writing/tentative/marks.js";
-import { mergeCreation } from "../writing/tentative/merge.js";
-import { meetsRemovedRival, memberOf, sameKind } from "../writing/tentative/rivals.js";
 import {
   deleteUnits,
   deletionsFrom,
@@ -33,14 +23,24 @@ import {
 } from "../document/updates.js";
 import type { Decoded, Deletions, Struct, Units } from "../document/updates.js";
 import type { Views } from "../document/view_mark.js";
+import type { Edit, Exhaustive, Queued } from "../queue/edit.js";
+import { partsOf } from "../queue/parts.js";
+import { mergeWholes } from "../queue/wholes.js";
+import { writesOvertaken } from "../rejected/overtaken.js";
+import { isRemoval, writesOf } from "../rejected/writes.js";
+import type { Write, WriteFilter } from "../rejected/writes.js";
+import type { Foresight } from "../writing/foresight.js";
+import { recreateDerived } from "../writing/peers/derived_containers.js";
+import type { Creation, Mark } from "../writing/tentative/marks.js";
+import { mergeCreation } from "../writing/tentative/merge.js";
+import { meetsRemovedRival, memberOf, sameKind } from "../writing/tentative/rivals.js";
 import type { IdMap } from "./id_map.js";
 import { RejectedAmounts } from "./rejected_amounts.js";
 import { RivalValues, UNPLACED } from "./rival_values.js";
+import { newContainers, Sources } from "./sources.js";
 import { Targets } from "./targets.js";
 import type { Target, Type } from "./targets.js";
 import { entriesIn, Translation } from "./translation.js";
-import { isRemoval, writesOf } from "../rejected/writes.js";
-import type { Write, WriteFilter } from "../rejected/writes.js";
 
 export interface Reapplied {
   /** What the hub needs, or null if it has everything that could be made. */
@@ -188,25 +188,6 @@ export class Reapplier {
     const { structs, ds } = this.read(edit, decoded);
     // The original has made its own deletions. The copy's may name values that won against it.
     if (this.hasOriginal(structs)) return { edit: null, lost: [] };
-    const remade = (changes: Partial<Edit>): Edit => {
-      const { update, marks, relayed, viaView, restores, isUndo, blind } = edit;
-      const moves = edit.declared?.moves
-        .map(({ from, to }) => ({ from: this.ids.find(from)!, to: this.ids.find(to)! }))
-        .filter(({ from, to }) => from && to);
-      const restored = edit.restored?.flatMap((each) => this.ids.restorationsFor(each));
-      return {
-        update,
-        marks,
-        relayed,
-        viaView,
-        restores,
-        isUndo,
-        restored,
-        blind,
-        declared: moves && { ...edit.declared!, moves },
-        ...changes,
-      };
-    };
     const transact = (change: (transaction: Y.Transaction) => void) =>
       this.doc.transact((transaction) => {
         change(transaction);
@@ -235,7 +216,11 @@ export class Reapplier {
         );
       const { transaction, wholes, madeIn } = transact(() => Y.applyUpdate(this.doc, edit.update));
       const isNeeded = transaction.deleteSet.clients.size > 0 || hasUnits || this.isNarrowed;
-      return { edit: isNeeded ? remade({ wholes, madeIn }) : null, lost: [], gaveWay: !isNeeded };
+      return {
+        edit: isNeeded ? this.remade(edit, { wholes, madeIn }) : null,
+        lost: [],
+        gaveWay: !isNeeded,
+      };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
     if (edit.restores) return { edit: null, lost: this.lostOf(edit, structs) };
@@ -273,11 +258,49 @@ export class Reapplier {
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
     const made =
       update &&
-      remade({ update, marks, wholes, relayed: false, blind: edit.blind || this.isBlind, madeIn });
+      this.remade(edit, {
+        update,
+        marks,
+        wholes,
+        relayed: false,
+        blind: edit.blind || this.isBlind,
+        madeIn,
+      });
     if (made) this.context.made.addEdit(transaction, marks);
     const lost =
       complete && transaction.deleteSet.clients.size === 0 ? [] : this.lostOf(edit, structs);
     return { edit: made, lost: [...lost, ...unmade], gaveWay };
+  }
+
+  /** `edit` in the IDs of the new document, with `changes`. */
+  private remade(
+    edit: Edit,
+    changes: Partial<Edit> & Exhaustive<Pick<Edit, "wholes" | "madeIn">>,
+  ): Exhaustive<Edit> {
+    const moves = edit.declared?.moves
+      .map(({ from, to }) => ({ from: this.ids.find(from)!, to: this.ids.find(to)! }))
+      .filter(({ from, to }) => from && to);
+    return {
+      update: edit.update,
+      marks: edit.marks,
+      relayed: edit.relayed,
+      viaView: edit.viaView,
+      restores: edit.restores,
+      isUndo: edit.isUndo,
+      blind: edit.blind,
+      restored: edit.restored?.flatMap((each) => this.ids.restorationsFor(each)),
+      declared: moves && { ...edit.declared!, moves },
+      // Reapplying has resolved these.
+      members: undefined,
+      hollow: undefined,
+      unaware: undefined,
+      // `Rebase` sets these when it queues the edit.
+      places: undefined,
+      writer: undefined,
+      rebased: undefined,
+      original: undefined,
+      ...changes,
+    };
   }
 
   /** Whether the hub lacks a move of `edit` whose source is gone, or has changes that the mover lacked. */

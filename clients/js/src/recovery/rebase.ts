@@ -4,14 +4,7 @@
 import * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
 import { clocksOf, isMark } from "../document/incarnation.js";
-import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../rejected/overtaken.js";
-import { OvertakenMoves } from "../rejected/overtaken_moves.js";
-import { removedElements } from "../rejected/overtaken_removals.js";
 import { placesOf } from "../document/paths.js";
-import { divide } from "../queue/batch.js";
-import { deletionOf, queued } from "../queue/queue.js";
-import type { Edit, Queued } from "../queue/queue.js";
-import { mergeContent } from "../writing/tentative/merge.js";
 import {
   deleteUnits,
   deletionsFrom,
@@ -23,6 +16,14 @@ import {
 } from "../document/updates.js";
 import type { Decoded, Deletions, Struct, Units } from "../document/updates.js";
 import { viewOfDocument } from "../document/view_mark.js";
+import { divide } from "../queue/batch.js";
+import { deletionOf, otherIncarnation, queued } from "../queue/edit.js";
+import type { Edit, Queued } from "../queue/edit.js";
+import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../rejected/overtaken.js";
+import { OvertakenMoves } from "../rejected/overtaken_moves.js";
+import { removedElements } from "../rejected/overtaken_removals.js";
+import type { Write } from "../rejected/writes.js";
+import { mergeContent } from "../writing/tentative/merge.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import { repeatedInsertion } from "./lost_denials.js";
 import { Made, Reapplier } from "./reapply.js";
@@ -32,7 +33,6 @@ import type { Succession } from "./succession.js";
 import { UndoneEdits } from "./undone_edits.js";
 import { keptAgainst } from "./unnoticed.js";
 import { UnseenParts } from "./unseen_parts.js";
-import type { Write } from "../rejected/writes.js";
 
 /** The hub's state, as the hub has sent it or the storage has kept it. */
 export interface HubState extends Pick<Context, "url" | "rules"> {
@@ -107,10 +107,8 @@ export interface Rebased {
 const TRIAL_FIRST = 16;
 
 /** The tab and incarnation of an edit. An undo cancels only their own removal, although another tab may have made the same. */
-const authorOf = ({
-  writer = "",
-  incarnation = "",
-}: Pick<Queued, "writer" | "incarnation">): string => `${writer} ${incarnation}`;
+const authorOf = (item?: Queued): string =>
+  `${item?.writer ?? ""} ${item?.unapplied?.incarnation ?? ""}`;
 
 /** One new document, from the hub's state to the result. It changes none of its arguments. */
 export class Rebase {
@@ -174,7 +172,8 @@ export class Rebase {
       origin.former && items.length > 0 ? new UnseenParts(origin.former, items) : undefined;
     if (origin.initial)
       mergeContent(origin.initial.getMap("data"), doc.getMap("data"), this.reapplier().ids.give);
-    if (!origin.maps.has("")) for (const item of items) if (!item.incarnation) this.revise(item);
+    if (!origin.maps.has(""))
+      for (const item of items) if (!otherIncarnation(item)) this.revise(item);
   }
 
   /** Whether the hub's units have the same IDs and content in both documents. */
@@ -358,7 +357,7 @@ export class Rebase {
     );
     const crossings = [...this.origin.maps].flatMap(([from, map]) => {
       const edits = items.filter(
-        (item) => (item.incarnation ?? "") === from && !outcomes.has(item),
+        (item) => (otherIncarnation(item) ?? "") === from && !outcomes.has(item),
       );
       const clients = new Set(
         edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)),
@@ -386,7 +385,7 @@ export class Rebase {
       const outcome = this.outcomes.get(item);
       return (
         invalid !== undefined &&
-        !item.incarnation &&
+        !otherIncarnation(item) &&
         !(outcome?.kind === "rejected" && outcome.partly)
       );
     };
@@ -411,7 +410,7 @@ export class Rebase {
         ].sort((a, b) => a.clock - b.clock),
       undeleted: deletionsFrom(edits.flatMap(({ ds }) => unitsIn(ds))),
       yielded: deletionsFrom(
-        outside(ids.allYielded, deletionsFrom(this.undone.get(authorOf({}))?.cancelled ?? [])),
+        outside(ids.allYielded, deletionsFrom(this.undone.get(authorOf())?.cancelled ?? [])),
       ),
     };
   }
@@ -472,7 +471,8 @@ export class Rebase {
     while (this.rest.length > 0) {
       const step = this.next({ isTrial: false });
       const { item } = step;
-      const { number, setbacks, fixed, writer, incarnation } = item;
+      const { number, setbacks, fixed, writer } = item;
+      const incarnation = otherIncarnation(item);
       const isInDoubt: boolean =
         hasProvisional || (step.gaveWay === true && [...writers].some((each) => each !== writer));
       // No later rebuild knows how the IDs of `initial` were paired.
@@ -488,7 +488,7 @@ export class Rebase {
           .slice(passed.get(incarnation), -1)
           .filter(
             (each) =>
-              each.item.incarnation === incarnation &&
+              otherIncarnation(each.item) === incarnation &&
               (each.gaveWay || mergedEdits.has(each.item) || unmadeEdits.has(each.item)),
           );
         const original = {
@@ -534,7 +534,7 @@ export class Rebase {
     if (decoded) {
       const dropsParts =
         !item.relayed &&
-        !item.incarnation &&
+        !otherIncarnation(item) &&
         this.unseen?.areDroppedBy(item, this.doc, (old) => reapplier.ids.find(old));
       const isOutdated = dropsParts || reapplier.hasOutdatedMove(item);
       const rejection = isOutdated
@@ -698,7 +698,8 @@ export class Rebase {
   }
 
   /** The reapplier for the incarnation of an edit. Without one, that of the old document. */
-  private reapplier({ incarnation = "" }: Pick<Queued, "incarnation"> = {}): Reapplier {
+  private reapplier(item?: Queued): Reapplier {
+    const incarnation = item?.unapplied?.incarnation ?? "";
     const { reappliers } = this;
     if (!reappliers.has(incarnation))
       reappliers.set(

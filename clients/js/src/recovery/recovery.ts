@@ -11,9 +11,10 @@ import { idKey } from "../document/insertions.js";
 import { documentOf, standsOn } from "../document/updates.js";
 import { viewOf, viewOfDocument } from "../document/view_mark.js";
 import type { MessageOf, Position } from "../protocol/codec.js";
+import { incarnationOf, otherIncarnation } from "../queue/edit.js";
+import type { Edit, Queued } from "../queue/edit.js";
 import type { Outbox } from "../queue/outbox.js";
-import { beyond, clocksAfter, hasMore, incarnationOf } from "../queue/queue.js";
-import type { Edit, Queued } from "../queue/queue.js";
+import { beyond, clocksAfter, hasMore } from "../queue/queue.js";
 import type { Notices } from "../rejected/notices.js";
 import { ContestedRemovals } from "../rejected/overtaken_removals.js";
 import type { History } from "../rejected/resume/timeline.js";
@@ -121,7 +122,7 @@ export class Recovery {
       attempt && this.cause !== "recreated" && this.cause !== "compacted" ? attempt.updates : [];
     return {
       confirmed: [...(this.former ?? this.earlier ?? this.confirmed.updates), ...hub],
-      queue: this.outbox.items.filter(({ incarnation }) => !incarnation),
+      queue: this.outbox.items.filter((item) => !otherIncarnation(item)),
     };
   };
 
@@ -213,7 +214,7 @@ export class Recovery {
           !compactions.get(from, incarnation)
         );
       // A tab with another view may have received more than the stored state has.
-      return item.inOtherView && !standsOn(item.update, clocks);
+      return item.unapplied?.inOtherView && !standsOn(item.update, clocks);
     });
     this.hidesEdits =
       needsHub || stored.incarnation !== incarnation || stored.view !== viewOfDocument(doc);
@@ -340,7 +341,7 @@ export class Recovery {
       return origin;
     }
     if (compaction && !compaction.ids) {
-      const writes = this.abandon(doc, ({ incarnation }) => !incarnation);
+      const writes = this.abandon(doc, (item) => !otherIncarnation(item));
       if (compaction.answer.restored)
         notices.addCopy(
           conflict(
@@ -363,7 +364,7 @@ export class Recovery {
     const hubState = compaction
       ? Y.encodeStateVector(compaction.ids!.clocks)
       : message.state_vector;
-    const edits = outbox.items.filter(({ incarnation }) => !incarnation);
+    const edits = outbox.items.filter((item) => !otherIncarnation(item));
     if (compaction && isNew && mayWrite) {
       // A document from elsewhere does not say which of its edits the hub has acknowledged.
       outbox.addMissing(doc, hubState, { own: true, bytesMax });
@@ -385,7 +386,7 @@ export class Recovery {
   private originOfEdits(compactions: Compactions, hubIncarnation: string): Origin {
     const maps = new Map<string, IdMap>();
     const unmapped = this.abandon(new Y.Doc(), (item) => {
-      const incarnation = this.outcomes.has(item) ? item.incarnation : incarnationOf(item);
+      const incarnation = this.outcomes.has(item) ? otherIncarnation(item) : incarnationOf(item);
       if (!incarnation || incarnation === hubIncarnation) return false;
       const ids = compactions.get(incarnation, hubIncarnation)?.ids;
       if (ids) maps.set(incarnation, ids);

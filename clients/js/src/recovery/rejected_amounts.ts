@@ -3,7 +3,7 @@
 import * as Y from "yjs";
 import { isTotal } from "../document/counter_totals.js";
 import type { Deletions } from "../document/updates.js";
-import type { Edit } from "../queue/queue.js";
+import type { Edit } from "../queue/edit.js";
 import { memberOf } from "../writing/tentative/rivals.js";
 import type { Target, Type } from "./targets.js";
 

@@ -3,11 +3,19 @@ import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
 import { idKey, insertionsOf, itemsIn, unitsOf } from "../document/insertions.js";
 import type { Insertion } from "../document/insertions.js";
-import type { Edit } from "../queue/queue.js";
-import type { Translation } from "./translation.js";
-import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../document/updates.js";
+import {
+  deletionsFrom,
+  inside,
+  itemAt,
+  outside,
+  rangeOf,
+  structsIn,
+  unitsIn,
+} from "../document/updates.js";
 import type { Deletions } from "../document/updates.js";
+import type { Edit } from "../queue/edit.js";
 import type { Move } from "../writing/move_log.js";
+import type { Translation } from "./translation.js";
 
 type Type = Y.AbstractType<unknown>;
 

@@ -3,12 +3,9 @@
 // An undo inserts copies. Sending both edits would replace a record by its old content, without other
 // users' later work. docs/internals/decisions/0105-undo-across-rebuilds.md has the rules.
 import * as Y from "yjs";
+import { identityOf } from "../document/element_index.js";
 import { clocksOf } from "../document/incarnation.js";
 import { idKey, idsIn, insertionsOf, placeKey, placeOf } from "../document/insertions.js";
-import { identityOf } from "../document/element_index.js";
-import type { Edit, Queued } from "../queue/queue.js";
-import { CURRENT } from "../document/version.js";
-import type { Restoration } from "../writing/restorations.js";
 import {
   deletionsFrom,
   documentOf,
@@ -22,7 +19,10 @@ import {
   updateOf,
 } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
+import { CURRENT } from "../document/version.js";
 import { viewOf } from "../document/view_mark.js";
+import type { Edit, Queued } from "../queue/edit.js";
+import type { Restoration } from "../writing/restorations.js";
 import type { Context } from "./reapply.js";
 import type { Targets } from "./targets.js";
 import type { Translation } from "./translation.js";

@@ -1,10 +1,10 @@
 // Finds rejections that this client was not told of: the answer was lost, or went to another client
 // that resent the same content. The hub then has the ID of a value, and still the value that it overwrote.
 import * as Y from "yjs";
-import type { MessageOf } from "../protocol/codec.js";
-import type { Edit } from "../queue/queue.js";
 import { contains, idsOf, itemAt, structsIn, unitsIn } from "../document/updates.js";
 import type { Struct } from "../document/updates.js";
+import type { MessageOf } from "../protocol/codec.js";
+import type { Edit } from "../queue/edit.js";
 
 /** Whether the hub may have rejected a member's value in `doc`, which has not applied `missing` yet. */
 export function holdsRejected(

@@ -2,9 +2,9 @@
 // Such a value has one ID in all views, so only its content shows what its writer lacked.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import type { Queued } from "../queue/queue.js";
 import { deletionsFrom, idsOf, inside, itemAt, outside, unitsIn } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
+import type { Queued } from "../queue/edit.js";
 
 /** The plain value with this ID, in a list of one. The list is empty if `doc` has none there. */
 function plainAt(doc: Y.Doc, id: Y.ID | null): unknown[] {

@@ -14,7 +14,7 @@ import {
   unitsIn,
 } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
-import type { Edit } from "../queue/queue.js";
+import type { Edit } from "../queue/edit.js";
 import type { QueueIndex } from "../queue/queue_index.js";
 import { RecordGroups } from "./overtaken_groups.js";
 import { ContestedRemovals, isRemovedElement, removedElements } from "./overtaken_removals.js";

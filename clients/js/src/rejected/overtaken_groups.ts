@@ -2,10 +2,10 @@
 // work in one record, and in the records that an edit has changed with it. src/sync/recovery/overtaken_groups.cpp does the same.
 import * as Y from "yjs";
 import { idKey } from "../document/insertions.js";
-import type { Edit, Member } from "../queue/queue.js";
-import type { Type } from "../document/version.js";
 import { deletionsFrom, inside, itemAt, rangeOf, structsIn, unitsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
+import type { Type } from "../document/version.js";
+import type { Edit, Member } from "../queue/edit.js";
 
 /** The IDs of the shared types around a unit, outermost first. */
 export function holdersOf(id: Y.ID, doc: Y.Doc): Y.ID[] {

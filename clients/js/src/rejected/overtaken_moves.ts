@@ -2,12 +2,12 @@
 // made again, but its other edits of the record can. src/sync/recovery/overtaken_moves.cpp does the same.
 import * as Y from "yjs";
 import { idKey, isLive } from "../document/insertions.js";
-import type { Edit } from "../queue/queue.js";
-import type { Write } from "./writes.js";
 import { deletionsFrom, documentOf, structsIn, updateOf } from "../document/updates.js";
+import type { Edit } from "../queue/edit.js";
 import type { Move } from "../writing/move_log.js";
 import { writesOvertaken } from "./overtaken.js";
 import { holdersOf, unitsChangedBy } from "./overtaken_groups.js";
+import type { Write } from "./writes.js";
 
 /** An update that only uses up the IDs of `update`. */
 function withoutEffect(update: Uint8Array): Uint8Array {

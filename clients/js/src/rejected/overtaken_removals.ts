@@ -2,17 +2,10 @@
 // stays in the object, so the remover must be told. src/sync/recovery/overtaken_removals.cpp does the same.
 import * as Y from "yjs";
 import { isScalar } from "../document/content.js";
+import { hasMembers, identityOf, keyMemberOf, memberNamesOf } from "../document/element_index.js";
+import type { ElementIndex } from "../document/element_index.js";
 import { placeIn } from "../document/insertions.js";
 import { Paths } from "../document/paths.js";
-import type { Edit } from "../queue/queue.js";
-import type { Write } from "./writes.js";
-import type { Described } from "./resume/describe.js";
-import { PatchBuilder, rootOf, surroundingsOf } from "./resume/patch_builder.js";
-import { Timeline } from "./resume/timeline.js";
-import type { History } from "./resume/timeline.js";
-import { CURRENT, valueOf } from "../document/version.js";
-import type { Element, Type } from "../document/version.js";
-import { noteOvertaken } from "../writing/restorations.js";
 import {
   deleteSetOf,
   deletionsFrom,
@@ -24,9 +17,16 @@ import {
   unitsIn,
 } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
-import { hasMembers, identityOf, keyMemberOf, memberNamesOf } from "../document/element_index.js";
-import type { ElementIndex } from "../document/element_index.js";
+import { CURRENT, valueOf } from "../document/version.js";
+import type { Element, Type } from "../document/version.js";
+import type { Edit } from "../queue/edit.js";
+import { noteOvertaken } from "../writing/restorations.js";
 import { groupBy, RecordGroups } from "./overtaken_groups.js";
+import type { Described } from "./resume/describe.js";
+import { PatchBuilder, rootOf, surroundingsOf } from "./resume/patch_builder.js";
+import { Timeline } from "./resume/timeline.js";
+import type { History } from "./resume/timeline.js";
+import type { Write } from "./writes.js";
 
 /** A deleted element of a live list. */
 export const isRemovedElement = (struct: unknown): struct is Y.Item =>

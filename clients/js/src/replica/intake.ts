@@ -1,20 +1,20 @@
 // Brings stored records into a replica: at opening, and those that other tabs have written since.
 import * as Y from "yjs";
 import { idKey, isLive } from "../document/insertions.js";
-import { writesOvertaken } from "../rejected/overtaken.js";
-import { Sources } from "../recovery/sources.js";
-import type { Outbox } from "../queue/outbox.js";
-import type { Edit, Queued } from "../queue/queue.js";
-import type { Recovery } from "../recovery/recovery.js";
-import { Translation } from "../recovery/translation.js";
-import { keptAgainst } from "../recovery/unnoticed.js";
 import { isReapplied } from "../document/successors.js";
-import { meetsRival } from "../writing/tentative/rivals.js";
 import { idsOf, needs, rangeOf, standsOn, unitsIn } from "../document/updates.js";
 import type { Ids, Struct } from "../document/updates.js";
 import { viewOfDocument } from "../document/view_mark.js";
+import type { Edit, Queued } from "../queue/edit.js";
+import type { Outbox } from "../queue/outbox.js";
+import type { Recovery } from "../recovery/recovery.js";
+import { Sources } from "../recovery/sources.js";
+import { Translation } from "../recovery/translation.js";
+import { keptAgainst } from "../recovery/unnoticed.js";
+import { writesOvertaken } from "../rejected/overtaken.js";
 import { precedes, writerOf } from "../storage/journal.js";
 import type { Journal, StoredCopy, StoredEdit } from "../storage/journal.js";
+import { meetsRival } from "../writing/tentative/rivals.js";
 
 /** What the intake needs from a replica. */
 export interface Recipient {
@@ -68,10 +68,11 @@ function queueUnapplied(
   stale: boolean,
 ): void {
   const unapplied = (stored: StoredEdit) => ({
-    unapplied: true,
     fixed: true,
-    inOtherView: stored.view !== copy.view,
-    ...(![incarnation, ""].includes(stored.incarnation) && { incarnation: stored.incarnation }),
+    unapplied: {
+      incarnation: [incarnation, ""].includes(stored.incarnation) ? undefined : stored.incarnation,
+      inOtherView: stored.view !== copy.view,
+    },
   });
   const incarnations = new Set(edits.map((stored) => stored.incarnation));
   const merged = copy.merged.filter((stored) => incarnations.has(stored.incarnation));

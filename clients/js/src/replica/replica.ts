@@ -30,9 +30,10 @@ import type { MayWrite } from "../protocol/metadata.js";
 import { Selection } from "../protocol/selection.js";
 import { editOf } from "../queue/capture.js";
 import type { Capture } from "../queue/capture.js";
+import { incarnationOf, otherIncarnation } from "../queue/edit.js";
+import type { Edit, Queued } from "../queue/edit.js";
 import { Outbox } from "../queue/outbox.js";
-import { beyond, deletedAlone, hasMore, incarnationOf, takesAway } from "../queue/queue.js";
-import type { Edit, Queued } from "../queue/queue.js";
+import { beyond, deletedAlone, hasMore, takesAway } from "../queue/queue.js";
 import type { Compactions } from "../recovery/compaction.js";
 import { deletesUsedRecord } from "../recovery/lost_denials.js";
 import { hasDependents, meetsRival, reactionTo } from "../recovery/reaction.js";
@@ -715,7 +716,7 @@ export class Replica {
           from,
           ...this.outbox.items
             .filter(incarnationOf)
-            .flatMap((item) => [item.incarnation ?? to, incarnationOf(item) ?? to]),
+            .flatMap((item) => [otherIncarnation(item) ?? to, incarnationOf(item) ?? to]),
         ];
     const missing = all.filter(
       (each) => each !== to && baseOf(each) === baseOf(to) && !this.compactions.get(each, to),

@@ -1,11 +1,11 @@
 // A local edit as it is stored. It names the place of each value, so that it can be reapplied and
 // described after another tab has replaced the copy that it was made on.
 import * as Y from "yjs";
+import { decodeRecord, encodeRecord } from "../base/records.js";
 import type { Path } from "../document/changes.js";
 import type { Removal } from "../document/paths.js";
-import type { Edit } from "../queue/queue.js";
+import type { Edit, Exhaustive } from "../queue/edit.js";
 import type { Mark } from "../writing/tentative/marks.js";
-import { decodeRecord, encodeRecord } from "../base/records.js";
 
 type StoredPlace = [
   id: string,
@@ -17,56 +17,21 @@ type StoredPlace = [
 ];
 
 /** The optional members are missing from the records of version 0.2. */
-interface EditRecord extends Pick<
-  Edit,
-  | "update"
-  | "relayed"
-  | "viaView"
-  | "wholes"
-  | "declared"
-  | "members"
-  | "isUndo"
-  | "restored"
-  | "madeIn"
-  | "unaware"
-  | "rebased"
-  | "writer"
-> {
+interface EditRecord extends Omit<Edit, "hollow" | "restores" | "marks" | "places" | "original"> {
   incarnation: string;
-  view?: string;
+  view?: string | undefined;
   restores?: boolean;
-  blind?: boolean | undefined;
+
   marks?: Mark[];
   places?: StoredPlace[];
   /** The records of the original and of its past edits. Their incarnation is empty if it is the same. */
-  original?: Uint8Array[];
+  original?: Uint8Array[] | undefined;
 }
 
-export function encodeEdit(
-  {
-    update,
-    relayed,
-    viaView,
-    restores,
-    isUndo,
-    restored,
-    blind,
-    marks,
-    wholes,
-    declared,
-    members,
-    madeIn,
-    unaware,
-    rebased,
-    writer,
-    original,
-    places: known,
-  }: Edit,
-  incarnation: string,
-  view: string,
-): Uint8Array {
+export function encodeEdit(edit: Edit, incarnation: string, view: string): Uint8Array {
+  const { original } = edit;
   const places = Array.from(
-    known ?? [],
+    edit.places ?? [],
     ([id, { parent, key, root, path, removal }]): StoredPlace => {
       const holder: StoredPlace[1] =
         parent instanceof Y.ID ? [parent.client, parent.clock] : parent!;
@@ -76,30 +41,32 @@ export function encodeEdit(
   const inner =
     original &&
     [original, ...original.past].map((edit) => encodeEdit(edit, original.incarnation ?? "", ""));
-  const rare = {
-    ...(view && { view }),
-    ...(isUndo && { isUndo }),
-    ...(restored && { restored }),
-    ...(declared && { declared }),
-    ...(unaware && { unaware }),
-    ...(rebased && { rebased }),
-    ...(writer && { writer }),
-    ...(inner && { original: inner }),
-  };
-  return encodeRecord<EditRecord>({
-    update,
-    relayed,
-    viaView,
+  const record = {
+    update: edit.update,
+    relayed: edit.relayed,
+    viaView: edit.viaView,
     incarnation,
-    restores,
-    blind,
-    marks,
-    wholes,
-    members,
-    madeIn,
+    restores: edit.restores,
+    blind: edit.blind,
+    marks: edit.marks,
+    wholes: edit.wholes,
+    members: edit.members,
+    madeIn: edit.madeIn,
     places,
-    ...rare,
-  });
+  };
+  // All other fields are stored only if they are set.
+  const rare: Exhaustive<Omit<EditRecord, keyof typeof record>> = {
+    view,
+    isUndo: edit.isUndo,
+    restored: edit.restored,
+    declared: edit.declared,
+    unaware: edit.unaware,
+    rebased: edit.rebased,
+    writer: edit.writer,
+    original: inner,
+  };
+  for (const [name, value] of Object.entries(rare)) if (value) Reflect.set(record, name, value);
+  return encodeRecord<EditRecord>(record);
 }
 
 export function decodeEdit(bytes: Uint8Array): { edit: Edit; incarnation: string; view: string } {

@@ -31,7 +31,8 @@ import { baseOf } from "../document/incarnation.js";
 import { placesOf } from "../document/paths.js";
 import type { Metadata } from "../protocol/metadata.js";
 import type { Only } from "../protocol/selection.js";
-import type { Edit, Queued } from "../queue/queue.js";
+import { otherIncarnation } from "../queue/edit.js";
+import type { Edit, Queued } from "../queue/edit.js";
 import type { MapAnswers } from "../recovery/compaction.js";
 import type { Crossing } from "../recovery/id_map.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
@@ -250,7 +251,7 @@ export class Journal {
       this.store.put(
         this.url,
         `${MERGED}${Date.now()}-${this.nextId()}`,
-        encodeEdit(item, item.incarnation ?? this.incarnation, this.view),
+        encodeEdit(item, otherIncarnation(item) ?? this.incarnation, this.view),
       );
     for (const crossing of crossings)
       this.put(`${CROSSING}${Date.now()}-${this.nextId()}`, crossing);
@@ -299,7 +300,7 @@ export class Journal {
       this.store.put(
         this.url,
         key,
-        encodeEdit(item, item.incarnation ?? this.incarnation, this.view),
+        encodeEdit(item, otherIncarnation(item) ?? this.incarnation, this.view),
       );
     }
   }

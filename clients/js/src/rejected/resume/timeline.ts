@@ -2,8 +2,6 @@
 // document with the updates that still have that. It is built only when an edit is reported.
 import * as Y from "yjs";
 import { idKey, itemsIn, placeOf } from "../../document/insertions.js";
-import type { Move } from "../../writing/move_log.js";
-import type { Edit } from "../../queue/queue.js";
 import {
   deletionsFrom,
   inOrder,
@@ -17,9 +15,11 @@ import {
   unitsIn,
 } from "../../document/updates.js";
 import type { Deletions, Struct, Units } from "../../document/updates.js";
-import { Ancestors } from "./ancestors.js";
 import { Version } from "../../document/version.js";
 import type { Type } from "../../document/version.js";
+import type { Edit } from "../../queue/edit.js";
+import type { Move } from "../../writing/move_log.js";
+import { Ancestors } from "./ancestors.js";
 
 /** The units that an edit has changed. */
 export interface Effect {
