@@ -5,30 +5,25 @@ import * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
 import { clocksOf, isMark } from "../document/incarnation.js";
 import { placesOf } from "../document/paths.js";
-import {
-  deleteUnits,
-  deletionsFrom,
-  idsOf,
-  inside,
-  outside,
-  rangeOf,
-  unitsIn,
-} from "../document/updates.js";
+import { deleteUnits, deletionsFrom, idsOf, rangeOf, unitsIn } from "../document/updates.js";
 import type { Decoded, Deletions, Struct, Units } from "../document/updates.js";
 import { viewOfDocument } from "../document/view_mark.js";
 import { divide } from "../queue/batch.js";
 import { deletionOf, otherIncarnation, queued } from "../queue/edit.js";
 import type { Edit, Queued } from "../queue/edit.js";
-import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../rejected/overtaken.js";
-import { OvertakenMoves } from "../rejected/overtaken_moves.js";
-import { removedElements } from "../rejected/overtaken_removals.js";
-import type { Write } from "../rejected/writes.js";
+import { movedMeanwhile } from "../rejected/overtaken.js";
 import { mergeContent } from "../writing/tentative/merge.js";
-import type { Crossing, IdMap } from "./id_map.js";
+import { DocumentPair, Made } from "./document_pair.js";
+import type { Context } from "./document_pair.js";
+import type { Crossing } from "./id_map.js";
 import { repeatedInsertion } from "./lost_denials.js";
-import { Made, Reapplier } from "./reapply.js";
-import type { Context, Reapplied } from "./reapply.js";
+import { Reapplier } from "./reapply.js";
+import type { Reapplied } from "./reapply.js";
+import { contestedIn, reportsOf } from "./report.js";
+import type { Contested, Report } from "./report.js";
 import { Savepoint } from "./savepoint.js";
+import type { Origin, Outcome, Step } from "./steps.js";
+import { successionOf } from "./succession.js";
 import type { Succession } from "./succession.js";
 import { UndoneEdits } from "./undone_edits.js";
 import { keptAgainst } from "./unnoticed.js";
@@ -42,32 +37,6 @@ export interface HubState extends Pick<Context, "url" | "rules"> {
   isStored?: boolean;
   /** The storage will keep it, so the result must have it as one update. */
   hasStorage?: boolean;
-}
-
-/** How the old document's IDs relate to the hub's. */
-export interface Origin {
-  /** The ID maps to the hub's incarnation, by old incarnation. "" is the document's own. */
-  maps: Map<string, IdMap>;
-  /** Content that the old document began with, and that the hub's object has under other IDs. */
-  initial?: Y.Doc;
-  /** The hub's state in the old document's view, if that is another partial one. */
-  former?: readonly Uint8Array[] | undefined;
-  /** Describes the writes that have no place in the hub's state. */
-  whyLost: SynclineError;
-}
-
-/** What is known to have become of an edit. `sent`: what was sent for it, if it was reapplied before. */
-export type Outcome = { sent?: Reapplied | undefined } & (
-  | { kind: "accepted" }
-  /** `partly`: the hub may have accepted some of its writes. */
-  | { kind: "rejected"; error: SynclineError; paths: string[]; partly: boolean }
-  /** Another tab has reapplied or rejected it. `into`: the incarnation of that tab's copy, if it is another. */
-  | { kind: "taken"; into?: string }
-);
-
-/** What a rebase has done with one edit. */
-export interface Step extends Reapplied {
-  item: Queued;
 }
 
 export interface Queue {
@@ -90,9 +59,8 @@ export interface Rebased {
   /** The hub's state, which `doc` has with the edits of `queue`. */
   state: Uint8Array[];
   queue: Queued[];
-  rejected: { error: SynclineError; paths: string[]; writes: Write[] }[];
-  /** The edits that the hub lacked, and the list elements that they remove although it no longer had those. */
-  contested: { unsent: Queued[]; elements: Units[] };
+  rejected: Report[];
+  contested: Contested;
   /** The ID in the new document of what had `id` in the old one. */
   translate(id: Y.ID): Y.ID;
   /** Null after a compaction, in another view, or for another object. */
@@ -102,6 +70,13 @@ export interface Rebased {
   /** The compactions across which edits were reapplied. */
   crossings: Crossing[];
 }
+
+type Treatment =
+  | { kind: "divide"; edits: Queued[] }
+  /** `dropsParts`: it is rejected because it would drop parts that its author did not see. */
+  | { kind: "pass over"; outcome: Outcome; dropsParts?: boolean }
+  /** `repetition` is sent if the hub already has the edit, to learn whether it was denied. */
+  | { kind: "reapply"; decoded: Decoded; repetition: Edit | null };
 
 /** The edits of the first trial. A later one is as long as all that the hub has accepted in a row. */
 const TRIAL_FIRST = 16;
@@ -171,7 +146,11 @@ export class Rebase {
     this.unseen =
       origin.former && items.length > 0 ? new UnseenParts(origin.former, items) : undefined;
     if (origin.initial)
-      mergeContent(origin.initial.getMap("data"), doc.getMap("data"), this.reapplier().ids.give);
+      mergeContent(
+        origin.initial.getMap("data"),
+        doc.getMap("data"),
+        this.reapplier().docs.ids.give,
+      );
     if (!origin.maps.has(""))
       for (const item of items) if (!otherIncarnation(item)) this.revise(item);
   }
@@ -225,11 +204,11 @@ export class Rebase {
       return false;
     for (const { step, savepoint } of failed) {
       savepoint.takeBack();
-      for (const ids of idsOf(step.item.update)) this.reapplier().targets.forget(ids);
+      for (const ids of idsOf(step.item.update)) this.reapplier().docs.targets.forget(ids);
       this.rest.push(step.item);
     }
     this.steps.length -= failed.length;
-    this.reapplier().ids.forgetClients();
+    this.reapplier().docs.ids.forgetClients();
     context.made = new Made();
     // A rejection wastes the edits behind it, so a trial is at first as long as the mean distance between two.
     this.trialMax = Math.min(TRIAL_FIRST, Math.ceil((this.steps.length + 1) / ++this.rewinds));
@@ -237,7 +216,7 @@ export class Rebase {
     for (const update of missing) this.updates.push(update);
     this.catchUp();
     for (const { step } of failed) this.revise(step.item);
-    this.reapplier().reviseRemovals();
+    this.reapplier().losses.reviseRemovals();
     return true;
   }
 
@@ -290,7 +269,7 @@ export class Rebase {
   /** What a trial sends for `item` if the hub has it, and may have denied it. */
   private repetitionOf(item: Queued, structs: Struct[]): Edit | null {
     return this.keepsIds && !item.relayed && !this.outcomes.has(item)
-      ? repeatedInsertion(structs, this.doc, this.reapplier().ids)
+      ? repeatedInsertion(structs, this.doc, this.reapplier().docs.ids)
       : null;
   }
 
@@ -301,15 +280,9 @@ export class Rebase {
     });
     for (const author of new Set(open.filter(({ restored }) => restored).map(authorOf))) {
       const edits = open.filter((item) => authorOf(item) === author);
-      const reapplier = this.reapplier(edits[0]);
-      const undone = new UndoneEdits(
-        edits,
-        reapplier.before,
-        reapplier.ids,
-        reapplier.targets,
-        this.context,
-      );
-      reapplier.surviving = deletionsFrom([...unitsIn(reapplier.surviving), ...undone.surviving]);
+      const { docs, merges } = this.reapplier(edits[0]);
+      const undone = new UndoneEdits(edits, docs.before, docs.ids, docs.targets, this.context);
+      merges.surviving = deletionsFrom([...unitsIn(merges.surviving), ...undone.surviving]);
       this.undone.set(author, undone);
     }
   }
@@ -345,7 +318,7 @@ export class Rebase {
     const items = this.steps.map(({ item }) => item);
     const doubled = items.flatMap((item) =>
       idsOf(item.update).flatMap(({ client, from, to }) =>
-        this.reapplier(item).ids.doubled({ client, clock: from, len: to - from }),
+        this.reapplier(item).docs.ids.doubled({ client, clock: from, len: to - from }),
       ),
     );
     if (doubled.length > 0) {
@@ -353,7 +326,8 @@ export class Rebase {
       queue.push(queued(deletionOf(doubled), items.at(-1)!.number));
     }
     const merged = items.filter(
-      (item) => outcomes.get(item)?.kind !== "taken" && this.reapplier(item).mergedEdits.has(item),
+      (item) =>
+        outcomes.get(item)?.kind !== "taken" && this.reapplier(item).merges.mergedEdits.has(item),
     );
     const crossings = [...this.origin.maps].flatMap(([from, map]) => {
       const edits = items.filter(
@@ -364,54 +338,28 @@ export class Rebase {
       );
       return clients.size > 0 ? [map.crossingOf(clients)] : [];
     });
+    const { steps, origin } = this;
+    const { docs, losses } = this.reapplier();
+    const finished = {
+      docs,
+      losses,
+      origin,
+      steps,
+      outcomes,
+      clocks,
+      isUndone: (item: Queued) => this.isUndone(item),
+    };
     return {
       doc,
       state,
       queue,
-      rejected: this.rejected(clocks, base),
-      contested: this.contested(clocks),
-      translate: this.reapplier().shownAt,
-      succession: () => this.succession(),
+      rejected: reportsOf(finished, base),
+      contested: contestedIn(finished, this.updates),
+      translate: docs.shownAt,
+      succession: () =>
+        this.keepsIds ? successionOf(finished, this.undone.get(authorOf())?.cancelled ?? []) : null,
       merged,
       crossings,
-    };
-  }
-
-  private succession(): Succession | null {
-    const { before, doc } = this;
-    if (!this.keepsIds) return null;
-    const { ids } = this.reapplier();
-    const isWhollyRejected = ({ item, invalid }: Step): boolean => {
-      const outcome = this.outcomes.get(item);
-      return (
-        invalid !== undefined &&
-        !otherIncarnation(item) &&
-        !(outcome?.kind === "rejected" && outcome.partly)
-      );
-    };
-    const edits = this.steps
-      .filter(isWhollyRejected)
-      .map(({ item }) => Y.decodeUpdate(item.update));
-    // A GC struct is an edit's own value if the edit deletes it, and otherwise fills a gap.
-    const rejected = deletionsFrom(
-      edits.flatMap(({ structs, ds }) =>
-        structs.flatMap((struct) =>
-          struct instanceof Y.Item ? [rangeOf(struct)] : inside([rangeOf(struct)], ds),
-        ),
-      ),
-    );
-    return {
-      before,
-      doc,
-      runsIn: (old) =>
-        [
-          ...ids.runsIn(old),
-          ...outside(ids.absent(old), rejected).flatMap((units) => ids.collected(units)),
-        ].sort((a, b) => a.clock - b.clock),
-      undeleted: deletionsFrom(edits.flatMap(({ ds }) => unitsIn(ds))),
-      yielded: deletionsFrom(
-        outside(ids.allYielded, deletionsFrom(this.undone.get(authorOf())?.cancelled ?? [])),
-      ),
     };
   }
 
@@ -483,13 +431,15 @@ export class Rebase {
         !item.relayed &&
         !origin.initial
       ) {
-        const { mergedEdits, unmadeEdits } = this.reapplier(item);
+        const { merges, absent } = this.reapplier(item);
         const past = steps
           .slice(passed.get(incarnation), -1)
           .filter(
             (each) =>
               otherIncarnation(each.item) === incarnation &&
-              (each.gaveWay || mergedEdits.has(each.item) || unmadeEdits.has(each.item)),
+              (each.gaveWay ||
+                merges.mergedEdits.has(each.item) ||
+                absent.unmadeEdits.has(each.item)),
           );
         const original = {
           ...item,
@@ -517,59 +467,64 @@ export class Rebase {
     return queue;
   }
 
-  /** Makes the step for the next edit. A batch is first divided, and so is a turn if one of its edits cannot be made. */
+  /** Makes the step for the next edit. */
   private next({ isTrial }: { isTrial: boolean }): Step {
-    const { outcomes } = this;
     const item = this.rest.pop()!;
     const reapplier = this.reapplier(item);
+    const outcome = this.outcomes.get(item);
     if (!item.members && this.isUndone(item)) {
       const rest = this.undone.get(authorOf(item))!.leaveOut(item);
-      reapplier.mergedEdits.add(item);
-      if (!outcomes.has(item))
-        return this.add({ ...reapplier.reapply(rest), gaveWay: false, item });
+      reapplier.merges.mergedEdits.add(item);
+      if (!outcome) return this.add({ ...reapplier.reapply(rest), gaveWay: false, item });
     }
-    const decoded = outcomes.has(item) ? undefined : this.decode(item);
+    const treatment: Treatment = outcome
+      ? { kind: "pass over", outcome }
+      : this.treatmentOf(item, isTrial);
     this.decoded.delete(item);
-    const repetition = decoded && isTrial ? this.repetitionOf(item, decoded.structs) : null;
-    if (decoded) {
-      const dropsParts =
-        !item.relayed &&
-        !otherIncarnation(item) &&
-        this.unseen?.areDroppedBy(item, this.doc, (old) => reapplier.ids.find(old));
-      const isOutdated = dropsParts || reapplier.hasOutdatedMove(item);
-      const rejection = isOutdated
-        ? { error: this.whyOutdated(), paths: [] }
-        : this.foresees && !item.members && reapplier.foresee(item);
-      const edits =
-        (item.members ||
-          repetition ||
-          (rejection && !(isOutdated && item.unapplied)) ||
-          (item.wholes?.length && reapplier.lacksPlace(item, decoded))) &&
-        divide(item, this.before);
-      if (edits) {
+    switch (treatment.kind) {
+      case "divide":
         this.known = null;
-        for (const units of edits[0]!.arrived!) this.context.queue.arrived.push(units);
-        for (const edit of edits.reverse()) this.rest.push(edit);
+        for (const units of treatment.edits[0]!.arrived!) this.context.queue.arrived.push(units);
+        for (const edit of treatment.edits.reverse()) this.rest.push(edit);
         return this.next({ isTrial });
+      case "pass over":
+        if (treatment.dropsParts) this.unseen!.noteRejected(item);
+        this.outcomes.set(item, treatment.outcome);
+        return this.add({ item, ...passOver(item, treatment.outcome, reapplier) });
+      case "reapply": {
+        const result = reapplier.reapply(item, treatment.decoded);
+        result.edit ??= treatment.repetition;
+        return this.add({ item, ...result });
       }
-      if (dropsParts) this.unseen!.noteRejected(item);
-      if (rejection) outcomes.set(item, { kind: "rejected", ...rejection, partly: false });
     }
-    const outcome = outcomes.get(item);
-    const add = (result: Reapplied): Step => this.add({ item, ...result });
-    if (!outcome) {
-      const result = reapplier.reapply(item, decoded);
-      result.edit ??= repetition;
-      return add(result);
-    }
-    if (outcome.kind === "rejected") {
-      const { code, reason } = outcome.error;
-      // Some values of an edit that was denied whole may be allowed. Those beside an outdated move are not at fault either.
-      const invalid = outcome.partly || (code !== 403 && reason !== "moved_meanwhile");
-      return add(reapplier.undo(item, { invalid, isRepeated: reason === "refused_before" }));
-    }
-    reapplier.skip(item);
-    return add({ edit: null, lost: outcome.sent?.lost ?? [] });
+  }
+
+  /** Decides about an edit that has no outcome yet. */
+  private treatmentOf(item: Queued, isTrial: boolean): Treatment {
+    const { docs, checks } = this.reapplier(item);
+    const decoded = this.decode(item);
+    const repetition = isTrial ? this.repetitionOf(item, decoded.structs) : null;
+    const dropsParts =
+      !item.relayed &&
+      !otherIncarnation(item) &&
+      !!this.unseen?.areDroppedBy(item, this.doc, (old) => docs.ids.find(old));
+    const isOutdated = dropsParts || checks.hasOutdatedMove(item);
+    const rejection = isOutdated
+      ? { error: this.whyOutdated(), paths: [] }
+      : this.foresees && !item.members && checks.foresee(item);
+    // A turn holds several edits, and one that fails must not take the others along.
+    const mayFail = (): boolean =>
+      !!repetition ||
+      (!!rejection && !(isOutdated && item.unapplied)) ||
+      (!!item.wholes?.length && checks.lacksPlace(item, decoded));
+    const edits = (item.members || mayFail()) && divide(item, this.before);
+    if (edits) return { kind: "divide", edits };
+    if (!rejection) return { kind: "reapply", decoded, repetition };
+    return {
+      kind: "pass over",
+      outcome: { kind: "rejected", ...rejection, partly: false },
+      dropsParts,
+    };
   }
 
   /** In another view, the parts that the mover lacked may have been hidden. */
@@ -590,126 +545,15 @@ export class Rebase {
     return step;
   }
 
-  /** The edits of one batch or turn that the same rule denies are one rejected edit. So are all writes that have lost their place. */
-  private rejected(clocks: Map<number, number>, base: Uint8Array[]): Rebased["rejected"] {
-    const moves = this.overtakenMoves();
-    const inCopies = new Set(this.standing().filter((item) => moves.writesOnlyInCopies(item)));
-    const aroundMoves = moves.isEmpty
-      ? []
-      : [moves.writesInSources(this.unsent(clocks), base), moves.writesInCopies([...inCopies])];
-    const groups: { error: SynclineError; steps: Step[]; paths: Set<string> }[] = [];
-    const [unplaced, unrestored]: [Step[], Step[]] = [[], []];
-    for (const step of this.steps) {
-      const outcome = this.outcomes.get(step.item);
-      if (outcome?.kind === "rejected") {
-        const [{ error, paths }, last] = [outcome, groups.at(-1)];
-        if (
-          last?.steps[0]!.item.number !== step.item.number ||
-          error.rule === "" ||
-          last.error.rule !== error.rule
-        )
-          groups.push({ error, steps: [], paths: new Set() });
-        groups.at(-1)!.steps.push(step);
-        for (const path of paths) groups.at(-1)!.paths.add(path);
-      } else if (step.lost.length > 0 && !inCopies.has(step.item))
-        (step.item.restores ? unrestored : unplaced).push(step);
-    }
-    const whyUnrestored = new SynclineError(
-      409,
-      "depends_on_refused",
-      "content was undone because the hub had lost it and cannot take it back",
-    );
-    const overtaken = this.origin.initial ? [] : this.reapplier().overtaken(this.standing());
-    const units = deletionsFrom(overtakenUnits(overtaken));
-    const lostIn = (steps: Step[]): Write[] => steps.flatMap(({ lost }) => lost);
-    const placeless = lostIn(unplaced).filter((write) => !isAmong(write, units));
-    // A place that a compaction has dropped has a reason of its own.
-    const isCompacted = this.origin.maps.has("") && placeless.length < lostIn(unplaced).length;
-    const losses = [
-      {
-        error: this.origin.whyLost,
-        paths: [],
-        writes: isCompacted ? [...overtaken, ...placeless] : placeless,
-      },
-      { error: whyUnrestored, paths: [], writes: lostIn(unrestored) },
-      ...[isCompacted ? [] : overtaken, ...aroundMoves].map((writes) => ({
-        error: movedMeanwhile("writes were", this.hub.url),
-        paths: [],
-        writes,
-      })),
-    ];
-    return [
-      ...groups.map(({ error, steps, paths }) => ({
-        error,
-        paths: [...paths],
-        writes: lostIn(steps),
-      })),
-      ...losses.filter(({ writes }) => writes.length > 0),
-    ];
-  }
-
-  /** The edits of the old document that were not rejected, undone or taken by another tab. */
-  private standing(): Queued[] {
-    return this.steps
-      .map(({ item }) => item)
-      .filter(
-        (item) =>
-          !item.unapplied &&
-          !this.isUndone(item) &&
-          (this.outcomes.get(item)?.kind ?? "accepted") === "accepted",
-      );
-  }
-
-  /** Those of them that the hub, now at `clocks`, lacked before this rebuild. */
-  private unsent(clocks: Map<number, number>): Queued[] {
-    return this.standing().filter((item) => this.outcomes.has(item) || !hasReached(item, clocks));
-  }
-
-  private overtakenMoves(): OvertakenMoves {
-    const { views, queue } = this.context;
-    const items =
-      this.origin.initial || views.before !== views.now
-        ? []
-        : this.steps.map(({ item }) => item).filter(({ unapplied }) => !unapplied);
-    const isOutdated = (item: Queued): boolean => {
-      const outcome = this.outcomes.get(item);
-      return outcome?.kind === "rejected" && outcome.error.reason === "moved_meanwhile";
-    };
-    const isGone = (id: Y.ID): boolean =>
-      !Y.isDeleted(queue.written, id) && this.reapplier().targets.item(id)?.deleted !== false;
-    return new OvertakenMoves(this.before, items, new Set(items.filter(isOutdated)), isGone);
-  }
-
-  private contested(clocks: Map<number, number>): Rebased["contested"] {
-    const { ids } = this.reapplier();
-    const standing = this.origin.initial ? [] : this.standing();
-    if (removedElements(standing, this.before).length === 0) return { unsent: [], elements: [] };
-    const deleted = Y.mergeDeleteSets(this.updates.map((update) => Y.decodeUpdate(update).ds));
-    const unsent = this.unsent(clocks);
-    const elements = removedElements(unsent, this.before).flatMap(({ client, clock, len }) =>
-      Array.from({ length: len }, (_, at) => ({ client, clock: clock + at, len: 1 })),
-    );
-    return {
-      unsent,
-      elements: elements.filter((id) =>
-        ids.find(id) ? Y.isDeleted(deleted, ids.find(id)!) : ids.isDropped(id),
-      ),
-    };
-  }
-
   /** The reapplier for the incarnation of an edit. Without one, that of the old document. */
   private reapplier(item?: Queued): Reapplier {
     const incarnation = item?.unapplied?.incarnation ?? "";
     const { reappliers } = this;
-    if (!reappliers.has(incarnation))
-      reappliers.set(
-        incarnation,
-        new Reapplier(
-          incarnation ? new Y.Doc() : this.before,
-          this.origin.maps.get(incarnation) ?? null,
-          this.context,
-        ),
-      );
+    if (!reappliers.has(incarnation)) {
+      const before = incarnation ? new Y.Doc() : this.before;
+      const map = this.origin.maps.get(incarnation) ?? null;
+      reappliers.set(incarnation, new Reapplier(new DocumentPair(before, map, this.context)));
+    }
     return reappliers.get(incarnation)!;
   }
 
@@ -724,4 +568,16 @@ export class Rebase {
     if (updates.length > 0)
       this.doc.transact(() => updates.forEach((update) => Y.applyUpdate(this.doc, update)));
   }
+}
+
+/** Leaves an edit with a known outcome out of the new queue. */
+function passOver(item: Queued, outcome: Outcome, reapplier: Reapplier): Reapplied {
+  if (outcome.kind !== "rejected") {
+    reapplier.skip(item);
+    return { edit: null, lost: outcome.sent?.lost ?? [] };
+  }
+  const { code, reason } = outcome.error;
+  // Some values of an edit that was denied whole may be allowed. Those beside an outdated move are not at fault either.
+  const invalid = outcome.partly || (code !== 403 && reason !== "moved_meanwhile");
+  return reapplier.undo(item, { invalid, isRepeated: reason === "refused_before" });
 }

@@ -25,7 +25,8 @@ import type { Compaction } from "./compaction.js";
 import { ConfirmedState } from "./confirmed.js";
 import type { IdMap } from "./id_map.js";
 import { Rebase } from "./rebase.js";
-import type { HubState, Origin, Outcome, Rebased, Step, Trial } from "./rebase.js";
+import type { HubState, Rebased, Trial } from "./rebase.js";
+import type { Origin, Outcome, Step } from "./steps.js";
 
 /** What a replica knows about its document and the hub's object, besides the hub's message. */
 export interface Copy {

@@ -2,11 +2,11 @@
 // docs/internals/decisions/0075-tentative-writes.md has the rules.
 import * as Y from "yjs";
 import { idKey, isLive, valueAt } from "../document/insertions.js";
-import { memberOf, replacedBy, startOfRange } from "../writing/tentative/rivals.js";
 import { itemAt } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
+import { memberOf, replacedBy, startOfRange } from "../writing/tentative/rivals.js";
+import type { Context } from "./document_pair.js";
 import type { Run } from "./id_map.js";
-import type { Context } from "./reapply.js";
 import type { Target, Targets, Type } from "./targets.js";
 import type { Translation } from "./translation.js";
 

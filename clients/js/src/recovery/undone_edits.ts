@@ -23,7 +23,7 @@ import { CURRENT } from "../document/version.js";
 import { viewOf } from "../document/view_mark.js";
 import type { Edit, Queued } from "../queue/edit.js";
 import type { Restoration } from "../writing/restorations.js";
-import type { Context } from "./reapply.js";
+import type { Context } from "./document_pair.js";
 import type { Targets } from "./targets.js";
 import type { Translation } from "./translation.js";
 

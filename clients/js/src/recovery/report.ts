@@ -1,0 +1,140 @@
+// Turns the steps of a finished rebase into the reports that the program gets.
+import * as Y from "yjs";
+import { SynclineError } from "../base/error.js";
+import { deletionsFrom } from "../document/updates.js";
+import type { Units } from "../document/updates.js";
+import type { Queued } from "../queue/edit.js";
+import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../rejected/overtaken.js";
+import { OvertakenMoves } from "../rejected/overtaken_moves.js";
+import { removedElements } from "../rejected/overtaken_removals.js";
+import type { Write } from "../rejected/writes.js";
+import type { Finished, Step } from "./steps.js";
+
+export interface Report {
+  error: SynclineError;
+  paths: string[];
+  writes: Write[];
+}
+
+export interface Contested {
+  /** The edits that the hub lacked. */
+  unsent: Queued[];
+  /** The list elements that those remove, although the hub no longer had them. */
+  elements: Units[];
+}
+
+const lostIn = (steps: Step[]): Write[] => steps.flatMap(({ lost }) => lost);
+
+/** `base` is the confirmed state on which the edits were made. */
+export function reportsOf(rebase: Finished, base: Uint8Array[]): Report[] {
+  return [...rejections(rebase), ...lostPlaces(rebase, base)];
+}
+
+/** The edits of one batch or turn that the same rule denies are one report. */
+function rejections({ steps, outcomes }: Finished): Report[] {
+  const groups: { error: SynclineError; steps: Step[]; paths: Set<string> }[] = [];
+  for (const step of steps) {
+    const outcome = outcomes.get(step.item);
+    if (outcome?.kind !== "rejected") continue;
+    const { error, paths } = outcome;
+    const last = groups.at(-1);
+    const continues =
+      last?.steps[0]!.item.number === step.item.number &&
+      error.rule !== "" &&
+      last.error.rule === error.rule;
+    if (!continues) groups.push({ error, steps: [], paths: new Set() });
+    groups.at(-1)!.steps.push(step);
+    for (const path of paths) groups.at(-1)!.paths.add(path);
+  }
+  return groups.map(({ error, steps, paths }) => ({
+    error,
+    paths: [...paths],
+    writes: lostIn(steps),
+  }));
+}
+
+/** The writes that were not rejected, but have lost their place. Each cause gets one report. */
+function lostPlaces(rebase: Finished, base: Uint8Array[]): Report[] {
+  const { docs, losses, origin, outcomes } = rebase;
+  const moves = overtakenMoves(rebase);
+  const inCopies = new Set(standing(rebase).filter((item) => moves.writesOnlyInCopies(item)));
+  const aroundMoves = moves.isEmpty
+    ? []
+    : [moves.writesInSources(unsent(rebase), base), moves.writesInCopies([...inCopies])];
+  const steps = rebase.steps.filter(
+    ({ item, lost }) =>
+      lost.length > 0 && outcomes.get(item)?.kind !== "rejected" && !inCopies.has(item),
+  );
+  const unrestored = lostIn(steps.filter(({ item }) => item.restores));
+  const unplaced = lostIn(steps.filter(({ item }) => !item.restores));
+  const overtaken = origin.initial ? [] : losses.overtaken(standing(rebase));
+  const units = deletionsFrom(overtakenUnits(overtaken));
+  const placeless = unplaced.filter((write) => !isAmong(write, units));
+  // A place that a compaction has dropped has a reason of its own.
+  const isCompacted = origin.maps.has("") && placeless.length < unplaced.length;
+  const whyUnrestored = new SynclineError(
+    409,
+    "depends_on_refused",
+    "content was undone because the hub had lost it and cannot take it back",
+  );
+  const report = (error: SynclineError, writes: Write[]): Report => ({ error, paths: [], writes });
+  return [
+    report(origin.whyLost, isCompacted ? [...overtaken, ...placeless] : placeless),
+    report(whyUnrestored, unrestored),
+    ...[isCompacted ? [] : overtaken, ...aroundMoves].map((writes) =>
+      report(movedMeanwhile("writes were", docs.context.url), writes),
+    ),
+  ].filter(({ writes }) => writes.length > 0);
+}
+
+/** The edits of the old document that were not rejected, undone or taken by another tab. */
+function standing({ steps, outcomes, isUndone }: Finished): Queued[] {
+  return steps
+    .map(({ item }) => item)
+    .filter(
+      (item) =>
+        !item.unapplied &&
+        !isUndone(item) &&
+        (outcomes.get(item)?.kind ?? "accepted") === "accepted",
+    );
+}
+
+/** The standing edits that the hub lacked before this rebuild. */
+function unsent(rebase: Finished): Queued[] {
+  return standing(rebase).filter(
+    (item) => rebase.outcomes.has(item) || !hasReached(item, rebase.clocks),
+  );
+}
+
+function overtakenMoves({ docs, origin, steps, outcomes }: Finished): OvertakenMoves {
+  const { views, queue } = docs.context;
+  const items =
+    origin.initial || views.before !== views.now
+      ? []
+      : steps.map(({ item }) => item).filter(({ unapplied }) => !unapplied);
+  const isOutdated = (item: Queued): boolean => {
+    const outcome = outcomes.get(item);
+    return outcome?.kind === "rejected" && outcome.error.reason === "moved_meanwhile";
+  };
+  const isGone = (id: Y.ID): boolean =>
+    !Y.isDeleted(queue.written, id) && docs.targets.item(id)?.deleted !== false;
+  return new OvertakenMoves(docs.before, items, new Set(items.filter(isOutdated)), isGone);
+}
+
+/** Finds the removals that the hub's `updates` make too. Another client may have moved those elements. */
+export function contestedIn(rebase: Finished, updates: Uint8Array[]): Contested {
+  const { before, ids } = rebase.docs;
+  if (rebase.origin.initial || removedElements(standing(rebase), before).length === 0)
+    return { unsent: [], elements: [] };
+  const deleted = Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
+  const edits = unsent(rebase);
+  const elements = removedElements(edits, before).flatMap(({ client, clock, len }) =>
+    Array.from({ length: len }, (_, at) => ({ client, clock: clock + at, len: 1 })),
+  );
+  return {
+    unsent: edits,
+    elements: elements.filter((id) =>
+      ids.find(id) ? Y.isDeleted(deleted, ids.find(id)!) : ids.isDropped(id),
+    ),
+  };
+}
