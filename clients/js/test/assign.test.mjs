@@ -7,7 +7,7 @@ import _ from "lodash";
 import * as Y from "yjs";
 import { commonSubsequence } from "../dist/document/sequence.js";
 import { replace } from "../dist/index.js";
-import { Marks } from "../dist/writing/tentative/marks.js";
+import { WriteLog } from "../dist/writing/write_log.js";
 import { elementIds } from "../dist/view/list_changes.js";
 import { nodeOf } from "../dist/view/node.js";
 import { pair } from "./pair.mjs";
@@ -242,7 +242,7 @@ pair(
 );
 
 pair("only a true replacement is marked as one", {}, ({ alice, mine }) => {
-  const marks = Marks.of(alice.doc);
+  const { marks } = WriteLog.of(alice.doc);
   const { replaced } = marks;
   let origins;
   marks.replaced = (id) => (

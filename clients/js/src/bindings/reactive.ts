@@ -1,6 +1,5 @@
 // Wraps views for frameworks that track reads, such as Vue and Svelte. A wrapper reads and writes its
 // view, and tells the framework which objects and arrays a computation has read.
-import { subjects } from "../view/observe/subject.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 
@@ -60,7 +59,7 @@ export function wrapperFor({ signal, traps }: Tracking): <T>(view: T) => T {
           : Reflect.get(target, key);
       },
     });
-    subjects.set(wrapper, node);
+    node.represent(wrapper);
     return wrapper;
   }
 

@@ -14,7 +14,6 @@ import { Emitter } from "../base/emitter.js";
 import { SynclineError, undisturbed } from "../base/error.js";
 import type { DataObjectEvents } from "../rejected/events.js";
 import type { FileReference, Files, FileUrlOptions, StoredFile, TransferOptions, UploadOptions } from "../protocol/files.js";
-import { HotKeys } from "../writing/hot_keys.js";
 import { plain } from "../document/json.js";
 import { LocalUpdates } from "../writing/local_updates.js";
 import { Presence } from "../document/presence.js";
@@ -25,13 +24,14 @@ import type { RejectedEdit } from "../rejected/rejected.js";
 import type { Succession } from "../recovery/succession.js";
 import { Replica } from "../replica/replica.js";
 import type { Journal } from "../storage/journal.js";
-import { restorations } from "../writing/restorations.js";
 import { ValueUpdates } from "./value_updates.js";
 import type { UpdateFunction, UpdateOptions } from "./value_updates.js";
 import { ViewTree } from "../view/tree.js";
 import type { Wire } from "../replica/wire.js";
 import type { MayWrite } from "../protocol/metadata.js";
 import { Remote } from "../document/remote.js";
+import { WriteLog } from "../writing/write_log.js";
+import { restoredBy } from "../writing/restorations.js";
 
 /** The content of an object whose type is not given. */
 export type Content = Record<string, any>;
@@ -373,7 +373,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   private adopt(doc: Y.Doc, presence: Content | null): void {
     this.document = doc;
     doc.getMap("data"); // gives the root its type before updates arrive
-    if (isPeerUrl(this.url)) HotKeys.of(doc).deriveFirstUses();
+    if (isPeerUrl(this.url)) WriteLog.of(doc).hot.deriveFirstUses();
     this.updates = new LocalUpdates(doc, {
       sealing: () => doc === this.document && this.tree?.settle(),
       transacted: (transaction) => doc === this.document && this.tree?.transacted(transaction),
@@ -385,7 +385,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
           knowsMoves: !transaction || transaction === this.viewed,
           // `instanceof Y.UndoManager` would add that class to every bundle.
           isUndo: transaction && Array.isArray(transaction.origin?.undoStack) && transaction.origin.trackedOrigins instanceof Set,
-          restored: transaction && restorations.get(transaction),
+          restored: transaction && restoredBy(transaction),
         }),
     });
     if (this.reporting) this.reportChanges();

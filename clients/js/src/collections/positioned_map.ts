@@ -1,9 +1,9 @@
 // The map of an OrderedList or a Tree, with its hierarchy. For a view, that follows the changes of the entries.
-import type { Members } from "../document/content.js";
 import { SynclineError, undisturbed } from "../base/error.js";
-import { isPlain } from "../document/json.js";
 import { randomId } from "../base/random.js";
-import { sharedRecords } from "../writing/shared_records.js";
+import type { Members } from "../document/content.js";
+import { isPlain } from "../document/json.js";
+import { addTrait } from "../document/traits.js";
 import { MapNode } from "../view/map_node.js";
 import { nodeOf } from "../view/node.js";
 import { Hierarchy, isWithin } from "./hierarchy.js";
@@ -111,7 +111,7 @@ export class PositionedMap<T> {
     );
     stored.set(id, { position: below(parent, fraction), value });
     const shared = givenId && nodeOf(stored.members[id])?.type;
-    if (shared) sharedRecords.add(shared);
+    if (shared) addTrait(shared, "shared record");
     return id;
   }
 

@@ -1,10 +1,8 @@
 // The map that holds a collection: a given one, or the member of a parent, which the first write creates.
 import { SynclineError } from "../base/error.js";
+import { addTrait } from "../document/traits.js";
 import { viewOfLiteral } from "../view/literals.js";
 import { nodeOf } from "../view/node.js";
-
-/** The shared maps that a first write has created. They are no part of an undo step. */
-export const collectionMaps = new WeakSet<object>();
 
 const EMPTY = Object.freeze({});
 
@@ -31,7 +29,7 @@ export class StoredMap<V> {
 
   /** Is the same for all collections of one document. */
   get writer(): object {
-    return nodeOf(this.given)?.tree.hot ?? this.given;
+    return nodeOf(this.given)?.tree.log.hot ?? this.given;
   }
 
   set(name: string, value: V): void {
@@ -39,11 +37,11 @@ export class StoredMap<V> {
     if (members !== EMPTY) return void (members[name] = value);
     const parent = nodeOf(given);
     const create = (): void => void (given[key!] = { [name]: value });
-    if (parent?.tree.hot.derived)
-      parent.tree.hot.derived.creatingCollection(parent.type, key!, create);
+    if (parent?.tree.log.hot.derived)
+      parent.tree.log.hot.derived.creatingCollection(parent.type, key!, create);
     else create();
     const made = nodeOf(given[key!])?.type;
-    if (made) collectionMaps.add(made);
+    if (made) addTrait(made, "collection");
   }
 
   private checked(member: unknown): Record<string, unknown> {

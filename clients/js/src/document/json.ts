@@ -4,6 +4,7 @@ import * as Y from "yjs";
 import type { JsonInput } from "../protocol/codec.js";
 import { SynclineError } from "../base/error.js";
 import type { Members } from "./content.js";
+import { addTrait } from "./traits.js";
 
 /** JSON, with bytes and shared types wherever they are wanted: `{notes: new Y.Text("hello")}`. */
 export type Shareable = JsonInput | bigint;
@@ -18,9 +19,6 @@ export interface Conversion {
   /** Converts a member or an element. */
   part(holder: object, key: string | number, at: string): unknown;
 }
-
-/** @internal The maps and lists that were converted without content. */
-export const createdEmpty = new WeakSet<object>();
 
 /**
  * Converts `value` for a Y.Map or Y.Array, so that several clients can edit it at once. Throws 400
@@ -51,7 +49,7 @@ export function convert(value: unknown, at: string, conversion: Conversion): unk
   const parts = Array.isArray(value) ? Array.from(value, (_, index) => element(conversion.part(value, index, `${at}/${index}`), `${at}/${index}`)) : members(value, at, conversion);
   conversion.ancestors.delete(value);
   const shared = Array.isArray(value) ? Y.Array.from(parts as never[]) : new Y.Map(parts as [string, unknown][]);
-  if (parts.length === 0) createdEmpty.add(shared);
+  if (parts.length === 0) addTrait(shared, "created empty");
   return shared;
 }
 

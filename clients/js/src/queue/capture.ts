@@ -3,10 +3,9 @@ import type * as Y from "yjs";
 import { unmarked } from "../document/incarnation.js";
 import { idKey } from "../document/insertions.js";
 import type { Ids, Whole } from "../document/updates.js";
-import { HotKeys } from "../writing/hot_keys.js";
-import { replacements } from "../writing/list_edits.js";
-import { joinChains, MoveLog } from "../writing/move_log.js";
-import { Marks, withoutCopies } from "../writing/tentative/marks.js";
+import { joinChains } from "../writing/move_log.js";
+import { withoutCopies } from "../writing/tentative/marks.js";
+import { WriteLog } from "../writing/write_log.js";
 import type { Edit } from "./edit.js";
 
 /** How an update was made. */
@@ -28,12 +27,12 @@ export function editOf(
   { clients, wholes, knowsMoves, isUndo, restored }: Capture,
   isPartial: boolean,
 ): Edit {
-  const hot = HotKeys.of(doc);
-  const relayed = clients.some(({ client }) => !hot.owns(client));
-  const moves = MoveLog.of(doc).take(update, wholes);
-  let marks = Marks.of(doc).take(clients);
+  const log = WriteLog.of(doc);
+  const relayed = clients.some(({ client }) => !log.hot.owns(client));
+  const moves = log.moves.take(update, wholes);
+  let marks = log.marks.take(clients);
   if (moves.length > 0) marks = withoutCopies(marks, moves);
-  for (const { to } of moves) replacements.get(doc)?.delete(idKey(to));
+  for (const { to } of moves) log.replacements?.delete(idKey(to));
   const isComplete = isPartial && knowsMoves;
   const declared =
     moves.length > 0 || isComplete ? { moves: joinChains(moves), isComplete } : undefined;

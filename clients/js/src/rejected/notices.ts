@@ -1,21 +1,21 @@
 // The `refused` events of an object that wait until its document no longer has their edits.
 import type * as Y from "yjs";
 import type { SynclineError } from "../base/error.js";
-import type { Refusal } from "./events.js";
 import { stateOf } from "../document/incarnation.js";
+import type { Refusal } from "./events.js";
 import { movedMeanwhile } from "./overtaken.js";
+import type { RejectedEdits } from "./rejected.js";
 import { describe } from "./resume/describe.js";
 import type { Described } from "./resume/describe.js";
 import type { History } from "./resume/timeline.js";
-import type { RejectedEdits } from "./rejected.js";
-import { origins, writesOf } from "./writes.js";
-import type { Write } from "./writes.js";
+import { writesOf } from "./writes.js";
+import type { TracedWrite } from "./writes.js";
 
 export type Notice = Omit<Refusal, "doc">;
 
 const LOGGED_PATHS_MAX = 8;
 
-function pointerOf({ root, path }: Write): string {
+function pointerOf({ root, path }: TracedWrite): string {
   const pointer = path
     .map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`)
     .join("");
@@ -30,7 +30,7 @@ export class Notices {
     private readonly kept: RejectedEdits,
     private readonly history: () => History,
     /** Returns those writes that no earlier report has listed. */
-    private readonly admit: (writes: Write[]) => Write[],
+    private readonly admit: (writes: TracedWrite[]) => TracedWrite[],
   ) {}
 
   /** Whether the document is being replaced by another object at the same URL. */
@@ -41,19 +41,22 @@ export class Notices {
   }
 
   /** Keeps `writes` for the program, and queues their event. */
-  add(error: SynclineError, paths: string[], writes: Write[]): void {
+  add(error: SynclineError, paths: string[], writes: TracedWrite[]): void {
     this.addAll([{ error, paths, writes }]);
   }
 
   /** As `add`, for the edits of one document in their order. `rebuilt` is as in `History`. */
-  addAll(all: { error: SynclineError; paths: string[]; writes: Write[] }[], rebuilt?: Y.Doc): void {
+  addAll(
+    all: { error: SynclineError; paths: string[]; writes: TracedWrite[] }[],
+    rebuilt?: Y.Doc,
+  ): void {
     const reports = all.map((report) => ({ ...report, writes: this.admit(report.writes) }));
     const parts = describe(reports, () => ({ ...this.history(), rebuilt }));
     reports.forEach(({ error, paths, writes }, at) => {
-      if (writes.length === 0 && all[at]!.writes.some((write) => origins.get(write)?.source.gone))
+      if (writes.length === 0 && all[at]!.writes.some((write) => write.origin?.source.gone))
         return this.addFromOtherTabs();
       // A report must not keep the old document alive.
-      for (const write of writes) origins.delete(write);
+      for (const write of writes) delete write.origin;
       for (const part of parts[at]!) this.keep(error, paths, part);
     });
   }
@@ -68,7 +71,7 @@ export class Notices {
   }
 
   /** As `add`, but does nothing if there are no writes. */
-  addLost(error: SynclineError, writes: Write[]): void {
+  addLost(error: SynclineError, writes: TracedWrite[]): void {
     if (writes.length > 0) this.add(error, [], writes);
   }
 
@@ -80,7 +83,7 @@ export class Notices {
   /** As `add`, for all of `doc`. Resuming that would double the elements that the hub's object has too. */
   addCopy(error: SynclineError, doc: Y.Doc): void {
     const writes = writesOf(stateOf(doc), doc);
-    for (const write of writes) origins.delete(write);
+    for (const write of writes) delete write.origin;
     this.add(error, [], writes);
   }
 

@@ -19,8 +19,8 @@ import type { QueueIndex } from "../queue/queue_index.js";
 import { RecordGroups } from "./overtaken_groups.js";
 import { ContestedRemovals, isRemovedElement, removedElements } from "./overtaken_removals.js";
 import type { History } from "./resume/timeline.js";
-import { origins, writesOf } from "./writes.js";
-import type { Write } from "./writes.js";
+import { writesOf } from "./writes.js";
+import type { TracedWrite } from "./writes.js";
 
 /** The error for a move, or for writes inside an element, that another client's move has overtaken. */
 export function movedMeanwhile(what: "a move was" | "writes were", url: string): SynclineError {
@@ -36,7 +36,7 @@ export function writesOvertaken(
   edits: readonly Edit[],
   doc: Y.Doc,
   isGone: (element: Y.ID) => boolean,
-): Write[] {
+): TracedWrite[] {
   const own = edits.filter(({ relayed }) => !relayed).map(({ update }) => update);
   const gone = new Set(
     own
@@ -89,21 +89,21 @@ export function writesOvertaken(
     edits,
     doc,
   );
-  for (const origin of writes.map((write) => origins.get(write)!))
+  for (const origin of writes.map((write) => write.origin!))
     Object.assign(origin, { source, group: groups.groupOf(origin.id) });
   return writes;
 }
 
 /** The units that the overtaken ones among `writes` stand for. */
-export function overtakenUnits(writes: Write[]): Units[] {
-  return [...new Set(writes.map((write) => origins.get(write)?.source))].flatMap((source) =>
+export function overtakenUnits(writes: TracedWrite[]): Units[] {
+  return [...new Set(writes.map((write) => write.origin?.source))].flatMap((source) =>
     source?.gone ? source.inserted : [],
   );
 }
 
 /** Whether `write` inserts one of `units`. */
-export function isAmong(write: Write, units: Deletions): boolean {
-  const origin = origins.get(write);
+export function isAmong(write: TracedWrite, units: Deletions): boolean {
+  const origin = write.origin;
   return origin !== undefined && Y.isDeleted(units, origin.id);
 }
 
@@ -148,7 +148,7 @@ export function overtakenBy(
   index: QueueIndex,
   history: () => History,
   accepted?: Map<number, number>,
-): { writes: Write[]; removals: ContestedRemovals | null } | null {
+): { writes: TracedWrite[]; removals: ContestedRemovals | null } | null {
   const { items: queue, doc } = index;
   if (queue.length === 0) return null;
   const removing = updates

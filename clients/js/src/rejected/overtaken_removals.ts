@@ -14,13 +14,14 @@ import {
   outside,
   rangeOf,
   structsIn,
+  unitAt,
   unitsIn,
 } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
 import { CURRENT, valueOf } from "../document/version.js";
 import type { Element, Type } from "../document/version.js";
 import type { Edit } from "../queue/edit.js";
-import { noteOvertaken } from "../writing/restorations.js";
+import { WriteLog } from "../writing/write_log.js";
 import { groupBy, RecordGroups } from "./overtaken_groups.js";
 import type { Described } from "./resume/describe.js";
 import { PatchBuilder, rootOf, surroundingsOf } from "./resume/patch_builder.js";
@@ -128,7 +129,7 @@ export class ContestedRemovals {
         .elements(list)
         .filter(isBack)
         .map((element, earlier): [Element, Write] => {
-          noteOvertaken(element.id, this.local);
+          WriteLog.of(this.local).overtakenRemovals.push(unitAt(element.id));
           const key = keyMemberOf(element.value, before)?.[1];
           return [
             element,

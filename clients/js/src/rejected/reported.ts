@@ -1,11 +1,11 @@
 // The units that were reported as overtaken. Another tab may have queued the same edit, and the hub may still
 // reject it. Resuming a second report would make its writes twice.
 import * as Y from "yjs";
-import type { Effect } from "./resume/timeline.js";
 import { deletionsFrom, outside, rangeOf, structsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
-import { isRemoval, origins } from "./writes.js";
-import type { Write } from "./writes.js";
+import type { Effect } from "./resume/timeline.js";
+import { isRemoval } from "./writes.js";
+import type { TracedWrite } from "./writes.js";
 
 /** The ranges of earlier reports that are kept. A tab that is further behind reports the older ones again. */
 const RANGES_MAX = 4096;
@@ -32,14 +32,14 @@ export class ReportedUnits {
   }
 
   /** Returns the `writes` that are new, and notes the overtaken ones. Their source then lacks the others. */
-  admit(writes: Write[], incarnation: string): Write[] {
+  admit(writes: TracedWrite[], incarnation: string): TracedWrite[] {
     const known = this.unitsIn(incarnation);
     const [inserted, deleted] = [deletionsFrom(known.inserted), deletionsFrom(known.deleted)];
     const fresh = writes.filter((write) => {
-      const origin = origins.get(write);
+      const origin = write.origin;
       return !origin || !Y.isDeleted(isRemoval(write) ? deleted : inserted, origin.id);
     });
-    const source = fresh.map((write) => origins.get(write)?.source).find((each) => each?.gone);
+    const source = fresh.map((write) => write.origin?.source).find((each) => each?.gone);
     if (!source) return fresh;
     if (fresh.length < writes.length)
       Object.assign(source, {

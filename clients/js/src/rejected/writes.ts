@@ -1,16 +1,23 @@
 // Describes an update by paths and values, so that a program can inspect an edit that was undone.
 import * as Y from "yjs";
 import type { Path } from "../document/changes.js";
-import { deletionsOf, hasContent, idKey, insertionsOf, placeKey, unitsOf } from "../document/insertions.js";
-import type { Insertion, Place } from "../document/insertions.js";
 import { keyMemberOf } from "../document/element_index.js";
+import {
+  deletionsOf,
+  hasContent,
+  idKey,
+  insertionsOf,
+  placeKey,
+  unitsOf,
+} from "../document/insertions.js";
+import type { Insertion, Place } from "../document/insertions.js";
 import { Paths } from "../document/paths.js";
 import type { Location } from "../document/paths.js";
-import { elementsOf } from "../queue/parts.js";
-import type { Effect } from "./resume/timeline.js";
+import { contains, idsOf, inside, itemAt, rangeOf, unitsIn } from "../document/updates.js";
 import { CURRENT, valueOf } from "../document/version.js";
 import type { Type } from "../document/version.js";
-import { contains, idsOf, inside, itemAt, rangeOf, unitsIn } from "../document/updates.js";
+import { elementsOf } from "../queue/parts.js";
+import type { Effect } from "./resume/timeline.js";
 
 /** A place inside a record. */
 export interface RecordPath {
@@ -43,8 +50,11 @@ export interface WriteSource extends Effect {
   gone?: string[];
 }
 
-/** @internal Where each write comes from, until it is reported. `id` is a unit that it inserts or deletes. Overtaken writes have a `group`. */
-export const origins = new WeakMap<Write, { source: WriteSource; id: Y.ID; group?: string }>();
+/** @internal A write that knows where it comes from, until `Notices` reports it. */
+export type TracedWrite = Write & {
+  /** `id` is a unit that the write inserts or deletes. Overtaken writes have a `group`. */
+  origin?: { source: WriteSource; id: Y.ID; group?: string };
+};
 
 /** Selects writes by the ID of what they insert or delete. */
 export interface WriteFilter {
@@ -63,7 +73,7 @@ export function writesOf(
   doc: Y.Doc,
   filter = ALL,
   elsewhere?: Locator,
-): Write[] {
+): TracedWrite[] {
   // Only some of the elements that were appended together may be selected.
   const isMixed = ({ struct, key }: Insertion): boolean =>
     key === null &&
@@ -109,7 +119,8 @@ export function writesOf(
   const add = (write: Write, place: Place, id: Y.ID): void => {
     nameRecord(write, place, doc);
     writes.push(write);
-    origins.set(write, { source, id });
+    // Not enumerable, since writes are compared by their content.
+    Object.defineProperty(write, "origin", { value: { source, id }, configurable: true });
     described.add(placeKey(place));
   };
   for (const insertion of outermost) {

@@ -12,7 +12,7 @@ import type { Outbox } from "../queue/outbox.js";
 import type { Recovery } from "../recovery/recovery.js";
 import type { Notices } from "../rejected/notices.js";
 import { movedMeanwhile, overtakenBy } from "../rejected/overtaken.js";
-import { HotKeys } from "../writing/hot_keys.js";
+import { WriteLog } from "../writing/write_log.js";
 import type { ReplicaHost } from "./replica.js";
 
 export class Inbox {
@@ -45,7 +45,7 @@ export class Inbox {
       if (outbox.indexIn(doc).rivals.isEmpty) return;
       for (const update of updates) outbox.confirm(Y.parseUpdateMeta(update).to, doc);
       losers = updates.flatMap((update) =>
-        outbox.indexIn(doc).rivals.losersTo(update, (client) => HotKeys.of(doc).owns(client)),
+        outbox.indexIn(doc).rivals.losersTo(update, (client) => WriteLog.of(doc).hot.owns(client)),
       );
       deleteUnits(transaction, losers);
     });

@@ -2,8 +2,6 @@
 // docs/internals/decisions/0105-undo-across-rebuilds.md has the rules.
 import * as Y from "yjs";
 import { idKey, idsIn } from "../document/insertions.js";
-import { MoveLog } from "../writing/move_log.js";
-import type { Succession } from "../recovery/succession.js";
 import {
   deletionsFrom,
   inside,
@@ -15,8 +13,10 @@ import {
   unitsIn,
 } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
-import { newId } from "./kept_content.js";
+import type { Succession } from "../recovery/succession.js";
 import { unitsWithin } from "../writing/shared_records.js";
+import { WriteLog } from "../writing/write_log.js";
+import { newId } from "./kept_content.js";
 
 type Step = Y.UndoManager["undoStack"][number];
 
@@ -48,10 +48,10 @@ class StepCarrier {
     const { before, doc, undeleted, yielded } = this.succession;
     const stayed: Units[][] = [];
     for (const [item, id] of this.valuesIn(unitsIn(step.insertions))) {
-      const [source, now] = [MoveLog.of(before).history!.get(idKey(id)), this.idOf(id)];
+      const [source, now] = [WriteLog.of(before).moves.history!.get(idKey(id)), this.idOf(id)];
       if (now && !Y.isDeleted(yielded, id)) {
         const from = this.madeSourceOf(id);
-        if (from) MoveLog.of(doc).history!.set(idKey(now), from);
+        if (from) WriteLog.of(doc).moves.history!.set(idKey(now), from);
         continue;
       }
       // A write that was not made has moved or replaced nothing.
@@ -101,7 +101,7 @@ class StepCarrier {
 
   /** The new ID of the nearest source of an old copy that has one. */
   private madeSourceOf(copy: Y.ID): Y.ID | null {
-    const source = MoveLog.of(this.succession.before).history!.get(idKey(copy));
+    const source = WriteLog.of(this.succession.before).moves.history!.get(idKey(copy));
     return source ? (this.idOf(source) ?? this.madeSourceOf(source)) : null;
   }
 

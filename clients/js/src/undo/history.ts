@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { isPeerUrl } from "../base/address.js";
 import type { DataObject } from "../client/data_object.js";
 import { valueAt } from "../document/insertions.js";
-import { restorations } from "../writing/restorations.js";
+import { restoredBy } from "../writing/restorations.js";
 import { SharedUndoManager } from "./undo_manager.js";
 
 /** The result of `useUndo`. */
@@ -75,9 +75,9 @@ export class History {
   private readonly warnOfCopy = (transaction: Y.Transaction): void => {
     if (
       this.hasWarned ||
-      !restorations
-        .get(transaction)
-        ?.some(({ copy }) => valueAt(transaction.doc, copy) instanceof Y.AbstractType)
+      !restoredBy(transaction)?.some(
+        ({ copy }) => valueAt(transaction.doc, copy) instanceof Y.AbstractType,
+      )
     )
       return;
     this.hasWarned = true;

@@ -2,7 +2,6 @@
 // it was, and deletes its copy. This then repeats in the restored record what has changed in the copy since.
 import * as Y from "yjs";
 import { idKey } from "../document/insertions.js";
-import { latestCopy } from "../writing/restorations.js";
 import {
   deleteUnits,
   deletionsFrom,
@@ -13,8 +12,10 @@ import {
   unitsIn,
 } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
-import { joinChains, MoveLog } from "../writing/move_log.js";
+import { joinChains } from "../writing/move_log.js";
 import type { Move } from "../writing/move_log.js";
+import { latestCopy } from "../writing/restorations.js";
+import { WriteLog } from "../writing/write_log.js";
 
 type Type = Y.AbstractType<unknown>;
 type Step = Y.UndoManager["undoStack"][number];
@@ -47,7 +48,7 @@ export class MovesBack {
     private readonly step: Step,
   ) {
     const { insertions, deletions } = step;
-    const history = MoveLog.of(doc).history!;
+    const history = WriteLog.of(doc).moves.history!;
     const inserted = history.size > 0 ? unitsIn(insertions) : [];
     const ids = inserted.flatMap(({ client, clock, len }) =>
       Array.from({ length: len }, (_, at) => Y.createID(client, clock + at)),
@@ -84,7 +85,7 @@ export class MovesBack {
       if (!restored || restored.deleted) continue;
       if (typeIn(restored)) repeat(typeIn(restored)!);
       deleteUnits(doc._transaction!, [{ ...copy, len: 1 }]);
-      MoveLog.of(doc).copied(copy, id);
+      WriteLog.of(doc).moves.copied(copy, id);
     }
   }
 

@@ -3,24 +3,28 @@
 // Yjs restores no item that a step lists among its insertions, and ignores such an item when it checks
 // for later writes. Just before a step is undone, this class therefore adds items to that list.
 import * as Y from "yjs";
-import { isolate, replaceElement, replacements } from "../writing/list_edits.js";
-import { isXml } from "../view/assign/kinds.js";
-import { collectionMaps } from "../collections/stored_map.js";
-import { HotKeys } from "../writing/hot_keys.js";
 import { idKey, idsIn, valueAt } from "../document/insertions.js";
-import { createdEmpty } from "../document/json.js";
-import { MoveLog } from "../writing/move_log.js";
-import { MovesBack } from "./moves_back.js";
-import { derivedEmpty } from "../writing/peers/derived_containers.js";
-import type { Succession } from "../recovery/succession.js";
 import { successorsOf } from "../document/successors.js";
+import { addTrait, copyTraits, hasTrait } from "../document/traits.js";
+import {
+  deletionsFrom,
+  inside,
+  itemAt,
+  outside,
+  tailsSince,
+  unitsIn,
+} from "../document/updates.js";
+import type { Deletions, Units } from "../document/updates.js";
+import type { Succession } from "../recovery/succession.js";
+import { isXml } from "../view/assign/kinds.js";
+import { isolate, replaceElement } from "../writing/list_edits.js";
+import { noteRestored } from "../writing/restorations.js";
+import { isSharedRecord, spareSharedRecords } from "../writing/shared_records.js";
+import { WriteLog } from "../writing/write_log.js";
 import { carriedSteps } from "./carried_steps.js";
 import { carryKeptContent, ownRuns } from "./kept_content.js";
-import { noteOvertaken, overtakenRemovals, restorations } from "../writing/restorations.js";
+import { MovesBack } from "./moves_back.js";
 import { relinkRestoredMembers } from "./older_yjs.js";
-import { isSharedRecord, sharedRecords, spareSharedRecords } from "../writing/shared_records.js";
-import { deletionsFrom, inside, itemAt, outside, tailsSince, unitsIn } from "../document/updates.js";
-import type { Deletions, Units } from "../document/updates.js";
 
 type Step = Y.UndoManager["undoStack"][number];
 
@@ -42,8 +46,9 @@ export class SharedUndoManager extends Y.UndoManager {
       captureTransaction: (transaction) => noteCreations(transaction) && this.captures(transaction),
       deleteFilter: (item) => !isInUse(item) && !this.movesBack?.spares(item),
     });
-    replacements.set(this.doc, new Set());
-    MoveLog.of(this.doc).history = new Map();
+    const log = WriteLog.of(this.doc);
+    log.replacements = new Set();
+    log.moves.history = new Map();
   }
 
   /** Takes over the steps of the manager whose document this one's has replaced. */
@@ -53,7 +58,8 @@ export class SharedUndoManager extends Y.UndoManager {
     formerClients.set(doc, clients);
     if (!earlier.canUndo() && !earlier.canRedo()) return;
     carryKeptContent(succession);
-    for (const id of overtakenRemovals.get(before) ?? []) noteOvertaken(id, doc);
+    for (const id of WriteLog.of(before).overtakenRemovals)
+      WriteLog.of(doc).overtakenRemovals.push(id);
     this.undoStack = carriedSteps(earlier.undoStack, succession);
     this.redoStack = carriedSteps(earlier.redoStack, succession);
     for (const [client, structs] of before.store.clients) {
@@ -142,7 +148,7 @@ export class SharedUndoManager extends Y.UndoManager {
   private amend(step: Step): void {
     spareSharedRecords(step, this.doc, isOwn);
     const { stuck } = (this.movesBack = new MovesBack(this.doc, step));
-    const skipped = inside(overtakenRemovals.get(this.doc) ?? [], step.deletions);
+    const skipped = inside(WriteLog.of(this.doc).overtakenRemovals, step.deletions);
     const spared: Units[] = [];
     for (const item of itemsOf(this.doc, step.deletions)) {
       skipped.push(...unusedCollection(item.right, step));
@@ -225,10 +231,10 @@ function noteRestorations({ deletions }: Step, transaction: Y.Transaction): void
     const copy = item.redone;
     if (!copy || copy.clock < (transaction.beforeState.get(copy.client) ?? 0)) return [];
     const record = isSharedRecord(item) && valueAt(transaction.doc, copy);
-    if (record) sharedRecords.add(record);
+    if (record) addTrait(record, "shared record");
     return [{ ...unitsOf(item), copy }];
   });
-  if (restored.length > 0) restorations.set(transaction, restored);
+  if (restored.length > 0) noteRestored(transaction, restored);
 }
 
 /** Repeats for a rebuilt document what is known about how the item `old` was made. */
@@ -236,15 +242,14 @@ function carryNotes(old: Y.Item, succession: Succession): void {
   const { before, doc } = succession;
   const ownId = (id: Y.ID): Y.ID | undefined => ownRuns(succession, [{ ...id, len: 1 }])[0]?.to;
   for (const id of old.parent instanceof Y.Array ? idsIn(unitsOf(old)) : []) {
-    const now = replacements.get(before)!.has(idKey(id)) && ownId(id);
-    if (now) replacements.get(doc)!.add(idKey(now));
+    const now = WriteLog.of(before).replacements!.has(idKey(id)) && ownId(id);
+    if (now) WriteLog.of(doc).replacements!.add(idKey(now));
   }
   if (!(old.content instanceof Y.ContentType)) return;
   const [was, id] = [old.content.type, ownId(old.id)];
   const type = id && valueAt(doc, id);
   if (!(type instanceof Y.AbstractType)) return;
-  for (const types of [createdEmpty, collectionMaps, derivedEmpty, sharedRecords])
-    if (types.has(was)) types.add(type);
+  copyTraits(was, type);
   const initial = conversions.get(was);
   if (initial) conversions.set(type, { ...initial, ...ownId(initial) });
 }
@@ -256,7 +261,7 @@ function obstaclesOf(item: Y.Item, step: Step): Units[] {
   let previous = item.left;
   // After a rebuild, so may this user's own writes that no step lists any more.
   const isEarlier = ({ id, parent }: Y.Item): boolean =>
-    !HotKeys.of((parent as Y.Map<unknown>).doc!).owns(id.client);
+    !WriteLog.of((parent as Y.Map<unknown>).doc!).hot.owns(id.client);
   for (
     ;
     previous && isEarlier(previous) && !Y.isDeleted(step.deletions, previous.lastId);
@@ -273,7 +278,7 @@ const isEditable = (type: unknown): boolean => type instanceof Y.Text || isXml(t
 function isCollection({ content }: Y.Item): boolean {
   return (
     content instanceof Y.ContentType &&
-    (collectionMaps.has(content.type) || derivedEmpty.has(content.type))
+    (hasTrait(content.type, "collection") || hasTrait(content.type, "derived empty"))
   );
 }
 
@@ -315,7 +320,7 @@ function conversionOf({ content, right }: Y.Item): Units[] {
 
 /** The element that `item` took the place of in `step`, through any number of replacements. */
 function replacedBy(item: Y.Item, step: Step, doc: Y.Doc): Y.ID | null {
-  for (let id = item.id; replacements.get(doc)!.has(idKey(id));) {
+  for (let id = item.id; WriteLog.of(doc).replacements!.has(idKey(id));) {
     const holder = itemAt(doc, id);
     const origin =
       holder && (id.clock > holder.id.clock ? Y.createID(id.client, id.clock - 1) : holder.origin);
@@ -359,7 +364,7 @@ function noteCreations({ doc, local, beforeState, afterState, deleteSet }: Y.Tra
     for (const item of structs) {
       const type =
         item instanceof Y.Item && item.content instanceof Y.ContentType && item.content.type;
-      if (type && !type._start && type._map.size === 0) createdEmpty.add(type);
+      if (type && !type._start && type._map.size === 0) addTrait(type, "created empty");
       if (type instanceof Y.Text) noteConversion(type);
     }
   }
@@ -383,7 +388,7 @@ function noteConversion(text: Y.Text): void {
 }
 
 const isOwn = (client: number, doc: Y.Doc): boolean =>
-  HotKeys.of(doc).owns(client) || formerClients.get(doc)?.has(client) === true;
+  WriteLog.of(doc).hot.owns(client) || formerClients.get(doc)?.has(client) === true;
 
 function isForeign(item: Y.Item): boolean {
   return !isOwn(item.id.client, (item.parent as Y.Map<unknown>).doc!);
@@ -392,7 +397,9 @@ function isForeign(item: Y.Item): boolean {
 /** Whether `item` is a list, map or text that was created empty, and now holds another user's content. */
 function isInUse({ content }: Y.Item): boolean {
   return (
-    content instanceof Y.ContentType && createdEmpty.has(content.type) && holdsForeign(content.type)
+    content instanceof Y.ContentType &&
+    hasTrait(content.type, "created empty") &&
+    holdsForeign(content.type)
   );
 }
 

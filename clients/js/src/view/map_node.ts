@@ -1,8 +1,8 @@
 // The view of a Y.Map: a plain object.
 import * as Y from "yjs";
 import type { Members } from "../document/content.js";
-import { isXml, textOf } from "./assign/kinds.js";
 import { isText } from "../document/difference.js";
+import { isXml, textOf } from "./assign/kinds.js";
 import { nodeOf, TRAPS, ViewNode } from "./node.js";
 import type { ViewTree } from "./tree.js";
 
@@ -53,7 +53,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
       return this.overwrite(key, value, true);
     if (!isSimple(value) || !(isSimple(old) || old === undefined || old === null))
       return this.overwrite(key, value, whole);
-    const change = (): void => tree.hot.set(type, key, value);
+    const change = (): void => tree.log.hot.set(type, key, value);
     if (tree.writer.writeQuietly(type, change)) this.store(key, value);
     else tree.write(change, () => this.store(key, value), "scalar");
   }
@@ -149,7 +149,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
 
   storePlain(child: ViewNode, json: object): () => void {
     const key = this.keyOf(child) as string;
-    this.tree.hot.set(this.type!, key, json);
+    this.tree.log.hot.set(this.type!, key, json);
     return () => this.foreign?.delete(key);
   }
 

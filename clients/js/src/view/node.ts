@@ -9,13 +9,13 @@ import type { Container, Shareable } from "../document/json.js";
 import type { ViewWrite } from "./edits.js";
 import type { ListNode } from "./list_node.js";
 import { Recorder } from "./observe/recorder.js";
-import { subjects } from "./observe/subject.js";
+import { Subject } from "./observe/subject.js";
 import { readings } from "./readings.js";
 import type { ViewTree } from "./tree.js";
 
 /** The node behind a view, or undefined for any other value. */
 export function nodeOf(value: unknown): ViewNode | undefined {
-  const subject = typeof value === "object" && value !== null ? subjects.get(value) : undefined;
+  const subject = typeof value === "object" && value !== null ? Subject.of(value) : undefined;
   return subject instanceof ViewNode ? subject : undefined;
 }
 
@@ -82,7 +82,7 @@ export abstract class ViewNode<
     super(target);
     this.traps = Object.assign(Object.create(traps) as ProxyHandler<T>, { node: this });
     this.object = new Proxy(target, this.traps);
-    subjects.set(this.object, this);
+    this.represent(this.object);
   }
 
   get attached(): boolean {
@@ -207,7 +207,7 @@ export abstract class ViewNode<
       deleteProperty: (_, key) => Reflect.deleteProperty(to, key),
     };
     Object.assign(this.traps, traps);
-    subjects.set(this.object, successor);
+    successor.represent(this.object);
     for (const [observer, observation] of this.observations ?? [])
       successor.observe(observer, observation);
   }

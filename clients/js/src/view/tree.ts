@@ -14,8 +14,7 @@ import { itemAt, tailsSince, unitsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
 import type { Draft } from "../writing/draft.js";
 import type { Foresight } from "../writing/foresight.js";
-import { HotKeys } from "../writing/hot_keys.js";
-import { MoveLog } from "../writing/move_log.js";
+import { WriteLog } from "../writing/write_log.js";
 import { isXml, Kinds } from "./assign/kinds.js";
 import { editText, Plan } from "./assign/plan.js";
 import type { Swaps } from "./assign/swaps.js";
@@ -88,8 +87,7 @@ const copies = new Map<ViewNode, ViewNode>();
 
 export class ViewTree {
   readonly root: ViewNode;
-  hot: HotKeys;
-  moves: MoveLog;
+  log: WriteLog;
   /** Copies of XML types whose holder was removed, for when it is inserted again. */
   readonly preserved = new WeakMap<object, { copy: unknown; text: string }>();
   readonly edits = new Edits();
@@ -124,8 +122,7 @@ export class ViewTree {
     private doc: Y.Doc,
     readonly writer: Writer,
   ) {
-    this.hot = HotKeys.of(doc);
-    this.moves = MoveLog.of(doc);
+    this.log = WriteLog.of(doc);
     this.root = nodeOf(this.mirror(doc.getMap("data"), null))!;
   }
 
@@ -151,7 +148,7 @@ export class ViewTree {
   /** As `write`, for a change that replaces values in `type`, or in unobserved maps below it. */
   replace(type: Container, change: () => void, commit: () => void, extent: Extent): void {
     const units: Units[] | null = extent === "scalar" ? null : [];
-    if (!this.writer.writeQuietly(type, units ? () => this.hot.collect(units, change) : change))
+    if (!this.writer.writeQuietly(type, units ? () => this.log.hot.collect(units, change) : change))
       this.write(change, commit, extent);
     else this.finish(units ? () => this.edits.record(units, extent === "value", commit) : commit);
   }
@@ -177,7 +174,7 @@ export class ViewTree {
       this.converted(node, assignment.given, (kinds, at) => {
         if (!assignment.whole)
           kinds.recordFor = (given) =>
-            removed?.find(given) ?? (this.moves.removedRecord(given) as ViewNode | undefined);
+            removed?.find(given) ?? (this.log.moves.removedRecord(given) as ViewNode | undefined);
         const plan = new Plan(kinds, replaces, assignment.whole);
         return [plan, assignment.plan(plan, at)];
       });
@@ -190,7 +187,7 @@ export class ViewTree {
     const change = (): void =>
       this.following(plan, () => {
         for (const value of assignment.old) nodeOf(value)?.preserve();
-        plan.run(this.moves);
+        plan.run(this.log.moves);
       });
     const commit = (): void =>
       this.following(plan, () => {
@@ -344,8 +341,7 @@ export class ViewTree {
     };
     this.remote = doc !== this.doc;
     this.doc = doc;
-    this.hot = HotKeys.of(doc);
-    this.moves = MoveLog.of(doc);
+    this.log = WriteLog.of(doc);
     rebind(this.root, doc.getMap("data"));
     for (const node of bound.reverse()) if (node.type) node.refresh();
   }
@@ -592,7 +588,7 @@ function progressOf(transaction: Y.Transaction): Progress {
   deleteSet.clients = ranges;
   return {
     transaction,
-    changes: Y.getState(doc.store, doc.clientID) + HotKeys.of(doc).writes + ranges.lookups,
+    changes: Y.getState(doc.store, doc.clientID) + WriteLog.of(doc).hot.writes + ranges.lookups,
   };
 }
 

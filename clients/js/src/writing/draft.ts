@@ -2,10 +2,9 @@
 // ends Yjs has told nobody, and has neither merged nor collected anything
 // (docs/internals/decisions/0019-javascript-checks-whole-transactions.md).
 import * as Y from "yjs";
-import { MoveLog } from "./move_log.js";
 import { cutsCharacter } from "../document/sequences.js";
 import { clientsOf } from "../document/single_writes.js";
-import { Marks } from "./tentative/marks.js";
+import { WriteLog } from "./write_log.js";
 
 export const parentOf = (item: Y.Item): Y.AbstractType<any> => item.parent as Y.AbstractType<any>;
 
@@ -42,8 +41,8 @@ export class Draft {
       structs.length = first;
       if (first === 0) store.clients.delete(client);
     }
-    Marks.of(transaction.doc).rolledBack();
-    MoveLog.of(transaction.doc).rolledBack();
+    WriteLog.of(transaction.doc).marks.rolledBack();
+    WriteLog.of(transaction.doc).moves.rolledBack();
     // These ids will be used again, so nothing may name them: no type that the caller still holds, nothing that was undone.
     for (const { content } of this.made) {
       if (content instanceof Y.ContentType) Object.assign(content.type, content.type._copy());

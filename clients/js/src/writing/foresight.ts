@@ -5,10 +5,10 @@ import type { Json } from "../protocol/codec.js";
 import { parentOf } from "./draft.js";
 import type { Draft } from "./draft.js";
 import { SynclineError } from "../base/error.js";
-import { MoveLog } from "./move_log.js";
 import { ANONYMOUS, Rules } from "../protocol/rules.js";
 import type { Action, Known, Place, Writer } from "../protocol/rules.js";
 import { structsIn, unitsIn } from "../document/updates.js";
+import { WriteLog } from "./write_log.js";
 
 interface Touch {
   place: Place;
@@ -117,7 +117,7 @@ export class Foresight {
   private takenAlong(item: Y.Item, draft: Draft): Touch | null {
     if (draft.made.has(item) || inText(item)) return null;
     const outermost = wayTo(item).find(({ deleted }) => deleted)!;
-    if (MoveLog.of(parentOf(item).doc!).isReordered(outermost)) return null;
+    if (WriteLog.of(parentOf(item).doc!).moves.isReordered(outermost)) return null;
     const top = this.touch(outermost, draft);
     const place = this.placeOf(item);
     if (!top || !this.rules?.looksBelow(above(place))) return null;

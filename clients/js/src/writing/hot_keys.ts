@@ -3,11 +3,11 @@
 import { uint32 } from "lib0/random";
 import * as Y from "yjs";
 import { isMark } from "../document/incarnation.js";
-import { DerivedContainers } from "./peers/derived_containers.js";
 import { SingleWrites } from "../document/single_writes.js";
-import { Marks } from "./tentative/marks.js";
 import { itemAt, rangeOf, tailsSince } from "../document/updates.js";
 import type { Tail, Units } from "../document/updates.js";
+import { DerivedContainers } from "./peers/derived_containers.js";
+import type { Marks } from "./tentative/marks.js";
 
 /** A key is hot after this many consecutive overwrites under the document's main client ID. */
 const OVERWRITES = 3;
@@ -21,8 +21,6 @@ const SEARCH_ITEMS = 8;
 const IDS_MAX = 16_384;
 /** The fewest requests for an ID between two searches for unused ones. */
 const SWEEP_PAUSE_MIN = 16;
-
-const instances = new WeakMap<Y.Doc, HotKeys>();
 
 export class HotKeys {
   /** Counts the items that were written under hot-key IDs and derived IDs. */
@@ -39,17 +37,15 @@ export class HotKeys {
   private collected: Units[] | null = null;
   private census = { others: 0, crowded: false };
 
-  private constructor(private readonly doc: Y.Doc) {
-    overrideSet(doc.getMap("data"));
+  /** Overrides `set` on the "data" map of `doc`, and on every map below it. */
+  constructor(
+    private readonly doc: Y.Doc,
+    private readonly marks: Marks,
+    private readonly overrideSet: (map: Y.Map<unknown>) => void,
+  ) {
+    this.overrideSet(doc.getMap("data"));
     this.adoptMaps(tailsSince(doc, new Map()));
     this.singleWrites = new SingleWrites(doc);
-  }
-
-  /** The first call for a document overrides `set` on its "data" map and on every map below it. */
-  static of(doc: Y.Doc): HotKeys {
-    let hot = instances.get(doc);
-    if (!hot) instances.set(doc, (hot = new HotKeys(doc)));
-    return hot;
   }
 
   /** Whether this document writes under `client`. */
@@ -73,7 +69,7 @@ export class HotKeys {
       for (const item of structs) {
         if (!(item instanceof Y.Item) || !(item.content instanceof Y.ContentType)) continue;
         if (item.content.type instanceof Y.Map && Y.isParentOf(data, item))
-          overrideSet(item.content.type);
+          this.overrideSet(item.content.type);
       }
     }
   }
@@ -136,9 +132,9 @@ export class HotKeys {
       : { client: doc.clientID, clock, len: Y.getState(doc.store, doc.clientID) - clock };
     if (old !== null && !((type as unknown) instanceof Y.Text && String(type) === old)) return;
     // Formats have IDs too, and then the characters are not at their indexes.
-    Marks.of(doc).created(id, content, old?.length === content.len ? old : undefined);
+    this.marks.created(id, content, old?.length === content.len ? old : undefined);
     // The open transaction may go on to create members of the new maps.
-    if ((type as unknown) instanceof Y.Map) overrideSet(type as unknown as Y.Map<unknown>);
+    if ((type as unknown) instanceof Y.Map) this.overrideSet(type as unknown as Y.Map<unknown>);
     this.adoptMaps(tailsSince(doc, new Map([[doc.clientID, clock]]), [doc.clientID]));
   }
 
@@ -268,19 +264,4 @@ function contentOf(value: unknown): Y.Item["content"] | null {
     return new Y.ContentAny([value]);
   if (value.constructor === Uint8Array) return new Y.ContentBinary(value);
   return value instanceof Y.AbstractType ? new Y.ContentType(value) : null;
-}
-
-const SET: PropertyDescriptor = {
-  configurable: true,
-  writable: true,
-  value: function set(this: Y.Map<unknown>, key: string, value: unknown): unknown {
-    const hot = this.doc && instances.get(this.doc);
-    if (hot) hot.set(this, key, value);
-    else Y.Map.prototype.set.call(this, key, value);
-    return value;
-  },
-};
-
-function overrideSet(map: Y.Map<unknown>): void {
-  if (!Object.hasOwn(map, "set")) Object.defineProperty(map, "set", SET);
 }

@@ -1,10 +1,9 @@
 // Edits a Y.Array by element ID. Unlike an index, an ID is found without walking the list, and fixes
 // the origin of a new element. The functions that write need an open transaction.
 import * as Y from "yjs";
-import { HotKeys } from "./hot_keys.js";
 import { idKey } from "../document/insertions.js";
-import { Marks } from "./tentative/marks.js";
 import { itemAt } from "../document/updates.js";
+import { WriteLog } from "./write_log.js";
 
 type List = Y.Array<unknown>;
 
@@ -20,9 +19,6 @@ export interface ListEdit {
   replaces: boolean;
 }
 
-/** The IDs of the elements that replaced others, as opposed to moved ones. Only a document with an undo history has them. */
-export const replacements = new WeakMap<Y.Doc, Set<string>>();
-
 export function storedAt(list: List, id: Y.ID): unknown {
   const item = itemAt(list.doc!, id);
   return item?.content.getContent()[id.clock - item.id.clock];
@@ -30,15 +26,15 @@ export function storedAt(list: List, id: Y.ID): unknown {
 
 /** Returns the new element's ID. */
 export function replaceElement(list: List, old: Y.ID, value: unknown, tentative: boolean): Y.ID {
-  const doc = list.doc!;
-  let id = HotKeys.of(doc).replaceElement(old, value);
+  const log = WriteLog.of(list.doc!);
+  let id = log.hot.replaceElement(old, value);
   if (!id) {
     id = insert(list, old, [value])[0]!;
     remove(list, [old]);
   }
   if (!tentative) return id;
-  Marks.of(doc).replaced(id);
-  replacements.get(doc)?.add(idKey(id));
+  log.marks.replaced(id);
+  log.replacements?.add(idKey(id));
   return id;
 }
 

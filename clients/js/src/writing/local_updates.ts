@@ -10,7 +10,8 @@ import { followSequences } from "../document/sequences.js";
 import { clientsOf, SingleWrites } from "../document/single_writes.js";
 import { idsOfTail, tailsSince, updateOfTails } from "../document/updates.js";
 import type { Deletions, Ids, Tail } from "../document/updates.js";
-import { HotKeys } from "./hot_keys.js";
+import type { HotKeys } from "./hot_keys.js";
+import { WriteLog } from "./write_log.js";
 
 /** The events that Yjs emits for a transaction. */
 const EVENTS = [
@@ -57,7 +58,7 @@ export class LocalUpdates {
     private readonly doc: Y.Doc,
     private readonly sink: UpdateSink,
   ) {
-    this.hot = HotKeys.of(doc);
+    this.hot = WriteLog.of(doc).hot;
     isolateListeners(doc);
     followSequences(doc);
     doc.on("beforeAllTransactions", this.onFirstTransaction);

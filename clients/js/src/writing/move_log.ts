@@ -49,8 +49,6 @@ function unitsWithin(type: Type, units: Units[]): Units[] {
   return units;
 }
 
-const instances = new WeakMap<Y.Doc, MoveLog>();
-
 export class MoveLog {
   /** The source of each move, by its copy. Only a document with an undo history has them. */
   history: Map<string, Y.ID> | null = null;
@@ -65,13 +63,7 @@ export class MoveLog {
   /** The values that `replace` has stored. Nothing in them is a copy. */
   private readonly replacements = new WeakSet<object>();
 
-  private constructor(private readonly doc: Y.Doc) {}
-
-  static of(doc: Y.Doc): MoveLog {
-    let log = instances.get(doc);
-    if (!log) instances.set(doc, (log = new MoveLog(doc)));
-    return log;
-  }
+  constructor(private readonly doc: Y.Doc) {}
 
   copied(from: Y.ID, to: Y.ID): void {
     const key = idKey(from);

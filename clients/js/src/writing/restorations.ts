@@ -9,18 +9,15 @@ export interface Restoration extends Units {
   copy: Y.ID;
 }
 
-/** By the transactions of an undo history. */
-export const restorations = new WeakMap<Y.Transaction, Restoration[]>();
+const RESTORED = Symbol("restored");
 
-/** The removed elements that another client had moved first. Restoring one would double it. */
-export const overtakenRemovals = new WeakMap<Y.Doc, Units[]>();
+/** Records what a transaction of the undo history restores, for the edit that it becomes. */
+export function noteRestored(transaction: Y.Transaction, restored: Restoration[]): void {
+  transaction.meta.set(RESTORED, restored);
+}
 
-export function noteOvertaken({ client, clock }: Y.ID, doc: Y.Doc): void {
-  (overtakenRemovals.get(doc) ?? overtakenRemovals.set(doc, []).get(doc)!).push({
-    client,
-    clock,
-    len: 1,
-  });
+export function restoredBy(transaction: Y.Transaction): Restoration[] | undefined {
+  return transaction.meta.get(RESTORED);
 }
 
 /** What stands for a unit, after any number of undone deletions. */

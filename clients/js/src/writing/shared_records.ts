@@ -2,19 +2,24 @@
 // src/syncline/shared_records.hpp does the same.
 import * as Y from "yjs";
 import { itemsIn } from "../document/insertions.js";
-import { deletionsFrom, itemAt, outside, rangeOf, structsIn, unitsIn } from "../document/updates.js";
+import { hasTrait } from "../document/traits.js";
+import {
+  deletionsFrom,
+  itemAt,
+  outside,
+  rangeOf,
+  structsIn,
+  unitsIn,
+} from "../document/updates.js";
 import type { Units } from "../document/updates.js";
 import { latestCopy } from "./restorations.js";
 
 type Step = Y.UndoManager["undoStack"][number];
 
-/** The nodes that were inserted with a given ID, and the records that `resume` has put back. */
-export const sharedRecords = new WeakSet<object>();
-
 export const isSharedRecord = (struct: unknown): struct is Y.Item =>
   struct instanceof Y.Item &&
   struct.content instanceof Y.ContentType &&
-  sharedRecords.has(struct.content.type);
+  hasTrait(struct.content.type, "shared record");
 
 /** The units inside `item` at any depth, deleted or not. */
 export function unitsWithin({ content }: Y.Item): Units[] {

@@ -9,7 +9,7 @@ import { Paths } from "../../document/paths.js";
 import { itemAt, structsIn } from "../../document/updates.js";
 import { CURRENT, hashOf, valueOf } from "../../document/version.js";
 import type { Element, Type } from "../../document/version.js";
-import { MoveLog } from "../../writing/move_log.js";
+import { WriteLog } from "../../writing/write_log.js";
 import type { MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
 import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
 
@@ -42,7 +42,7 @@ export function applyPatch(patch: Patch, doc: Y.Doc): void {
   };
   for (const root of patch.roots) visit(root);
   for (const [move, to] of halves.to)
-    if (halves.from.has(move)) MoveLog.of(doc).copied(halves.from.get(move)!, to);
+    if (halves.from.has(move)) WriteLog.of(doc).moves.copied(halves.from.get(move)!, to);
 }
 
 function editMember(edit: MemberEdit, target: Target): void {

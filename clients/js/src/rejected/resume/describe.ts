@@ -1,21 +1,21 @@
 // Leads from the writes of reports to their patches.
 import type { SynclineError } from "../../base/error.js";
 import { placeOf } from "../../document/insertions.js";
-import { groupBy } from "../overtaken_groups.js";
-import { nameRecord, origins } from "../writes.js";
-import type { Write, WriteSource } from "../writes.js";
 import { deleteSetOf, itemAt, unitsIn } from "../../document/updates.js";
+import { Version } from "../../document/version.js";
+import { groupBy } from "../overtaken_groups.js";
+import { nameRecord } from "../writes.js";
+import type { TracedWrite, WriteSource } from "../writes.js";
 import type { Patch } from "./patch.js";
 import { PatchBuilder, surroundingsOf } from "./patch_builder.js";
 import { Timeline } from "./timeline.js";
 import type { History } from "./timeline.js";
-import { Version } from "../../document/version.js";
 
-type Report = { error: SynclineError; writes: Write[] };
+type Report = { error: SynclineError; writes: TracedWrite[] };
 
 /** Writes that are resumed together. `patch` is null if they are not known exactly. */
 export interface Described {
-  writes: Write[];
+  writes: TracedWrite[];
   patch: Patch | null;
 }
 
@@ -23,7 +23,7 @@ const WITH_DELETED = new Version(() => true);
 
 /** The edits of another incarnation are described with an empty document. */
 const sourcesOf = ({ writes }: Report): WriteSource[] =>
-  [...new Set(writes.flatMap((write) => origins.get(write)?.source ?? []))].filter(
+  [...new Set(writes.flatMap((write) => write.origin?.source ?? []))].filter(
     ({ doc }) => doc.store.clients.size > 0,
   );
 
@@ -36,14 +36,14 @@ export function describe(reports: Report[], history: () => History): Described[]
 }
 
 /** The groups come in the order of their paths, in which removed records get their old indexes back. */
-function groupsOf(writes: Write[]): Write[][] {
-  const groupOf = (write: Write): string | undefined => origins.get(write)?.group;
+function groupsOf(writes: TracedWrite[]): TracedWrite[][] {
+  const groupOf = (write: TracedWrite): string | undefined => write.origin?.group;
   return writes.every(groupOf)
     ? groupBy(writes, groupOf).sort(([a], [b]) => byPath(a!, b!))
     : [writes];
 }
 
-function byPath({ path: a }: Write, { path: b }: Write): number {
+function byPath({ path: a }: TracedWrite, { path: b }: TracedWrite): number {
   const at = a.findIndex((step, depth) => depth < b.length && step !== b[depth]);
   return at < 0 ? a.length - b.length : a[at]! < b[at]! ? -1 : 1;
 }
@@ -83,7 +83,7 @@ function describeInOneDocument(reports: Report[], history: () => History): Descr
     return groupsOf(writes).map((group) => {
       const builder = new PatchBuilder(before, after, surroundings, gone);
       for (const write of group) {
-        const origin = origins.get(write);
+        const origin = write.origin;
         const item = origin?.source.doc === local ? itemAt(timeline.doc, origin.id) : null;
         builder.add(item);
         // The local document has forgotten the key of a record that was moved or removed since.

@@ -4,11 +4,11 @@ import { SynclineError } from "../../base/error.js";
 import { ElementIndex, hasMembers } from "../../document/element_index.js";
 import { isLive } from "../../document/insertions.js";
 import { fromTyped } from "../../document/json.js";
+import { addTrait } from "../../document/traits.js";
 import { itemAt } from "../../document/updates.js";
 import { CURRENT, hashOf, kindOf, KINDS, valueOf } from "../../document/version.js";
 import type { Element, Type } from "../../document/version.js";
 import { viewOfDocument } from "../../document/view_mark.js";
-import { sharedRecords } from "../../writing/shared_records.js";
 import { isKeyed, keyedRecords } from "./keyed_records.js";
 import type { Found } from "./keyed_records.js";
 import type { Lookup, PatchNode } from "./patch.js";
@@ -72,7 +72,7 @@ export class Target {
     const type = restore ? (fromTyped(restore.content, this.pointer) as Type) : new Y.Array();
     if (typeof step === "string") (holder as Y.Map<unknown>).set(step, type);
     else (holder as Y.Array<unknown>).insert(Math.min(step, holder._length), [type]);
-    if (restore) sharedRecords.add(type);
+    if (restore) addTrait(type, "shared record");
     return (this.type = type);
   }
 

@@ -13,7 +13,7 @@ import type { Action } from "../../protocol/rules.js";
 import type { Foresight } from "../../writing/foresight.js";
 import { editList } from "../../writing/list_edits.js";
 import type { MoveLog } from "../../writing/move_log.js";
-import { withReplacedElements } from "../../writing/peers/doubling_warning.js";
+import { WriteLog } from "../../writing/write_log.js";
 import type { ListNode } from "../list_node.js";
 import type { MapNode } from "../map_node.js";
 import { nodeOf } from "../node.js";
@@ -108,10 +108,10 @@ export class Plan {
     }
     if (had && Object.is(shared, stored)) return stored;
     this.noteRemoved(shown);
-    if (this.explicit) node.tree.moves.noteReplacement(shared);
+    if (this.explicit) node.tree.log.moves.noteReplacement(shared);
     const run = (): void => {
       node.foreign?.delete(key);
-      node.tree.hot.set(type, key, shared);
+      node.tree.log.hot.set(type, key, shared);
     };
     this.steps.push({ type, key, actions: [had ? "change" : "add"], overwrites: true, run });
     return shared;
@@ -122,7 +122,8 @@ export class Plan {
     const list = new ListPlan(this, node, splice, at);
     const { edits } = list;
     if (edits.length === 0) return list;
-    for (const shared of this.explicit ? list.shared : []) node.tree.moves.noteReplacement(shared);
+    for (const shared of this.explicit ? list.shared : [])
+      node.tree.log.moves.noteReplacement(shared);
     const actions: Action[] = [];
     if (edits.some(({ values }) => values.length > 0)) actions.push("add");
     if (edits.some(({ removed }) => removed.length > 0)) actions.push("remove");
@@ -131,7 +132,7 @@ export class Plan {
     this.addsOneElement = !splice.all && splice.count === 0 && splice.items.length === 1;
     const run = (): void => {
       if (actions.includes("add") && actions.includes("remove"))
-        withReplacedElements.add(node.type!.doc!);
+        WriteLog.of(node.type!.doc!).hasReplacedElements = true;
       editList(node.type!, edits);
     };
     this.steps.push({ type: node.type!, key: null, actions, overwrites, run });

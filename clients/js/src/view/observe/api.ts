@@ -2,8 +2,7 @@
 import { Observer } from "./delivery.js";
 import { RawSubject } from "./raw.js";
 import type { ObserverCallback } from "./records.js";
-import { subjects } from "./subject.js";
-import type { Subject } from "./subject.js";
+import { Subject } from "./subject.js";
 
 const OBJECT_TYPES = [
   "add",
@@ -71,7 +70,7 @@ export function unobserve<T extends object>(object: T, callback: ObserverCallbac
   requireObject(object, "unobserve");
   requireFunction(callback, "unobserve");
   const observer = Observer.find(callback);
-  if (observer) subjects.get(object)?.unobserve(observer);
+  if (observer) Subject.of(object)?.unobserve(observer);
   return object;
 }
 
@@ -122,8 +121,8 @@ function notifierOf(subject: Subject): Notifier {
 }
 
 function subjectOf(object: object): Subject {
-  const subject = subjects.get(object) ?? new RawSubject(object);
-  subjects.set(object, subject);
+  const subject = Subject.of(object) ?? new RawSubject(object);
+  subject.represent(object);
   return subject;
 }
 

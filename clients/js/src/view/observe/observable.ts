@@ -4,8 +4,7 @@ import { RawSubject } from "./raw.js";
 import { Recorder } from "./recorder.js";
 import { spliceChange } from "./records.js";
 import { SPLICES } from "./splices.js";
-import { subjects } from "./subject.js";
-import type { Subject } from "./subject.js";
+import { Subject } from "./subject.js";
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
@@ -23,7 +22,7 @@ export function observable<T extends object>(value: T): T {
 }
 
 function isProxy(value: object): boolean {
-  const subject = subjects.get(value);
+  const subject = Subject.of(value);
   return subject !== undefined && !(subject instanceof RawSubject);
 }
 
@@ -33,7 +32,7 @@ class Observable extends Recorder {
     [...SPLICES].map(([name, spliceOf]) => {
       const native = Reflect.get(Array.prototype, name) as Method;
       const method: Method = function (...args) {
-        const subject = subjects.get(this as object);
+        const subject = Subject.of(this as object);
         if (!(subject instanceof Observable) || !subject.observed) return native.apply(this, args);
         const { index, count, items } = spliceOf((this as unknown[]).length, args);
         const removed = (this as unknown[]).slice(index, index + count);
@@ -58,7 +57,7 @@ class Observable extends Recorder {
       preventExtensions: () => this.preventExtensions(),
     });
     byTarget.set(target, this);
-    subjects.set(this.object, this);
+    this.represent(this.object);
   }
 
   protected override present(value: unknown): unknown {
@@ -73,7 +72,7 @@ class Observable extends Recorder {
     // A proxy must return the very value of a frozen property.
     if (!own || (own.writable === false && !own.configurable)) return value;
     const wrapped = this.present(value);
-    const child = subjects.get(wrapped as object);
+    const child = Subject.of(wrapped as object);
     if (child instanceof Observable && !isWithin(this, child)) child.parent = this;
     return wrapped;
   }

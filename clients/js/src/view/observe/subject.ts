@@ -11,7 +11,7 @@ export interface Observation {
 }
 
 /** The subject of each view, observable and observed raw object. */
-export const subjects = new WeakMap<object, Subject>();
+const subjects = new WeakMap<object, Subject>();
 
 export abstract class Subject {
   /** The object that programs hold, and that records name. */
@@ -22,6 +22,15 @@ export abstract class Subject {
   protected observations: Map<Observer, Observation> | null = null;
   /** The types of the changes that `perform` is running. */
   private performing: string[] | null = null;
+
+  static of(object: object): Subject | undefined {
+    return subjects.get(object);
+  }
+
+  /** Makes this the subject of `object`: its own object, a wrapper of that, or a view that it succeeds. */
+  represent(object: object): void {
+    subjects.set(object, this);
+  }
 
   /** Registers `observer`, or replaces its earlier observation. */
   observe(observer: Observer, observation: Observation): void {

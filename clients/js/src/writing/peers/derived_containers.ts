@@ -2,6 +2,7 @@
 // same one. docs/internals/decisions/0106-derived-containers.md has the rules.
 import { encodeUtf8 } from "lib0/string";
 import * as Y from "yjs";
+import { addTrait } from "../../document/traits.js";
 import { memberOf } from "../tentative/rivals.js";
 
 type Type = Y.ContentType["type"];
@@ -12,9 +13,6 @@ const KINDS = new Map<unknown, string>([
   [Y.Text, "text"],
   [Y.XmlFragment, "xml"],
 ]);
-
-/** The derived texts and XML fragments that began empty. Like the maps of collections, they are no part of an undo step. */
-export const derivedEmpty = new WeakSet<object>();
 
 /** The client ID that `container` would get as the next value of `key`. */
 export function derivedClientId(map: Type, key: string, container: Type): number {
@@ -112,7 +110,7 @@ export class DerivedContainers {
       Y.Map.prototype.set.call(map, key, container);
       if (!isFree || charactersOf(container) !== (old ?? "")) return false;
       renumber(container, client);
-      if (old === null) derivedEmpty.add(container);
+      if (old === null) addTrait(container, "derived empty");
     }
     this.clients.add(client);
     return true;

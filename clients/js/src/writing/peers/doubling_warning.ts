@@ -3,9 +3,7 @@ import type * as Y from "yjs";
 import { itemAt } from "../../document/updates.js";
 import type { Declaration } from "../move_log.js";
 import type { Mark } from "../tentative/marks.js";
-
-/** The documents in which one write has removed elements of a list and inserted others. */
-export const withReplacedElements = new WeakSet<Y.Doc>();
+import { WriteLog } from "../write_log.js";
 
 /** For one peer:// object. */
 export class DoublingWarning {
@@ -20,7 +18,7 @@ export class DoublingWarning {
   ): void {
     if (this.isGiven) return;
     this.isGiven =
-      withReplacedElements.has(doc) ||
+      WriteLog.of(doc).hasReplacedElements ||
       !!declared?.moves.length ||
       marks.some((mark) => mark.kind === "replacement" || itemAt(doc, mark)?.parentSub === null);
     if (!this.isGiven) return;

@@ -3,9 +3,16 @@
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
 import { idKey } from "../../document/insertions.js";
-import type { Declaration, Move } from "../move_log.js";
-import { deletionsFrom, firstEndingAfter, idsOf, itemAt, outside, updateOf } from "../../document/updates.js";
+import {
+  deletionsFrom,
+  firstEndingAfter,
+  idsOf,
+  itemAt,
+  outside,
+  updateOf,
+} from "../../document/updates.js";
 import type { Ids, Units } from "../../document/updates.js";
+import type { Declaration, Move } from "../move_log.js";
 
 /** List elements that took the place of others. */
 export type Replacement = Units & { kind: "replacement" };
@@ -21,20 +28,12 @@ export type Creation = Units & {
 
 export type Mark = Replacement | Creation;
 
-const instances = new WeakMap<Y.Doc, Marks>();
-
 export class Marks {
   private marks: Mark[] = [];
   /** The last replacement of each client. A hot element extends it. */
   private readonly open = new Map<number, Mark>();
 
-  private constructor(private readonly doc: Y.Doc) {}
-
-  static of(doc: Y.Doc): Marks {
-    let marks = instances.get(doc);
-    if (!marks) instances.set(doc, (marks = new Marks(doc)));
-    return marks;
-  }
+  constructor(private readonly doc: Y.Doc) {}
 
   /** Marks the list element `id`, which the open transaction has inserted directly behind the element that it deletes. */
   replaced(id: Y.ID): void {
