@@ -18,6 +18,19 @@ export default defineConfig(
   typescript.configs.recommended,
   { files: ["examples/**/*.{ts,tsx}"], extends: [reactHooks.configs.flat.recommended] },
   {
+    files: ["clients/js/src/**/*.ts"],
+    ignores: ["clients/js/src/{document,writing}/**"],
+    rules: {
+      "no-restricted-properties": [
+        "error",
+        ...["_transaction", "_transactionCleanups", "_eH", "_dEH", "_observers"].map((property) => ({
+          property,
+          message: "It is private to Yjs: use document/transactions.ts.",
+        })),
+      ],
+    },
+  },
+  {
     // Tests run in Node, and pass functions to a browser.
     languageOptions: { globals: { ...globals.nodeBuiltin, ...globals.browser } },
     linterOptions: { reportUnusedDisableDirectives: "error" },

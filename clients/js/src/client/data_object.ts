@@ -32,6 +32,7 @@ import type { MayWrite } from "../protocol/metadata.js";
 import { Remote } from "../document/remote.js";
 import { WriteLog } from "../writing/write_log.js";
 import { restoredBy } from "../writing/restorations.js";
+import { openTransaction, unfinishedTransactions } from "../document/transactions.js";
 
 /** The content of an object whose type is not given. */
 export type Content = Record<string, any>;
@@ -193,7 +194,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.requireWriter();
     this.updates.seal();
     // Inside another transaction or its observers, the hub receives more at once than `body` writes.
-    const alone = this.document._transactionCleanups.length === 0;
+    const alone = unfinishedTransactions(this.document).length === 0;
     return this.document.transact((transaction) => {
       let result: R;
       try {
@@ -314,7 +315,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
 
   private write(change: () => void, commit: (transaction: Y.Transaction) => void, mayThrow: (draft: Draft) => boolean): void {
     this.requireWriter();
-    const separate = this.document._transaction === null;
+    const separate = openTransaction(this.document) === null;
     this.updates.write((transaction) => {
       change();
       if (separate) this.check(transaction, mayThrow);

@@ -2,6 +2,7 @@
 // it was, and deletes its copy. This then repeats in the restored record what has changed in the copy since.
 import * as Y from "yjs";
 import { idKey } from "../document/insertions.js";
+import { openTransaction } from "../document/transactions.js";
 import {
   deleteUnits,
   deletionsFrom,
@@ -84,7 +85,7 @@ export class MovesBack {
       const restored = itemAt(doc, id);
       if (!restored || restored.deleted) continue;
       if (typeIn(restored)) repeat(typeIn(restored)!);
-      deleteUnits(doc._transaction!, [{ ...copy, len: 1 }]);
+      deleteUnits(openTransaction(doc)!, [{ ...copy, len: 1 }]);
       WriteLog.of(doc).moves.copied(copy, id);
     }
   }

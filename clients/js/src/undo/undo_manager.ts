@@ -6,6 +6,7 @@ import * as Y from "yjs";
 import { idKey, idsIn, valueAt } from "../document/insertions.js";
 import { successorsOf } from "../document/successors.js";
 import { addTrait, copyTraits, hasTrait } from "../document/traits.js";
+import { openTransaction } from "../document/transactions.js";
 import {
   deletionsFrom,
   inside,
@@ -350,7 +351,7 @@ function without(all: Units[], { client, clock, len }: Units): Units[] {
 function itemsOf(doc: Y.Doc, set: Deletions): Y.Item[] {
   const items: Y.Item[] = [];
   Y.iterateDeletedStructs(
-    doc._transaction!,
+    openTransaction(doc)!,
     set,
     (struct) => struct instanceof Y.Item && items.push(struct),
   );

@@ -1,19 +1,20 @@
 // The view of a Y.Array: a plain array.
 import * as Y from "yjs";
-import { isScalar } from "../document/content.js";
-import { isXml, textOf } from "./assign/kinds.js";
-import { replaceElement, storedAt } from "../writing/list_edits.js";
-import type { ListSplice } from "./assign/list_plan.js";
-import type { ChangeSplice } from "../document/changes.js";
-import { isText } from "../document/difference.js";
-import { spliceSilently } from "./observe/recorder.js";
-import { arrayIndex } from "./observe/records.js";
-import type { Splice } from "./observe/splices.js";
 import { slotOf } from "../document/assigned.js";
+import type { ChangeSplice } from "../document/changes.js";
+import { isScalar } from "../document/content.js";
+import { isText } from "../document/difference.js";
+import { openTransaction } from "../document/transactions.js";
+import { replaceElement, storedAt } from "../writing/list_edits.js";
+import { isXml, textOf } from "./assign/kinds.js";
+import type { ListSplice } from "./assign/list_plan.js";
 import { elementIds, listChanges } from "./list_changes.js";
 import type { ListChanges } from "./list_changes.js";
 import { LIST_TRAPS } from "./list_traps.js";
 import { nodeOf, unsupported, ViewNode } from "./node.js";
+import { spliceSilently } from "./observe/recorder.js";
+import { arrayIndex } from "./observe/records.js";
+import type { Splice } from "./observe/splices.js";
 import { readings } from "./readings.js";
 import type { ListReading } from "./readings.js";
 import { reads, Reordering } from "./reordering.js";
@@ -108,7 +109,12 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
       spliceSilently(this.target, index, count, values);
     };
     try {
-      this.edit(splices, record, false, this.type?.doc!._transaction ? null : script);
+      this.edit(
+        splices,
+        record,
+        false,
+        this.type && openTransaction(this.type.doc!) ? null : script,
+      );
     } catch (error) {
       // The document is unchanged, so observers have to see the steps undone.
       for (const { index, count, items } of recorded ? [] : splices) {

@@ -1,14 +1,15 @@
 // Index writes that move the elements of a list: a swap, or a native method that was called through
 // Array.prototype, as lodash and Vue do. Written one by one, they would replace every element that
 // they shift. So they change only the view at first, and then reach the document as one edit.
-import { unpaired } from "../document/sequence.js";
 import { removalAndInsertion } from "../document/changes.js";
 import type { ChangeSplice } from "../document/changes.js";
-import type { ListSplice } from "./assign/list_plan.js";
 import { toPlain } from "../document/json.js";
-import { arrayIndex } from "./observe/records.js";
+import { unpaired } from "../document/sequence.js";
+import { openTransaction } from "../document/transactions.js";
+import type { ListSplice } from "./assign/list_plan.js";
 import type { ListNode } from "./list_node.js";
 import { nodeOf } from "./node.js";
+import { arrayIndex } from "./observe/records.js";
 
 const HOLE = Symbol("hole");
 
@@ -87,7 +88,7 @@ export class Reordering {
     tree.writer.requireWriter();
     this.length = node.target.length;
     this.native = reads.of(node).probed !== "";
-    this.script = tree.writer.reporting() && !node.type!.doc!._transaction ? [] : null;
+    this.script = tree.writer.reporting() && !openTransaction(node.type!.doc!) ? [] : null;
     tree.reordering = this;
     queueMicrotask(() => tree.reordering === this && tree.settle());
   }

@@ -10,6 +10,7 @@ import type { Container } from "../document/json.js";
 import type { RecordsByKey } from "../document/record_keys.js";
 import { Remote } from "../document/remote.js";
 import { clientsOf } from "../document/single_writes.js";
+import { openTransaction, unfinishedTransactions } from "../document/transactions.js";
 import { itemAt, tailsSince, unitsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
 import type { Draft } from "../writing/draft.js";
@@ -128,10 +129,10 @@ export class ViewTree {
 
   /** Makes a write: `change` in the document, then `commit` in the view. */
   write(change: () => void, commit: () => void, extent: Extent): void {
-    const alone = this.doc._transaction === null;
+    const alone = openTransaction(this.doc) === null;
     if (!alone) {
       this.formerViews ??= new FormerViews();
-      this.previewed = this.doc._transactionCleanups[0]!;
+      this.previewed = unfinishedTransactions(this.doc)[0]!;
     }
     const finish = (transaction: Y.Transaction): void => {
       if (alone) this.own = transaction;
@@ -159,7 +160,8 @@ export class ViewTree {
     this.write(
       () => (edits = editText(text, value)),
       () => {
-        if (edits > 1 && this.writer.reporting()) Assigned.of(this.doc._transaction!).add(text, []);
+        if (edits > 1 && this.writer.reporting())
+          Assigned.of(openTransaction(this.doc)!).add(text, []);
         commit();
       },
       "several",
@@ -192,7 +194,7 @@ export class ViewTree {
     const commit = (): void =>
       this.following(plan, () => {
         if (this.writer.reporting())
-          assignment.report(Assigned.of(this.doc._transaction!), planned);
+          assignment.report(Assigned.of(openTransaction(this.doc)!), planned);
         plan.orderKeys();
         assignment.commit(planned);
       });
@@ -290,9 +292,9 @@ export class ViewTree {
 
   /** Brings in the changes of transactions that are still open, or whose observers have yet to run. */
   refreshOpen(): void {
-    const transactions = this.doc._transactionCleanups;
+    const transactions = unfinishedTransactions(this.doc);
     if (transactions.length === 0) return;
-    const open = this.doc._transaction;
+    const open = openTransaction(this.doc);
     if (open && this.hasCaughtUp(open)) return;
     if (this.reordering) this.settle();
     if (
@@ -399,7 +401,7 @@ export class ViewTree {
     } else {
       node.json = shared;
     }
-    if (this.doc._transaction && this.doc._transaction !== this.own) this.young.add(node);
+    if (openTransaction(this.doc) && openTransaction(this.doc) !== this.own) this.young.add(node);
     node.load(shared, guide);
   }
 
@@ -486,7 +488,7 @@ export class ViewTree {
   }
 
   private refreshList(node: ListNode, transaction: Y.Transaction, texts: Y.Text[]): void {
-    const isNext = transaction !== this.previewed && this.doc._transactionCleanups.length === 1;
+    const isNext = transaction !== this.previewed && unfinishedTransactions(this.doc).length === 1;
     if (isNext) node.show(listChangesIn(node.type!, transaction, texts));
     else node.refresh();
   }

@@ -2,8 +2,9 @@
 // of records, so the index outlives a patch, and reads only the structs that are new since its last search.
 import * as Y from "yjs";
 import { KEY_NAMES } from "../../document/content.js";
-import { idKey, valueAt } from "../../document/insertions.js";
 import { identityOf, keyMemberOf } from "../../document/element_index.js";
+import { idKey, valueAt } from "../../document/insertions.js";
+import { openTransaction } from "../../document/transactions.js";
 import { itemAt, tailsSince } from "../../document/updates.js";
 import { CURRENT, kindOf, valueOf } from "../../document/version.js";
 import type { Element, Type } from "../../document/version.js";
@@ -37,7 +38,7 @@ export function keyedRecords(root: Type, identity: string): Found[] {
 }
 
 function candidatesIn(doc: Y.Doc): Map<string, Map<string, Y.ID>> {
-  const transaction = doc._transaction!;
+  const transaction = openTransaction(doc)!;
   const index =
     indexes.get(doc) ?? indexes.set(doc, { clocks: new Map(), ids: new Map() }).get(doc)!;
   const add = (record: unknown, id: Y.ID): void => {

@@ -8,6 +8,7 @@ import { isText, units } from "../../document/difference.js";
 import { contentOfTyped, describes, fromTyped, isContainer, isPlain } from "../../document/json.js";
 import type { Container, TypedForm } from "../../document/json.js";
 import { RecordsByKey } from "../../document/record_keys.js";
+import { hasObservers } from "../../document/transactions.js";
 import { wordEdits } from "../../document/words.js";
 import type { Action } from "../../protocol/rules.js";
 import type { Foresight } from "../../writing/foresight.js";
@@ -203,8 +204,7 @@ export class Plan {
   /** Whether the steps only overwrite values, and nothing observes the types between them and `top`. */
   isQuiet(top: Container): boolean {
     const isUnobserved = (type: Step["type"]): boolean =>
-      type === top ||
-      (type._eH.l.length + type._dEH.l.length === 0 && isUnobserved(type.parent as Container));
+      type === top || (!hasObservers(type) && isUnobserved(type.parent as Container));
     return (
       this.steps.length > 0 &&
       this.steps.every(({ type, overwrites }) => overwrites && isUnobserved(type))
