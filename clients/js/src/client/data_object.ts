@@ -33,6 +33,7 @@ import { Remote } from "../document/remote.js";
 import { WriteLog } from "../writing/write_log.js";
 import { restoredBy } from "../writing/restorations.js";
 import { openTransaction, unfinishedTransactions } from "../document/transactions.js";
+import type { AttachmentOwner } from "../replica/attachment.js";
 
 /** The content of an object whose type is not given. */
 export type Content = Record<string, any>;
@@ -69,6 +70,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     readonly url: string,
     doc: Y.Doc,
     journal: Journal | null,
+    owner: AttachmentOwner,
   ) {
     super();
     this.reporting = wire.trace !== null;
@@ -89,6 +91,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
         end: (error) => this.end(error),
       },
       journal,
+      owner,
     );
     this.adopt(doc, {});
   }

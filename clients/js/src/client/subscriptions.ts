@@ -124,7 +124,7 @@ export class Subscriptions {
   }
 
   connected(): void {
-    for (const subscription of this.all.values()) void subscription.attach(true);
+    for (const { object } of this.all.values()) void object.replica.attachment.attach(true);
   }
 
   disconnected(): void {
@@ -136,14 +136,12 @@ export class Subscriptions {
 
   private add(url: string, intent: Intent, doc = new Y.Doc()): Subscription {
     const { store, wire } = this;
-    const object = new DataObject(
-      wire,
-      url,
-      doc,
-      store && !intent.patient ? new Journal(store, url, wire.rejected) : null,
-    );
-    object.on("ended", () => this.all.get(url)?.object === object && this.all.delete(url));
-    const subscription = new Subscription(this.session, object, intent);
+    const journal = store && !intent.patient ? new Journal(store, url, wire.rejected) : null;
+    const subscription = new Subscription(this.session, intent, (owner) => {
+      const object = new DataObject(wire, url, doc, journal, owner);
+      object.on("ended", () => this.all.get(url)?.object === object && this.all.delete(url));
+      return object;
+    });
     this.all.set(url, subscription);
     return subscription;
   }

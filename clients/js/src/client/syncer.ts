@@ -544,7 +544,6 @@ export class Syncer extends Emitter<SyncerEvents> {
       changesRights: (url) => requests.isWaiting(url, "set_access", "transfer", "take_over"),
       send: (message) => link.send(message),
       edit: (url, ops) => this.edit(url, ops),
-      resubscribe: (url) => void this.subscriptions.get(url)?.attach(),
     };
   }
 

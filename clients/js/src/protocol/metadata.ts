@@ -1,5 +1,5 @@
 // What the hub tells a subscriber about an object, besides its content.
-import type { Json } from "./codec.js";
+import type { Json, MessageOf } from "./codec.js";
 
 /** "all": everything; "none": nothing; "paths": the rules decide path by path. */
 export type MayWrite = "all" | "none" | "paths";
@@ -15,3 +15,6 @@ export interface Metadata {
   /** The patterns of the rules that hide parts of the copy, as "ROOT:/PATTERN". */
   readPaths?: string[];
 }
+
+/** The answer to a subscription. Only a partial copy gets `read_paths`. */
+export type Subscribed = MessageOf<"subscribed"> & { read_paths?: string[] };

@@ -55,23 +55,29 @@ export interface RebuildOptions {
   isRejection?: boolean;
 }
 
+type State =
+  | { phase: "idle" }
+  /** A rebuild waits for the hub's state. */
+  | { phase: "due" }
+  /** The hub is answering the edits of a trial. */
+  | { phase: "attempting"; rebase: Rebase }
+  /** The hub has rejected one of them. The next subscription may continue the attempt. */
+  | { phase: "paused"; rebase: Rebase };
+
 const conflict = (reason: string, message: string): SynclineError =>
   new SynclineError(409, reason, message);
 
 export class Recovery {
-  /** Whether a rebuild is due or under way. */
-  active = false;
   /** The program writes without seeing some stored edits. */
   hidesEdits = false;
-  readonly confirmed = new ConfirmedState();
+
   readonly compactions = new Compactions();
 
+  private state: State = { phase: "idle" };
+  private readonly confirmed = new ConfirmedState();
   private cause: Cause = "refused";
   /** The rebuild waits until the hub has answered the edits up to this number. */
   private awaited = -1;
-  private attempt: Rebase | null = null;
-  /** The attempt whose trial the hub has rejected, until the next subscription. */
-  private paused: Rebase | null = null;
   /** The confirmed state before the view changed, until the rebuild ends. */
   private former: Uint8Array[] | null = null;
   /** The confirmed state of the old document, until the rebuild ends. */
@@ -88,6 +94,70 @@ export class Recovery {
     private readonly post: (item: Queued, edit: Edit) => boolean,
   ) {}
 
+  /** Whether a rebuild is due or under way. */
+  get active(): boolean {
+    return this.state.phase !== "idle";
+  }
+
+  private get attempt(): Rebase | null {
+    return this.state.phase === "attempting" ? this.state.rebase : null;
+  }
+
+  // ---- The confirmed state ----
+
+  /** What the hub is known to have. A rebuild starts from it. */
+  get base(): Pick<ConfirmedState, "updates" | "isComplete" | "position"> {
+    return this.confirmed;
+  }
+
+  created(state: Uint8Array, position: Position): void {
+    this.confirmed.reset([state], position);
+  }
+
+  /** Notes an update that the hub has. */
+  confirm(update: Uint8Array): void {
+    this.confirmed.add(update);
+  }
+
+  /** Notes that every update up to `position` is confirmed. `doc` has those and the queue. */
+  reached(position: Position, doc: Y.Doc): void {
+    this.confirmed.advance(position, doc, this.outbox);
+  }
+
+  /** Makes the next rebuild download the hub's state, which may lack a part of the confirmed one. */
+  distrust(): void {
+    this.confirmed.drop();
+  }
+
+  /** Notes the answer to a subscription. If the document `applies` its updates, that confirms them. */
+  subscribed({ missing, complete, position }: MessageOf<"subscribed">, applies: boolean): void {
+    const updates = missing.map(({ update }) => update);
+    if (!complete) this.confirmed.noteDifference(updates);
+    if (!applies) this.keepBase();
+    this.confirmed.extend(applies ? [] : updates.map(unmarked), position);
+  }
+
+  disconnected(position: Position | null): void {
+    this.dropPaused();
+    this.confirmed.disconnected(position);
+  }
+
+  // ---- Rebuilding ----
+
+  /** Asks for the ID maps that lead the document and the queue to `to`. Returns whether any is missing. */
+  wantIdMaps(from: string, to: string): boolean {
+    // A paused attempt has its maps, and its queue has gained only edits of the document.
+    if (this.notices.replacing || (from === to && this.state.phase === "paused")) return false;
+    const ofEdits = this.outbox.items
+      .filter(incarnationOf)
+      .flatMap((item) => [otherIncarnation(item) ?? to, incarnationOf(item) ?? to]);
+    const missing = [from, ...ofEdits].filter(
+      (each) => each !== to && baseOf(each) === baseOf(to) && !this.compactions.get(each, to),
+    );
+    for (const each of missing) this.compactions.want(each);
+    return missing.length > 0;
+  }
+
   /**
    * Makes a rebuild due, and ends the current attempt. With `wait`, the document is replaced only when
    * the hub has answered what is queued now, so that several rejections cost the program one rebuild.
@@ -96,23 +166,20 @@ export class Recovery {
   begin({ wait, cause, isRejection }: RebuildOptions): void {
     if (wait && this.awaited < 0) this.awaited = this.outbox.last;
     if (cause && !this.active) this.cause = cause;
-    this.active = true;
-    this.paused = isRejection ? (this.attempt ?? this.paused) : null;
-    this.attempt = null;
-  }
-
-  /** Whether the next subscription may continue an attempt. Its queue has gained only edits of the program's document. */
-  get isPaused(): boolean {
-    return this.paused !== null;
+    const { state } = this;
+    this.state =
+      isRejection && "rebase" in state
+        ? { phase: "paused", rebase: state.rebase }
+        : { phase: "due" };
   }
 
   /** Makes the next attempt start from the hub's state, since the hub may have lost edits or the queue may have changed. */
   dropPaused(): void {
-    this.paused = null;
+    if (this.state.phase === "paused") this.state = { phase: "due" };
   }
 
   /** Call it before the confirmed state gets updates that the program's document will not get. */
-  keepBase(): void {
+  private keepBase(): void {
     this.earlier ??= this.confirmed.updates;
   }
 
@@ -150,7 +217,7 @@ export class Recovery {
 
   /** Ends the current attempt, because its channel is gone. */
   interrupt(): void {
-    this.attempt = null;
+    if (this.state.phase === "attempting") this.state = { phase: "due" };
   }
 
   /** Begins the rebuild for another part of the object. */
@@ -168,7 +235,8 @@ export class Recovery {
 
   /** Starts an attempt on the hub's state. Returns null if the confirmed state does not lead to that, so it must be downloaded. */
   start(copy: Copy, message: MessageOf<"subscribed">): Rebased | Trial | null {
-    const { confirmed, paused } = this;
+    const { confirmed, state } = this;
+    const paused = state.phase === "paused" ? state.rebase : null;
     const { position, complete } = message;
     const [missing, clocks] = [
       message.missing.map(({ update }) => unmarked(update)),
@@ -177,7 +245,7 @@ export class Recovery {
     this.dropPaused();
     if (complete && !copy.compaction && paused?.rewind(missing) && paused.isAt(clocks)) {
       confirmed.extend(missing, position);
-      this.attempt = paused;
+      this.state = { phase: "attempting", rebase: paused };
       return this.resume();
     }
     this.keepBase();
@@ -192,7 +260,7 @@ export class Recovery {
       updates: confirmed.updates,
       hasStorage: copy.hasStorage,
     };
-    this.active = true;
+    this.state = { phase: "due" };
     const result =
       complete && confirmed.hasLostDeletions()
         ? null
@@ -270,10 +338,11 @@ export class Recovery {
         ).returnedIn(doc, translate),
       );
     this.outbox.replace(queue);
-    this.active = this.hidesEdits = false;
+    this.state = { phase: "idle" };
+    this.hidesEdits = false;
     this.cause = "refused";
     this.awaited = -1;
-    this.attempt = this.former = this.earlier = null;
+    this.former = this.earlier = null;
     // The attempt may share the old map, and its succession is still to be read.
     this.outcomes = new Map();
     this.sent.clear();
@@ -295,14 +364,15 @@ export class Recovery {
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || outbox.items.some(({ unapplied }) => unapplied))
       this.awaited = -1;
-    this.attempt = new Rebase(
+    const rebase = new Rebase(
       before,
       { ...hub, rules: this.rules, url: this.notices.url },
       outbox.items,
       this.outcomes,
       origin,
     );
-    if (clocks && !this.attempt.isAt(clocks)) this.interrupt();
+    this.state =
+      clocks && !rebase.isAt(clocks) ? { phase: "due" } : { phase: "attempting", rebase };
     return this.resume();
   }
 

@@ -33,7 +33,7 @@ export class Inbox {
     const { outbox, notices, recovery } = this;
     const doc = this.host.doc();
     for (const update of updates) {
-      recovery.confirmed.add(update);
+      recovery.confirm(update);
       if (this.selection.view) outbox.noteArrival(update);
     }
     const overtaken = overtakenBy(updates, outbox.indexIn(doc), recovery.history, accepted);

@@ -13,7 +13,6 @@ import type { Creation } from "../document/creation.js";
 import {
   baseOf,
   clocksOf,
-  hasRefused,
   isOfAnother,
   mark,
   markedIncarnation,
@@ -22,27 +21,23 @@ import {
   unmarked,
 } from "../document/incarnation.js";
 import { Remote } from "../document/remote.js";
-import { successorsOf } from "../document/successors.js";
-import { documentOf, idsOf, tidiesUp, without } from "../document/updates.js";
-import { unitsOfView, viewOf, viewOfDocument } from "../document/view_mark.js";
+import { documentOf, idsOf, tidiesUp } from "../document/updates.js";
+import { viewOf, viewOfDocument } from "../document/view_mark.js";
 import type { Message, MessageOf, Part, Position } from "../protocol/codec.js";
-import type { MayWrite } from "../protocol/metadata.js";
+import type { MayWrite, Subscribed } from "../protocol/metadata.js";
 import { Selection } from "../protocol/selection.js";
 import { editOf } from "../queue/capture.js";
 import type { Capture } from "../queue/capture.js";
-import { incarnationOf, otherIncarnation } from "../queue/edit.js";
+import { plainEdit } from "../queue/edit.js";
 import type { Edit, Queued } from "../queue/edit.js";
 import { Outbox } from "../queue/outbox.js";
-import { beyond, deletedAlone, hasMore, takesAway } from "../queue/queue.js";
-import type { Compactions } from "../recovery/compaction.js";
-import { deletesUsedRecord } from "../recovery/lost_denials.js";
+import { hasMore } from "../queue/queue.js";
+import type { Compaction, Compactions } from "../recovery/compaction.js";
 import { hasDependents, meetsRival, reactionTo } from "../recovery/reaction.js";
 import type { Reaction } from "../recovery/reaction.js";
 import type { Rebased, Trial } from "../recovery/rebase.js";
 import { Recovery } from "../recovery/recovery.js";
-import type { RebuildOptions } from "../recovery/recovery.js";
-import { endangersOthers, hasUndoneEdit, meetsUnsentTombstone } from "../recovery/undone_edits.js";
-import { holdsRejected } from "../recovery/unnoticed.js";
+import type { Copy, RebuildOptions } from "../recovery/recovery.js";
 import type { DataObjectEvents } from "../rejected/events.js";
 import { Notices } from "../rejected/notices.js";
 import type { Notice } from "../rejected/notices.js";
@@ -51,10 +46,16 @@ import { ReportedUnits } from "../rejected/reported.js";
 import type { Journal, StoredCopy } from "../storage/journal.js";
 import { DoublingWarning } from "../writing/peers/doubling_warning.js";
 import { creationsIn } from "../writing/tentative/marks.js";
+import { Attachment } from "./attachment.js";
+import type { AttachmentOwner } from "./attachment.js";
 import { Channel } from "./channel.js";
+import { findingsFor } from "./divergence.js";
 import { Inbox } from "./inbox.js";
 import { takeIn } from "./intake.js";
+import { planAnswer, planCatchUp, planReader } from "./plan.js";
+import type { CatchUp, Want } from "./plan.js";
 import { Rights } from "./rights.js";
+import { UnqueuedContent } from "./unqueued.js";
 import type { Wire } from "./wire.js";
 
 /** What a replica needs from its data object. */
@@ -75,29 +76,31 @@ export interface ReplicaHost {
 export class Replica {
   readonly rights: Rights;
   readonly channel: Channel;
+  readonly attachment: Attachment;
+  /** How much of the hub's log the replica has received. Null until it has subscribed. */
+  position: Position | null = null;
   /** Set while the hub has not confirmed that the object exists. */
   creation: Creation | null = null;
   readonly selection = new Selection();
 
   private readonly outbox = new Outbox((edit, sequence) => this.transmit(edit, sequence));
   private readonly inbox: Inbox;
+  private readonly unqueued: UnqueuedContent;
   private readonly notices: Notices;
   private readonly recovery: Recovery;
   private readonly doubling: DoublingWarning | null;
   private incarnation = "";
-  private position: Position | null = null;
-  /** The pending subscription asks for the hub's whole state. */
-  private whole = false;
-  /** The stored base, from the last read until the next subscription. */
-  private stored: (() => Uint8Array[]) | null = null;
 
   constructor(
     private readonly wire: Wire,
     private readonly url: string,
     private readonly host: ReplicaHost,
     readonly journal: Journal | null,
+    owner: AttachmentOwner,
   ) {
     this.channel = new Channel(wire, this);
+    this.attachment = new Attachment(this, owner);
+    this.unqueued = new UnqueuedContent(this.outbox, this.channel, journal !== null);
     this.rights = new Rights(wire, url, () => this.channel.isOpen);
     this.doubling = isPeerUrl(url) ? new DoublingWarning(url) : null;
     const reported = journal?.reported ?? new ReportedUnits();
@@ -113,6 +116,19 @@ export class Replica {
     this.inbox = new Inbox(host, this.outbox, this.recovery, this.notices, this.selection, (edit) =>
       this.enqueue(edit),
     );
+  }
+
+  get doc(): Y.Doc {
+    return this.host.doc();
+  }
+
+  get mayWrite(): boolean {
+    return this.rights.metadata.mayWrite !== "none";
+  }
+
+  /** The position from which a rebuild needs the log. Null if it needs the whole state. */
+  get basePosition(): Position | null {
+    return this.recovery.base.position;
   }
 
   get pending(): number {
@@ -163,7 +179,7 @@ export class Replica {
     const { host, inbox, outbox, pending } = this;
     host.seal();
     this.recovery.dropPaused();
-    if (all) this.stored = copy.confirmed;
+    if (all) this.unqueued.stored = copy.confirmed;
     this.compactions.stored = {
       incarnation: copy.incarnation,
       maps: copy.maps,
@@ -177,31 +193,19 @@ export class Replica {
     }
     const apply = (updates: Uint8Array[], own: boolean): void =>
       own ? inbox.applyStored(updates, this.wire.identity) : inbox.applyRemote(updates);
-    if (
-      takeIn(
-        copy,
-        {
-          outbox,
-          recovery: this.recovery,
-          journal: this.journal!,
-          doc: this.doc,
-          incarnation: this.incarnation,
-          apply,
-        },
-        all,
-      )
-    )
-      this.recovery.begin({ wait: false });
+    const { recovery, doc, incarnation } = this;
+    const recipient = { outbox, recovery, journal: this.journal!, doc, incarnation, apply };
+    if (takeIn(copy, recipient, all)) recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
   }
 
   /** Writes the whole copy to a storage that has lost it. */
   storageCleared(): void {
-    const { confirmed } = this.recovery;
+    const { base } = this.recovery;
     this.host.seal();
     // The document also has the queued edits. That does no harm, since a rejection asks the hub for its state.
     const state = (): Uint8Array =>
-      stateOf(confirmed.isComplete && !this.rebuilding ? documentOf(confirmed.updates) : this.doc);
+      stateOf(base.isComplete && !this.rebuilding ? documentOf(base.updates) : this.doc);
     this.journal?.rewrite(
       this.confirmed ? { metadata: this.rights.metadata, state: state() } : null,
       this.creation,
@@ -218,110 +222,8 @@ export class Replica {
       creation ? { ...copy, confirmed: () => [creation.state] } : copy,
     );
     if (!rebuilt) return;
-    this.stored = () => rebuilt.state;
+    this.unqueued.stored = () => rebuilt.state;
     this.install(rebuilt, incarnation, null);
-  }
-
-  /** The fields of the next `subscribe` request. */
-  request(): Pick<MessageOf<"subscribe">, "url" | "since" | "state_vector" | "live"> {
-    const whole = (this.whole ||= this.rebuilding || this.creation !== null || this.compacted);
-    this.selection.ask(this.compacted && this.outbox.items.length > 0);
-    const since = this.rebuilding ? this.recovery.confirmed.position : whole ? null : this.position;
-    // The hub continues a partial copy only if it gets the mark of its view.
-    const marks = unitsOfView(since && whole ? viewOfDocument(this.doc) : "").map(
-      ({ client, len }) => [client, len] as const,
-    );
-    return {
-      url: this.url,
-      since,
-      state_vector: Y.encodeStateVector(whole ? new Map(marks) : clocksOf(this.doc)),
-      live: true,
-    };
-  }
-
-  /** `earlier`: a previous request may have created the object, so the replica must still subscribe. */
-  created(
-    { channel, epoch, owner, access, position }: MessageOf<"created">,
-    earlier: boolean,
-  ): void {
-    // This message does not say how much the session may write.
-    this.rights.learn({ owner, access, epoch, mayWrite: "all" }, !this.wire.privileged);
-    this.markIncarnation(this.doc, position.incarnation);
-    this.journal?.described(this.rights.metadata, position.incarnation);
-    this.journal?.received(this.creation!.state);
-    if (!earlier) this.recovery.confirmed.reset([this.creation!.state], position);
-    this.creation = null;
-    this.whole = false;
-    if (earlier || this.rebuilding || this.selection.wanted) return this.wire.resubscribe(this.url);
-    this.position = position;
-    this.openChannel(channel);
-  }
-
-  /** `wanted`: what `open` would have created. */
-  subscribed(
-    message: MessageOf<"subscribed"> & { read_paths?: string[] },
-    wanted: Creation | null,
-  ): void {
-    this.host.seal();
-    if (isUnusedRoom(message)) this.fill(wanted);
-    const { channel, epoch, owner, access, position, durable, schema } = message;
-    const { whole, creation, doc } = this;
-    this.closeChannel();
-    this.channel.open(channel);
-    const from = this.incarnationAt(position.incarnation);
-    if (this.needsIdMaps(from, position.incarnation)) return this.reopen();
-    const clocks = Y.decodeStateVector(message.state_vector);
-    const compaction =
-      from === position.incarnation ? null : this.compactions.get(from, position.incarnation);
-    const end = (client: number): number =>
-      (compaction ? compaction.ids?.end(client) : clocks.get(client)) ?? 0;
-    const isKnown =
-      !creation ||
-      (compaction && this.confirmed) ||
-      (creation.orOpen && idsOf(creation.state).every(({ client, to }) => to <= end(client)));
-    if (
-      isKnown &&
-      !compaction &&
-      !this.notices.replacing &&
-      isOfAnother(doc.store.clients.keys(), this.url, position.incarnation)
-    )
-      return this.recreated();
-
-    const mayWrite = message.may_write as MayWrite;
-    this.rights.learn({
-      owner,
-      access,
-      epoch,
-      durable,
-      mayWrite,
-      schema,
-      readPaths: message.read_paths ?? [],
-    });
-    if (!message.complete) this.rights.foresight.forgetAuthors();
-    this.whole = false;
-    if (viewOf(clocks) !== viewOfDocument(doc) && clocksOf(doc).size > 0) this.viewChanged();
-    if (isKnown && !compaction && !this.rebuilding && this.resume(message, clocks, whole))
-      return this.followSelection();
-    if (!whole) return this.reopen();
-
-    if (isKnown && !compaction) this.addLost(message);
-    const isNew = this.position === null && !this.journal;
-    const result = this.recovery.start(
-      {
-        doc,
-        creation: isKnown ? null : creation,
-        compaction,
-        mayWrite: this.mayWrite,
-        bytesMax: this.channel.bytesMax,
-        hasStorage: this.journal !== null,
-        isNew,
-      },
-      message,
-    );
-    if (!result) return this.reopen();
-    this.position = position;
-    this.channel.cancelRetry();
-    this.continueRebuild(result);
   }
 
   /** The hub would send another part of the object than the document has. */
@@ -332,9 +234,8 @@ export class Replica {
   /** The connection is gone, and the channel with it. */
   disconnected(): void {
     this.closeChannel();
-    this.whole = false;
-    this.recovery.dropPaused();
-    this.recovery.confirmed.disconnected(this.position);
+    this.attachment.want = "changes";
+    this.recovery.disconnected(this.position);
   }
 
   /** Ends the subscription. Edits that can never reach the hub are kept as rejected. */
@@ -357,6 +258,85 @@ export class Replica {
     this.journal?.clear();
   }
 
+  // ---- The answer to a subscription ----
+
+  /** `earlier`: a previous request may have created the object, so the replica must still subscribe. */
+  created(
+    { channel, epoch, owner, access, position }: MessageOf<"created">,
+    earlier: boolean,
+  ): void {
+    // This message does not say how much the session may write.
+    this.rights.learn({ owner, access, epoch, mayWrite: "all" }, !this.wire.privileged);
+    this.markIncarnation(this.doc, position.incarnation);
+    this.journal?.described(this.rights.metadata, position.incarnation);
+    this.journal?.received(this.creation!.state);
+    if (!earlier) this.recovery.created(this.creation!.state, position);
+    this.creation = null;
+    this.attachment.want = "changes";
+    if (earlier || this.rebuilding || this.selection.wanted) return void this.attachment.attach();
+    this.position = position;
+    this.openChannel(channel);
+  }
+
+  /** Carries out the decisions of plan.ts. `wanted`: what `open` would have created. */
+  subscribed(message: Subscribed, wanted: Creation | null): void {
+    this.host.seal();
+    if (isUnusedRoom(message)) this.fill(wanted);
+    this.closeChannel();
+    this.channel.open(message.channel);
+    const { doc, creation } = this;
+    const { want } = this.attachment;
+    const clocks = Y.decodeStateVector(message.state_vector);
+    const to = message.position.incarnation;
+    const from = this.incarnationAt(to);
+    const compaction = from === to ? null : this.compactions.get(from, to);
+    const isSameObject = this.beganAsHubObject(compaction, clocks);
+    const sharesIds = isSameObject && !compaction;
+    const changesView = viewOf(clocks) !== viewOfDocument(doc) && clocksOf(doc).size > 0;
+    let plan = planAnswer({
+      want,
+      lacksIdMaps: this.recovery.wantIdMaps(from, to),
+      sharesIds,
+      isOfAnother: !this.notices.replacing && isOfAnother(doc.store.clients.keys(), this.url, to),
+      needsRebuild: this.rebuilding || changesView,
+    });
+    if (plan === "ask for maps") return this.reopen();
+    if (plan === "recreated") return this.recreated();
+
+    this.rights.subscribed(message);
+    this.attachment.want = "changes";
+    if (changesView) this.viewChanged();
+    if (plan === "resume") plan = this.resume(message, clocks, want);
+    switch (plan) {
+      case "resume":
+        return this.followSelection();
+      case "ask again":
+        return this.reopen();
+      case "rebase":
+        if (sharesIds) this.unqueued.queueLost(doc, message, this.mayWrite && !this.creation);
+        return this.rebase(message, { doc, creation: isSameObject ? null : creation, compaction });
+    }
+  }
+
+  /** False if the document began with content of its own, which the hub's object never had. */
+  private beganAsHubObject(compaction: Compaction | null, clocks: Map<number, number>): boolean {
+    const { creation } = this;
+    if (!creation || (compaction && this.confirmed)) return true;
+    const end = (client: number): number =>
+      (compaction ? compaction.ids?.end(client) : clocks.get(client)) ?? 0;
+    return creation.orOpen && idsOf(creation.state).every(({ client, to }) => to <= end(client));
+  }
+
+  /** The incarnation that the document's IDs belong to, if the hub has `incarnation`. Empty if it is not known. */
+  private incarnationAt(incarnation: string): string {
+    const base = baseOf(incarnation);
+    // A copy that `open` made offline has the object's first IDs, if both began with the same content.
+    return (
+      this.incarnation ||
+      (this.creation?.orOpen ? base : markedIncarnation(this.doc, this.url, base))
+    );
+  }
+
   /** Makes the initial content of `open` the first edit of an object that exists. */
   private fill(wanted: Creation | null): void {
     const creation = this.creation ?? (clocksOf(this.doc).size === 0 ? wanted : null);
@@ -364,86 +344,96 @@ export class Replica {
     this.creation = null;
     this.inbox.apply([creation.state]);
     // It is relayed, since other clients derive the same client ID from the same content.
-    const item = this.outbox.add(
-      {
-        update: creation.state,
-        marks: creationsIn(creation.state),
-        relayed: true,
-        viaView: false,
-        restores: false,
-      },
-      this.outbox.items[0],
-      { number: 0 },
-    );
+    const edit = {
+      ...plainEdit(creation.state),
+      marks: creationsIn(creation.state),
+      relayed: true,
+    };
+    const item = this.outbox.add(edit, this.outbox.items[0], { number: 0 });
     this.journal?.queued(item, this.doc);
   }
 
-  /** Continues on the same document. Returns false, and begins a rebuild, if that is not possible. */
-  private resume(
-    message: MessageOf<"subscribed">,
-    clocks: Map<number, number>,
-    whole: boolean,
-  ): boolean {
-    const { doc, outbox, mayWrite } = this;
-    const { confirmed } = this.recovery;
+  /** Continues on the same document, or else begins a rebuild. Returns the plan that it has followed. */
+  private resume(message: Subscribed, clocks: Map<number, number>, want: Want): CatchUp["plan"] {
+    const { url, doc, outbox, recovery, unqueued, mayWrite } = this;
     outbox.confirm(clocks, doc);
-    const deletions = this.mayHaveDeletions(message);
-    const first = this.position === null;
-    // The document may hold what the hub rejected before a session could rebuild it.
-    const tainted =
-      mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
-    const updates = message.missing.map(({ update }) => update);
-    const state = (): Uint8Array[] => [...confirmed.updates, ...updates.map(unmarked)];
-    const isUndone =
-      this.pending > 0 &&
-      ((hasUndoneEdit(outbox.items, clocks) && endangersOthers(outbox.items, doc, clocks, state)) ||
-        meetsUnsentTombstone(updates, doc, clocks));
-    const diverges =
-      tainted ||
-      this.wasReapplied(clocks) ||
-      this.collides(message.missing, true) ||
-      isUndone ||
-      deletesUsedRecord(updates, outbox.items, doc, clocks);
+    // The catch-up changes what these two depend on.
+    const deletes = unqueued.mayHaveDeletions(doc, message);
+    const own = this.position === null;
+    const findings = findingsFor(
+      { url, doc, outbox, base: recovery.base, mayWrite },
+      message,
+      clocks,
+    );
+    const { plan, isTainted } = planCatchUp(findings, want);
+
     // A hub that was restored from a backup may have lost a part of the confirmed state.
-    if (tainted || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
-    if (!message.complete) confirmed.noteDifference(updates);
-    if (diverges) this.recovery.keepBase();
-    confirmed.extend(diverges ? updates.map(unmarked) : [], message.position);
-    if (!diverges) {
-      this.creation = null;
-      this.compactions.clear();
-      this.position = message.position;
-      this.catchUp(message);
+    if (isTainted || hasMore(doc, message.state_vector, outbox.items)) recovery.distrust();
+    recovery.subscribed(message, plan === "resume");
+    if (plan === "resume") this.catchUp(message);
+    unqueued.queueAll(doc, message, { maySend: mayWrite && !this.creation, own, deletes });
+    if (plan !== "resume") recovery.begin({ wait: isTainted });
+    else if (mayWrite) this.resumed(message);
+    else this.resumeAsReader(message, deletes, want);
+    return plan;
+  }
+
+  private catchUp({ position, missing, state_vector }: Subscribed): void {
+    this.creation = null;
+    this.compactions.clear();
+    this.position = position;
+    this.markIncarnation(this.doc, position.incarnation);
+    const clocks = Y.decodeStateVector(state_vector);
+    this.selection.hold(viewOf(clocks));
+    this.journal?.select(this.selection.held, this.selection.view);
+    this.journal?.described(this.rights.metadata, position.incarnation);
+    // The hub rejects all edits of a reader, who would be told twice.
+    this.apply(
+      missing,
+      this.mayWrite
+        ? clocksAlong(
+            missing.map(({ update }) => update),
+            clocks,
+            this.outbox.items,
+          )
+        : [],
+    );
+  }
+
+  private resumeAsReader(message: Subscribed, mayDelete: boolean, want: Want): void {
+    const changes = this.unqueued.ofReader(this.doc, message, mayDelete);
+    switch (planReader(changes, want)) {
+      case "resume":
+        return this.resumed(message);
+      case "ask again":
+        this.position = null;
+        return this.reopen("state");
+      case "revert": {
+        const error = this.rights.denied("; changes made offline were undone");
+        this.notices.addUpdate(error, [], changes.update(), this.doc);
+        return this.rebuild({ wait: true });
+      }
     }
-    if (deletions)
-      outbox.take(({ relayed, keys, marks }) => relayed && keys.length === 0 && marks.length === 0);
-    this.addLost(message);
-    const more = hasMore(doc, message.state_vector, outbox.items);
-    if (mayWrite && !this.creation && (more || deletions))
-      outbox.addMissing(doc, message.state_vector, { own: first, bytesMax: this.channel.bytesMax });
-    if (diverges) {
-      this.recovery.begin({ wait: tainted });
-      return false;
-    }
-    if (!mayWrite && this.revertReader(message, more, deletions, whole)) return true;
-    this.openChannel(message.channel);
+  }
+
+  private resumed({ channel }: Subscribed): void {
+    this.openChannel(channel);
     this.host.emit("access", null);
     this.reportRefusals();
-    return true;
   }
 
-  private addLost({ state_vector }: MessageOf<"subscribed">): void {
-    if (this.stored && this.mayWrite && !this.creation)
-      this.outbox.addLost(this.doc, this.stored, state_vector, this.channel.bytesMax);
-    this.stored = null;
-  }
-
-  /** Whether another tab or an earlier session has reapplied local edits under new IDs. */
-  private wasReapplied(hubClocks: Map<number, number>): boolean {
-    const ahead = [...clocksOf(this.doc)]
-      .filter(([client, clock]) => clock > (hubClocks.get(client) ?? 0))
-      .map(([client]) => client);
-    return ahead.some((client) => successorsOf(client, (each) => hubClocks.has(each)).length > 0);
+  private rebase(message: Subscribed, copy: Pick<Copy, "doc" | "creation" | "compaction">): void {
+    const { mayWrite, channel } = this;
+    const hasStorage = this.journal !== null;
+    const isNew = this.position === null && !hasStorage;
+    const result = this.recovery.start(
+      { ...copy, mayWrite, bytesMax: channel.bytesMax, hasStorage, isNew },
+      message,
+    );
+    if (!result) return this.reopen();
+    this.position = message.position;
+    channel.cancelRetry();
+    this.continueRebuild(result);
   }
 
   // ---- Local updates ----
@@ -490,14 +480,6 @@ export class Replica {
     }
     this.host.emit("pending", this.pending);
     this.sendQueue();
-  }
-
-  private get doc(): Y.Doc {
-    return this.host.doc();
-  }
-
-  private get mayWrite(): boolean {
-    return this.rights.metadata.mayWrite !== "none";
   }
 
   private sendQueue(): void {
@@ -549,7 +531,7 @@ export class Replica {
         if (!this.recovery.outcomeOf(item)) this.recovery.settle(item, { kind: "accepted" });
       return this.continueRebuild(this.recovery.resume());
     }
-    for (const { update } of items) this.recovery.confirmed.add(update);
+    for (const { update } of items) this.recovery.confirm(update);
     this.advanceConfirmed();
     this.journal?.acknowledged(items.flatMap(({ keys }) => keys));
     this.host.emit("pending", this.pending);
@@ -599,7 +581,7 @@ export class Replica {
     this.rights.metadata.epoch = message.epoch;
     if (this.rebuilding) {
       for (const { update } of message.parts) this.recovery.received(unmarked(update));
-    } else if (this.collides(message.parts)) {
+    } else if (message.parts.some(({ update }) => this.outbox.collides(update, this.doc))) {
       return this.rebuild({ wait: false });
     } else {
       this.apply(message.parts);
@@ -613,42 +595,7 @@ export class Replica {
   private advanceConfirmed(): void {
     this.host.seal();
     if (this.position && this.channel.isOpen && !this.rebuilding)
-      this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
-  }
-
-  private collides(parts: Part[], isCatchUp = false): boolean {
-    return parts.some(({ update }) => this.outbox.collides(update, this.doc, isCatchUp));
-  }
-
-  private catchUp({ position, missing, state_vector }: MessageOf<"subscribed">): void {
-    this.markIncarnation(this.doc, position.incarnation);
-    const clocks = Y.decodeStateVector(state_vector);
-    this.selection.hold(viewOf(clocks));
-    this.journal?.select(this.selection.held, this.selection.view);
-    this.journal?.described(this.rights.metadata, position.incarnation);
-    // The hub rejects all edits of a reader, who would be told twice.
-    this.apply(
-      missing,
-      this.mayWrite
-        ? clocksAlong(
-            missing.map(({ update }) => update),
-            clocks,
-            this.outbox.items,
-          )
-        : [],
-    );
-  }
-
-  /** Whether the hub may lack deletions, which state vectors do not show: after a restore, or of a document from elsewhere. */
-  private mayHaveDeletions({ complete, missing }: MessageOf<"subscribed">): boolean {
-    if (complete || this.doc.store.clients.size === 0) return false;
-    return (
-      !this.journal ||
-      deletedAlone(
-        this.doc,
-        [...missing, ...this.outbox.items].map(({ update }) => update),
-      ) !== null
-    );
+      this.recovery.reached(this.position, this.doc);
   }
 
   /** `accepted`: the hub's clocks with each part, at a catch-up. */
@@ -695,36 +642,6 @@ export class Replica {
     );
   }
 
-  // ---- Compaction ----
-
-  /** The incarnation that the document's IDs belong to, if the hub has `incarnation`. Empty if it is not known. */
-  private incarnationAt(incarnation: string): string {
-    const base = baseOf(incarnation);
-    // A copy that `open` made offline has the object's first IDs, if both began with the same content.
-    return (
-      this.incarnation ||
-      (this.creation?.orOpen ? base : markedIncarnation(this.doc, this.url, base))
-    );
-  }
-
-  /** Whether the hub, at `to`, has compacted the document or a stored edit, and a map is still to be requested. */
-  private needsIdMaps(from: string, to: string): boolean {
-    if (from === to && this.recovery.isPaused) return false;
-    const all = this.notices.replacing
-      ? []
-      : [
-          from,
-          ...this.outbox.items
-            .filter(incarnationOf)
-            .flatMap((item) => [otherIncarnation(item) ?? to, incarnationOf(item) ?? to]),
-        ];
-    const missing = all.filter(
-      (each) => each !== to && baseOf(each) === baseOf(to) && !this.compactions.get(each, to),
-    );
-    for (const each of missing) this.compactions.want(each);
-    return missing.length > 0;
-  }
-
   // ---- Rejections ----
 
   private updateRefused(message: MessageOf<"update_refused">): void {
@@ -757,7 +674,7 @@ export class Replica {
     this.outbox.take((each) => each === item);
     this.notices.addUpdate(error, paths, item.update, this.doc);
     const deletes = new Uint8Array([0, ...message.deletes]); // an update without structs
-    for (const update of [item.update, deletes]) this.recovery.confirmed.add(update);
+    for (const update of [item.update, deletes]) this.recovery.confirm(update);
     this.inbox.apply([deletes]);
     this.reportRefusals();
     this.host.emit("pending", this.pending);
@@ -767,7 +684,7 @@ export class Replica {
   private reject(item: Queued, error: SynclineError, paths: string[], reaction: Reaction): void {
     const { reason } = error;
     // Resent content may be a part of the confirmed state.
-    if (item.relayed) this.recovery.confirmed.drop();
+    if (item.relayed) this.recovery.distrust();
     const partly = reaction === "reject in part";
     if (partly || reaction === "rebuild") ++item.setbacks;
     const isResent =
@@ -775,39 +692,6 @@ export class Replica {
     if (!isResent) this.recovery.settle(item, { kind: "rejected", error, paths, partly });
     if (!meetsRival(reason)) undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
     this.rebuild({ wait: !meetsRival(reason), isRejection: true });
-  }
-
-  /** Starts a rebuild if the document of a session that may only read was changed. Returns whether it did. */
-  private revertReader(
-    { missing, state_vector }: MessageOf<"subscribed">,
-    more: boolean,
-    deletions: boolean,
-    whole: boolean,
-  ): boolean {
-    const updates = missing.map(({ update }) => update);
-    const alone = deletions
-      ? deletedAlone(this.doc, [...updates, ...this.outbox.items.map(({ update }) => update)])
-      : null;
-    if (more || (whole && alone && updates.some((update) => takesAway(alone, update)))) {
-      const changes = without(
-        beyond(this.doc, state_vector, this.outbox.items),
-        new Map(),
-        updates,
-      );
-      this.notices.addUpdate(
-        this.rights.denied("; changes made offline were undone"),
-        [],
-        changes,
-        this.doc,
-      );
-      this.rebuild({ wait: true });
-      return true;
-    }
-    if (whole || !alone) return false;
-    // Only the hub knows what the deleted IDs held.
-    this.position = null;
-    this.reopen(true);
-    return true;
   }
 
   /** Nothing of a deleted object may be mixed into the new one at its URL. */
@@ -830,7 +714,7 @@ export class Replica {
     this.recovery.begin(options);
     if (!this.channel.isOpen) return;
     this.channel.unsubscribe();
-    this.wire.resubscribe(this.url);
+    void this.attachment.attach();
   }
 
   /** Sends the next edits of the rebuild, or replaces the document. */
@@ -897,12 +781,12 @@ export class Replica {
     this.recovery.interrupt();
   }
 
-  /** Ends the channel and subscribes on a new one. `whole`: ask for the hub's whole state. */
-  reopen(whole = false): void {
-    this.whole = whole;
+  /** Ends the channel and subscribes on a new one. */
+  reopen(want: Want = "changes"): void {
+    this.attachment.want = want;
     this.channel.unsubscribe();
     this.closeChannel();
-    this.wire.resubscribe(this.url);
+    void this.attachment.attach();
   }
 
   private followSelection(): void {

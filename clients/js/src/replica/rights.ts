@@ -2,7 +2,7 @@
 import type * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
 import type { Message } from "../protocol/codec.js";
-import type { Metadata } from "../protocol/metadata.js";
+import type { MayWrite, Metadata, Subscribed } from "../protocol/metadata.js";
 import { ANONYMOUS, mayLackPartOf } from "../protocol/rules.js";
 import type { Only } from "../protocol/selection.js";
 import { Draft } from "../writing/draft.js";
@@ -39,6 +39,14 @@ export class Rights {
     const subscriber = mayWrite === "paths" || null;
     this.foresight.learn(byPath ? access : null, { identity, owner, subscriber });
     this.outdated = false;
+  }
+
+  subscribed(message: Subscribed): void {
+    const { owner, access, epoch, durable, schema, read_paths: readPaths = [] } = message;
+    const mayWrite = message.may_write as MayWrite;
+    this.learn({ owner, access, epoch, durable, mayWrite, schema, readPaths });
+    // Unlike the log, a state does not say who wrote what.
+    if (!message.complete) this.foresight.forgetAuthors();
   }
 
   /** Notes that the hub carried out `request`. It sends `done` first and the new rights after it. */

@@ -30,6 +30,4 @@ export interface Wire {
   changesRights(url: string): boolean;
   send(message: Message): boolean;
   edit(url: string, ops: EditOp[]): Promise<ConditionalEditResult>;
-  /** Subscribes on a new channel. The answer arrives at the replica's `subscribed`. */
-  resubscribe(url: string): void;
 }

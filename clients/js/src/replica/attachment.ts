@@ -1,0 +1,183 @@
+// Gets a channel for a replica: subscribes to its object or creates it, on each connection and for each rebuild.
+import * as Y from "yjs";
+import type { SynclineError } from "../base/error.js";
+import type { Creation } from "../document/creation.js";
+import { clocksOf, stateOf } from "../document/incarnation.js";
+import { unitsOfView, viewOfDocument } from "../document/view_mark.js";
+import type { Message, MessageOf } from "../protocol/codec.js";
+import type { ConnectionState } from "../protocol/connection.js";
+import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
+import type { Request, RequestOptions, Requests } from "../protocol/requests.js";
+import type { MapAnswer } from "../recovery/compaction.js";
+import type { Want } from "./plan.js";
+import type { Replica } from "./replica.js";
+
+type Phase =
+  /** The storage is being read, so it is not known yet what to ask for. */
+  | "opening"
+  /** A request is under way, or waits for another tab. Its answer also serves a later need. */
+  | "requesting"
+  /** The replica has its channel, or waits for a connection or a retry. */
+  | "idle";
+
+/** What an attachment needs from the subscription that owns the object. */
+export interface AttachmentOwner {
+  readonly session: { readonly requests: Requests; state(): ConnectionState };
+  readonly object: { readonly url: string; readonly doc: Y.Doc; readonly ended: Error | null };
+  /** The other tabs that share the storage, if there is one. */
+  readonly tabs: {
+    readonly isOvertaken: boolean;
+    needsTurn(reconnected: boolean): boolean;
+    takeTurn(): Promise<void>;
+  } | null;
+  /** Creates the object if the hub does not have it. */
+  readonly fallback: Creation | null;
+  /** Whether the program uses the object already. */
+  readonly handedOut: boolean;
+  attached(): void;
+  fail(error: SynclineError): void;
+}
+
+export class Attachment {
+  /** What the pending or the next request asks for. */
+  want: Want = "changes";
+  private phase: Phase = "opening";
+  /** Whether a `create` may already have reached the hub. */
+  private createSent = false;
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly owner: AttachmentOwner,
+  ) {}
+
+  /** Makes the first request of an object that cannot be used without the hub's answer. */
+  open(options: RequestOptions): Promise<void> {
+    this.phase = "requesting";
+    return this.negotiate(options);
+  }
+
+  /** Makes it in the background. `isStored`: an earlier session had the object. */
+  openInBackground(isStored: boolean): void {
+    this.phase = "idle";
+    this.createSent = isStored;
+    void this.attach(isStored);
+  }
+
+  /** Asks for a new channel. `reconnected`: this is the first attempt on a connection. */
+  async attach(reconnected = false): Promise<void> {
+    const { owner, replica } = this;
+    const { session, tabs } = owner;
+    if (this.phase !== "idle" || owner.object.ended || session.state() !== "connected") return;
+    this.phase = "requesting";
+    try {
+      if (tabs?.needsTurn(reconnected)) await tabs.takeTurn();
+      await this.negotiate({});
+    } catch (error) {
+      this.phase = "idle";
+      // A stored copy outlives a rejected token.
+      const staysOffline = replica.journal && owner.handedOut && session.state() === "refused";
+      if (!isTransient(error as SynclineError) && !staysOffline) owner.fail(error as SynclineError);
+      else if (session.state() === "connected")
+        setTimeout(() => replica.channel.isOpen || void this.attach(reconnected), RETRY_PAUSE);
+    }
+  }
+
+  /** Creates or subscribes, whichever the object needs. The hub decides races. */
+  private async negotiate(options: RequestOptions): Promise<void> {
+    const mustCreate = this.replica.creation?.orOpen === false;
+    try {
+      if (!mustCreate) return await this.subscribe(options);
+    } catch (error) {
+      if (!this.proposeAfter(error as SynclineError)) throw error;
+    }
+    await this.create(options).catch((error: SynclineError) => {
+      // If the program already uses the object, it continues with the one that exists.
+      if (error.code !== 409 || (mustCreate && !this.owner.handedOut)) throw error;
+      return this.subscribe(options);
+    });
+  }
+
+  private async subscribe(options: RequestOptions): Promise<void> {
+    const { replica } = this;
+    if (replica.compacted)
+      await Promise.all(replica.compactions.wanted.map((from) => this.askIdMap(from)));
+    const request = this.request();
+    try {
+      await this.ask(request, options);
+    } catch (error) {
+      if ((error as SynclineError).reason !== "view_changed") throw error;
+      replica.viewChanged();
+      await this.subscribe(options);
+    }
+  }
+
+  private request(): Request {
+    const { rebuilding, creation, compacted, selection, pending, position, doc } = this.replica;
+    if (rebuilding || creation || compacted) this.want = "state";
+    selection.ask(compacted && pending > 0);
+    const continues = this.want === "changes";
+    // A rebuild has the confirmed state, and needs only the rest of the log.
+    const since = continues ? position : rebuilding ? this.replica.basePosition : null;
+    // The hub continues a partial copy only if it gets the mark of its view.
+    const clocks = continues
+      ? clocksOf(doc)
+      : new Map(
+          unitsOfView(since ? viewOfDocument(doc) : "").map(({ client, len }) => [client, len]),
+        );
+    const fields = {
+      url: this.owner.object.url,
+      since,
+      state_vector: Y.encodeStateVector(clocks),
+      live: true,
+    };
+    return selection.asked
+      ? { type: "partial_subscribe", ...fields, only: [...selection.asked] }
+      : { type: "subscribe", ...fields };
+  }
+
+  /** Returns whether the object is to be created, after the hub has answered a subscription with `error`. */
+  private proposeAfter({ code }: SynclineError): boolean {
+    const { object, fallback } = this.owner;
+    const { replica } = this;
+    if (object.ended || (code !== 404 && code !== 410)) return false;
+    if (replica.creation) return true;
+    // A deleted object is not revived from a copy, but one that the hub has lost is.
+    if (!fallback || (replica.confirmed && code === 410)) return false;
+    replica.propose(replica.confirmed ? { ...fallback, state: stateOf(object.doc) } : fallback);
+    return true;
+  }
+
+  private create(options: RequestOptions): Promise<void> {
+    const { url } = this.owner.object;
+    const { nonce, schema, access, state, invite, durable } = this.replica.creation!;
+    return this.ask(
+      { type: "create", url, nonce, schema, access, state, invite, durable },
+      options,
+    );
+  }
+
+  private async askIdMap(incarnation: string): Promise<void> {
+    const { session, object } = this.owner;
+    const answer = await session.requests.send({ type: "id_map", url: object.url, incarnation });
+    const { value } = answer as MessageOf<"value">;
+    this.replica.compactions.answered(incarnation, value as unknown as MapAnswer);
+  }
+
+  private async ask(request: Request, options: RequestOptions): Promise<void> {
+    const { owner, replica, createSent } = this;
+    const { object, session } = owner;
+    if (object.ended) return;
+    this.createSent ||= request.type === "create";
+    // A callback, because the channel's first messages may arrive before a promise would settle.
+    const answered = (answer: Message, repeated: boolean): void => {
+      this.phase = "idle";
+      if (object.ended || (answer.type === "subscribed" && owner.tabs?.isOvertaken)) {
+        session.requests.closeChannelOf(answer);
+        void this.attach();
+      } else if (answer.type === "created") replica.created(answer, repeated || createSent);
+      else if (answer.type === "subscribed") replica.subscribed(answer, owner.fallback);
+      owner.attached();
+    };
+    await session.requests.send(request, { ...options, answered });
+  }
+}
