@@ -6,7 +6,6 @@
 import * as Y from "yjs";
 import { isPeerUrl } from "../base/address.js";
 import { SynclineError, undisturbed } from "../base/error.js";
-import type { Trace } from "../base/trace.js";
 import type { Cause } from "../document/changes.js";
 import { isUnusedRoom } from "../document/creation.js";
 import type { Creation } from "../document/creation.js";
@@ -29,8 +28,8 @@ import { Selection } from "../protocol/selection.js";
 import { editOf } from "../queue/capture.js";
 import type { Capture } from "../queue/capture.js";
 import { plainEdit } from "../queue/edit.js";
-import type { Edit, Queued } from "../queue/edit.js";
-import { Outbox } from "../queue/outbox.js";
+import type { Queued } from "../queue/edit.js";
+import type { Outbox } from "../queue/outbox.js";
 import { hasMore } from "../queue/queue.js";
 import type { Compaction, Compactions } from "../recovery/compaction.js";
 import { hasDependents, meetsRival, reactionTo } from "../recovery/reaction.js";
@@ -55,8 +54,10 @@ import { takeIn } from "./intake.js";
 import { planAnswer, planCatchUp, planReader } from "./plan.js";
 import type { CatchUp, Want } from "./plan.js";
 import { Rights } from "./rights.js";
+import { Sender } from "./sender.js";
 import { UnqueuedContent } from "./unqueued.js";
-import type { Wire } from "./wire.js";
+import { tracerFor } from "./wire.js";
+import type { Tracer, Wire } from "./wire.js";
 
 /** What a replica needs from its data object. */
 export interface ReplicaHost {
@@ -77,18 +78,20 @@ export class Replica {
   readonly rights: Rights;
   readonly channel: Channel;
   readonly attachment: Attachment;
+  readonly trace: Tracer;
   /** How much of the hub's log the replica has received. Null until it has subscribed. */
   position: Position | null = null;
   /** Set while the hub has not confirmed that the object exists. */
   creation: Creation | null = null;
   readonly selection = new Selection();
 
-  private readonly outbox = new Outbox((edit, sequence) => this.transmit(edit, sequence));
+  private readonly sender: Sender;
+  private readonly outbox: Outbox;
+  private readonly doubling: DoublingWarning | null;
   private readonly inbox: Inbox;
   private readonly unqueued: UnqueuedContent;
   private readonly notices: Notices;
   private readonly recovery: Recovery;
-  private readonly doubling: DoublingWarning | null;
   private incarnation = "";
 
   constructor(
@@ -100,6 +103,13 @@ export class Replica {
   ) {
     this.channel = new Channel(wire, this);
     this.attachment = new Attachment(this, owner);
+    this.trace = tracerFor(wire, url);
+    this.sender = new Sender(this, {
+      pending: () => host.emit("pending", this.pending),
+      provisionalIsDue: () => this.rebuild({ wait: false }),
+      tooLarge: (item, error) => this.reject(item, error, [], this.mayWrite ? "divide" : "reject"),
+    });
+    this.outbox = this.sender.outbox;
     this.unqueued = new UnqueuedContent(this.outbox, this.channel, journal !== null);
     this.rights = new Rights(wire, url, () => this.channel.isOpen);
     this.doubling = isPeerUrl(url) ? new DoublingWarning(url) : null;
@@ -111,10 +121,10 @@ export class Replica {
       (writes) => reported.admit(writes, this.incarnation),
     );
     this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) =>
-      this.post(item, edit),
+      this.sender.post(item, edit),
     );
     this.inbox = new Inbox(host, this.outbox, this.recovery, this.notices, this.selection, (edit) =>
-      this.enqueue(edit),
+      this.sender.enqueue(edit),
     );
   }
 
@@ -122,7 +132,7 @@ export class Replica {
     return this.host.doc();
   }
 
-  get mayWrite(): boolean {
+  private get mayWrite(): boolean {
     return this.rights.metadata.mayWrite !== "none";
   }
 
@@ -387,17 +397,9 @@ export class Replica {
     this.selection.hold(viewOf(clocks));
     this.journal?.select(this.selection.held, this.selection.view);
     this.journal?.described(this.rights.metadata, position.incarnation);
+    const log = missing.map(({ update }) => update);
     // The hub rejects all edits of a reader, who would be told twice.
-    this.apply(
-      missing,
-      this.mayWrite
-        ? clocksAlong(
-            missing.map(({ update }) => update),
-            clocks,
-            this.outbox.items,
-          )
-        : [],
-    );
+    this.apply(missing, this.mayWrite ? clocksAlong(log, clocks, this.outbox.items) : []);
   }
 
   private resumeAsReader(message: Subscribed, mayDelete: boolean, want: Want): void {
@@ -450,75 +452,14 @@ export class Replica {
     this.trace("hyperty", "object", "change");
     this.trace("object", "syncer", "report change");
     // A persistence provider may apply its content at any time.
-    if (
-      this.position &&
-      isOfAnother(
-        capture.clients.map(({ client }) => client),
-        this.url,
-        this.position.incarnation,
-      )
-    )
+    const clients = capture.clients.map(({ client }) => client);
+    if (this.position && isOfAnother(clients, this.url, this.position.incarnation))
       return this.recreated();
     const edit = editOf(update, this.doc, capture, this.selection.view !== "");
     if (!edit.relayed) this.rights.foresight.noteAuthor(update, this.wire.identity, this.doc);
     this.doubling?.check(edit, this.doc);
     edit.unaware = this.recovery.hidesEdits;
-    this.enqueue(edit);
-  }
-
-  private enqueue(edit: Edit): void {
-    const item = this.outbox.add(edit);
-    this.journal?.queued(item, this.doc);
-    if (!this.channel.isOpen && !this.rebuilding) {
-      const { schema, mayWrite } = this.rights.metadata;
-      this.outbox.mergeBacklog(
-        this.doc,
-        this.channel.bytesMax,
-        schema !== null || mayWrite === "paths",
-        (merged) => this.journal?.merged(merged, this.doc),
-      );
-    }
-    this.host.emit("pending", this.pending);
-    this.sendQueue();
-  }
-
-  private sendQueue(): void {
-    if (!this.channel.isOpen || this.rebuilding) return;
-    // The hub has answered what a provisional edit was waiting for.
-    if (this.outbox.items[0]?.original) return this.rebuild({ wait: false });
-    // A schema validates only the result of an update, so there each edit is sent by itself.
-    if (
-      this.rights.metadata.schema === null &&
-      this.outbox.mergeUnsent(
-        this.channel.bytesMax,
-        this.rights.foresight.judges ? this.doc : undefined,
-      )
-    )
-      this.host.emit("pending", this.pending);
-    // A listener's write may send the queue meanwhile.
-    for (const item of this.outbox.unsent)
-      if (item.sequence === 0 && (this.rebuilding || item.original || !this.post(item, item)))
-        return;
-  }
-
-  /** Sends `edit` for `item`. Returns false if it could not. */
-  private post(item: Queued, edit: Edit): boolean {
-    if (edit.update.length <= this.channel.bytesMax) return this.outbox.send(item, edit);
-    // The hub would close the connection at such a message, every time.
-    const message = `an edit of ${edit.update.length} bytes exceeds the hub's limit of ${this.channel.bytesMax} bytes`;
-    this.reject(
-      item,
-      new SynclineError(413, "too_large", message),
-      [],
-      this.mayWrite ? "divide" : "reject",
-    );
-    return false;
-  }
-
-  private transmit(edit: Edit, sequence: number): boolean {
-    if (!this.channel.transmit(edit, sequence, this.journal !== null)) return false;
-    this.trace("syncer", "bus", "post report change");
-    return true;
+    this.sender.enqueue(edit);
   }
 
   private acknowledged(upto: number): void {
@@ -535,7 +476,7 @@ export class Replica {
     this.advanceConfirmed();
     this.journal?.acknowledged(items.flatMap(({ keys }) => keys));
     this.host.emit("pending", this.pending);
-    if (this.outbox.items[0]?.original) this.sendQueue();
+    if (this.outbox.items[0]?.original) this.sender.sendQueue();
     this.reportSynced();
   }
 
@@ -543,13 +484,9 @@ export class Replica {
 
   received(message: Message): void {
     this.host.seal();
-    if (
-      "channel" in message &&
-      message.channel !== this.channel.id &&
-      message.type !== "ack" &&
-      message.type !== "update_refused"
-    )
-      return;
+    // A channel that was ended for a rebuild still brings the answers to its updates.
+    const isAnswer = message.type === "ack" || message.type === "update_refused";
+    if ("channel" in message && message.channel !== this.channel.id && !isAnswer) return;
     switch (message.type) {
       case "updated":
         return this.updated(message);
@@ -632,14 +569,9 @@ export class Replica {
       return this.reopen();
     }
     if (code === 503) return reason === "view_changed" ? this.reopen() : this.channel.retryLater();
+    const message = `the hub ended the subscription to ${this.url} (${reason})`;
     // An explanation may follow the reason: "kicked: be kind".
-    this.host.end(
-      new SynclineError(
-        code,
-        reason.replace(/:.*/s, ""),
-        `the hub ended the subscription to ${this.url} (${reason})`,
-      ),
-    );
+    this.host.end(new SynclineError(code, reason.replace(/:.*/s, ""), message));
   }
 
   // ---- Rejections ----
@@ -656,15 +588,12 @@ export class Replica {
       message.channel === this.channel.id;
     const waitsForOthers = needsOthers ? this.channel.waitForOthers(reason) : undefined;
     const { rebuilding, mayWrite } = this;
-    const situation = {
+    const reaction = reactionTo(message, item, {
       waitsForOthers,
       rebuilding,
       mayWrite,
       hasStorage: this.journal !== null,
       wholeUpdates: this.wire.wholeUpdates,
-    };
-    const reaction = reactionTo(message, item, {
-      ...situation,
       hasDependents: () => hasDependents(item.update, this.doc, this.outbox.items),
     });
     if (reaction === "retry")
@@ -729,7 +658,7 @@ export class Replica {
     host.seal();
     host.emit("pending", this.pending);
     host.channelOpened();
-    this.sendQueue();
+    this.sender.sendQueue();
     this.followSelection();
     host.emit("access", null);
     this.reportRefusals();
@@ -771,7 +700,7 @@ export class Replica {
     this.channel.open(channel);
     this.outbox.rewind();
     this.host.channelOpened();
-    this.sendQueue();
+    this.sender.sendQueue();
     this.reportSynced();
   }
 
@@ -800,14 +729,5 @@ export class Replica {
     if (this.pending > 0 || !this.channel.isOpen || this.rebuilding) return;
     this.channel.synced();
     this.host.emit("synced", null);
-  }
-
-  private trace(
-    from: Trace["from"],
-    to: Trace["to"],
-    message: string,
-    by = this.wire.identity,
-  ): void {
-    this.wire.trace?.({ from, to, message, url: this.url, by });
   }
 }

@@ -31,3 +31,10 @@ export interface Wire {
   send(message: Message): boolean;
   edit(url: string, ops: EditOp[]): Promise<ConditionalEditResult>;
 }
+
+/** Reports a step of a change to the `trace` option. `by` is the author, if that is another client. */
+export type Tracer = (from: Trace["from"], to: Trace["to"], message: string, by?: string) => void;
+
+export function tracerFor(wire: Wire, url: string): Tracer {
+  return (from, to, message, by = wire.identity) => wire.trace?.({ from, to, message, url, by });
+}

@@ -8,8 +8,8 @@
 //   merged/ID              a past edit whose creation was merged, or whose amount was rejected. A stale tab may still build on it.
 //   crossing/ID            how edits were reapplied across a compaction. A stale tab may still refer to their old IDs.
 //   maps                   the ID maps from earlier incarnations, to which a stale tab may still write
-//   rejected/ID            an edit that was undone (recovery/rejected.ts)
-//   reported               the units that some tab has reported as overtaken (recovery/reported.ts)
+//   rejected/ID            an edit that was undone (rejected/rejected.ts)
+//   reported               the units that some tab has reported as overtaken (rejected/reported.ts)
 //
 // For a partial copy, INCARNATION is followed by ~VIEW, since tabs with different views cannot share a base.
 //

@@ -11,7 +11,7 @@ export interface Patch {
   isOutdated?: boolean;
 }
 
-/** Finds an element whose identity (moves/element_index.ts) was unique in its list. */
+/** Finds an element whose identity (document/element_index.ts) was unique in its list. */
 export interface Lookup {
   identity: string;
   names: string[];
