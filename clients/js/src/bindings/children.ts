@@ -1,10 +1,10 @@
 // The children and the value of one node of a Tree. All `useChildren` hooks of a tree share one watcher, which
 // notifies only those whose children have changed.
+import { nodeOf } from "../view/node.js";
+import type { ViewNode } from "../view/node.js";
 import type { Hierarchy } from "../collections/hierarchy.js";
 import { PositionedMap } from "../collections/positioned_map.js";
 import type { Tree } from "../collections/tree.js";
-import { nodeOf } from "../view/node.js";
-import type { ViewNode } from "../view/node.js";
 import { shallowEqual } from "./selected.js";
 import { constant } from "./sources.js";
 import type { AssignableSnapshot, Source } from "./sources.js";

@@ -1,6 +1,6 @@
 // Waits for the work that a component leaves behind when it unmounts.
-import type { DataObject } from "../client/data_object.js";
 import { SynclineError } from "../base/error.js";
+import type { DataObject } from "../client/data_object.js";
 import type { Syncer } from "../client/syncer.js";
 
 /** Milliseconds. The default outlasts the usual delays of debouncing and autosaving. Timers hold no more than 24 days. */

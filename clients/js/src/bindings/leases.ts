@@ -1,11 +1,11 @@
 // Tracks the components that use each object. It has the paths that they all select, and stays open until their
 // grace periods have ended (docs/internals/decisions/0117-components-and-servers.md).
-import type { DataObject } from "../client/data_object.js";
 import { logError, undisturbed } from "../base/error.js";
 import type { SynclineError } from "../base/error.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
 import { PATHS_MAX } from "../protocol/selection.js";
 import type { Only } from "../protocol/selection.js";
+import type { DataObject } from "../client/data_object.js";
 import type { OpenOptions, Syncer } from "../client/syncer.js";
 import { afterGrace, isInUse } from "./grace.js";
 

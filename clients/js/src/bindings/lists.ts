@@ -1,7 +1,7 @@
 // A live list as the React, Vue and Svelte bindings show it.
 import type { SynclineError } from "../base/error.js";
-import type { ListEntry, LiveList, WatchListOptions } from "../client/live_list.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
+import type { ListEntry, LiveList, WatchListOptions } from "../client/live_list.js";
 import type { Syncer } from "../client/syncer.js";
 import { constant } from "./sources.js";
 import type { Source } from "./sources.js";

@@ -1,7 +1,7 @@
 // The result of one React hook. React asks for it after every write, to decide whether to render, so
 // that answer must not cost a snapshot. docs/internals/decisions/0114-cost-follows-the-change.md has the reasons.
-import { isXml } from "../view/assign/kinds.js";
 import { isContainer, isPlain } from "../document/json.js";
+import { isXml } from "../view/assign/kinds.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import { revisionOf } from "../view/tree.js";

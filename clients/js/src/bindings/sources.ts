@@ -1,16 +1,16 @@
 // The changing values that the React, Vue and Svelte bindings show, in a form that suits all three.
 import type { AbstractType } from "yjs";
-import type { ConnectionState } from "../protocol/connection.js";
-import type { Content, DataObject } from "../client/data_object.js";
-import type { OpenOptions, Syncer } from "../client/syncer.js";
 import { objectUrl } from "../base/address.js";
+import type { ConnectionState } from "../protocol/connection.js";
 import { selectionOf } from "../protocol/selection.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import { occupant, watchPlace } from "../view/place.js";
-import { gracePeriodOf } from "./grace.js";
+import type { Content, DataObject } from "../client/data_object.js";
+import type { OpenOptions, Syncer } from "../client/syncer.js";
 import { History, NO_HISTORY } from "../undo/history.js";
 import type { UndoState } from "../undo/history.js";
+import { gracePeriodOf } from "./grace.js";
 import { Lease, OPENING } from "./leases.js";
 import type { ObjectState, User } from "./leases.js";
 

@@ -1,14 +1,14 @@
 // Live lists: pages of objects that the hub keeps current.
 import { equalityDeep } from "lib0/function";
-import type { Entry, Json, Message, MessageOf } from "../protocol/codec.js";
-import type { ConnectionState } from "../protocol/connection.js";
-import type { Content } from "./data_object.js";
 import { Emitter } from "../base/emitter.js";
 import { refuseUnknown, SynclineError } from "../base/error.js";
+import type { Entry, Json, Message, MessageOf } from "../protocol/codec.js";
+import type { ConnectionState } from "../protocol/connection.js";
 import { RETRY_PAUSE } from "../protocol/requests.js";
 import type { Requests } from "../protocol/requests.js";
 import { selectionOf } from "../protocol/selection.js";
 import type { StoredLists } from "../storage/stored_lists.js";
+import type { Content } from "./data_object.js";
 
 export interface WatchListOptions {
   /** The paths that each entry's value has, such as "/title". None by default. */

@@ -1,12 +1,12 @@
 // The life of one local copy: opening it from the hub or the storage, and closing it.
 import { SynclineError } from "../base/error.js";
-import type { Creation } from "../document/creation.js";
 import type { ConnectionState } from "../protocol/connection.js";
 import { atMost } from "../protocol/requests.js";
 import type { Requests } from "../protocol/requests.js";
 import type { Only } from "../protocol/selection.js";
-import type { AttachmentOwner } from "../replica/attachment.js";
+import type { Creation } from "../document/creation.js";
 import { StorageFailure } from "../storage/store.js";
+import type { AttachmentOwner } from "../replica/attachment.js";
 import type { DataObject } from "./data_object.js";
 import { Tabs } from "./tabs.js";
 

@@ -1,10 +1,10 @@
 // DataObject.update: reads a value at the hub, and writes a function of it unless it has changed.
-import type { EditOp, JsonInput } from "../protocol/codec.js";
-import type { DataObject } from "./data_object.js";
 import { SynclineError, refuseUnknown } from "../base/error.js";
-import { toPlain } from "../document/json.js";
+import type { EditOp, JsonInput } from "../protocol/codec.js";
 import { after, atMost } from "../protocol/requests.js";
+import { toPlain } from "../document/json.js";
 import type { Wire } from "../replica/wire.js";
+import type { DataObject } from "./data_object.js";
 
 export interface UpdateOptions {
   /** The milliseconds after which it stops trying, and waiting for an async function. The default is 20,000. */

@@ -1,10 +1,10 @@
 // Change records: what happened to an object, in the words of the C++ API.
 import * as Y from "yjs";
+import { Assigned, idOfSlot } from "./assigned.js";
 import { isText, spliceOf, units } from "./difference.js";
 import { plain } from "./json.js";
 import { halvesIn, indexerOf, stepsOf } from "./sequences.js";
 import { itemAt } from "./updates.js";
-import { Assigned, idOfSlot } from "./assigned.js";
 
 export type Path = (string | number)[];
 

@@ -1,10 +1,10 @@
 // An object that this client is creating, or will create when it reaches the hub.
 import * as Y from "yjs";
-import type { Json, JsonInput, MessageOf } from "../protocol/codec.js";
 import { refuseUnknown, SynclineError } from "../base/error.js";
+import { randomId } from "../base/random.js";
+import type { Json, JsonInput, MessageOf } from "../protocol/codec.js";
 import { baseOf, hash } from "./incarnation.js";
 import { fill } from "./json.js";
-import { randomId } from "../base/random.js";
 
 type WithTexts<T> = T extends string
   ? T | Y.Text

@@ -5,8 +5,8 @@ import * as Y from "yjs";
 import type { Cause, Change, Path } from "./changes.js";
 import { spliceOf } from "./difference.js";
 import { plain } from "./json.js";
-import { valueOf } from "./version.js";
 import { units } from "./sequences.js";
+import { valueOf } from "./version.js";
 
 type Splice = { index: number; removed: number; inserted: unknown[] | string };
 

@@ -1,8 +1,8 @@
 // JSON to shared types and back: objects are Y.Map, arrays Y.Array, everything else stays a plain value.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import type { JsonInput } from "../protocol/codec.js";
 import { SynclineError } from "../base/error.js";
+import type { JsonInput } from "../protocol/codec.js";
 import type { Members } from "./content.js";
 import { addTrait } from "./traits.js";
 

@@ -274,6 +274,14 @@ export function inside(units: Units[], set: Deletions): Units[] {
 /** As `{ ...id, len: 1 }`, which takes many times as long. */
 export const unitAt = ({ client, clock }: Y.ID): Units => ({ client, clock, len: 1 });
 
+/** The units that `update` inserts. */
+export const unitsInserted = (update: Uint8Array): Units[] =>
+  idsOf(update).map(({ client, from, to }) => ({ client, clock: from, len: to - from }));
+
+/** What any of `updates` deletes. */
+export const deleteSetOfAll = (updates: Uint8Array[]): Deletions =>
+  Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
+
 export const rangeOf = ({ id: { client, clock }, length }: Struct): Units => ({ client, clock, len: length });
 
 export const originAt = ({ id, origin }: Y.Item, clock: number): Y.ID | null => (clock > id.clock ? Y.createID(id.client, clock - 1) : origin);

@@ -2,15 +2,15 @@
 // docs/internals/decisions/0118-bases-and-text-fields.md explains the design.
 import * as Y from "yjs";
 import { logError, refuseUnknown, SynclineError } from "../base/error.js";
-import type { DataObject } from "../client/data_object.js";
 import { isText, spliceOf } from "../document/difference.js";
 import type { TextEdit } from "../document/words.js";
-import { History } from "../undo/history.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import { occupant, watchPlace } from "../view/place.js";
 import { readings } from "../view/readings.js";
 import { sameRecord } from "../view/same_record.js";
+import type { DataObject } from "../client/data_object.js";
+import { History } from "../undo/history.js";
 import { Field } from "./field.js";
 import type { Range, TextElement } from "./field.js";
 import { TextReading } from "./text_reading.js";

@@ -1,7 +1,7 @@
 // An <input> or <textarea> that shows a stored string. All offsets count in that string, which may have
 // line breaks that the element drops.
-import type { TextEdit } from "../document/words.js";
 import { spliceOf } from "../document/difference.js";
+import type { TextEdit } from "../document/words.js";
 
 export type Range = [start: number, end: number];
 

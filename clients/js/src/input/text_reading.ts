@@ -1,10 +1,10 @@
 // The characters of a string member at one time, and where they are at a later time.
 import type * as Y from "yjs";
+import { isText, spliceOf, units } from "../document/difference.js";
 import { commonSubsequence, forEachGap, longestChain, unpaired } from "../document/sequence.js";
 import type { Pairing } from "../document/sequence.js";
-import type { TextEdit } from "../document/words.js";
-import { isText, spliceOf, units } from "../document/difference.js";
 import { firstEndingAfter } from "../document/updates.js";
+import type { TextEdit } from "../document/words.js";
 
 /** Characters with consecutive IDs, from `index` on. */
 interface Run {

@@ -1,9 +1,9 @@
 // One WebSocket after the other to the same hub: connects, says hello, reconnects with growing,
 // jittered pauses, and notices a silent hub. It knows frames and hello; requests and objects are
 // syncer.ts's.
+import { reportUncaught, SynclineError, undisturbed } from "../base/error.js";
 import { decode, encode, SUBPROTOCOL, VERSION } from "./codec.js";
 import type { Message, MessageOf, UnknownMessage } from "./codec.js";
-import { reportUncaught, SynclineError, undisturbed } from "../base/error.js";
 import { ANONYMOUS } from "./rules.js";
 
 /** The part of the WebSocket interface that is used: a browser's, Node's, or that of `ws`. */

@@ -1,9 +1,9 @@
 // The files of objects: uploads and downloads, part by part over the syncer's connection, and links.
 import { encodeUtf8 } from "lib0/string";
 import { isPeerUrl } from "../base/address.js";
+import { refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
 import type { Message, MessageOf } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
-import { refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
 import type { Requests } from "./requests.js";
 import { TransferWindow } from "./transfer_window.js";
 

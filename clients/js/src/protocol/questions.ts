@@ -1,6 +1,6 @@
 // Questions that a copy answers in its object's name, while its identity owns it.
-import type { Json, JsonInput, Message, MessageOf } from "./codec.js";
 import { SynclineError } from "../base/error.js";
+import type { Json, JsonInput, Message, MessageOf } from "./codec.js";
 
 /** What somebody asks: to subscribe (`value` is null), or to execute a method with parameters. */
 export interface Question {

@@ -1,9 +1,9 @@
 // The requests that wait for an answer from the hub. Each ends with its answer or a SynclineError.
+import { objectUrl } from "../base/address.js";
+import { SynclineError } from "../base/error.js";
 import { encode } from "./codec.js";
 import type { Message, MessageName, MessageOf } from "./codec.js";
-import { objectUrl } from "../base/address.js";
 import type { Connection } from "./connection.js";
-import { SynclineError } from "../base/error.js";
 
 /** Milliseconds for an answer that another client has to give. That client has 30 s. */
 const PROLONGED = 40_000;

@@ -1,6 +1,6 @@
 // The types of an object's history, and their conversion from and to the wire.
-import type { Json } from "./codec.js";
 import { SynclineError } from "../base/error.js";
+import type { Json } from "./codec.js";
 
 /** Selects a version: by its number, by its name, or the newest at a time (a Date or an ISO 8601 text). */
 export type VersionId = number | string | Date;

@@ -1,17 +1,18 @@
 // Merges queued edits into batches, which are stored and sent as one update. A batch keeps its members,
 // so that it can be divided if the hub rejects it. docs/internals/decisions/0095-whole-edits.md has the reasons.
 import * as Y from "yjs";
-import { idKey } from "../document/insertions.js";
+import { idKey, idsIn } from "../document/insertions.js";
 import {
   deleteSetOf,
   deletionsFrom,
-  idsOf,
   inside,
   mergeUpdates,
   outside,
   rangeOf,
   structsIn,
+  unitAt,
   unitsIn,
+  unitsInserted,
   updateOf,
 } from "../document/updates.js";
 import type { Deletions, Struct, Units } from "../document/updates.js";
@@ -63,11 +64,7 @@ export function runsOf(
  * would not check those writes, and an undo would later restore a forbidden one. `doc` has applied the items.
  */
 export function removalsOfEdited(items: Queued[], doc: Y.Doc): Queued[] {
-  const written = deletionsFrom(
-    items
-      .flatMap(({ update }) => idsOf(update))
-      .map(({ client, from, to }) => ({ client, clock: from, len: to - from })),
-  );
+  const written = deletionsFrom(items.flatMap(({ update }) => unitsInserted(update)));
   const lacksContainer = (struct: Struct): boolean =>
     !(struct instanceof Y.Item) || !!(struct.parent as Y.AbstractType<unknown>)._item?.deleted;
   return items.filter(({ update }) => {
@@ -148,12 +145,12 @@ export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
   if (item.members) return items(item.members, item.arrived ?? []);
   if (!item.viaView && !item.relayed) return null;
   const { declared } = item;
-  const sources = deletionsFrom(declared?.moves.map(({ from }) => ({ ...from, len: 1 })) ?? []);
+  const sources = deletionsFrom(declared?.moves.map(({ from }) => unitAt(from)) ?? []);
   const movesFrom = new Map(declared?.moves.map((move) => [idKey(move.from), move]));
   const movesIn = (deletes: Units[]): Move[] =>
-    inside(deletes, sources).flatMap(({ client, clock, len }) =>
-      Array.from({ length: len }, (_, at) => movesFrom.get(idKey({ client, clock: clock + at }))!),
-    );
+    inside(deletes, sources)
+      .flatMap(idsIn)
+      .map((id) => movesFrom.get(idKey(id))!);
   const parts = item.wholes
     ? editsOf(item.update, item.wholes, deletionsFrom(item.marks), sources, doc)
     : partsOf(item.update, doc, item.viaView);

@@ -4,7 +4,7 @@ import * as Y from "yjs";
 import { idKey } from "../document/insertions.js";
 import { recordsAround } from "../document/records_around.js";
 import { predecessorsOf, successorsOf } from "../document/successors.js";
-import { contains, deletionsFrom, idsOf, inside, unitsIn } from "../document/updates.js";
+import { contains, deletionsFrom, idsOf, inside, unitAt, unitsIn } from "../document/updates.js";
 import type { Deletions, Ids } from "../document/updates.js";
 import type { Move } from "../writing/move_log.js";
 import { Rivals } from "../writing/tentative/rivals.js";
@@ -32,8 +32,8 @@ export class QueueIndex {
     this.size = items.length;
     this.rivals = new Rivals(doc, marks);
     this.moves = items.flatMap(({ declared }) => declared?.moves ?? []);
-    this.sources = deletionsFrom(this.moves.map(({ from }) => ({ ...from, len: 1 })));
-    this.tentative = deletionsFrom([...marks, ...this.moves.map(({ to }) => ({ ...to, len: 1 }))]);
+    this.sources = deletionsFrom(this.moves.map(({ from }) => unitAt(from)));
+    this.tentative = deletionsFrom([...marks, ...this.moves.map(({ to }) => unitAt(to))]);
     this.isShared = items.some(({ keys, relayed }) => relayed || keys.length > 0);
   }
 

@@ -99,6 +99,10 @@ export class AbsentUnits {
     return entriesIn(this.replaced, units).flatMap(([, originals]) => originals);
   }
 
+  withOriginals(units: Units[]): Units[] {
+    return units.flatMap((each) => [each, ...this.originalsOf(each)]);
+  }
+
   /** Whether `struct` is a transaction's write over an invalid member, from which it may have been computed. */
   overwritesUndone(struct: Y.Item, edit: Edit): boolean {
     if (
@@ -124,9 +128,7 @@ export class AbsentUnits {
       origin && !itemAt(before, origin) ? [unitAt(origin)] : [],
     );
     const replaced = outside([...this.noteAbsent(edit), ...foreign], own);
-    const holders = deletionsFrom(
-      this.docs.translated(replaced.flatMap((each) => [each, ...this.originalsOf(each)])),
-    );
+    const holders = deletionsFrom(this.docs.translated(this.withOriginals(replaced)));
     const stays = (item: Y.Item | null): boolean =>
       item !== null &&
       (Y.isDeleted(holders, item.id) ||
@@ -174,10 +176,7 @@ export class AbsentUnits {
         edit.isUndo && itemAt(before, head.id)?.parentSub === null && !Y.isDeleted(marked, head.id);
       if (head.content instanceof Y.ContentString || isElementOfUndo) return deletes;
       if (!this.replaced.has(client)) this.replaced.set(client, new Map());
-      this.replaced.get(client)!.set(
-        clock,
-        originals.flatMap((each) => [each, ...this.originalsOf(each)]),
-      );
+      this.replaced.get(client)!.set(clock, this.withOriginals(originals));
       return deletes;
     });
   }

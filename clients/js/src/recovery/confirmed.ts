@@ -5,8 +5,8 @@ import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
 import type { Position } from "../protocol/codec.js";
 import { unmarked } from "../document/incarnation.js";
+import { deleteSetOfAll, outside, unitsIn } from "../document/updates.js";
 import type { Outbox } from "../queue/outbox.js";
-import { outside, unitsIn } from "../document/updates.js";
 
 /** The updates are replaced by a snapshot when they have grown by this many bytes, and by twice the largest one. */
 const GROWTH_BYTES_MIN = 1024 * 1024;
@@ -81,14 +81,12 @@ export class ConfirmedState {
 
   /** Whether the hub has lost deletions that the updates have. Clocks do not show that. */
   hasLostDeletions(): boolean {
-    const deletedBy = (updates: Uint8Array[]) =>
-      Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
     const { difference } = this;
     return (
       difference !== null &&
       outside(
-        unitsIn(deletedBy(this.updates.slice(0, difference.count))),
-        deletedBy(difference.updates),
+        unitsIn(deleteSetOfAll(this.updates.slice(0, difference.count))),
+        deleteSetOfAll(difference.updates),
       ).length > 0
     );
   }

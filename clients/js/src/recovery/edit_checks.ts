@@ -14,9 +14,9 @@ import {
   unitsIn,
 } from "../document/updates.js";
 import type { Decoded, Deletions, Struct, Units } from "../document/updates.js";
-import type { Edit, Queued } from "../queue/edit.js";
 import type { Foresight } from "../writing/foresight.js";
 import { meetsRemovedRival } from "../writing/tentative/rivals.js";
+import type { Edit, Queued } from "../queue/edit.js";
 import type { AbsentUnits } from "./absent_units.js";
 import type { DocumentPair } from "./document_pair.js";
 import type { Type } from "./targets.js";

@@ -13,11 +13,11 @@ import {
   updateSince,
 } from "../document/updates.js";
 import type { Decoded, Deletions, Units } from "../document/updates.js";
-import type { Edit, Exhaustive, Queued } from "../queue/edit.js";
-import { mergeWholes } from "../queue/wholes.js";
 import { recreateDerived } from "../writing/peers/derived_containers.js";
 import type { Mark } from "../writing/tentative/marks.js";
 import { memberOf } from "../writing/tentative/rivals.js";
+import type { Edit, Exhaustive, Queued } from "../queue/edit.js";
+import { mergeWholes } from "../queue/wholes.js";
 import type { AbsentUnits } from "./absent_units.js";
 import type { DocumentPair } from "./document_pair.js";
 import type { RivalMerges } from "./rival_merges.js";
@@ -227,7 +227,7 @@ export class EditWriter {
   private delete(deletes: Units[], { unapplied }: Queued, transaction: Y.Transaction): void {
     const { before, ids } = this.docs;
     if (deletes.length === 0) return;
-    const all = deletes.flatMap((each) => [each, ...this.absent.originalsOf(each)]);
+    const all = this.absent.withOriginals(deletes);
     const deleted = deletionsFrom(all);
     // Deleting a container deletes this client's content, but not the rival that it was merged into.
     const spared = deletionsFrom(
@@ -264,10 +264,7 @@ export class EditWriter {
     const { before, context } = this.docs;
     if (!madeIn && (context.views.before === "" || context.views.before === context.views.now))
       return [];
-    const seen = [
-      ...structs.map(rangeOf),
-      ...unitsIn(named).flatMap((each) => [each, ...this.absent.originalsOf(each)]),
-    ];
+    const seen = [...structs.map(rangeOf), ...this.absent.withOriginals(unitsIn(named))];
     const unnamed = outside(unitsIn(deleted), deletionsFrom(this.docs.translated(seen)));
     if (unnamed.length === 0) return [];
     // The old document shows what its own view does not mask.

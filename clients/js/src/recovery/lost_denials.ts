@@ -5,12 +5,13 @@
 import * as Y from "yjs";
 import { recordsAround } from "../document/records_around.js";
 import {
+  deleteSetOfAll,
   deletionsFrom,
-  idsOf,
   itemAt,
   originAt,
   rangeOf,
   sliceOf,
+  unitsInserted,
   updateOf,
 } from "../document/updates.js";
 import type { Struct } from "../document/updates.js";
@@ -54,15 +55,11 @@ export function deletesUsedRecord(
 ): boolean {
   const reached = new Set(queue.filter((edit) => !edit.relayed && hasReached(edit, clocks)));
   if (reached.size === 0) return false;
-  const inserted = deletionsFrom(
-    [...reached]
-      .flatMap(({ update }) => idsOf(update))
-      .map(({ client, from, to }) => ({ client, clock: from, len: to - from })),
-  );
+  const inserted = deletionsFrom([...reached].flatMap(({ update }) => unitsInserted(update)));
   const used = queue
     .flatMap((edit) => (reached.has(edit) ? [] : recordsAround(edit.update, doc)))
     .filter((id) => Y.isDeleted(inserted, id));
   if (used.length === 0) return false;
-  const deleted = Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
+  const deleted = deleteSetOfAll(updates);
   return used.some((id) => Y.isDeleted(deleted, id));
 }

@@ -1,9 +1,9 @@
 // Decides what the hub's rejection of a queued update calls for.
 import * as Y from "yjs";
-import { itemsIn } from "../document/insertions.js";
-import { contains, idsOf, structsIn } from "../document/updates.js";
 import { CORRECTION } from "../protocol/codec.js";
 import type { MessageOf } from "../protocol/codec.js";
+import { itemsIn } from "../document/insertions.js";
+import { contains, idsOf, structsIn, unitsInserted } from "../document/updates.js";
 import type { Queued } from "../queue/edit.js";
 
 /** An edit is rejected if this many rebuilds have not removed the cause that the hub names. */
@@ -46,8 +46,8 @@ export function hasDependents(update: Uint8Array, doc: Y.Doc, queue: readonly Qu
   const own = idsOf(update);
   if (queue.some(({ declared }) => declared?.moves.some(({ from }) => contains(own, from))))
     return true;
-  return own
-    .flatMap(({ client, from, to }) => structsIn(doc, { client, clock: from, len: to - from }))
+  return unitsInserted(update)
+    .flatMap((units) => structsIn(doc, units))
     .some(
       (struct) =>
         struct instanceof Y.Item &&

@@ -5,14 +5,21 @@ import * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
 import { clocksOf, isMark } from "../document/incarnation.js";
 import { placesOf } from "../document/paths.js";
-import { deleteUnits, deletionsFrom, idsOf, rangeOf, unitsIn } from "../document/updates.js";
+import {
+  deleteUnits,
+  deletionsFrom,
+  idsOf,
+  rangeOf,
+  unitsIn,
+  unitsInserted,
+} from "../document/updates.js";
 import type { Decoded, Deletions, Struct, Units } from "../document/updates.js";
 import { viewOfDocument } from "../document/view_mark.js";
+import { mergeContent } from "../writing/tentative/merge.js";
 import { divide } from "../queue/batch.js";
 import { deletionOf, otherIncarnation, queued } from "../queue/edit.js";
 import type { Edit, Queued } from "../queue/edit.js";
 import { movedMeanwhile } from "../rejected/overtaken.js";
-import { mergeContent } from "../writing/tentative/merge.js";
 import { DocumentPair, Made } from "./document_pair.js";
 import type { Context } from "./document_pair.js";
 import type { Crossing } from "./id_map.js";
@@ -317,9 +324,7 @@ export class Rebase {
     const queue = this.reapplyRest();
     const items = this.steps.map(({ item }) => item);
     const doubled = items.flatMap((item) =>
-      idsOf(item.update).flatMap(({ client, from, to }) =>
-        this.reapplier(item).docs.ids.doubled({ client, clock: from, len: to - from }),
-      ),
+      unitsInserted(item.update).flatMap((units) => this.reapplier(item).docs.ids.doubled(units)),
     );
     if (doubled.length > 0) {
       doc.transact((transaction) => deleteUnits(transaction, doubled));

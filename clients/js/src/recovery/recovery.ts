@@ -4,13 +4,13 @@
 // made. An attempt starts from the hub's state and sends the awaited edits. A further rejection pauses it.
 import * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
+import type { MessageOf, Position } from "../protocol/codec.js";
 import type { Cause } from "../document/changes.js";
 import type { Creation } from "../document/creation.js";
 import { baseOf, unmarked } from "../document/incarnation.js";
 import { idKey } from "../document/insertions.js";
 import { documentOf, standsOn } from "../document/updates.js";
 import { viewOf, viewOfDocument } from "../document/view_mark.js";
-import type { MessageOf, Position } from "../protocol/codec.js";
 import { incarnationOf, otherIncarnation } from "../queue/edit.js";
 import type { Edit, Queued } from "../queue/edit.js";
 import type { Outbox } from "../queue/outbox.js";

@@ -3,8 +3,8 @@
 import * as Y from "yjs";
 import { isTotal } from "../document/counter_totals.js";
 import type { Deletions } from "../document/updates.js";
-import type { Edit } from "../queue/edit.js";
 import { memberOf } from "../writing/tentative/rivals.js";
+import type { Edit } from "../queue/edit.js";
 import type { Target, Type } from "./targets.js";
 
 /** One writer's member of one counter. */

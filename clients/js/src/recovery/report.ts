@@ -1,7 +1,8 @@
 // Turns the steps of a finished rebase into the reports that the program gets.
 import * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
-import { deletionsFrom } from "../document/updates.js";
+import { idsIn } from "../document/insertions.js";
+import { deleteSetOfAll, deletionsFrom, unitAt } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
 import type { Queued } from "../queue/edit.js";
 import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../rejected/overtaken.js";
@@ -126,11 +127,9 @@ export function contestedIn(rebase: Finished, updates: Uint8Array[]): Contested 
   const { before, ids } = rebase.docs;
   if (rebase.origin.initial || removedElements(standing(rebase), before).length === 0)
     return { unsent: [], elements: [] };
-  const deleted = Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
+  const deleted = deleteSetOfAll(updates);
   const edits = unsent(rebase);
-  const elements = removedElements(edits, before).flatMap(({ client, clock, len }) =>
-    Array.from({ length: len }, (_, at) => ({ client, clock: clock + at, len: 1 })),
-  );
+  const elements = removedElements(edits, before).flatMap(idsIn).map(unitAt);
   return {
     unsent: edits,
     elements: elements.filter((id) =>

@@ -6,10 +6,10 @@ import * as Y from "yjs";
 import { idKey } from "../document/insertions.js";
 import { deletionsFrom, itemAt, unitsIn } from "../document/updates.js";
 import type { Deletions } from "../document/updates.js";
-import type { Edit } from "../queue/edit.js";
 import type { Creation } from "../writing/tentative/marks.js";
 import { mergeCreation } from "../writing/tentative/merge.js";
 import { sameKind } from "../writing/tentative/rivals.js";
+import type { Edit } from "../queue/edit.js";
 import type { AbsentUnits } from "./absent_units.js";
 import type { DocumentPair } from "./document_pair.js";
 import { RivalValues, UNPLACED } from "./rival_values.js";
@@ -60,10 +60,7 @@ export class RivalMerges {
       const rival =
         target.key === null
           ? this.rivals.ofElement(struct, target.parent, tombstones)
-          : this.rivals.ofMember(
-              target,
-              unitsIn(ds).flatMap((each) => [each, ...this.absent.originalsOf(each)]),
-            );
+          : this.rivals.ofMember(target, this.absent.withOriginals(unitsIn(ds)));
       if (rival !== undefined) ++found;
       if (rival === UNPLACED) this.absent.undone.add(idKey(id));
       else if (creation && sameKind(content.getContent()[0], rival))

@@ -1,10 +1,10 @@
 // Lets a rebase take an edit back out of its new document, until the hub has accepted it.
 // That document has no observers yet, and nothing outside the rebase refers to its items.
 import * as Y from "yjs";
-import { parentOf, resize, unlink } from "../writing/draft.js";
 import { cutsCharacter } from "../document/sequences.js";
 import { deletionsFrom, rangeOf, tailsSince } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
+import { parentOf, resize, unlink } from "../writing/draft.js";
 
 export class Savepoint {
   /** False if the change has done something final, such as cutting a character in two. */

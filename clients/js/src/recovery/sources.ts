@@ -13,8 +13,8 @@ import {
   unitsIn,
 } from "../document/updates.js";
 import type { Deletions } from "../document/updates.js";
-import type { Edit } from "../queue/edit.js";
 import type { Move } from "../writing/move_log.js";
+import type { Edit } from "../queue/edit.js";
 import type { Translation } from "./translation.js";
 
 type Type = Y.AbstractType<unknown>;

@@ -6,9 +6,9 @@
 import * as Y from "yjs";
 import { isLive } from "../document/insertions.js";
 import { predecessorsOf, successorOf, successorsOf } from "../document/successors.js";
-import type { Restoration } from "../writing/restorations.js";
 import { itemAt, rangeOf, structsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
+import type { Restoration } from "../writing/restorations.js";
 import type { IdMap, Run } from "./id_map.js";
 
 /** A client that holds an old client's units from the clock `from` on. */

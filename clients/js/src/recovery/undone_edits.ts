@@ -15,14 +15,15 @@ import {
   rangeOf,
   structsIn,
   tailsSince,
+  unitAt,
   unitsIn,
   updateOf,
 } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
 import { CURRENT } from "../document/version.js";
 import { viewOf } from "../document/view_mark.js";
-import type { Edit, Queued } from "../queue/edit.js";
 import type { Restoration } from "../writing/restorations.js";
+import type { Edit, Queued } from "../queue/edit.js";
 import type { Context } from "./document_pair.js";
 import type { Targets } from "./targets.js";
 import type { Translation } from "./translation.js";
@@ -202,8 +203,8 @@ export class UndoneEdits {
       const [now, yields] = [ids.find(source), ids.yields(source.client, source.clock)];
       // The copy of an unsent source that was not made is an ordinary write. It replaces what that would have replaced.
       if (now || yields || source.clock < ids.end(source.client)) this.give(copy, now);
-      else if (Y.isDeleted(replacements, copy)) deleted.push({ ...source, len: 1 });
-      if (now && !yields) this.cancelled.push({ ...copy, len: 1 });
+      else if (Y.isDeleted(replacements, copy)) deleted.push(unitAt(source));
+      if (now && !yields) this.cancelled.push(unitAt(copy));
     }
     const moves = item.declared?.moves.filter(
       ({ from, to }) => !ids.yields(to.client, to.clock) && !Y.isDeleted(this.withdrawn, from),

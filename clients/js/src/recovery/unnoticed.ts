@@ -1,9 +1,16 @@
 // Finds rejections that this client was not told of: the answer was lost, or went to another client
 // that resent the same content. The hub then has the ID of a value, and still the value that it overwrote.
 import * as Y from "yjs";
-import { contains, idsOf, itemAt, structsIn, unitsIn } from "../document/updates.js";
-import type { Struct } from "../document/updates.js";
 import type { MessageOf } from "../protocol/codec.js";
+import {
+  contains,
+  deleteSetOfAll,
+  idsOf,
+  itemAt,
+  structsIn,
+  unitsIn,
+} from "../document/updates.js";
+import type { Struct } from "../document/updates.js";
 import type { Edit } from "../queue/edit.js";
 
 /** Whether the hub may have rejected a member's value in `doc`, which has not applied `missing` yet. */
@@ -21,7 +28,7 @@ export function holdsRejected(
         .filter(({ client, from }) => from < (clocks.get(client) ?? 0))
     : null;
   if (queued?.length === 0) return false;
-  const deleted = Y.mergeDeleteSets(missing.map(({ update }) => Y.decodeUpdate(update).ds));
+  const deleted = deleteSetOfAll(missing.map(({ update }) => update));
   const isKept = (id?: Y.ID): boolean =>
     id !== undefined && id.clock < (clocks.get(id.client) ?? 0) && !Y.isDeleted(deleted, id);
   return unitsIn(deleted).some((units) =>

@@ -1,8 +1,8 @@
 // What a data object tells the application that follows it.
 import type * as Y from "yjs";
-import type { Change } from "../document/changes.js";
-import type { Json } from "../protocol/codec.js";
 import type { SynclineError } from "../base/error.js";
+import type { Json } from "../protocol/codec.js";
+import type { Change } from "../document/changes.js";
 import type { RejectedEdit } from "./rejected.js";
 
 /** A local write that the room refused. The object no longer has it. */

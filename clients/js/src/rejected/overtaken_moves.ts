@@ -3,8 +3,8 @@
 import * as Y from "yjs";
 import { idKey, isLive } from "../document/insertions.js";
 import { deletionsFrom, documentOf, structsIn, updateOf } from "../document/updates.js";
-import type { Edit } from "../queue/edit.js";
 import type { Move } from "../writing/move_log.js";
+import type { Edit } from "../queue/edit.js";
 import { writesOvertaken } from "./overtaken.js";
 import { holdersOf, unitsChangedBy } from "./overtaken_groups.js";
 import type { Write } from "./writes.js";

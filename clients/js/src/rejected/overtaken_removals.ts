@@ -20,8 +20,8 @@ import {
 import type { Units } from "../document/updates.js";
 import { CURRENT, valueOf } from "../document/version.js";
 import type { Element, Type } from "../document/version.js";
-import type { Edit } from "../queue/edit.js";
 import { WriteLog } from "../writing/write_log.js";
+import type { Edit } from "../queue/edit.js";
 import { groupBy, RecordGroups } from "./overtaken_groups.js";
 import type { Described } from "./resume/describe.js";
 import { PatchBuilder, rootOf, surroundingsOf } from "./resume/patch_builder.js";
@@ -43,7 +43,7 @@ export function removedElements(edits: readonly Edit[], doc: Y.Doc): Units[] {
     .flatMap(({ update, declared }) => {
       const deleted = outside(
         unitsIn(deleteSetOf(update)),
-        deletionsFrom(declared?.moves.map(({ from }) => ({ ...from, len: 1 })) ?? []),
+        deletionsFrom(declared?.moves.map(({ from }) => unitAt(from)) ?? []),
       );
       return inside(
         deleted,

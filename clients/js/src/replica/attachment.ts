@@ -1,13 +1,13 @@
 // Gets a channel for a replica: subscribes to its object or creates it, on each connection and for each rebuild.
 import * as Y from "yjs";
 import type { SynclineError } from "../base/error.js";
-import type { Creation } from "../document/creation.js";
-import { clocksOf, stateOf } from "../document/incarnation.js";
-import { unitsOfView, viewOfDocument } from "../document/view_mark.js";
 import type { Message, MessageOf } from "../protocol/codec.js";
 import type { ConnectionState } from "../protocol/connection.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
 import type { Request, RequestOptions, Requests } from "../protocol/requests.js";
+import type { Creation } from "../document/creation.js";
+import { clocksOf, stateOf } from "../document/incarnation.js";
+import { unitsOfView, viewOfDocument } from "../document/view_mark.js";
 import type { MapAnswer } from "../recovery/compaction.js";
 import type { Want } from "./plan.js";
 import type { Replica } from "./replica.js";

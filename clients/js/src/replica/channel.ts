@@ -1,8 +1,8 @@
 // The channel on which a replica talks to its room, and the timer that asks for a new one.
-import { unitsOfView } from "../document/view_mark.js";
 import type { Message } from "../protocol/codec.js";
-import type { Edit } from "../queue/edit.js";
+import { unitsOfView } from "../document/view_mark.js";
 import { encodeMarks } from "../writing/tentative/marks.js";
+import type { Edit } from "../queue/edit.js";
 import type { Wire } from "./wire.js";
 
 /** Milliseconds until an update that the hub could not process is sent again. */

@@ -1,8 +1,8 @@
 // Tests whether applying the hub's updates to a document would lose or double a local edit.
 import type * as Y from "yjs";
+import type { MessageOf } from "../protocol/codec.js";
 import { clocksOf, hasRefused, unmarked } from "../document/incarnation.js";
 import { successorsOf } from "../document/successors.js";
-import type { MessageOf } from "../protocol/codec.js";
 import type { Outbox } from "../queue/outbox.js";
 import { deletesUsedRecord } from "../recovery/lost_denials.js";
 import { endangersOthers, hasUndoneEdit, meetsUnsentTombstone } from "../recovery/undone_edits.js";

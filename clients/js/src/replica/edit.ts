@@ -1,9 +1,9 @@
 // Edits that the hub makes in one step: Syncer.edit, and the conditional writes built on it.
 import * as Y from "yjs";
-import type { EditOp, Json, Message } from "../protocol/codec.js";
 import { SynclineError, refuseUnknown } from "../base/error.js";
-import { isContainer, toPlain } from "../document/json.js";
+import type { EditOp, Json, Message } from "../protocol/codec.js";
 import type { Requests } from "../protocol/requests.js";
+import { isContainer, toPlain } from "../document/json.js";
 
 export interface EditResult {
   /** One for each kind of content in an editor's document that the hub could not keep as given. They are also logged. */

@@ -2,17 +2,17 @@
 // It reports the queued writes that they overtake.
 import * as Y from "yjs";
 import { undisturbed } from "../base/error.js";
+import type { Selection } from "../protocol/selection.js";
 import { Remote } from "../document/remote.js";
 import { deleteUnits, unitsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
-import type { Selection } from "../protocol/selection.js";
+import { WriteLog } from "../writing/write_log.js";
 import { deletionOf } from "../queue/edit.js";
 import type { Edit } from "../queue/edit.js";
 import type { Outbox } from "../queue/outbox.js";
-import type { Recovery } from "../recovery/recovery.js";
 import type { Notices } from "../rejected/notices.js";
 import { movedMeanwhile, overtakenBy } from "../rejected/overtaken.js";
-import { WriteLog } from "../writing/write_log.js";
+import type { Recovery } from "../recovery/recovery.js";
 import type { ReplicaHost } from "./replica.js";
 
 export class Inbox {

@@ -5,16 +5,16 @@ import { isReapplied } from "../document/successors.js";
 import { idsOf, needs, rangeOf, standsOn, unitsIn } from "../document/updates.js";
 import type { Ids, Struct } from "../document/updates.js";
 import { viewOfDocument } from "../document/view_mark.js";
+import { meetsRival } from "../writing/tentative/rivals.js";
 import type { Edit, Queued } from "../queue/edit.js";
 import type { Outbox } from "../queue/outbox.js";
+import { writesOvertaken } from "../rejected/overtaken.js";
 import type { Recovery } from "../recovery/recovery.js";
 import { Sources } from "../recovery/sources.js";
 import { Translation } from "../recovery/translation.js";
 import { keptAgainst } from "../recovery/unnoticed.js";
-import { writesOvertaken } from "../rejected/overtaken.js";
 import { precedes, writerOf } from "../storage/journal.js";
 import type { Journal, StoredCopy, StoredEdit } from "../storage/journal.js";
-import { meetsRival } from "../writing/tentative/rivals.js";
 
 /** What the intake needs from a replica. */
 export interface Recipient {

@@ -3,8 +3,8 @@
 // A hub that was restored from a backup has lost such content. A document that the program persists
 // itself has edits of earlier sessions, which no queue lists.
 import type * as Y from "yjs";
-import { without } from "../document/updates.js";
 import type { MessageOf } from "../protocol/codec.js";
+import { without } from "../document/updates.js";
 import type { Outbox } from "../queue/outbox.js";
 import { beyond, deletedAlone, hasMore, takesAway } from "../queue/queue.js";
 import type { Channel } from "./channel.js";

@@ -1,7 +1,7 @@
 // The records that hold the hub's state of one object. Their number and size stay bounded.
 import * as Y from "yjs";
-import { documentOf } from "../document/updates.js";
 import { decodeRecord, encodeRecord } from "../base/records.js";
+import { documentOf } from "../document/updates.js";
 import type { Store } from "./store.js";
 
 export const BASE = "base/";

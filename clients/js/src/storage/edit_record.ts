@@ -4,8 +4,8 @@ import * as Y from "yjs";
 import { decodeRecord, encodeRecord } from "../base/records.js";
 import type { Path } from "../document/changes.js";
 import type { Removal } from "../document/paths.js";
-import type { Edit, Exhaustive } from "../queue/edit.js";
 import type { Mark } from "../writing/tentative/marks.js";
+import type { Edit, Exhaustive } from "../queue/edit.js";
 
 type StoredPlace = [
   id: string,

@@ -26,18 +26,18 @@ import {
   OBJECT,
   REBUILT,
 } from "../base/records.js";
+import type { Metadata } from "../protocol/metadata.js";
+import type { Only } from "../protocol/selection.js";
 import type { Creation } from "../document/creation.js";
 import { baseOf } from "../document/incarnation.js";
 import { placesOf } from "../document/paths.js";
-import type { Metadata } from "../protocol/metadata.js";
-import type { Only } from "../protocol/selection.js";
 import { otherIncarnation } from "../queue/edit.js";
 import type { Edit, Queued } from "../queue/edit.js";
-import type { MapAnswers } from "../recovery/compaction.js";
-import type { Crossing } from "../recovery/id_map.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
 import { ReportedUnits } from "../rejected/reported.js";
 import type { ReportedRecord } from "../rejected/reported.js";
+import type { MapAnswers } from "../recovery/compaction.js";
+import type { Crossing } from "../recovery/id_map.js";
 import { Base, BASE } from "./base.js";
 import { decodeEdit, encodeEdit } from "./edit_record.js";
 import { StorageFailure } from "./store.js";

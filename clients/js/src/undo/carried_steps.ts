@@ -13,9 +13,9 @@ import {
   unitsIn,
 } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
-import type { Succession } from "../recovery/succession.js";
 import { unitsWithin } from "../writing/shared_records.js";
 import { WriteLog } from "../writing/write_log.js";
+import type { Succession } from "../recovery/succession.js";
 import { newId } from "./kept_content.js";
 
 type Step = Y.UndoManager["undoStack"][number];

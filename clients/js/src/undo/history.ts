@@ -1,9 +1,9 @@
 // The undo history of one object's local edits, shared by the components that show it.
 import * as Y from "yjs";
 import { isPeerUrl } from "../base/address.js";
-import type { DataObject } from "../client/data_object.js";
 import { valueAt } from "../document/insertions.js";
 import { restoredBy } from "../writing/restorations.js";
+import type { DataObject } from "../client/data_object.js";
 import { SharedUndoManager } from "./undo_manager.js";
 
 /** The result of `useUndo`. */

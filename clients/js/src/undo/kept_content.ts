@@ -1,10 +1,10 @@
 // Undoes the garbage collection of a rebuilt document, as far as the old one has kept the content for undo.
 // docs/internals/decisions/0105-undo-across-rebuilds.md has the reasons.
 import * as Y from "yjs";
-import type { Run } from "../recovery/id_map.js";
-import type { Succession } from "../recovery/succession.js";
 import { itemAt, originAt, outside, rangeOf } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
+import type { Run } from "../recovery/id_map.js";
+import type { Succession } from "../recovery/succession.js";
 
 type Type = Y.AbstractType<unknown>;
 type Stored = Y.Item | Y.GC;

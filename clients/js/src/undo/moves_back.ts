@@ -10,6 +10,7 @@ import {
   itemAt,
   outside,
   rangeOf,
+  unitAt,
   unitsIn,
 } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
@@ -85,7 +86,7 @@ export class MovesBack {
       const restored = itemAt(doc, id);
       if (!restored || restored.deleted) continue;
       if (typeIn(restored)) repeat(typeIn(restored)!);
-      deleteUnits(openTransaction(doc)!, [{ ...copy, len: 1 }]);
+      deleteUnits(openTransaction(doc)!, [unitAt(copy)]);
       WriteLog.of(doc).moves.copied(copy, id);
     }
   }

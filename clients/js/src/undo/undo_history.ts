@@ -1,5 +1,5 @@
-import { History } from "./history.js";
 import type { DataObject } from "../client/data_object.js";
+import { History } from "./history.js";
 
 /**
  * Undoes this client's edits of an object, from now on. Unlike a `Y.UndoManager`, it moves records back with

@@ -13,15 +13,16 @@ import {
   itemAt,
   outside,
   tailsSince,
+  unitAt,
   unitsIn,
 } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
-import type { Succession } from "../recovery/succession.js";
-import { isXml } from "../view/assign/kinds.js";
 import { isolate, replaceElement } from "../writing/list_edits.js";
 import { noteRestored } from "../writing/restorations.js";
 import { isSharedRecord, spareSharedRecords } from "../writing/shared_records.js";
 import { WriteLog } from "../writing/write_log.js";
+import { isXml } from "../view/assign/kinds.js";
+import type { Succession } from "../recovery/succession.js";
 import { carriedSteps } from "./carried_steps.js";
 import { carryKeptContent, ownRuns } from "./kept_content.js";
 import { MovesBack } from "./moves_back.js";
@@ -178,12 +179,12 @@ export class SharedUndoManager extends Y.UndoManager {
     }
     const kept = outside(
       spared.reduce(without, unitsIn(step.insertions)),
-      deletionsFrom(stuck.map(({ to }) => ({ ...to, len: 1 }))),
+      deletionsFrom(stuck.map(({ to }) => unitAt(to))),
     );
     const insertions = deletionsFrom([
       ...kept,
       ...skipped,
-      ...stuck.map(({ from }) => ({ ...from, len: 1 })),
+      ...stuck.map(({ from }) => unitAt(from)),
     ]);
     step.insertions = Y.mergeDeleteSets([insertions]);
   }

@@ -4,9 +4,9 @@
 // splices. Unlike a Yjs event, this works at any time and across documents that share IDs.
 import * as Y from "yjs";
 import { liveItems } from "../document/live_items.js";
-import type { Splice } from "./observe/splices.js";
 import { indexerOf, stepsOf } from "../document/sequences.js";
 import { itemAt } from "../document/updates.js";
+import type { Splice } from "./observe/splices.js";
 
 export interface ListChanges {
   /** In order. Each index assumes that the earlier splices were made. */

@@ -1,9 +1,9 @@
 // The proxy traps of a list view, and the array methods that it replaces.
-import { arrayIndex } from "./observe/records.js";
-import { SPLICES } from "./observe/splices.js";
 import type { ListNode } from "./list_node.js";
 import { nodeOf, TRAPS } from "./node.js";
 import type { Traps } from "./node.js";
+import { arrayIndex } from "./observe/records.js";
+import { SPLICES } from "./observe/splices.js";
 import { DERIVING_METHODS, readings } from "./readings.js";
 import { reads } from "./reordering.js";
 

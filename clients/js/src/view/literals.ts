@@ -3,8 +3,8 @@
 // is compared with a copy: when its view or the document is used, and at the end of the turn.
 import { equal } from "../document/content.js";
 import type { Members } from "../document/content.js";
-import { open } from "./assign/kinds.js";
 import { isContainer, isPlain } from "../document/json.js";
+import { open } from "./assign/kinds.js";
 import type { ListNode } from "./list_node.js";
 import { nodeOf } from "./node.js";
 import type { Traps, ViewNode } from "./node.js";

@@ -1,13 +1,13 @@
 // What a writer can tell about a transaction before a room judges it: the nodes that it touches are
 // found as the room finds them (src/access/trace.cpp, denials.cpp), and the rules are asked about each.
 import * as Y from "yjs";
-import type { Json } from "../protocol/codec.js";
-import { parentOf } from "./draft.js";
-import type { Draft } from "./draft.js";
 import { SynclineError } from "../base/error.js";
+import type { Json } from "../protocol/codec.js";
 import { ANONYMOUS, Rules } from "../protocol/rules.js";
 import type { Action, Known, Place, Writer } from "../protocol/rules.js";
 import { structsIn, unitsIn } from "../document/updates.js";
+import { parentOf } from "./draft.js";
+import type { Draft } from "./draft.js";
 import { WriteLog } from "./write_log.js";
 
 interface Touch {

@@ -4,7 +4,7 @@ import * as Y from "yjs";
 import { idKey, itemsIn } from "../document/insertions.js";
 import type { Container } from "../document/json.js";
 import { RecordsByKey } from "../document/record_keys.js";
-import { contains, idsOf, inside, itemAt, rangeOf } from "../document/updates.js";
+import { contains, idsOf, inside, itemAt, rangeOf, unitAt } from "../document/updates.js";
 import type { Units, Whole } from "../document/updates.js";
 
 type Type = Y.AbstractType<unknown>;
@@ -114,11 +114,7 @@ export class MoveLog {
     }
     for (const { from, to } of moves) {
       this.history?.set(idKey(to), from);
-      wholes.push([
-        { ...from, len: 1 },
-        { ...to, len: 1 },
-        ...inside(this.contents.get(idKey(from)) ?? [], ds),
-      ]);
+      wholes.push([unitAt(from), unitAt(to), ...inside(this.contents.get(idKey(from)) ?? [], ds)]);
     }
     this.contents.clear();
     return moves;

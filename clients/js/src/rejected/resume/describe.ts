@@ -4,12 +4,12 @@ import { placeOf } from "../../document/insertions.js";
 import { deleteSetOf, itemAt, unitsIn } from "../../document/updates.js";
 import { Version } from "../../document/version.js";
 import { groupBy } from "../overtaken_groups.js";
-import { nameRecord } from "../writes.js";
-import type { TracedWrite, WriteSource } from "../writes.js";
 import type { Patch } from "./patch.js";
 import { PatchBuilder, surroundingsOf } from "./patch_builder.js";
 import { Timeline } from "./timeline.js";
 import type { History } from "./timeline.js";
+import { nameRecord } from "../writes.js";
+import type { TracedWrite, WriteSource } from "../writes.js";
 
 type Report = { error: SynclineError; writes: TracedWrite[] };
 

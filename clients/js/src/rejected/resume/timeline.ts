@@ -17,8 +17,8 @@ import {
 import type { Deletions, Struct, Units } from "../../document/updates.js";
 import { Version } from "../../document/version.js";
 import type { Type } from "../../document/version.js";
-import type { Edit } from "../../queue/edit.js";
 import type { Move } from "../../writing/move_log.js";
+import type { Edit } from "../../queue/edit.js";
 import { Ancestors } from "./ancestors.js";
 
 /** The units that an edit has changed. */

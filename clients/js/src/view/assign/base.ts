@@ -1,17 +1,17 @@
 // Uses what the program read as the base of a list assignment.
+import { equal, fingerprint, isScalar, isTuple } from "../../document/content.js";
+import type { Members } from "../../document/content.js";
 import { isPlain } from "../../document/json.js";
 import { recordKey } from "../../document/record_keys.js";
+import { forEachGap, longestChain, pairInOrder, unpaired } from "../../document/sequence.js";
+import type { Pairing } from "../../document/sequence.js";
+import { open } from "./kinds.js";
+import type { ListSplice } from "./list_plan.js";
+import { areCells, matchLists } from "./match.js";
 import type { ListNode } from "../list_node.js";
 import { nodeOf } from "../node.js";
 import { readings } from "../readings.js";
 import type { ListReading } from "../readings.js";
-import { equal, fingerprint, isScalar, isTuple } from "../../document/content.js";
-import type { Members } from "../../document/content.js";
-import { open } from "./kinds.js";
-import type { ListSplice } from "./list_plan.js";
-import { areCells, matchLists } from "./match.js";
-import { forEachGap, longestChain, pairInOrder, unpaired } from "../../document/sequence.js";
-import type { Pairing } from "../../document/sequence.js";
 
 /** What the views and snapshots of one record have in common. */
 function identityOf(value: unknown): object | undefined {

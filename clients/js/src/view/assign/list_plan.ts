@@ -1,18 +1,18 @@
 // Plans the edits that turn a range of a list into the assigned elements.
 import * as Y from "yjs";
+import { equal, isScalar } from "../../document/content.js";
 import { isText } from "../../document/difference.js";
 import { element, isContainer } from "../../document/json.js";
-import type { Splice } from "../observe/splices.js";
-import type { ListNode } from "../list_node.js";
-import { nodeOf } from "../node.js";
-import { pairByIdentity } from "./base.js";
-import { equal, isScalar } from "../../document/content.js";
-import { isXml, modelsForElement, open, SIBLINGS_MAX } from "./kinds.js";
-import type { ListEdit } from "../../writing/list_edits.js";
-import { matchLists } from "./match.js";
-import type { Plan } from "./plan.js";
 import { forEachGap, longestChain, unpaired } from "../../document/sequence.js";
 import type { Pairing } from "../../document/sequence.js";
+import type { ListEdit } from "../../writing/list_edits.js";
+import { pairByIdentity } from "./base.js";
+import { isXml, modelsForElement, open, SIBLINGS_MAX } from "./kinds.js";
+import { matchLists } from "./match.js";
+import type { Plan } from "./plan.js";
+import type { ListNode } from "../list_node.js";
+import { nodeOf } from "../node.js";
+import type { Splice } from "../observe/splices.js";
 
 /** How many elements on each side of a range count when keys and distinctive values are determined. */
 const NEIGHBOURS_MAX = 8;

@@ -1,8 +1,8 @@
 // Finds which elements of an assigned list are the records of the stored one. It is pure, and follows
 // docs/internals/decisions/0074-one-assignment.md, as src/content does in C++.
-import { isPlain } from "../../document/json.js";
 import { equal, fingerprint, isScalar, KEY_NAMES, keyOf } from "../../document/content.js";
 import type { Members, Open } from "../../document/content.js";
+import { isPlain } from "../../document/json.js";
 import { commonSubsequence, forEachGap, longestChain, pairInOrder, unpaired } from "../../document/sequence.js";
 import type { Pairing } from "../../document/sequence.js";
 

@@ -2,6 +2,7 @@
 // Planning changes nothing, so a value that cannot be stored leaves the document as it was.
 // docs/internals/decisions/0074-one-assignment.md has the rules.
 import * as Y from "yjs";
+import type { Action } from "../../protocol/rules.js";
 import { equal, isScalar, isTuple, sameKey } from "../../document/content.js";
 import type { Members } from "../../document/content.js";
 import { isText, units } from "../../document/difference.js";
@@ -10,22 +11,21 @@ import type { Container, TypedForm } from "../../document/json.js";
 import { RecordsByKey } from "../../document/record_keys.js";
 import { hasObservers } from "../../document/transactions.js";
 import { wordEdits } from "../../document/words.js";
-import type { Action } from "../../protocol/rules.js";
 import type { Foresight } from "../../writing/foresight.js";
 import { editList } from "../../writing/list_edits.js";
 import type { MoveLog } from "../../writing/move_log.js";
 import { WriteLog } from "../../writing/write_log.js";
-import type { ListNode } from "../list_node.js";
-import type { MapNode } from "../map_node.js";
-import { nodeOf } from "../node.js";
-import type { ViewNode } from "../node.js";
-import { readings } from "../readings.js";
 import { rebased } from "./base.js";
 import { isTypedOver, isXml, modelsForMember, open } from "./kinds.js";
 import type { Kinds } from "./kinds.js";
 import { ListPlan } from "./list_plan.js";
 import type { ListSplice } from "./list_plan.js";
 import type { AssignedRecord } from "./swaps.js";
+import type { ListNode } from "../list_node.js";
+import type { MapNode } from "../map_node.js";
+import { nodeOf } from "../node.js";
+import type { ViewNode } from "../node.js";
+import { readings } from "../readings.js";
 
 /** The members that hold the kind of an editor's node. An open editor cannot follow a change of one. */
 const KIND_NAMES = ["__type", "cell_type", "output_type"];

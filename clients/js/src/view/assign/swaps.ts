@@ -3,11 +3,11 @@
 // and snapshots show a swap: a copy may be an edit of either record. clients/python/native/swaps.hpp does the same.
 import * as Y from "yjs";
 import { SynclineError } from "../../base/error.js";
+import { fingerprint } from "../../document/content.js";
+import { open } from "./kinds.js";
 import type { MapNode } from "../map_node.js";
 import { nodeOf } from "../node.js";
 import type { ViewNode } from "../node.js";
-import { fingerprint } from "../../document/content.js";
-import { open } from "./kinds.js";
 
 /** A view or snapshot of `source` that a plan assigns over a record in `node`. */
 export interface AssignedRecord {

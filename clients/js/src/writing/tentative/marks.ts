@@ -9,6 +9,7 @@ import {
   idsOf,
   itemAt,
   outside,
+  unitAt,
   updateOf,
 } from "../../document/updates.js";
 import type { Ids, Units } from "../../document/updates.js";
@@ -184,7 +185,7 @@ export function encodeMarks(marks: Mark[], more: Units[], declared?: Declaration
 
 /** Returns `marks` without the copies of `moves`. A copy that yielded to a rival would take the moved record along. */
 export function withoutCopies(marks: Mark[], moves: Move[]): Mark[] {
-  const copies = deletionsFrom(moves.map(({ to }) => ({ ...to, len: 1 })));
+  const copies = deletionsFrom(moves.map(({ to }) => unitAt(to)));
   return marks.flatMap((mark): Mark[] =>
     mark.kind === "creation"
       ? [mark]

@@ -2,9 +2,9 @@
 // docs/internals/decisions/0075-tentative-writes.md has the rules.
 import * as Y from "yjs";
 import { fingerprint, isTuple, KEY_NAMES, keyOf, sameKey } from "../../document/content.js";
-import { commonSubsequence, pairInOrder } from "../../document/sequence.js";
 import { units } from "../../document/difference.js";
 import { plain } from "../../document/json.js";
+import { commonSubsequence, pairInOrder } from "../../document/sequence.js";
 import { updateOf } from "../../document/updates.js";
 import type { Struct, Units } from "../../document/updates.js";
 import type { Creation } from "./marks.js";
