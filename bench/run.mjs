@@ -1,44 +1,59 @@
-// node bench/run.mjs [--traces DIR] [--rounds N] [--peers NAME,…] [--native] [--jobs NAME,…]: the jobs of the document
+#!/usr/bin/env node
+// bench/run.mjs JOB [OPTION…]: runs one job of the table `programs`, with its own options.
+//
+// bench/run.mjs [--traces DIR] [--rounds N] [--peers NAME,…] [--native] [--jobs NAME,…]: the jobs of the document
 // engine beside its rivals. All of a row run in turn, round after round, on the same recording; a cell is the median CPU
 // time, and its ratio to Syncline's in the same run. Prints a Markdown table and where rivals win; writes that, the
 // figures and a chart to build/bench/. DIR holds recordings as NAME.json.gz; without it a generated session is used.
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { cpus } from 'node:os'
+import { fileURLToPath } from 'node:url'
 import { gunzipSync } from 'node:zlib'
 import { chart } from './chart.mjs'
 import { generate } from './generate_trace.mjs'
 import { can, jobs, slow, suits } from './jobs.mjs'
+import { launch } from './lib/launch.mjs'
+import { median } from './lib/median.mjs'
 import { buildNative, derive, nativePeers } from './native.mjs'
 import { table, wins } from './report.mjs'
 
 const out = 'build/bench'
 const syncline = 'build/release/syncline'
 const rivals = ['yjs', 'json-joy', 'loro-crdt', '@automerge/automerge']
-// Each is measured by the script of its name, which prints a table of its own.
-const apiJob = 'api'
-const clientJobs = ['js_client', 'assign']
-// Measured by hub/run.sh, likewise.
-const hubJob = 'hub'
-// Measured by hub/cluster.sh.
-const clusterJob = 'cluster'
-// Measured by game/run.sh, in one long round.
-const gameJob = 'game'
-// Measured by gossip/run.sh, history/run.sh, partial/run.sh, conditions/run.sh and applications/run.sh, likewise.
-const gossipJob = 'gossip'
-const historyJob = 'history'
-const partialJob = 'partial'
-const conditionsJob = 'conditions'
-const applicationsJob = 'applications'
-// Measured by writes/run.sh, beside the built checkout that --baseline names.
-const writesJob = 'writes'
-// Measured by python/run.sh and tree/run.sh.
-const pythonJob = 'python'
-const nativeCostJob = 'cost'
-const treeJob = 'tree'
-// Measured by client/run.sh.
-const costJob = 'client'
-const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, partialJob, conditionsJob, applicationsJob, writesJob, apiJob, pythonJob, nativeCostJob, treeJob, costJob]
+
+const sameRounds = ({ rounds }) => ['--rounds', rounds]
+const fewRounds = ({ rounds }) => ['--rounds', Math.min(rounds, 3)]
+const ownReport = () => null
+
+/**
+ * The jobs that have a program of their own, in the order in which they run. jobs.mjs lists the engine's jobs.
+ * `args` turns the options of `make bench` into the program's (default: `sameRounds`). lib/launch.mjs has the other fields.
+ */
+const programs = {
+  hub: { file: 'hub/run.sh', args: fewRounds, report: ownReport },
+  cluster: { file: 'hub/cluster.sh', args: fewRounds, report: ownReport },
+  game: { file: 'game/run.sh', args: () => [], report: ownReport },
+  gossip: { file: 'gossip/run.ts' },
+  // History costs a few percent, which fewer rounds cannot tell from noise.
+  history: { file: 'history/run.ts', args: ({ rounds }) => ['--rounds', 3 * rounds] },
+  partial: { file: 'partial/run.ts' },
+  conditions: { file: 'conditions/run.ts' },
+  applications: { file: 'applications/run.ts' },
+  writes: { file: 'writes/run.ts', args: ({ rounds, baseline }) => ['--rounds', rounds, '--baseline', baseline] },
+  api: { file: 'api/run.ts' },
+  python: { file: 'python/run.py' },
+  cost: { file: 'cost/run.py' },
+  tree: { file: 'tree/run.ts', nodeFlags: ['--expose-gc'] },
+  client: {
+    file: 'client/run.ts',
+    nodeFlags: ['--expose-gc', '--max-old-space-size=4096'],
+    report: args => args.includes('--browser') ? 'client-browser' : 'client'
+  },
+  js_client: { file: 'js_client/run.ts', nodeFlags: ['--expose-gc'] },
+  assign: { file: 'assign/run.ts', nodeFlags: ['--expose-gc'] }
+}
+const jobNames = [...Object.keys(jobs), ...Object.keys(programs)]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -47,11 +62,13 @@ function options () {
   const rest = process.argv.slice(2)
   const complain = why => {
     console.error(`bench: ${why}\nusage: make bench [PEERS=native] ARGS="[--traces DIR] [--baseline CHECKOUT] [--rounds N] [--peers ${rivals.join(',')}] [--jobs ${jobNames.join(',')}]"`)
+    console.error(`   or: bench/run.mjs ${Object.keys(programs).join('|')} [OPTION…]`)
     process.exit(2)
   }
   const names = (text, known) => text.split(',').map(name => known.includes(name) ? name : complain(`there is no ${name}`))
   while (rest.length > 0) {
     const option = rest.shift()
+    if (!option.startsWith('-')) complain(`unexpected argument ${option}`)
     if (option === '--native') { given.native = true; continue }
     const value = rest.shift() ?? complain(`${option} needs a value`)
     if (option === '--traces') given.traces = value
@@ -91,7 +108,6 @@ function once (peer, path, job) {
   return answer
 }
 
-const median = numbers => [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)]
 const afterSkipped = (times, job) => times.length > (jobs[job].skip ?? 0) ? times.slice(jobs[job].skip ?? 0) : times
 
 /** Every peer in turn, `rounds` times: by peer { value, cold, memory, runs, bytes, edits }. */
@@ -139,6 +155,12 @@ function rowsOf (recording, job, cells) {
   return rows
 }
 
+process.chdir(fileURLToPath(new URL('..', import.meta.url)))
+const [first, ...ownArgs] = process.argv.slice(2)
+if (Object.hasOwn(programs, first)) {
+  await launch(first, programs[first], ownArgs)
+  process.exit(0)
+}
 const given = options()
 if (!existsSync(syncline)) {
   console.error(`bench: ${syncline} is not there: make bench builds it`)
@@ -146,36 +168,11 @@ if (!existsSync(syncline)) {
 }
 rmSync(`${out}/traces`, { recursive: true, force: true })
 mkdirSync(`${out}/traces`, { recursive: true })
-if (given.jobs.includes(hubJob)) {
-  execFileSync('bench/hub/run.sh', ['--rounds', String(Math.min(given.rounds, 3))], { stdio: 'inherit' })
-  given.jobs = given.jobs.filter(job => job !== hubJob)
-  if (given.jobs.length === 0) process.exit(0)
+for (const [name, { args = sameRounds, ...program }] of Object.entries(programs)) {
+  if (given.jobs.includes(name)) await launch(name, program, args(given).map(String))
 }
-if (given.jobs.includes(clusterJob)) {
-  execFileSync('bench/hub/cluster.sh', ['--rounds', String(Math.min(given.rounds, 3))], { stdio: 'inherit' })
-  given.jobs = given.jobs.filter(job => job !== clusterJob)
-  if (given.jobs.length === 0) process.exit(0)
-}
-if (given.jobs.includes(gameJob)) {
-  execFileSync('bench/game/run.sh', { stdio: 'inherit' })
-  given.jobs = given.jobs.filter(job => job !== gameJob)
-  if (given.jobs.length === 0) process.exit(0)
-}
-for (const own of [gossipJob, historyJob, partialJob, conditionsJob, applicationsJob, writesJob, apiJob, pythonJob, nativeCostJob, treeJob, costJob].filter(job => given.jobs.includes(job))) {
-  // History costs a few percent, which fewer rounds cannot tell from noise.
-  const rounds = given.rounds * (own === historyJob ? 3 : 1)
-  const baseline = own === writesJob && given.baseline ? ['--baseline', given.baseline] : []
-  execFileSync(`bench/${own}/run.sh`, ['--rounds', String(rounds), ...baseline], { stdio: 'inherit' })
-  given.jobs = given.jobs.filter(job => job !== own)
-  if (given.jobs.length === 0) process.exit(0)
-}
-for (const clientJob of clientJobs.filter(job => given.jobs.includes(job))) {
-  const figures = execFileSync(process.execPath, ['--expose-gc', `bench/${clientJob}.mjs`, syncline, String(given.rounds)], { encoding: 'utf8' })
-  console.log(figures)
-  writeFileSync(`${out}/${clientJob}.md`, figures)
-  given.jobs = given.jobs.filter(job => job !== clientJob)
-  if (given.jobs.length === 0) process.exit(0)
-}
+given.jobs = given.jobs.filter(job => job in jobs)
+if (given.jobs.length === 0) process.exit(0)
 const native = given.native ? buildNative() : null
 const measured = [...given.peers, ...(native?.built ? Object.keys(nativePeers) : [])]
 const columns = [...given.peers, ...(native ? Object.keys(nativePeers) : [])]

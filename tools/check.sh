@@ -47,4 +47,4 @@ echo "check: types of the TypeScript sources"
 # The examples import the client as users do, so they need its declarations.
 npm run --silent build --workspace clients/js
 npm run --silent typecheck --workspaces --if-present
-for project in applications client conditions gossip partial tree writes; do node_modules/.bin/tsc --project bench/$project --noEmit; done
+node_modules/.bin/tsc --project bench

@@ -1,15 +1,16 @@
 // A file of 1 GB: the hub's memory and CPU time, and other clients' latency.
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
 import type { DataObject } from "@syncline/client";
-import { Hub, identityOf, median } from "../partial/hub.js";
-import type { Report } from "./run.js";
+import { Hub, identityOf } from "../lib/hub.js";
+import { withFolder } from "../lib/hub_process.js";
+import { kibibytesOf } from "../lib/measure.js";
+import { median } from "../lib/median.mjs";
+import { outputOf } from "../lib/process.js";
+import type { Report } from "../lib/table.js";
 
 const BYTES = 1e9;
 const EDIT_EVERY_MS = 5;
@@ -17,13 +18,13 @@ const QUIET_MS = 5000;
 /** For the work that a hub leaves until it is idle. */
 const SETTLE_MS = 2500;
 
-const curl = async (...words: string[]): Promise<string> => (await promisify(execFile)("curl", ["--silent", "--show-error", "--fail", ...words])).stdout;
+const curl = (...words: string[]): Promise<string> => outputOf(["curl", "--silent", "--show-error", "--fail", ...words]);
 
 async function download(address: string): Promise<void> {
   assert.equal(Number(await curl("--output", "/dev/null", "--write-out", "%{size_download}", address)), BYTES);
 }
 
-const peakMegabytes = (pid: number): number => Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))![1]) / 1000;
+const peakMegabytes = (pid: number): number => kibibytesOf(pid, "VmHWM") / 1000;
 
 /** Returns the 99th percentile of the milliseconds until an edit is acknowledged, while `work` runs. */
 async function latencyDuring(notes: DataObject, work: Promise<unknown>): Promise<number> {
@@ -50,9 +51,8 @@ interface Album {
 }
 
 async function withAlbum(syncline: string, body: (album: Album) => Promise<void>): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "syncline-bench-"));
-  const path = join(folder, "file");
-  try {
+  await withFolder(async (folder) => {
+    const path = join(folder, "file");
     for (let written = 0; written < BYTES; written += BYTES / 100) appendFileSync(path, randomBytes(BYTES / 100), { flush: true });
     await Hub.run([syncline], async (hub) => {
       await hub.rest("owner", "POST", "", { url: "album" });
@@ -65,13 +65,11 @@ async function withAlbum(syncline: string, body: (album: Album) => Promise<void>
       await latencyDuring(notes, sleep(1000));
       await body({ hub, notes, upload });
     });
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  });
 }
 
 export const measureFiles = (syncline: string, rounds: number, report: Report): Promise<void> => withAlbum(syncline, async ({ hub, notes, upload }) => {
-  const memoryBefore = peakMegabytes(hub.pid);
+  const memoryBefore = peakMegabytes(hub.process.pid);
   const measured: number[][] = [];
   for (let round = 0; round <= rounds; round++) {
     const quiet = await latencyDuring(notes, sleep(QUIET_MS));
@@ -83,7 +81,7 @@ export const measureFiles = (syncline: string, rounds: number, report: Report): 
     if (round > 0) measured.push([quiet, uploading, downloading, seconds]);
   }
   const [quiet, uploading, downloading, seconds] = measured[0].map((_, i) => median(measured.map((round) => round[i])));
-  const memory = peakMegabytes(hub.pid) - memoryBefore;
+  const memory = peakMegabytes(hub.process.pid) - memoryBefore;
   report("memory for uploading and downloading 1 GB", `${memory.toFixed(0)} MB`, "at most 64 MB", memory <= 64);
   report(`others' 99th percentile during the upload (${seconds.toFixed(0)} s)`, `${(uploading / quiet).toFixed(2)}× their ${quiet.toFixed(1)} ms`, "at most 2×", uploading <= 2 * quiet);
   report("the same during the download", `${(downloading / quiet).toFixed(2)}×`, "at most 2×", downloading <= 2 * quiet);
@@ -91,7 +89,7 @@ export const measureFiles = (syncline: string, rounds: number, report: Report): 
 
 /** Deletes a file, and resolves when the file system has 99 % of its space back. */
 async function erase(hub: Hub, address: string): Promise<void> {
-  const size = (): number => statSync(join(hub.directory, "syncline.db")).size;
+  const size = (): number => statSync(join(hub.process.directory, "syncline.db")).size;
   const goal = size() - 0.99 * BYTES;
   await curl("--request", "DELETE", address);
   while (size() > goal) await sleep(20);

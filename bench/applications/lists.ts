@@ -1,8 +1,9 @@
 // A live list of 100 boards among few and among many: its cost, its rooms, and its traffic.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Hub, median } from "../partial/hub.js";
-import type { Report } from "./run.js";
+import { Hub } from "../lib/hub.js";
+import { median } from "../lib/median.mjs";
+import type { Report } from "../lib/table.js";
 
 const COUNTS = [10_000, 100_000];
 const PAGE = 100;

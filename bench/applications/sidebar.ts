@@ -1,8 +1,9 @@
 // One user's five boards among few and among many private boards of other users.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { Hub, identityOf, median } from "../partial/hub.js";
-import type { Report } from "./run.js";
+import { Hub, identityOf } from "../lib/hub.js";
+import { median } from "../lib/median.mjs";
+import type { Report } from "../lib/table.js";
 
 const COUNTS = [1000, 10_000];
 const OWN = 5;

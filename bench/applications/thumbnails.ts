@@ -4,8 +4,9 @@ import { randomBytes } from "node:crypto";
 import { Syncer } from "@syncline/client";
 import type { SyncerOptions } from "@syncline/client";
 import { WebSocket } from "ws";
-import { Hub, identityOf } from "../partial/hub.js";
-import type { Report } from "./run.js";
+import { identityOf } from "../lib/hub.js";
+import { withHub } from "../lib/hub_process.js";
+import type { Report } from "../lib/table.js";
 
 const FILES = 100;
 const BYTES = 5000;
@@ -32,7 +33,7 @@ export async function measureThumbnails(syncline: string, report: Report): Promi
     report(job, `${trips}`, `at most ${TARGET}`, trips <= TARGET);
     return results;
   };
-  await Hub.run([syncline], async ({ url }) => {
+  await withHub([syncline], async ({ url }) => {
     const syncer = new Syncer({ url, identity: identityOf("owner"), WebSocket: FarSocket as unknown as SyncerOptions["WebSocket"] });
     try {
       const album = await syncer.create("album");

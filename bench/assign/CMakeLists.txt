@@ -1,4 +1,4 @@
-# The C++ side of bench/assign.mjs, built against an installed Syncline.
+# The C++ side of run.ts, built against an installed Syncline.
 cmake_minimum_required(VERSION 3.25)
 project(AssignBench LANGUAGES CXX)
 

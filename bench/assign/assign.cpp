@@ -1,4 +1,4 @@
-// assign HUB ROUNDS SIZE...: the C++ side of bench/assign.mjs. Prints one JSON object, which has
+// assign HUB ROUNDS SIZE...: the C++ side of run.ts. Prints one JSON object, which has
 // each job's median CPU time in milliseconds at each size.
 #include <algorithm>
 #include <ctime>

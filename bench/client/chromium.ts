@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { launchChromium } from "../../tests/e2e/browser.mjs";
-import type { Cost, Host, Options } from "./host.js";
+import type { Cost, Options } from "./host.js";
 
 interface TraceEvent {
   name: string;
@@ -32,7 +32,7 @@ function longestTaskIn(events: TraceEvent[]): number {
   return tasks.reduce((a, b) => Math.max(a, b));
 }
 
-export async function runInChromium(code: string, options: Options, print: Host["print"]): Promise<void> {
+export async function runInChromium(code: string, options: Options): Promise<void> {
   const server = createServer(({ url }, response) => {
     response.setHeader("content-type", url === "/main.js" ? "text/javascript" : "text/html");
     response.end(url === "/main.js" ? code : PAGE);
@@ -41,7 +41,7 @@ export async function runInChromium(code: string, options: Options, print: Host[
   const browser = await launchChromium();
   try {
     const page = await browser.newPage();
-    await page.exposeFunction("printLine", print);
+    await page.exposeFunction("printLine", console.log);
     await page.exposeFunction("collectGarbage", () => page.requestGC());
     const session = await page.context().newCDPSession(page);
     await session.send("Performance.enable");

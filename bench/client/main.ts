@@ -1,4 +1,5 @@
 // The entry of the part that runs beside the client, in Node or in a page.
+import { median } from "../lib/median.mjs";
 import { closeAll } from "./clients.js";
 import { alternate, host, printRow } from "./host.js";
 import type { Options } from "./host.js";
@@ -9,7 +10,6 @@ import { runTable } from "./table.js";
 const WARM_UP_MS = 2000;
 const WARM_UPS_MAX = 6;
 
-const median = (values: number[]): number => values.sort((a, b) => a - b)[values.length >> 1];
 const ms = (time: number): string => `${Math.round(time).toLocaleString("en")} ms`;
 
 async function runJobs(pattern: RegExp, options: Options): Promise<void> {

@@ -1,30 +1,27 @@
 // Bundles the benchmark with a client, and runs it in Node or Chromium against a new hub.
 import "fake-indexeddb/auto";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { parseArgs } from "node:util";
 import { build } from "esbuild";
 import { WebSocket } from "ws";
-import { withHub } from "../local_hub.mjs";
+import { withHub } from "../lib/hub_process.js";
+import { parseOptions, SYNCLINE } from "../lib/options.js";
 import { runInChromium } from "./chromium.js";
 import type { Host, Options } from "./host.js";
 
-const { values: given } = parseArgs({
-  options: {
-    jobs: { type: "string" },
-    cells: { type: "string" },
-    rounds: { type: "string", default: "5" },
-    records: { type: "string", default: "20000" },
-    browser: { type: "boolean", default: false },
-    client: { type: "string", default: "clients/js" },
-    syncline: { type: "string", default: "build/release/syncline" },
-  },
+const given = parseOptions({
+  jobs: undefined as string | undefined,
+  cells: undefined as string | undefined,
+  rounds: 5,
+  records: 20_000,
+  browser: false,
+  client: "clients/js",
+  syncline: SYNCLINE,
 });
-const [rounds, records] = [Number(given.rounds), Number(given.records)];
-if (!Number.isInteger(rounds) || rounds < 1) throw new Error(`invalid --rounds "${given.rounds}": expected a positive integer`);
-if (!(records > 0) || records % 1000 !== 0) throw new Error(`invalid --records "${given.records}": expected a multiple of 1000`);
+const { rounds, records } = given;
+if (records % 1000 !== 0) throw new Error(`invalid --records "${given.records}": expected a multiple of 1000`);
 
 /** The frameworks are their production builds for browsers. React has the version of the client's tests. */
 async function bundle(): Promise<string> {
@@ -49,10 +46,10 @@ function threadTime(): number {
   return Number.parseInt(readFileSync("/proc/thread-self/schedstat", "utf8")) / 1e6;
 }
 
-async function runInNode(code: string, options: Options, print: Host["print"]): Promise<void> {
+async function runInNode(code: string, options: Options): Promise<void> {
   let start = 0;
   const host: Host = {
-    print,
+    print: console.log,
     nextTurn,
     collectGarbage: async () => gc!(),
     start: async () => void (start = threadTime()),
@@ -64,16 +61,8 @@ async function runInNode(code: string, options: Options, print: Host["print"]): 
   await ((await import(file.href)) as typeof import("./main.js")).main(options);
 }
 
-const lines: string[] = [];
-function print(line: string): void {
-  lines.push(line);
-  console.log(line);
-}
-
 const code = await bundle();
 const selection = given.jobs === undefined && given.cells === undefined ? { jobs: "", cells: given.browser ? undefined : "" } : { jobs: given.jobs, cells: given.cells };
-await withHub(given.syncline, (address: string) => (given.browser ? runInChromium : runInNode)(code, { ...selection, hub: `ws://${address}`, rounds, records, isBrowser: given.browser }, print));
-mkdirSync("build/bench", { recursive: true });
-writeFileSync(`build/bench/client${given.browser ? "-browser" : ""}.md`, lines.join("\n"));
+await withHub([given.syncline], ({ url }) => (given.browser ? runInChromium : runInNode)(code, { ...selection, hub: url, rounds, records, isBrowser: given.browser }));
 // y-websocket leaves its BroadcastChannels open.
 process.exit();

@@ -1,26 +1,17 @@
 // Measures what conditional writes cost a hub, and prints a table. README.md has the method.
 import assert from "node:assert/strict";
-import { mkdirSync, writeFileSync } from "node:fs";
-import { parseArgs } from "node:util";
 import type { EditOp } from "@syncline/client";
-import { Hub, identityOf } from "../partial/hub.js";
+import { Hub, identityOf } from "../lib/hub.js";
+import { parseOptions, SYNCLINE } from "../lib/options.js";
+import { targetTable } from "../lib/table.js";
 
 const JOBS = [4000, 40_000];
 const EDITS = 500;
 const CLIENTS = 50;
 const UPDATES = 10;
 
-const { values: given } = parseArgs({
-  options: {
-    rounds: { type: "string", default: "5" },
-    syncline: { type: "string", default: "build/release/syncline" },
-  },
-});
-
-const lines = ["| Job | Result | Target | Met |", "|---|---|---|---|"];
-function report(job: string, result: string, target: string, met: boolean): void {
-  lines.push(`| ${job} | ${result} | ${target} | ${met ? "yes" : "no"} |`);
-}
+const given = parseOptions({ rounds: 5, syncline: SYNCLINE });
+const report = targetTable();
 
 async function measureCost(hub: Hub, writer: "owner" | "member"): Promise<void> {
   const rules = [
@@ -41,7 +32,7 @@ async function measureCost(hub: Hub, writer: "owner" | "member"): Promise<void> 
     const test: EditOp[] = isConditional ? [{ op: "test", pointer, value: turn }] : [];
     return client.edit(`queue${count}`, [...test, { op: "set", pointer, value: turn + 1 }]);
   };
-  const [plain, small, large] = await hub.costsOf(Number(given.rounds), EDITS, [() => edit(JOBS[0], false), () => edit(JOBS[0], true), () => edit(JOBS[1], true)]);
+  const [plain, small, large] = await hub.costsOf(given.rounds, EDITS, [() => edit(JOBS[0], false), () => edit(JOBS[0], true), () => edit(JOBS[1], true)]);
   const by = writer === "owner" ? "by the owner" : "with a hidden member";
   report(`a conditional write ${by}`, `${(small / plain).toFixed(2)}× a plain edit's ${plain.toFixed(0)} µs`, "at most 1.5×", small <= 1.5 * plain);
   report("the same in an object ten times the size", `${(large / small).toFixed(2)}×`, "at most 2×", large <= 2 * small);
@@ -70,7 +61,3 @@ async function measureContention(hub: Hub): Promise<void> {
 
 for (const writer of ["owner", "member"] as const) await Hub.run([given.syncline], (hub) => measureCost(hub, writer));
 await Hub.run([given.syncline], measureContention);
-const table = lines.join("\n");
-console.log(table);
-mkdirSync("build/bench", { recursive: true });
-writeFileSync("build/bench/conditions.md", `${table}\n`);

@@ -1,28 +1,10 @@
-"""The processes of the cost table: a hub, a relay that can go offline, and the users."""
+"""The processes of the cost table: a relay that can go offline, and the users."""
 
 import contextlib
-import re
 import select
 import socket
 import subprocess
 import threading
-from collections.abc import Iterator
-
-
-@contextlib.contextmanager
-def running_hub(command: str, data: str) -> Iterator[int]:
-    """Yields its port."""
-    arguments = [command, "hub", "--listen", "127.0.0.1:0", "--data", data]
-    hub = subprocess.Popen(arguments, stderr=subprocess.PIPE, text=True)
-    try:
-        assert hub.stderr
-        lines = (re.search(r"listening on [\d.]+:(\d+)", line) for line in hub.stderr)
-        found = next(filter(None, lines))
-        threading.Thread(target=hub.stderr.read, daemon=True).start()
-        yield int(found[1])
-    finally:
-        hub.terminate()
-        hub.wait()
 
 
 class Relay:

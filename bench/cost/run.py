@@ -3,11 +3,13 @@
 import argparse
 import contextlib
 import statistics
+import sys
 import tempfile
 from collections.abc import Iterator
 from typing import Any
 
-from processes import Relay, User, running_hub
+from harness import build_cpp, print_row, running_hub
+from processes import Relay, User
 
 import syncline
 
@@ -97,9 +99,9 @@ def rows(ann: User, bob: User, relay: Relay, rejects: bool) -> Iterator[tuple[st
     assert ann.tasks == bob.tasks, "the copies differ"
 
 
-def measure(command: str, user: list[str], column: str, board: dict[str, Any]) -> Times:
+def measure(user: list[str], column: str, board: dict[str, Any]) -> Times:
     url = "comm://bench/board"
-    with tempfile.TemporaryDirectory() as folder, running_hub(command, f"{folder}/hub") as port:
+    with tempfile.TemporaryDirectory() as folder, running_hub() as port:
         hub, relay = f"ws://127.0.0.1:{port}", Relay(port)
         with syncline.Syncer(hub=hub, identity="hyperty://bench/owner") as owner:
             owner.create(url, board, **{"access": "open", **COLUMNS[column]})
@@ -122,42 +124,39 @@ def marked(ratio: float, limit: float) -> str:
 
 
 def print_table(title: str, columns: dict[str, list[Times]]) -> None:
-    def line(*cells: str) -> None:
-        print("|", " | ".join(cells), "|")
-
     def growth(row: str, small: Times, large: Times) -> str:
         limit = float("inf") if row == "opening" else GROWTH_MAX
         return f"{large[row] * 1e3:.1f} ms, {marked(large[row] / small[row], limit)}"
 
-    line(title, *columns)
-    line("---", *["--:"] * len(columns))
+    print_row(title, *columns)
+    print_row("---", *["--:"] * len(columns))
     for row in dict.fromkeys(row for small, _ in columns.values() for row in small):
-        line(row, *[growth(row, *both) if row in both[0] else "" for both in columns.values()])
+        cells = [growth(row, *both) if row in both[0] else "" for both in columns.values()]
+        print_row(row, *cells)
     for row, others, limit in COMPARISONS:
         ratios = [
             marked(large[row] / sum(large[one] for one in others), limit) if row in large else ""
             for _, large in columns.values()
         ]
-        line(f"{row}, against {' and '.join(others)}: at most {limit}", *ratios)
+        print_row(f"{row}, against {' and '.join(others)}: at most {limit}", *ratios)
     print(f"\nCPU time with {SIZES[1]:,} records, and against {SIZES[0]:,}. Misses are bold.\n")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("command", help="the path of the syncline command")
-    parser.add_argument("title", help="the user's language")
-    parser.add_argument("user", nargs="+", help="the command that starts a user")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--columns", nargs="+", choices=COLUMNS, default=COLUMNS)
     given = parser.parse_args()
+    users = {"C++": [f"{build_cpp('cost')}/user"], "Python": [sys.executable, "bench/cost/user.py"]}
     boards = [board_of(size) for size in SIZES]
 
-    def both_sizes(column: str) -> list[Times]:
+    def both_sizes(user: list[str], column: str) -> list[Times]:
         """The sizes alternate, so that a change in the machine's speed affects both."""
-        runs = [measure(given.command, given.user, column, it) for it in boards * given.rounds]
+        runs = [measure(user, column, it) for it in boards * given.rounds]
         return [medians(runs[at :: len(boards)]) for at in range(len(boards))]
 
-    print_table(given.title, {column: both_sizes(column) for column in given.columns})
+    for title, user in users.items():
+        print_table(title, {column: both_sizes(user, column) for column in given.columns})
 
 
 main()

@@ -4,12 +4,11 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-# player NAME TREE: builds build/bench/game/NAME/player against the library of TREE.
+# player NAME TREE: builds build/bench/game/NAME/player against the library of TREE, and installs its hub.
 player() {
   local out=$PWD/build/bench/game/$1
   cmake --install "$2/build/release" --prefix "$out/prefix" >/dev/null
-  cmake -S bench/game -B "$out" -G Ninja -D CMAKE_BUILD_TYPE=Release -D CMAKE_PREFIX_PATH="$out/prefix" >/dev/null
-  cmake --build "$out" >&2
+  bench/lib/build_cpp.sh game "$2/build/release" "$out"
 }
 
 player syncline .

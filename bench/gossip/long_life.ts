@@ -1,11 +1,12 @@
 // The cost of an object whose one field is overwritten again and again, measured on real processes.
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { Agent, type IncomingMessage, request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
+import { kibibytesOf } from "../lib/measure.js";
+import { Process } from "../lib/process.js";
 
 export interface Cost {
   /** The bytes that a new member receives until it has the object. */
@@ -22,20 +23,14 @@ interface Status {
 class Peer {
   private constructor(
     private readonly syncline: string,
-    private readonly child: ChildProcess,
+    private readonly child: Process,
     readonly endpoint: string,
   ) {}
 
   static async start(syncline: string, data: string): Promise<Peer> {
     const options = ["--listen", "127.0.0.1:0", "--gossip", "127.0.0.1:0", "--data", data];
-    const child = spawn(syncline, ["peer", ...options], { stdio: ["ignore", "ignore", "pipe"] });
-    for await (const line of createInterface(child.stderr)) {
-      const endpoint = /listening on (\S+)/.exec(line)?.[1];
-      if (!endpoint) continue;
-      child.stderr.resume();
-      return new Peer(syncline, child, endpoint);
-    }
-    throw new Error("a peer did not start");
+    const child = new Process([syncline, "peer", ...options]);
+    return new Peer(syncline, child, await child.address());
   }
 
   run(...words: string[]): string {
@@ -47,11 +42,11 @@ class Peer {
   }
 
   residentBytes(): number {
-    return 1024 * Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${this.child.pid}/status`, "utf8"))?.[1]);
+    return 1024 * kibibytesOf(this.child.pid, "VmRSS");
   }
 
   async stop(): Promise<void> {
-    if (this.child.kill()) await once(this.child, "exit");
+    await this.child.end("SIGTERM");
   }
 }
 

@@ -1,59 +1,47 @@
 // Runs the jobs of `syncline bench peers`, alternating with their rivals, and prints a table.
-import { execFileSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
-import { parseArgs } from "node:util";
+import { compile } from "../lib/compile.mjs";
+import { median } from "../lib/median.mjs";
+import { parseOptions, SYNCLINE } from "../lib/options.js";
+import { jsonOf } from "../lib/process.js";
+import { targetTable } from "../lib/table.js";
 import { measureLongLife } from "./long_life.js";
 
 const TIMEOUT_MS = 600_000;
 
-const { values: given } = parseArgs({
-  options: {
-    rounds: { type: "string", default: "5" },
-    syncline: { type: "string", default: "build/release/syncline" },
-    // Multiplies the number of changes, entries and logs.
-    scale: { type: "string", default: "1" },
-  },
-});
-const [rounds, scale] = [Number(given.rounds), Number(given.scale)];
-if (!(Number.isInteger(rounds) && rounds > 0 && scale > 0)) {
-  console.error("bench: --rounds and --scale must be positive numbers");
-  process.exit(2);
-}
+// `scale` multiplies the number of changes, entries and logs.
+const { rounds, scale, syncline } = parseOptions({ rounds: 5, scale: 1, syncline: SYNCLINE });
 const sized = (count: number): number => Math.ceil(count * scale);
 
-/** Runs a program that prints one JSON object, and returns a number from it. It throws if the program fails. */
-function measure(program: string, args: string[], field: string): number {
-  const output = execFileSync(program, args, { encoding: "utf8", timeout: TIMEOUT_MS, stdio: ["ignore", "pipe", "inherit"] });
-  return (JSON.parse(output) as Record<string, number>)[field];
-}
-
-function job(kind: "hub" | "peers", name: string, operations: number, field: string): number {
-  return measure(given.syncline, ["bench", kind, "--job", name, "--operations", `${operations}`, "--json"], field);
+async function job(kind: "hub" | "peers", name: string, operations: number, field: string): Promise<number> {
+  const command = [syncline, "bench", kind, "--job", name, "--operations", operations, "--json"];
+  return (await jsonOf(command, TIMEOUT_MS))[field];
 }
 
 /** Runs the measurements in turn, and returns the median of each. */
-function medians(...measurements: (() => number)[]): number[] {
-  const results = Array.from({ length: rounds }, () => measurements.map((run) => run()));
-  return measurements.map((_, index) => results.map((round) => round[index]).sort((a, b) => a - b)[(rounds - 1) >> 1]);
+async function medians(...measurements: (() => Promise<number>)[]): Promise<number[]> {
+  const results = measurements.map((): number[] => []);
+  for (let round = 0; round < rounds; round++) {
+    for (const [at, measure] of measurements.entries()) results[at].push(await measure());
+  }
+  return results.map(median);
 }
 
 const [changes, entries, logs] = [sized(2000), sized(5000), sized(10_000)];
-const [peerUs, hubUs] = medians(
+const [peerUs, hubUs] = await medians(
   () => job("peers", "relay", changes, "p50_us"),
   () => job("hub", "relay_durable", changes, "p50_us"),
 );
-const rival = fileURLToPath(new URL("ssb_db2.js", import.meta.url));
-const [seconds, rivalSeconds] = medians(
+const rival = compile("bench/gossip/ssb_db2.ts");
+const [seconds, rivalSeconds] = await medians(
   () => job("peers", "catch_up", entries, "seconds"),
-  () => measure(process.execPath, [rival, `${entries}`], "seconds"),
+  async () => (await jsonOf([process.execPath, rival, entries], TIMEOUT_MS)).seconds,
 );
 // These are counts, which vary little between runs.
-const copies = job("peers", "mesh", sized(1000), "copies");
-const bytes = job("peers", "reconnect", logs, "bytes");
-const changedBytes = job("peers", "one_changed", logs, "bytes");
+const copies = await job("peers", "mesh", sized(1000), "copies");
+const bytes = await job("peers", "reconnect", logs, "bytes");
+const changedBytes = await job("peers", "one_changed", logs, "bytes");
 const frames = [sized(21_600), sized(216_000)];
-const [young, old] = await measureLongLife(given.syncline, frames);
+const [young, old] = await measureLongLife(syncline, frames);
 
 type Row = [job: string, result: string, target: string, met: boolean];
 function growth(what: string, before: number, after: number): Row {
@@ -81,11 +69,5 @@ const rows: Row[] = [
   growth("the writer's memory", young.memory[0], old.memory[0]),
   growth("the owner's memory", young.memory[1], old.memory[1]),
 ];
-const table = [
-  "| Job | Result | Target | Met |",
-  "|---|---|---|---|",
-  ...rows.map(([name, result, target, met]) => `| ${name} | ${result} | ${target} | ${met ? "yes" : "no"} |`),
-].join("\n");
-console.log(table);
-mkdirSync("build/bench", { recursive: true });
-writeFileSync("build/bench/gossip.md", `${table}\n`);
+const report = targetTable();
+for (const row of rows) report(...row);

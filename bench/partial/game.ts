@@ -1,8 +1,8 @@
 // A card game whose players take turns. A turn ends when every player that may see it has it.
 import assert from "node:assert/strict";
 import type { DataObject } from "@syncline/client";
-import { identityOf } from "./hub.js";
-import type { Hub } from "./hub.js";
+import { identityOf } from "../lib/hub.js";
+import type { Hub } from "../lib/hub.js";
 
 interface Cards {
   table: { top: number };

@@ -1,34 +1,26 @@
 // Measures what partial copies cost a hub and save a client, and prints a table. README.md has the method.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { mkdirSync, writeFileSync } from "node:fs";
-import { parseArgs } from "node:util";
+import { Hub, identityOf } from "../lib/hub.js";
+import { COUNTED, instructionsIn } from "../lib/measure.js";
+import { median } from "../lib/median.mjs";
+import { parseOptions, SYNCLINE } from "../lib/options.js";
+import { targetTable } from "../lib/table.js";
 import { Game } from "./game.js";
-import { Hub, identityOf, median } from "./hub.js";
 
 const PLAYERS = 500;
 const TURNS = 30;
 const ROOMS = 100;
 const THINGS_PER_ROOM = 1000;
 
-const { values: given } = parseArgs({
-  options: {
-    rounds: { type: "string", default: "5" },
-    syncline: { type: "string", default: "build/release/syncline" },
-    baseline: { type: "string" },
-  },
-});
-
-const lines = ["| Job | Result | Target | Met |", "|---|---|---|---|"];
-function report(job: string, result: string, target = "", met = true): void {
-  lines.push(`| ${job} | ${result} | ${target} | ${target && (met ? "yes" : "no")} |`);
-}
+const given = parseOptions({ rounds: 5, syncline: SYNCLINE, baseline: "" });
+const report = targetTable();
 
 async function measureTurns(hub: Hub): Promise<void> {
   const games = [await Game.deal(hub, PLAYERS, "hidden"), await Game.deal(hub, PLAYERS, "open")];
   for (const place of ["table", "table and a hand", "hand"] as const) {
     const costs: number[][] = [[], []];
-    for (let round = 0; round <= Number(given.rounds); round++) {
+    for (let round = 0; round <= given.rounds; round++) {
       for (const [index, game] of games.entries()) {
         const before = hub.cpuMicroseconds();
         await game.play(TURNS - 1, place);
@@ -55,7 +47,7 @@ async function measureRequests(hub: Hub): Promise<void> {
   ];
   await hub.rest("owner", "POST", "", { url: "large", data: { rooms: roomsOf(400) }, access: { version: 2, rules } });
   const writers = ["owner", "member", "guest"].map((name) => (n: number) => hub.rest(name, "PUT", `/large/data/rooms/r${n % 400}/${n % 100}/x`, n));
-  const [owner, ...others] = await hub.costsOf(Number(given.rounds), 200, writers);
+  const [owner, ...others] = await hub.costsOf(given.rounds, 200, writers);
   for (const [index, cost] of others.entries()) {
     const job = `a small REST write among 40,000 records, with a ${index === 0 ? "denied" : "hidden"} member`;
     report(job, `${(cost / owner).toFixed(2)}× the owner's ${owner.toFixed(0)} µs`, "at most 2×", cost <= 2 * owner);
@@ -65,7 +57,7 @@ async function measureRequests(hub: Hub): Promise<void> {
 async function measureSteps(hub: Hub): Promise<void> {
   const player = hub.connect("player");
   for (const count of [50, 500]) await hub.rest("owner", "POST", "", { url: `world${count}`, data: { rooms: roomsOf(count) }, access: "open" });
-  const [small, large] = await hub.costsOf(Number(given.rounds), 40, [50, 500].map((count) => (n) => player.subscribe(`world${count}`, { only: [`/rooms/r${n % 50}`] })));
+  const [small, large] = await hub.costsOf(given.rounds, 40, [50, 500].map((count) => (n) => player.subscribe(`world${count}`, { only: [`/rooms/r${n % 50}`] })));
   report("subscribing to one of 500 rooms", `${(large / small).toFixed(2)}× the ${small.toFixed(0)} µs for one of 50`, "at most 2×", large <= 2 * small);
 }
 
@@ -113,9 +105,8 @@ async function measureDownload(hub: Hub): Promise<void> {
 /** Returns the instructions that a hub needs for one turn of an open game. */
 async function instructionsPerTurn(syncline: string): Promise<number> {
   const count = async (turns: number): Promise<number> => {
-    const command = ["valgrind", "--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=/dev/null", syncline];
-    const log = await Hub.run(command, async (hub) => (await Game.deal(hub, 10, "open")).play(turns, "table"));
-    return Number(/I\s+refs:\s+([\d,]+)/.exec(log)![1].replaceAll(",", ""));
+    const log = await Hub.run([...COUNTED, syncline], async (hub) => (await Game.deal(hub, 10, "open")).play(turns, "table"));
+    return instructionsIn(log);
   };
   return ((await count(3300)) - (await count(300))) / 3000;
 }
@@ -127,7 +118,3 @@ if (given.baseline) {
   const result = `${percent.toFixed(2)} % more: ${now.toFixed(0)} instructions, ${before.toFixed(0)} in the baseline`;
   report("a change to an object without such rules, 10 players", result, "at most 2 %", percent <= 2);
 }
-const table = lines.join("\n");
-console.log(table);
-mkdirSync("build/bench", { recursive: true });
-writeFileSync("build/bench/partial.md", `${table}\n`);

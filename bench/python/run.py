@@ -7,15 +7,12 @@ The first round warms both up and is not counted. Each job checks its result aft
 import argparse
 import contextlib
 import gc
-import re
 import statistics
-import subprocess
-import tempfile
-import threading
 import time
 from importlib.metadata import version
 
 import pycrdt
+from harness import print_row, running_hub
 
 import syncline
 
@@ -150,42 +147,23 @@ def jobs(syncer):
     )
 
 
-@contextlib.contextmanager
-def running_hub(command):
-    with tempfile.TemporaryDirectory() as data:
-        arguments = [command, "hub", "--listen", "127.0.0.1:0", "--data", data]
-        hub = subprocess.Popen(arguments, stderr=subprocess.PIPE, text=True)
-        try:
-            found = next(
-                filter(None, (re.search(r"listening on ([\d.:]+)", line) for line in hub.stderr))
-            )
-            threading.Thread(target=hub.stderr.read, daemon=True).start()
-            yield f"ws://{found[1]}"
-        finally:
-            hub.terminate()
-            hub.wait()
-
-
 def shown(seconds):
     return f"{seconds * 1e3:.1f} ms" if seconds > 1e-3 else f"{seconds * 1e6:.2f} µs"
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("command", help="the path of the syncline command")
     parser.add_argument("--rounds", type=int, default=5)
     given = parser.parse_args()
     print(f"| Python | Syncline | pycrdt {version('pycrdt')} | ratio |\n|---|---|---|---|")
     with (
-        running_hub(given.command) as hub,
-        syncline.Syncer(hub=hub, identity="hyperty://bench/writer") as syncer,
+        running_hub() as port,
+        syncline.Syncer(hub=f"ws://127.0.0.1:{port}", identity="hyperty://bench/writer") as syncer,
     ):
         for title, *sides in jobs(syncer):
             rounds = [[side() for side in sides] for _ in range(given.rounds + 1)][1:]
             ours, theirs = map(statistics.median, zip(*rounds, strict=True))
-            print(
-                f"| {title} | {shown(ours)} | {shown(theirs)} | {ours / theirs:.2f} |", flush=True
-            )
+            print_row(title, shown(ours), shown(theirs), f"{ours / theirs:.2f}")
 
 
 main()

@@ -5,19 +5,20 @@
 // updates to a second copy, and reads its top level. Syncline's copies get them from a hub, whose CPU does
 // not count; JavaScript's gets them as one state. Loro decodes the nodes' values only when they are read.
 // "read" makes further moves, each an edit of its own, and reads the new parent's children.
-import { execFile, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseArgs, promisify } from "node:util";
 import { OrderedList, Syncer, Tree } from "@syncline/client";
 import type { OrderedEntries } from "@syncline/client";
 import { LoroDoc } from "loro-crdt";
 import type { TreeID } from "loro-crdt";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { withFolder, withHub } from "../lib/hub_process.js";
+import { cpuMilliseconds } from "../lib/measure.js";
+import { median } from "../lib/median.mjs";
+import { parseOptions, SYNCLINE } from "../lib/options.js";
+import { buildCpp, jsonOf } from "../lib/process.js";
 
 const NODES = 10_000;
 const FURTHER_MOVES = 5_000;
@@ -61,10 +62,7 @@ function scriptOf(nodes: number): Script {
 async function cpuMs(body: () => unknown): Promise<number> {
   globalThis.gc?.();
   await sleep(SETTLE_MS);
-  const start = process.cpuUsage();
-  await body();
-  const { user, system } = process.cpuUsage(start);
-  return (user + system) / 1000;
+  return cpuMilliseconds(body);
 }
 
 async function runLoro({ inserts, moves, further }: Script): Promise<Figures> {
@@ -157,20 +155,15 @@ async function fill(hub: string, name: string): Promise<[number, number]> {
   return times;
 }
 
-const median = (values: number[]): number => values.sort((a, b) => a - b)[values.length >> 1];
+const given = parseOptions({ rounds: 5 });
+const program = `${buildCpp("tree")}/tree`;
 
-const { values: given } = parseArgs({ options: { rounds: { type: "string", default: "5" }, writer: { type: "string" } } });
-const folder = mkdtempSync(join(tmpdir(), "syncline-tree-"));
-const server = spawn("build/release/syncline", ["hub", "--listen", "127.0.0.1:0", "--data", join(folder, "hub")]);
-try {
-  let log = "";
-  while (!/listening on (\S+:\d+)/.test(log)) log += (await once(server.stderr, "data"))[0];
-  const hub = `ws://${/listening on (\S+:\d+)/.exec(log)![1]}`;
+async function compare(hub: string, folder: string): Promise<void> {
   const scripts = [scriptOf(NODES), scriptOf(10 * NODES)];
   scripts.forEach((script, size) => writeFileSync(join(folder, `${size}.json`), JSON.stringify(script)));
   const sides: Record<string, (name: string, size: number) => Promise<Figures>> = {
     Loro: (_, size) => runLoro(scripts[size]),
-    "C++": async (name, size) => JSON.parse((await promisify(execFile)(given.writer!, [hub, name, join(folder, `${size}.json`)])).stdout),
+    "C++": (name, size) => jsonOf<Figures>([program, hub, name, join(folder, `${size}.json`)]),
     Yjs: (_, size) => runYjs(scripts[size]),
     JavaScript: (name, size) => runJavaScript(hub, name, scripts[size]),
   };
@@ -178,7 +171,7 @@ try {
   const fills: [number, number][] = [];
   let objects = 0;
   // Round 0 warms every side.
-  for (let round = 0; round <= Number(given.rounds); ++round) {
+  for (let round = 0; round <= given.rounds; ++round) {
     for (const [side, run] of Object.entries(sides)) {
       const figures = await run(`tree-${++objects}`, 0);
       if (round > 0) runs.get(side)![0].push(figures);
@@ -186,7 +179,7 @@ try {
     fills.push(await fill(hub, `tree-${++objects}`));
   }
   // The large trees come last, since the heap that they leave slows every side in this process.
-  for (let round = 0; round < Number(given.rounds); ++round) {
+  for (let round = 0; round < given.rounds; ++round) {
     for (const side of ["C++", "JavaScript"]) runs.get(side)![1].push(await sides[side](`tree-${++objects}`, 1));
   }
   const of = (side: string, job: keyof Figures, size = 0): number => median(runs.get(side)![size].map((figures) => figures[job]));
@@ -201,8 +194,6 @@ try {
   console.log(`| the same among 100,000 nodes (to 10,000) | | ${["C++", "JavaScript"].map((side) => withCost(of(side, "read", 1), of(side, "read"))).join(" | ")} | |`);
   const [list, map] = [0, 1].map((at) => median(fills.slice(1).map((times) => times[at])));
   console.log(`| fill an OrderedList (to a map) | | | ${withCost(list, map)} | |\n\nMedians of ${given.rounds} alternating rounds.`);
-} finally {
-  server.kill();
-  await once(server, "exit");
-  rmSync(folder, { recursive: true });
 }
+
+await withHub([SYNCLINE], ({ url }) => withFolder((folder) => compare(url, folder)));

@@ -1,10 +1,14 @@
 // Measures what accepted writes cost, beside a built checkout of another commit, and prints a table.
 // README.md has the method.
-import { execFileSync } from "node:child_process";
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
-import { parseArgs } from "node:util";
-import { COUNTED, instructionsIn, Process, withHub } from "./processes.js";
+import { compile } from "../lib/compile.mjs";
+import { withHub } from "../lib/hub_process.js";
+import { COUNTED, instructionsIn } from "../lib/measure.js";
+import { median } from "../lib/median.mjs";
+import { parseOptions } from "../lib/options.js";
+import { buildCpp, Process } from "../lib/process.js";
+import { printRow } from "../lib/table.js";
 
 /** The title of each job, and its turns in one round. */
 const JOBS = {
@@ -20,44 +24,32 @@ const COST_MAX = 1.05;
 const [WARM_UP_ROUNDS, MEASURED_ROUNDS] = [30, 30];
 const FRAMES_PER_SECOND = 60;
 const RECORDS = 50_000;
+/** Where the hubs store their data. On a disk, most of the run would be spent in fsync. */
+const RAM_DISK = existsSync("/dev/shm") ? "/dev/shm" : undefined;
 
-const { values: given } = parseArgs({
-  options: {
-    current: { type: "string", default: "." },
-    baseline: { type: "string" },
-    rounds: { type: "string", default: "5" },
-    jobs: { type: "string", default: Object.keys(JOBS).join() },
-    parts: { type: "string", default: "js,hub,cpp,memory" },
-  },
-});
+const given = parseOptions({ current: ".", baseline: "", rounds: 5, jobs: Object.keys(JOBS).join(), parts: "js,hub,cpp,memory" });
 const jobs = given.jobs.split(",") as Job[];
 const checkouts = [given.current, ...(given.baseline ? [given.baseline] : [])].map((path) => resolve(path));
-
-const lines: string[] = [];
-function print(...cells: string[]): void {
-  lines.push(`| ${cells.join(" | ")} |`);
-  console.log(lines.at(-1));
-}
 
 /** `values` has one for each checkout. `limit` is the highest acceptable `cost`. */
 function report(job: string, values: number[], unit: string, limit?: number, cost = values[0] / values[1]): void {
   const [now, before = ""] = values.map((value) => `${value.toLocaleString("en", { maximumSignificantDigits: 4 })} ${unit}`);
   const verdict = limit ? `${cost <= limit ? "within" : "ABOVE"} ${limit}×` : "";
-  print(job, now, before, before && `${cost.toFixed(3)}×`, before && verdict);
+  printRow(job, now, before, before && `${cost.toFixed(3)}×`, before && verdict);
 }
 
-const median = (values: number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1];
+const writerProgram = compile("bench/writes/writer.ts");
 const hubOf = (checkout: string): string => `${checkout}/build/release/syncline`;
 // Helper threads would add the time that they spend in waking up.
-const jsWriter = (checkout: string): string[] => [process.execPath, "--expose-gc", "--single-threaded", "bench/writes/dist/writer.js", checkout];
+const jsWriter = (checkout: string): string[] => [process.execPath, "--expose-gc", "--single-threaded", writerProgram, checkout];
 
 /** Runs `body` with a hub and a JavaScript writer for each of `rest`. */
 async function withWriters<T>(job: string, body: (writers: Process[]) => Promise<T>, rest = checkouts, writers: Process[] = []): Promise<T> {
   if (rest.length === 0) return body(writers);
-  const [result] = await withHub([hubOf(rest[0])], async (address) => {
-    const writer = new Process([...jsWriter(rest[0]), address, job]);
+  const [result] = await withHub([hubOf(rest[0])], async ({ url }) => {
+    const writer = new Process([...jsWriter(rest[0]), url, job]);
     return withWriters(job, body, rest.slice(1), [...writers, writer]).finally(() => writer.end());
-  });
+  }, RAM_DISK);
   return result;
 }
 
@@ -65,7 +57,7 @@ async function timeJavaScript(job: Job): Promise<void> {
   const [title, turns] = JOBS[job];
   const times: number[][] = checkouts.map(() => []);
   // Each process compiles the code in its own way, so one pair is not enough.
-  for (let pair = 0; pair < Number(given.rounds); ++pair) {
+  for (let pair = 0; pair < given.rounds; ++pair) {
     await withWriters(job, async (writers) => {
       const used = (await Promise.all(writers.map((writer) => writer.ask(WARM_UP_ROUNDS * turns)))).flat();
       const before = [...used];
@@ -81,11 +73,11 @@ async function timeJavaScript(job: Job): Promise<void> {
 /** Returns the instructions for one turn of the hub, and of the writer if its command is `COUNTED`. */
 async function countTurn(checkout: string, command: string[], job: Job): Promise<number[]> {
   const count = async (turns: number): Promise<number[]> => {
-    const [writerLog, hubLog] = await withHub([...COUNTED, hubOf(checkout)], async (address) => {
-      const writer = new Process([...command, address, job]);
+    const [writerLog, hubLog] = await withHub([...COUNTED, hubOf(checkout)], async ({ url }) => {
+      const writer = new Process([...command, url, job]);
       await writer.ask(turns);
       return writer.end();
-    });
+    }, RAM_DISK);
     return [hubLog, writerLog].map(instructionsIn);
   };
   const [, turns] = JOBS[job];
@@ -105,11 +97,8 @@ async function countInstructions(language: string, commands: string[][]): Promis
 /** Builds writer.cpp against the library of `checkout`, and returns its command. */
 function cppWriter(checkout: string, at: number): string[] {
   const out = resolve(`build/bench/writes/${at}`);
-  const cmake = (...all: string[]): unknown => execFileSync("cmake", all, { encoding: "utf8" });
   rmSync(out, { recursive: true, force: true });
-  cmake("--install", `${checkout}/build/release`, "--component", "library", "--prefix", `${out}/prefix`);
-  cmake("-S", "bench/writes", "-B", out, "-G", "Ninja", "-D", "CMAKE_BUILD_TYPE=Release", "-D", `CMAKE_PREFIX_PATH=${out}/prefix`);
-  cmake("--build", out);
+  buildCpp("writes", `${checkout}/build/release`, out);
   return [...COUNTED, `${out}/writer`];
 }
 
@@ -128,11 +117,9 @@ async function measureMemory(): Promise<void> {
 }
 
 const parts = given.parts.split(",");
-print("Job", "Result", "Baseline", "Cost", "Target");
-print("---", "--:", "--:", "--:", "---");
+printRow("Job", "Result", "Baseline", "Cost", "Target");
+printRow("---", "--:", "--:", "--:", "---");
 if (parts.includes("js")) for (const job of jobs) await timeJavaScript(job);
 if (parts.includes("hub")) await countInstructions("JavaScript", checkouts.map(jsWriter));
 if (parts.includes("cpp")) await countInstructions("C++", checkouts.map(cppWriter));
 if (parts.includes("memory")) await measureMemory();
-mkdirSync("build/bench", { recursive: true });
-writeFileSync("build/bench/writes.md", `${lines.join("\n")}\n`);
