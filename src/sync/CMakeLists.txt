@@ -14,6 +14,7 @@ syncline_layer(sync SOURCES
   recovery/overtaken_removals.cpp
   recovery/overtaken_writes.cpp
   recovery/rebase.cpp recovery/unseen_parts.cpp
+  recovery/rebuild_cause.cpp
   recovery/recovery.cpp
   recovery/undone_edits.cpp
   recovery/rejected_amounts.cpp

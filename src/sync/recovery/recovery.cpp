@@ -19,12 +19,10 @@ SharedRejection rejection_of(Error error, std::string rule = {}) {
   return std::make_shared<const Rejection>(Rejection{std::move(error), std::move(rule)});
 }
 
-/// In another view, the parts that a mover lacked may have been hidden.
-Error why_outdated(const std::string& url, bool view_changed) {
-  if (!view_changed) return moved_meanwhile("a move was", url);
-  return {Code::kDenied, "hidden",
-          "an edit was undone because the value that it moves or replaces in " + url +
-              " has parts that its author did not see"};
+Recovery::Verdict verdict_for(const RebuildCause& cause, bool has_outdated_move) {
+  if (has_outdated_move) return Recovery::Verdict::kAskHook;
+  if (cause.is_due_to_drop()) return Recovery::Verdict::kRemake;
+  return cause.is_due_to_rejection() ? Recovery::Verdict::kAskHook : Recovery::Verdict::kReport;
 }
 
 /// Whether the undone `edits` are worth a rebuild, which detaches editors. `clocks` are the hub's.
@@ -48,11 +46,11 @@ void Recovery::note_rejection(Outbox::Entry& entry, const bus::UpdateRefused& wh
   entry.refused_units = std::move(units);
   if (entry.refused && why.reason != "depends_on_refused")
     entry.rejection = rejection_of({why.code, why.reason, why.message}, why.rule);
-  if (!refused_) {
-    refused_.emplace(why.code, why.reason, why.message);
-    refusing_rule_ = why.rule;
+  if (!cause_.rejection) {
+    cause_.rejection.emplace(why.code, why.reason, why.message);
+    cause_.rule = why.rule;
   }
-  rebuild_cause_ = "refused";
+  cause_.last_event = RebuildCause::Event::kRejected;
   if (!entry.missing) return;
   if (!not_taken_back_) not_taken_back_.emplace();
   not_taken_back_->add(entry.refused_units);
@@ -62,8 +60,8 @@ bool Recovery::meets_rival(const crdt::Doc& doc, PendingEdits& edits,
                            const std::vector<bus::Part>& parts, const crdt::StateVector& accepted) {
   const crdt::IdSet tentative = edits.tentative();
   const std::vector<crdt::Move> moves = edits.moves();
-  if (has_rival_ || (tentative.empty() && moves.empty())) return has_rival_;
-  has_rival_ = std::ranges::any_of(parts, [&](const bus::Part& part) {
+  if (cause_.has_rival || (tentative.empty() && moves.empty())) return cause_.has_rival;
+  cause_.has_rival = std::ranges::any_of(parts, [&](const bus::Part& part) {
     const Result<crdt::Update> update = crdt::decode_update_v1(*part.update);
     if (!update.ok()) return false;
     // Until the hub's rejection, the record would be there twice.
@@ -77,7 +75,7 @@ bool Recovery::meets_rival(const crdt::Doc& doc, PendingEdits& edits,
            (!tentative.empty() && (crdt::has_rival_creation(doc, *update, tentative) ||
                                    crdt::has_removed_rival(doc, *update, tentative)));
   });
-  return has_rival_;
+  return cause_.has_rival;
 }
 
 Result<void> Recovery::set_id_map(const Value& reply) {
@@ -100,99 +98,89 @@ Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
   const std::string& incarnation = answer.position.incarnation;
   const bool replaced = copy.position && copy.position->incarnation != incarnation;
   const bool has_asked =
-      std::exchange(compacted_, replaced && bus::base_of(copy.position->incarnation) ==
-                                                bus::base_of(incarnation));
+      std::exchange(cause_.is_compacted, replaced && bus::base_of(copy.position->incarnation) ==
+                                                         bus::base_of(incarnation));
   // Without a reply to a request for the map, asking again at once could loop.
-  if (compacted_ && (!compaction_ || compaction_->to != incarnation))
+  if (cause_.is_compacted && (!compaction_ || compaction_->to != incarnation))
     return has_asked && !compaction_ ? Step::kAskLater : Step::kAskAgain;
-  if (replaced && !compacted_ && (!is_whole || !refused_)) {
-    refused_ = Error(Code::kGone, "recreated", copy.url + " was deleted and made anew");
-    rebuild_cause_ = "recreated";
+  cause_.has_id_map = cause_.is_compacted && compaction_->ids;
+  if (replaced && !cause_.is_compacted && (!is_whole || !cause_.rejection)) {
+    cause_.rejection = Error(Code::kGone, "recreated", copy.url + " was deleted and made anew");
+    cause_.last_event = RebuildCause::Event::kRecreated;
   }
-  view_changed_ =
+  cause_.has_new_view =
       !copy.is_empty && access::view_of_copy(hub) != access::view_of_copy(copy.doc.state_vector());
-  has_rival_ = !replaced && copy.position && meets_rival(copy.doc, edits, answer.missing, hub);
+  cause_.has_rival =
+      !replaced && copy.position && meets_rival(copy.doc, edits, answer.missing, hub);
   const auto meets_tombstone = [&](const bus::Part& part) {
     const Result<crdt::Update> update = crdt::decode_update_v1(*part.update);
     return update.ok() && meets_unsent_tombstone(*update, copy.doc, hub);
   };
-  has_undone_edit_ = !replaced && copy.position && !edits.empty() &&
-                     ((has_undone_edit(edits.outbox().entries(), hub) &&
-                       (is_whole || must_cancel(copy.doc, edits, answer, hub))) ||
-                      std::ranges::any_of(answer.missing, meets_tombstone));
-  if (compacted_ || (is_whole && !copy.is_empty)) return Step::kRebase;
-  if (replaced || has_rival_ || has_undone_edit_ || view_changed_) return Step::kAskWhole;
+  cause_.has_undone_edit = !replaced && copy.position && !edits.empty() &&
+                           ((has_undone_edit(edits.outbox().entries(), hub) &&
+                             (is_whole || must_cancel(copy.doc, edits, answer, hub))) ||
+                            std::ranges::any_of(answer.missing, meets_tombstone));
+  if (cause_.is_compacted || (is_whole && !copy.is_empty)) return Step::kRebase;
+  if (replaced || cause_.has_rival || cause_.has_undone_edit || cause_.has_new_view)
+    return Step::kAskWhole;
   // A conflict hook must see this catch-up, and decides about the writes in removed records.
   if (copy.has_hook || answer.missing.size() < 2) return Step::kMerge;
   Queue queue = edits.outbox().edits();
   const SharedRejection lost = mark_logged_rejections(queue, answer, copy.url);
   if (!lost) return Step::kMerge;
-  refused_ = lost->error;
-  rebuild_cause_ = "refused";
+  cause_.rejection = lost->error;
+  cause_.last_event = RebuildCause::Event::kRejected;
   return Step::kAskWhole;
 }
 
 const crdt::StateVector* Recovery::clocks_to_weigh(const crdt::StateVector& hub) const {
-  if (compacted_ && compaction_->ids) return &compaction_->ids->clocks();
-  return has_rival_ || (has_undone_edit_ && !refused_) ? &hub : nullptr;
+  if (!cause_.merges_unseen_edits()) return nullptr;
+  return cause_.has_id_map ? &compaction_->ids->clocks() : &hub;
 }
 
-Error Recovery::why_undone(const std::string& url) const {
-  if (has_rival_)
-    return {Code::kConflict, bus::kCreatedMeanwhile,
-            "writes were undone because another client has removed their place in " + url};
-  if (has_undone_edit_ && !refused_) return moved_meanwhile("writes were", url);
-  if (!compacted_)
-    return refused_.value_or(
-        Error(Code::kConflict, "rebuilt", "this copy of " + url + " had to be rebuilt"));
-  return {Code::kConflict, bus::kCompacted,
-          compaction_->ids ? "writes were undone because their place is gone or hidden since " +
-                                 url + " was compacted"
-                           : url + " was compacted too often since this copy was in sync"};
-}
-
-Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
-                                std::unique_ptr<crdt::Doc> hub, const Kept& confirmed,
-                                const Queue& queue) {
+RebaseOptions Recovery::rebase_options(const Copy& copy, const bus::Subscribed& answer,
+                                       const crdt::Doc& hub, const Kept& confirmed) const {
   RebaseOptions options{
       .has_same_ids = copy.position ? copy.position->incarnation == answer.position.incarnation
-                                    : view_changed_ && copy.is_joining,
-      .is_read_only = refused_ && answer.may_write == "none",
+                                    : cause_.has_new_view && copy.is_joining,
+      .is_read_only = cause_.rejection && answer.may_write == "none",
       .confirmed = confirmed,
       .may_edit =
           [&copy](const content::TreeTouch& touch) {
             return copy.rights.check(touch, {touch.type->doc().client(), 0}, copy.doc, copy.url);
           },
       .has_hook = copy.has_hook,
-      .is_shown = copy.rights.shown_in(access::view_of_copy(hub->state_vector()), copy.only)};
+      .is_shown = copy.rights.shown_in(access::view_of_copy(hub.state_vector()), copy.only)};
+  options.outdated = rejection_of(cause_.why_outdated(copy.url));
+  options.rejection = rejection_of(cause_.why_rejected(copy.url), cause_.rule);
+  options.reported = reported_;
   // Each denial by the hub costs a rebuild, so the client applies that rule to the other edits.
-  const bool is_denied = refused_ && refused_->reason() == "denied";
+  const bool is_denied = cause_.is_rejected_as("denied");
   if (is_denied && copy.rights.has_path_rules())
-    options.is_denied = [&](const crdt::Update& update, const crdt::Doc& doc) {
-      return copy.rights.denies(options.rejection->rule, update, doc, copy.doc);
+    options.is_denied = [&copy, rule = cause_.rule](const crdt::Update& update,
+                                                    const crdt::Doc& doc) {
+      return copy.rights.denies(rule, update, doc, copy.doc);
     };
   // A hook's decision or an undo may change what the hub gets, and a partial copy may lack values.
-  if (is_denied && !copy.has_hook && !has_undone_edit_ && !view_changed_ && !options.is_read_only &&
-      access::view_of_copy(hub->state_vector()) == access::kWholeView)
+  if (is_denied && !copy.has_hook && !cause_.has_undone_edit && !cause_.has_new_view &&
+      !options.is_read_only && access::view_of_copy(hub.state_vector()) == access::kWholeView)
     options.foresee = [&copy](Queue& edits, const crdt::Doc& state) {
       copy.rights.foresee_denials(edits, state, copy.url);
     };
-  const bool is_id_taken = refused_ && refused_->reason() == kIdTaken;
   // Whoever has taken a client ID could derive the next one too. The new document's ID is random.
-  if (is_id_taken) options.shift = static_cast<std::uint32_t>(hub->client());
-  Outcome out{.cause = std::exchange(rebuild_cause_, {}), .why = why_undone(copy.url)};
-  if (out.cause.empty()) out.cause = view_changed_ ? bus::kViewChanged : "rebuilt";
-  if (compacted_) {
-    out.cause = bus::kCompacted;
-    options.ids = compaction_->ids ? &*compaction_->ids : nullptr;
+  if (cause_.is_rejected_as(kIdTaken)) options.shift = static_cast<std::uint32_t>(hub.client());
+  if (cause_.is_compacted)
     options.shift = crdt::client_shift(copy.position->incarnation, compaction_->to);
-  }
-  if (refused_ && (!compacted_ || options.ids != nullptr)) {
-    out.why = *refused_;
-    if (!remade_) out.verdict = Verdict::kAskHook;
-  }
-  if (out.cause == kDropped && !remade_) out.verdict = Verdict::kRemake;
-  if (view_changed_ && options.has_same_ids && !queue.empty() &&
+  if (cause_.has_id_map) options.ids = &*compaction_->ids;
+  return options;
+}
+
+Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
+                                std::unique_ptr<crdt::Doc> hub, const Kept& confirmed,
+                                const Queue& queue) {
+  const RebaseOptions options = rebase_options(copy, answer, *hub, confirmed);
+  Outcome out{.why = options.rejection->error};
+  if (cause_.has_new_view && options.has_same_ids && !queue.empty() &&
       access::view_of_copy(hub->state_vector()) != access::kWholeView)
     out.unplaced = ParkedEdit{
         .why = Error(Code::kConflict, bus::kViewChanged,
@@ -200,21 +188,19 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
                          " may not have reached the hub, and their place has left the copy"),
         .changes = find_unplaced(confirmed, queue, *hub)};
 
-  options.outdated = rejection_of(why_outdated(copy.url, view_changed_));
-  options.rejection = rejection_of(out.why, std::exchange(refusing_rule_, {}));
-  options.reported = options.has_same_ids ? reported_ : std::exchange(reported_, {});
   // A subscription ends the old channel, and with it the rejections that were still to come.
   Queue marked = queue;
   mark_logged_rejections(marked, answer, copy.url);
   out.rebased = rebase(copy.doc, std::move(hub), std::move(marked), options);
-  if (!refused_ &&
-      std::ranges::count(out.rebased.rejected, options.outdated, &RejectedEdits::why) > 0) {
-    out.why = options.outdated->error;
-    if (!remade_) out.verdict = Verdict::kAskHook;
-    if (!compacted_ && !view_changed_) out.cause = "refused";
-  }
+  const bool has_outdated_move =
+      !cause_.rejection &&
+      std::ranges::count(out.rebased.rejected, options.outdated, &RejectedEdits::why) > 0;
+  out.cause = cause_.name(has_outdated_move);
+  if (has_outdated_move) out.why = options.outdated->error;
+  if (!remade_) out.verdict = verdict_for(cause_, has_outdated_move);
   const Error moved = moved_meanwhile("writes were", copy.url);
-  const Error unplaced = has_rival_ && out.rebased.has_lost_source ? moved : why_undone(copy.url);
+  const Error unplaced =
+      cause_.has_rival && out.rebased.has_lost_source ? moved : cause_.why_undone(copy.url);
   for (Changes& group : split_groups(std::move(out.rebased.placeless)))
     out.losses.push_back({.why = unplaced, .changes = std::move(group)});
   for (Changes& group : split_groups(std::move(out.rebased.overtaken)))
@@ -223,13 +209,14 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
   if (!answer.complete) add_hub_losses(out, copy, confirmed, queue, options.has_same_ids);
   std::erase_if(out.losses, [](const ParkedEdit& loss) { return loss.changes.empty(); });
   const crdt::ClientId client = copy.doc.client();
-  if (!compacted_ && !is_id_taken &&
+  if (!cause_.is_compacted && !cause_.is_rejected_as(kIdTaken) &&
       out.rebased.doc->state_vector().get(client) == copy.doc.state_vector().get(client))
     out.rebased.doc->continue_client(copy.doc);
 
   remade_ = remade_ || std::ranges::any_of(queue, &Outbox::Entry::needs_new_ids);
-  compacted_ = has_rival_ = has_undone_edit_ = view_changed_ = needs_download_ = false;
-  refused_.reset();
+  if (!options.has_same_ids) reported_ = {};
+  cause_ = {};
+  needs_download_ = false;
   not_taken_back_.reset();
   return out;
 }
@@ -247,15 +234,16 @@ void Recovery::add_hub_losses(Outcome& out, const Copy& copy, const Kept& confir
                                           "; other clients may restore it, but the hub rejects it "
                                           "from this one: " +
                                           out.why.message());
-  } else if (compacted_ ? compaction_->restored && !compaction_->ids : copy.was_missing) {
+  } else if (cause_.is_compacted ? compaction_->restored && !compaction_->ids : copy.was_missing) {
     crdt::Doc nothing({});
     const std::string message =
-        compacted_ ? "the hub was restored to a state from before " + copy.url + " was compacted"
-                   : "the hub had lost " + copy.url +
-                         ", and another object has since been created at that URL";
+        cause_.is_compacted
+            ? "the hub was restored to a state from before " + copy.url + " was compacted"
+            : "the hub had lost " + copy.url +
+                  ", and another object has since been created at that URL";
     out.losses.push_back(
         {.why = Error(Code::kGone, "lost", message),
-         .changes = object::restorable_difference(compacted_ ? hub : nothing, copy.doc)});
+         .changes = object::restorable_difference(cause_.is_compacted ? hub : nothing, copy.doc)});
     out.rebased.rejected.clear();  // The loss includes them.
   }
 }

@@ -10,6 +10,7 @@
 #include "bus/message.hpp"
 #include "sync/queue/pending_edits.hpp"
 #include "sync/recovery/rebase.hpp"
+#include "sync/recovery/rebuild_cause.hpp"
 #include "sync/write_rights.hpp"
 
 namespace syncline::sync {
@@ -48,10 +49,10 @@ class Recovery {
     std::optional<ParkedEdit> unplaced;
   };
 
-  void note_compaction() { compacted_ = true; }
-  void note_rival() { has_rival_ = true; }
+  void note_compaction() { cause_.is_compacted = true; }
+  void note_rival() { cause_.has_rival = true; }
   /// An existing object takes the place of one that began here.
-  void note_drop() { rebuild_cause_ = kDropped; }
+  void note_drop() { cause_.last_event = RebuildCause::Event::kDropped; }
   /// Marks `entry`, of which the hub has recorded the IDs of `units` without their content.
   void note_rejection(Outbox::Entry& entry, const bus::UpdateRefused& why, crdt::IdSet units);
   /// Whether rejected edits are on their way again. They are not tried a third time.
@@ -61,16 +62,16 @@ class Recovery {
   bool meets_rival(const crdt::Doc& doc, PendingEdits& edits, const std::vector<bus::Part>& parts,
                    const crdt::StateVector& accepted = {});
 
-  bool expects_rejections() const { return refused_ || has_rival_; }
+  bool expects_rejections() const { return cause_.rejection || cause_.has_rival; }
   /// Whether the hub has rejected content that it had lost. No remote update may then be applied,
   /// since the next one deletes that content before the rebase has described it.
   bool has_rejected_restore() const { return not_taken_back_.has_value(); }
-  bool needs_id_map() const { return compacted_; }
+  bool needs_id_map() const { return cause_.is_compacted; }
 
   /// Whether the coming rebase can start from the confirmed state and the rest of the hub's log.
   bool can_resume() const {
-    return (expects_rejections() || has_undone_edit_) && !compacted_ && !not_taken_back_ &&
-           !needs_download_;
+    return (expects_rejections() || cause_.has_undone_edit) && !cause_.is_compacted &&
+           !not_taken_back_ && !needs_download_;
   }
   /// Makes the coming rebase start from the hub's whole state.
   void require_download() { needs_download_ = true; }
@@ -94,7 +95,6 @@ class Recovery {
   void note_reported(const crdt::IdSet& units) { reported_.add(units); }
 
  private:
-  static constexpr const char* kDropped = "dropped";
   struct Compaction {
     /// The hub's incarnation.
     std::string to;
@@ -104,21 +104,16 @@ class Recovery {
     bool restored = false;
   };
 
-  /// Explains the writes that are undone although the hub has not rejected them.
-  Error why_undone(const std::string& url) const;
+  /// The result refers to `copy`, `confirmed` and the ID map. `hub` is the state in `answer`.
+  RebaseOptions rebase_options(const Copy& copy, const bus::Subscribed& answer,
+                               const crdt::Doc& hub, const Kept& confirmed) const;
   void add_hub_losses(Outcome& out, const Copy& copy, const Kept& confirmed, const Queue& queue,
                       bool has_same_ids) const;
 
-  bool compacted_ = false;
-  bool has_rival_ = false;
-  bool has_undone_edit_ = false;
-  bool view_changed_ = false;
+  /// plan() completes it, and run() resets it.
+  RebuildCause cause_;
   bool remade_ = false;
   bool needs_download_ = false;
-  /// The first rejection since the last rebase.
-  std::optional<Error> refused_;
-  std::string refusing_rule_;
-  std::string rebuild_cause_;
   /// Set if the hub has rejected content that it had lost: the IDs that it has recorded of it.
   std::optional<crdt::IdSet> not_taken_back_;
   std::optional<Compaction> compaction_;
