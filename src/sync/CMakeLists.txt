@@ -7,6 +7,7 @@ syncline_layer(sync SOURCES
   link.cpp
   queue/outbox.cpp
   queue/pending_edits.cpp
+  parked_edits.cpp
   pending_creation.cpp
   recovery/foreseen_denials.cpp
   recovery/overtaken_groups.cpp

@@ -20,6 +20,7 @@
 #include "bus/message.hpp"
 #include "crdt/id_map.hpp"
 #include "object/live_object.hpp"
+#include "sync/parked_edits.hpp"
 #include "sync/pending_creation.hpp"
 #include "sync/queue/pending_edits.hpp"
 #include "sync/recovery/conflict_resolver.hpp"
@@ -85,8 +86,7 @@ class ReplicaContext {
   /// whoever asked for it waited for the answer, and takes the error.
   virtual void on_created(Replica& replica) = 0;
   virtual bool on_not_created(Replica& replica, const Error& error) = 0;
-  /// An edit of the object was parked.
-  virtual void on_parked(const std::string& url, ParkedEdit parked) = 0;
+  virtual ParkedEdits& parked_edits() = 0;
   /// The replica has another URL from here on.
   virtual void on_renamed(Replica& replica, const std::string& from) = 0;
 };

@@ -429,7 +429,7 @@ void Replica::report(ParkedEdit edit, std::uint64_t count) {
     message += " (" + changes_text(count) + (is_saved ? " saved as rejected edits" : " undone") +
                list_paths(edit.changes) + ")";
   const Error why(edit.why.code(), std::string(edit.why.reason()), message);
-  if (is_saved) context_->on_parked(url_, std::move(edit));
+  if (is_saved) context_->parked_edits().add(url_, std::move(edit));
   context_->on_refused(*this, why);
 }
 

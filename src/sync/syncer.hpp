@@ -18,6 +18,7 @@
 #include "bus/edit_operations.hpp"
 #include "sync/flushes.hpp"
 #include "sync/link.hpp"
+#include "sync/parked_edits.hpp"
 #include "sync/replica.hpp"
 #include "sync/replica_store.hpp"
 #include "sync/requests.hpp"
@@ -283,7 +284,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::shared_ptr<Journal> journal(const std::string& url) override;
   void on_created(Replica& replica) override;
   bool on_not_created(Replica& replica, const Error& error) override;
-  void on_parked(const std::string& url, ParkedEdit parked) override;
+  ParkedEdits& parked_edits() override { return parked_; }
   void on_renamed(Replica& replica, const std::string& from) override;
 
   // What is kept (syncer_kept.cpp).
@@ -353,7 +354,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::optional<Result<void>> ready_;
   std::vector<Done<void>> waiting_;
   std::map<std::string, Creating> creating_;
-  std::map<std::string, std::map<std::uint64_t, ParkedEdit>> parked_;
+  ParkedEdits parked_;
   Requests requests_;
   Link link_;
   /// Why there will be no connection any more.

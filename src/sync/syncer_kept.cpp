@@ -1,5 +1,7 @@
 // The part of a syncer that deals with its data file: opening it, objects that begin there, parked
 // edits.
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/log.hpp"
@@ -9,6 +11,13 @@
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
+namespace {
+
+Error no_rejected_edit(const std::string& url, std::uint64_t id) {
+  return {Code::kNotFound, url + " has no rejected edit with the ID " + std::to_string(id)};
+}
+
+}  // namespace
 
 void Syncer::open_store() {
   store_ = std::make_unique<ReplicaStore>(
@@ -22,9 +31,7 @@ void Syncer::opened(Result<ReplicaStore::Objects> objects) {
   if (objects.ok()) {
     ready_ = Result<void>();
     for (auto& [url, kept] : *objects) {
-      std::map<std::uint64_t, ParkedEdit> parked = kept.parked;
-      parked.erase(0);  // The replica tells of that.
-      if (!parked.empty()) parked_[url] = std::move(parked);
+      parked_.restore(url, kept);
       if (!kept.facts.followed) continue;
       // Whatever was made before keeps its client ids; what is made from here on has a new one.
       const auto replica = std::make_shared<Replica>(
@@ -129,26 +136,12 @@ std::shared_ptr<Journal> Syncer::journal(const std::string& url) { return store_
 
 // ---- what waits for a decision ------------------------------------------------------------------
 
-void Syncer::on_parked(const std::string& url, ParkedEdit parked) {
-  const std::uint64_t id = parked.id;
-  parked_[url].insert_or_assign(id, std::move(parked));
-}
-
 std::vector<Parked> Syncer::parked() const {
   std::vector<Parked> all;
   for (const auto& [url, replica] : replicas_)
     if (replica->resolver().undecided())
       all.push_back({.url = url, .id = 0, .why = *replica->resolver().undecided()});
-  for (const auto& [url, edits] : parked_)
-    for (const auto& [id, edit] : edits) {
-      all.push_back({.url = url,
-                     .id = id,
-                     .why = edit.why,
-                     .time_ms = edit.time_ms,
-                     .changes = edit.changes});
-      if (edit.lost) continue;  // Nobody knows any more whose it was.
-      for (Change& change : all.back().changes) change.by = identity_;
-    }
+  std::ranges::move(parked_.list(identity_), std::back_inserter(all));
   return all;
 }
 
@@ -164,13 +157,11 @@ void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {
       known->resume();
       return done({});
     }
-    const auto edits = parked_.find(*canonical);
-    if (edits == parked_.end() || !edits->second.contains(id))
-      return done(
-          Error(Code::kNotFound, url + " has no rejected edit with the ID " + std::to_string(id)));
-    const ParkedEdit edit = edits->second.at(id);
-    const Result<void> remade = known->remake(edit);
-    if (remade.ok()) edits->second.erase(id);
+    const ParkedEdit* const edit = parked_.find(*canonical, id);
+    if (edit == nullptr) return done(no_rejected_edit(url, id));
+    // Observers run during the call, so it gets a copy.
+    const Result<void> remade = known->remake(ParkedEdit(*edit));
+    if (remade.ok()) parked_.remove(*canonical, id);
     done(remade);
   });
 }
@@ -186,10 +177,7 @@ void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {
       known->drop();
       return done({});
     }
-    const auto edits = parked_.find(*canonical);
-    if (edits == parked_.end() || edits->second.erase(id) == 0)
-      return done(
-          Error(Code::kNotFound, url + " has no rejected edit with the ID " + std::to_string(id)));
+    if (!parked_.remove(*canonical, id)) return done(no_rejected_edit(url, id));
     store_->journal(*canonical)->write({Released{id}});
     done({});
   });

@@ -1,0 +1,33 @@
+// ParkedEdits: the rejected edits in a syncer's data file, until the program resumes or drops them.
+// They outlive the replicas of their objects.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sync/queue/kept.hpp"
+#include "syncline/conflict.hpp"
+
+namespace syncline::sync {
+
+/// Mirrors the journals, which its callers write. URLs are canonical.
+/// Thread: its syncer's executor.
+class ParkedEdits {
+ public:
+  /// Adds the edits that the data file has for `url`.
+  void restore(const std::string& url, const Kept& kept);
+  void add(const std::string& url, ParkedEdit edit);
+  /// Returns null if there is no such edit. The result is valid until that edit is removed.
+  const ParkedEdit* find(const std::string& url, std::uint64_t id) const;
+  /// Returns false if there is no such edit.
+  bool remove(const std::string& url, std::uint64_t id);
+  /// Returns all edits, ordered by URL and ID. `author` is the syncer's identity.
+  std::vector<Parked> list(const std::string& author) const;
+
+ private:
+  std::map<std::string, std::map<std::uint64_t, ParkedEdit>> by_url_;
+};
+
+}  // namespace syncline::sync
