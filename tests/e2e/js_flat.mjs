@@ -6,7 +6,7 @@ import test from "node:test";
 import { toShared } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
-import { offlineSyncer } from "./js_support.mjs";
+import { denying, offlineSyncer } from "./js_support.mjs";
 import { holds, startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 
 const hub = await startHub();
@@ -166,6 +166,27 @@ for (const online of [true, false]) {
     }
     // A file keeps up to 4 KiB of old records, and the queue as much of overwritten values.
     assertFlat(peaks[0] + 4096, peaks[1]);
+  });
+}
+
+for (const creation of ["online", "offline", "before a restart"]) {
+  test(`under rules, a denied overwrite spares the allowed value of an object created ${creation}`, async () => {
+    const [url, file] = [unique(), join(temporaryDirectory(), "client.db")];
+    let writer = session(file);
+    if (creation !== "offline") await writer.goOnline();
+    let object = await writer.create(url, { note: "", locked: 0 }, { access: denying("*", "write", "/locked") });
+    if (creation === "online") await writer.goOffline();
+    if (creation === "before a restart") {
+      await writer.close();
+      writer = session(file);
+      object = await writer.subscribe(url);
+    }
+    object.on("refused", () => {});
+    // The overwrites amount to 200 KiB.
+    object.transact(() => (object.value.note = "allowed"));
+    for (let n = 1; n <= 20; ++n) object.transact(() => Object.assign(object.value, { note: `${n}`.padEnd(10240), locked: n }));
+    await writer.goOnline();
+    assert.deepEqual(await alice.read(url), { note: "allowed", locked: 0 });
   });
 }
 

@@ -58,6 +58,14 @@ export class Rights {
       this.outdated ||= owner !== request.to;
   }
 
+  /** Whether a schema or rules may reject some edits of this session, and accept others. */
+  get isGuarded(): boolean {
+    const { schema, mayWrite, access } = this.metadata;
+    // A creator assumes "all" until it subscribes again, so any rule set counts.
+    const hasRuleSet = access !== null && typeof access === "object";
+    return schema !== null || mayWrite === "paths" || hasRuleSet;
+  }
+
   /** Throws 403 if this session is known to have no right to write. */
   requireWriter(): void {
     if (this.metadata.mayWrite === "none" && this.current) throw this.denied();

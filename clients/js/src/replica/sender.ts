@@ -27,9 +27,7 @@ export class Sender {
     const item = this.outbox.add(edit);
     journal?.queued(item, doc);
     if (!channel.isOpen && !rebuilding) {
-      const { schema, mayWrite } = rights.metadata;
-      const isGuarded = schema !== null || mayWrite === "paths";
-      this.outbox.mergeBacklog(doc, channel.bytesMax, isGuarded, (merged) =>
+      this.outbox.mergeBacklog(doc, channel.bytesMax, rights.isGuarded, (merged) =>
         journal?.merged(merged, doc),
       );
     }
