@@ -27,5 +27,6 @@ syncline_layer(object SOURCES
   record_marks.cpp
   roots.cpp
   schema_guard.cpp
+  text_place.cpp
   value_size.cpp
 )

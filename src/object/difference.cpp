@@ -8,6 +8,7 @@
 #include "content/cursor.hpp"
 #include "content/text_difference.hpp"
 #include "content/typed_form.hpp"
+#include "content/writer.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/unchanged.hpp"
 #include "encoding/utf16.hpp"
@@ -45,6 +46,14 @@ struct TextRun {
   }
   std::size_t size() const { return encoding::utf16_length(text); }
   Value value() && { return std::move(text); }
+};
+
+/// A run of code units, given by their IDs.
+struct IdRun {
+  std::size_t length = 0;
+
+  void append(crdt::ID) { ++length; }
+  static std::size_t size_of(crdt::ID) { return 1; }
 };
 
 void append_characters(std::vector<std::string>& units, const std::string& text) {
@@ -340,31 +349,64 @@ class Comparison {
       if (before == after) return;
       if (content::is_rich(before) || content::is_rich(after) || root_ != kDataRoot ||
           is_xml(to.type().kind()))
-        return rich_texts(from.type(), before, after);
+        return rich_texts(from.type(), to.type(), before, after);
     }
+    const std::size_t first = changes_.size();
+    if (!splices_by_id(from, to)) splices_by_characters(from, to);
+    std::size_t added = 0;
+    std::size_t removed = 0;
+    for (Change& splice : std::span(changes_).subspan(first)) {
+      anchor(splice, from.type(), splice.index + removed - added, "after");
+      added += encoding::utf16_length(splice.inserted.string());
+      removed += encoding::utf16_length(splice.removed.string());
+    }
+  }
+
+  void splices_by_characters(crdt::Text from, crdt::Text to) {
     const content::TextDifference change =
         content::difference(from.slice(0, from.size()), to.slice(0, to.size()));
     std::vector<std::string> removed;
     std::vector<std::string> inserted;
     append_characters(removed, change.removed);
     append_characters(inserted, change.inserted);
-    const std::size_t first = changes_.size();
     splices<TextRun, std::string>(change.index, removed, inserted);
-    if (detail_ != Detail::kRestorable) return;
-    // A removal is found by its characters, but an insertion needs its neighbour.
-    std::size_t added = 0;
-    for (Change& splice : std::span(changes_).subspan(first)) {
-      if (!splice.removed.string().empty()) return;
-      const auto after = crdt::RelativePosition::at(from.type(), splice.index - added, -1);
-      set_context(splice, "after", content::cursor_json(after));
-      added += encoding::utf16_length(splice.inserted.string());
+  }
+
+  /// Emits the restorable splices of a text that has only gained or only lost IDs, or returns
+  /// false. By characters, "cold " before "check" would look like "old c" inside that word.
+  bool splices_by_id(crdt::Text from, crdt::Text to) {
+    if (detail_ != Detail::kRestorable || from.size() == to.size()) return false;
+    const bool grows = from.size() < to.size();
+    const crdt::Text longer = grows ? to : from;
+    const crdt::Text shorter = grows ? from : to;
+    std::vector<std::pair<std::size_t, IdRun>> runs;
+    if (!are_within<IdRun, crdt::ID>(content::element_ids(shorter.type()),
+                                     content::element_ids(longer.type()), runs))
+      return false;
+    // After a compaction, equal IDs may stand for different characters.
+    std::string common;
+    std::size_t end = 0;
+    for (const auto& [at, run] : runs) {
+      common += longer.slice(end, at - end);
+      end = at + run.length;
     }
+    if (common + longer.slice(end, longer.size() - end) != shorter.slice(0, shorter.size()))
+      return false;
+    std::size_t passed = 0;
+    for (const auto& [at, run] : runs) {
+      const std::string characters = longer.slice(at, run.length);
+      grows ? add_splice(at, "", characters) : add_splice(at - passed, characters, "");
+      passed += run.length;
+    }
+    return true;
   }
 
   /// Emits the splices with their formats, and then the format changes of the units that stay.
-  void rich_texts(SharedType& from, const TextDelta& before, const TextDelta& after) {
+  void rich_texts(SharedType& from, SharedType& to, const TextDelta& before,
+                  const TextDelta& after) {
     const std::size_t first = changes_.size();
-    unit_splices(units_of(before), units_of(after));
+    if (!splices_by_id(crdt::Text(from), crdt::Text(to)))
+      unit_splices(units_of(before), units_of(after));
     const std::vector<const Value*> old_formats = attributes_by_unit(before);
     const std::vector<const Value*> formats = attributes_by_unit(after);
     Changes restyled;
@@ -402,13 +444,19 @@ class Comparison {
   }
 
   /// Notes where `change` applies in terms of IDs, which other clients' edits do not shift.
-  void anchor(Change& change, SharedType& from, std::size_t index) const {
+  /// text_place.hpp lists the members.
+  void anchor(Change& change, SharedType& from, std::size_t index,
+              const char* name = "anchor") const {
     if (detail_ != Detail::kRestorable) return;
     const bool removes = (change.removed.is_string() && !change.removed.string().empty()) ||
                          (change.removed.is_array() && !change.removed.items().empty());
     const std::int64_t side = removes || change.type == Change::Type::kFormat ? 0 : -1;
-    change.context = Value::object(
-        {{"anchor", content::cursor_json(crdt::RelativePosition::at(from, index, side))}});
+    set_context(change, name, content::cursor_json(crdt::RelativePosition::at(from, index, side)));
+    if (change.type == Change::Type::kFormat) {
+      set_context(change, "formatted", crdt::Text(from).slice(index, change.delta.front().retain));
+    } else if (change.inserted.is_string() && !removes) {
+      set_context(change, "right", content::cursor_json(crdt::RelativePosition::at(from, index)));
+    }
   }
 
   /// `index`: where the first element of `after` is in its list.

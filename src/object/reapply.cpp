@@ -10,6 +10,7 @@
 #include "object/record_marks.hpp"
 #include "object/records.hpp"
 #include "object/roots.hpp"
+#include "object/text_place.hpp"
 
 namespace syncline::object {
 namespace {
@@ -46,17 +47,24 @@ Result<Target> find_target(const Change& change, const Value& anchor, content::T
   return Target{found->type->path(), found->index};
 }
 
-Result<void> reapply_to_text(const Change& change, const Target& target, content::Tree& tree) {
-  SYNCLINE_TRY_ASSIGN(found, tree.require_text(target.path));
-  TextDelta delta{{.retain = target.index}};
+/// Returns the length of what `splice` removes, or 0 if `text` has other characters at `index`.
+std::size_t removable_length(const Change& splice, crdt::Text text, std::size_t index) {
+  const std::size_t length = encoding::utf16_length(splice.removed.string());
+  return text.slice(index, length) == splice.removed.string() ? length : 0;
+}
+
+Result<void> reapply_to_rich_text(const Change& change, const Changes& edit, const Path& path,
+                                  content::Tree& tree) {
+  SYNCLINE_TRY_ASSIGN(found, tree.require_text(path));
+  SYNCLINE_TRY_ASSIGN(place, place_in_text(change, edit, *found.type()));
+  TextDelta delta{{.retain = place.index}};
   delta.insert(delta.end(), change.delta.begin(), change.delta.end());
   if (change.type == Change::Type::kSplice) {
     if (change.delta.empty()) delta.push_back({.insert = change.inserted});
-    const std::size_t length = encoding::utf16_length(change.removed.string());
-    if (crdt::Text(*found.type()).slice(target.index, length) == change.removed.string())
-      delta.push_back({.erase = length});
+    const std::size_t length = removable_length(change, crdt::Text(*found.type()), place.index);
+    if (length > 0) delta.push_back({.erase = length});
   }
-  return tree.apply_delta(target.path, delta);
+  return tree.apply_delta(path, delta);
 }
 
 Result<void> reapply_to_children(const Change& change, const Target& target, content::Tree& tree) {
@@ -107,19 +115,18 @@ Result<void> check_text(const Change& change, const content::Tree& tree) {
     is_same = value_at(tree.root(), path) == change.old_value;
   }
   if (is_same) return {};
-  return Error(Code::kConflict, "text_changed",
-               "the edit cannot be reapplied: the text at " + to_pointer(path) + " has changed");
+  return text_changed(path);
 }
 
-Result<void> reapply_at_path(const Change& change, content::Tree& tree, bool is_copy) {
-  if (is_copy) SYNCLINE_TRY(check_text(change, tree));
+Result<void> reapply_at_path(const Change& change, const Changes& edit, content::Tree& tree,
+                             bool is_copy) {
   if (const Value* anchor = change.context.find("anchor")) {
     SYNCLINE_TRY_ASSIGN(target, find_target(change, *anchor, tree, is_copy));
     if (!edits_sequence(change))
       return tree.set_attribute(target.path, std::get<std::string>(change.path.back()),
                                 change.new_value);
     return change.inserted.is_array() ? reapply_to_children(change, target, tree)
-                                      : reapply_to_text(change, target, tree);
+                                      : reapply_to_rich_text(change, edit, target.path, tree);
   }
   std::size_t index = 0;
   SYNCLINE_TRY(remake(change, tree, &index));
@@ -129,15 +136,6 @@ Result<void> reapply_at_path(const Change& change, content::Tree& tree, bool is_
   for (const Value& element : content->items())
     SYNCLINE_TRY(restore_types(below(change.path, index++), element, tree));
   return {};
-}
-
-/// Returns the index that an insertion into a plain text has after other clients' edits of it.
-std::size_t shifted_index(const Change& change, const content::Tree& tree) {
-  const Value* const after = change.context.find("after");
-  if (after == nullptr) return change.index;
-  const Result<crdt::RelativePosition> position = crdt::RelativePosition::from_json(*after);
-  const auto found = position.ok() ? position->resolve(tree.root().doc()) : std::nullopt;
-  return found && found->type == tree.find(change.path).type() ? found->index : change.index;
 }
 
 Error outdated_move(const Path& list) {
@@ -160,8 +158,16 @@ Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& re
   SYNCLINE_TRY_ASSIGN(place, records.place_of(change, tree));
   Change moved = change;
   moved.path = std::move(place.path);
-  moved.index = shifted_index(moved, tree);
-  return reapply_at_path(moved, tree, place.is_copy);
+  if (place.is_copy) SYNCLINE_TRY(check_text(moved, tree));
+  if (change.context.find("after") != nullptr) {
+    SYNCLINE_TRY_ASSIGN(found, tree.require_text(moved.path));
+    SYNCLINE_TRY_ASSIGN(now, place_in_text(change, records.edit(), *found.type()));
+    moved.index = now.index;
+    // Otherwise, remake() would remove the nearest equal characters.
+    if (now.is_exact && removable_length(change, crdt::Text(*found.type()), now.index) == 0)
+      moved.removed = "";
+  }
+  return reapply_at_path(moved, records.edit(), tree, place.is_copy);
 }
 
 void mark_outdated_move(Changes& edit) {

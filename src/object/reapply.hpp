@@ -10,11 +10,11 @@ namespace syncline::object {
 /// The type that an empty root needs for `change`.
 crdt::TypeKind root_kind_for(const Change& change);
 
-/// Repeats a record of restorable_difference() on the tree of its root. Edits of rich text and XML,
-/// and insertions into any text, find their place by its IDs if the document has them, and
-/// otherwise by path and index. A removal is skipped if something else is there now. Errors: as
-/// Tree's and RecordFinder's; kNotFound if the place was deleted; kConflict "text_changed" if a
-/// text differs in the copy of a moved record.
+/// Repeats a record of restorable_difference() on the tree of its root. Edits of texts and XML find
+/// their place by its IDs if the document has them, and otherwise by path and index. A removal is
+/// skipped if something else is there now. Errors: those of Tree, RecordFinder and place_in_text();
+/// kNotFound if the place was deleted; kConflict "text_changed" if a text differs in the copy of a
+/// moved record.
 Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& records);
 
 /// Notes that `edit` moves a list element which is no longer as its author had it. Its changes

@@ -32,6 +32,7 @@ class RecordFinder {
   /// Repeats such a change, unless its element is gone. Errors: as place_of().
   Result<void> remove(const Change& change, content::Tree& tree);
 
+  const Changes& edit() const { return edit_; }
   /// Returns the records that place_of() has put back.
   const std::vector<crdt::ID>& restored() const { return restored_; }
 

@@ -4,6 +4,8 @@
 //   records   the key and inner path of each reported write
 //   types     the types of those writes in Python
 //   needsIds  it does not hold after a compaction
+//   recreate  the owner deletes the object and creates it again before `theirs`
+//   later     the owner's edits between the report and resuming
 //   error     the reason with which resuming fails
 //   deny      a path that the writer may not write until it resumes
 //   forbid    a path that the writer may not write when it resumes; the hub rejects one edit for that
@@ -13,7 +15,8 @@ const body = { $type: "xml-fragment", children: [{ $type: "xml-element", name: "
 const card = (id) => ({ id, done: false, tags: [`${id}1`, `${id}2`], notes: text("see"), body, steps: [{ id: 1, done: false }], votes: {}, size: { $type: "value", value: { w: 1 } } });
 const node = { position: "a", value: { title: "Intro", notes: text("read") } };
 const column = { id: "week", title: "", cards: [card("k")] };
-export const INITIAL = { todo: ["a", "b", "c"].map(card), done: [], columns: [column], tree: { n: node }, rows: [{ n: 1 }, { n: 2 }], words: ["x", "y"], at: [0, 0], locked: 0 };
+const texts = { plain: { $type: "text", text: "check pump" }, rich: { $type: "text", delta: [{ insert: "check", attributes: { link: "here" } }, { insert: " pump" }] } };
+export const INITIAL = { todo: ["a", "b", "c"].map(card), done: [], columns: [column], tree: { n: node }, rows: [{ n: 1 }, { n: 2 }], words: ["x", "y"], at: [0, 0], locked: 0, ...texts };
 
 const TICK = ["set", "/todo/0/done", true];
 const TICK_ALL = [2, 1, 0].map((index) => ["set", `/todo/${index}/done`, true]);
@@ -106,3 +109,23 @@ export const CASES = {
     ours: [["push", "/todo/0/tags", "t"], ["set", "/locked", 1]], whole: true, theirs: [MOVE], deny: "/locked", records: [["a", "tags"], null], then: [["push", "/done/0/tags", "t"], ["set", "/locked", 1]],
   },
 };
+
+// Both texts read "check pump", and the owner puts 8 characters before that.
+for (const kind of Object.keys(texts)) {
+  const typing = (index, ...delta) => ["type", `/${kind}`, [...(index > 0 ? [{ retain: index }] : []), ...delta]];
+  const theirs = [typing(0, { insert: "Prepare " })];
+  const [today, cold, up] = [" today", "cold ", " up"].map((insert) => ({ insert }));
+  const replacement = [{ delete: 2 }, { insert: "la" }];
+  const recreated = {
+    "an appended word stays at the end": { ours: [typing(10, today)], then: [typing(18, today)] },
+    "words that resemble their neighbours stay whole": { ours: [typing(10, up), typing(0, cold)], then: [typing(18, up), typing(0, cold)] },
+    "a shifted replacement fails": { ours: [typing(6, ...replacement)], error: "text_changed" },
+    "a shifted removal of a repeated letter fails": { ours: [typing(6, { delete: 1 })], error: "text_changed" },
+    "a shifted format fails": { ours: [typing(6, ...BOLD)], error: "text_changed" },
+    "edits before a change keep their index": { ours: [typing(6, ...replacement), typing(0, ...BOLD)], theirs: [typing(10, today)], then: [typing(6, ...replacement), typing(0, ...BOLD)] },
+  };
+  for (const [name, script] of Object.entries(recreated)) CASES[`${kind} text: ${name}`] = { theirs, recreate: true, ...script };
+  const denied = { ours: [typing(6, { delete: 1 })], theirs: [], deny: `/${kind}` };
+  CASES[`${kind} text: a denied removal follows its letter`] = { ...denied, later: theirs, then: [typing(14, { delete: 1 })] };
+  CASES[`${kind} text: a denied removal takes no other letter`] = { ...denied, later: denied.ours };
+}

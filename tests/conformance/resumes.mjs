@@ -87,15 +87,17 @@ const WRITERS = {
   },
 };
 
-async function run(t, makeWriter, recovery, { ours, theirs, then = [], whole, deny, forbid, records, types, error }) {
+async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, deny, forbid, records, types, error }) {
   const url = unique();
-  const [object, expected] = await Promise.all([url, unique()].map((each) => owner.create(each, INITIAL, { access: "open" })));
+  const create = (at) => owner.create(at, INITIAL, { access: "open" });
+  const [first, expected] = await Promise.all([url, unique()].map(create));
   const call = makeWriter(t, url);
   // Two creations of one member make the writer rebuild its document.
   const rival = recovery === "rebuild" ? [["set", "/new", {}]] : [];
   await call("sync");
   const editsOf = (operations) => [rival, ...(whole ? [operations] : operations.map((operation) => [operation]))];
   await call("edit", editsOf(ours));
+  const object = recovery === "recreation" ? await owner.delete(url).then(() => create(url)) : first;
   for (const edit of editsOf(theirs)) makeEdit(object, edit);
   await object.flush();
   if (recovery === "compaction") await owner.compact(url);
@@ -104,18 +106,23 @@ async function run(t, makeWriter, recovery, { ours, theirs, then = [], whole, de
   const reports = await call("sync");
   if (records) assert.deepEqual(reports.map(([, record]) => record).sort(), [...records].sort());
   if (types && makeWriter === WRITERS.Python) assert.deepEqual(reports.map(([, , type]) => type), types);
-  if (!deny && recovery !== "compaction") for (const [reason] of reports) assert.equal(reason, "moved_meanwhile");
+  if (!deny && recovery !== "compaction") for (const [reason] of reports) assert.equal(reason, recovery === "recreation" ? "recreated" : "moved_meanwhile");
 
+  if (later.length > 0) {
+    makeEdit(object, later);
+    await object.flush();
+  }
   if (deny) await owner.setAccess(url, "open");
   if (forbid) await owner.setAccess(url, { version: 2, ...denying("hyperty://example.org/writer", "write", forbid) });
   assert.deepEqual(await call("resume"), { errors: error ? [error] : [], kept: error || forbid ? 1 : 0 });
   await owner.ping();
-  for (const operation of [...rival, ...theirs, ...then]) makeEdit(expected, [operation]);
+  for (const operation of [...rival, ...theirs, ...later, ...then]) makeEdit(expected, [operation]);
   assert.deepEqual(exactly(object.data), exactly(expected.data));
 }
 
 for (const [name, script] of Object.entries(CASES)) {
+  const recoveries = script.recreate ? ["recreation"] : ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])];
   for (const [language, makeWriter] of Object.entries(WRITERS)) {
-    for (const recovery of ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])]) test(`${name}: ${language}, ${recovery}`, (t) => run(t, makeWriter, recovery, script));
+    for (const recovery of recoveries) test(`${name}: ${language}, ${recovery}`, (t) => run(t, makeWriter, recovery, script));
   }
 }

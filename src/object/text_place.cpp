@@ -1,0 +1,59 @@
+#include "object/text_place.hpp"
+
+#include <algorithm>
+
+#include "crdt/doc.hpp"
+#include "crdt/relative_position.hpp"
+#include "encoding/utf16.hpp"
+#include "object/record_marks.hpp"
+
+namespace syncline::object {
+namespace {
+
+/// Resolves a relative position. One without a character is the start or the end of any text.
+std::optional<std::size_t> index_in_text(const Value* json, crdt::SharedType& text) {
+  if (json == nullptr) return std::nullopt;
+  const Result<crdt::RelativePosition> position = crdt::RelativePosition::from_json(*json);
+  if (!position.ok()) return std::nullopt;
+  if (!position->item) return position->assoc < 0 ? 0 : crdt::Text(text).size();
+  const std::optional<crdt::AbsolutePosition> found = position->resolve(text.doc());
+  return found && found->type == &text ? std::optional(found->index) : std::nullopt;
+}
+
+/// Whether remake() may search for the characters that `change` removes. It must not have to
+/// choose, and no insertion may depend on their index.
+bool may_search_for(const Change& change, const Changes& edit, crdt::Text text) {
+  const std::string now = text.slice(0, text.size());
+  const auto inserts_there = [&](const Change& other) {
+    return other.context.find("right") != nullptr && is_same_target(other, change);
+  };
+  return now.find(change.removed.string()) == now.rfind(change.removed.string()) &&
+         std::ranges::none_of(edit, inserts_there);
+}
+
+}  // namespace
+
+Result<TextPlace> place_in_text(const Change& change, const Changes& edit, crdt::SharedType& text) {
+  const Value* const plain = change.context.find("after");
+  const Value* const anchor = plain != nullptr ? plain : change.context.find("anchor");
+  for (const Value* const position : {anchor, change.context.find("right")})
+    if (const auto index = index_in_text(position, text))
+      return TextPlace{.index = *index, .is_exact = true};
+
+  const TextPlace recorded{.index = change.index};
+  const Value* const formatted = change.context.find("formatted");
+  const Value& old = formatted != nullptr ? *formatted : change.removed;
+  if (anchor == nullptr || !old.is_string()) return recorded;
+  const crdt::Text now(text);
+  if (now.slice(change.index, encoding::utf16_length(old.string())) == old.string())
+    return recorded;
+  if (plain != nullptr && may_search_for(change, edit, now)) return recorded;
+  return text_changed(text.path());
+}
+
+Error text_changed(const Path& text) {
+  return {Code::kConflict, "text_changed",
+          "the edit cannot be reapplied: the text at " + to_pointer(text) + " has changed"};
+}
+
+}  // namespace syncline::object

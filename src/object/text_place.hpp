@@ -1,0 +1,30 @@
+// Finds the place of a rejected edit in a text that others have changed. These members of
+// Change::context describe the place; a data file of an earlier release may lack any of them:
+//
+//   anchor, after   a relative position, in rich and in plain text: behind the left neighbour of an
+//                   insertion, or at the first character that is removed or formatted
+//   right           of an insertion: the position of its right neighbour, or the end of the text
+//   formatted       of a change of formats: its characters
+#pragma once
+
+#include "base/result.hpp"
+#include "crdt/types.hpp"
+#include "syncline/changes.hpp"
+
+namespace syncline::object {
+
+struct TextPlace {
+  /// In UTF-16 code units.
+  std::size_t index = 0;
+  /// Whether an ID gave the index, so that equal characters elsewhere are not the edit's.
+  bool is_exact = false;
+};
+
+/// Returns where `change`, a splice or format among the changes of `edit`, applies in `text`. If
+/// the text has other IDs, an insertion at the end stays at the end, and other changes keep their
+/// index. Error: kConflict "text_changed" if they would then remove or format other characters.
+Result<TextPlace> place_in_text(const Change& change, const Changes& edit, crdt::SharedType& text);
+
+Error text_changed(const Path& text);
+
+}  // namespace syncline::object
