@@ -66,6 +66,9 @@ struct SyncerOptions {
   bool compression = true;
   /// If false, a written object with the member "$type" is data, and never names a stored kind.
   bool typed_forms = true;
+  /// If true, a write or transaction that reorders a plain list throws kMalformed "strict_lists",
+  /// and changes nothing. Use an OrderedList or a Tree (docs/reference/merging.md#strict-lists).
+  bool strict_lists = false;
 };
 
 struct CreateOptions {

@@ -28,4 +28,5 @@ syncline_layer(content SOURCES
   node_merge.cpp
   value_merge.cpp
   place_errors.cpp
-  source.cpp)
+  source.cpp
+  strict_lists.cpp)

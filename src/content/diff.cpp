@@ -151,6 +151,7 @@ Result<Diff::Insertion> Diff::insertion(Wanted wanted, std::span<const Element> 
                         copier_->copy_for(*wanted.json, *wanted.shape, grain_ != Grain::kReplace));
     if (copy) {
       const Copy& kept = copies_.emplace_back(*std::move(copy));
+      note_copies(kept, place);
       return Insertion{.input = input_of(kept.content), .copy = &kept};
     }
     if (wanted.json->is_object() || wanted.json->is_array()) inserted_.push_back(wanted.json);
@@ -320,6 +321,9 @@ Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
   const Shape& shape = wanted.shape->element();
   const ListPlan plan = plan_list(
       {type, items, ids, shape, seen, grain_, likeness_, wanted.node != nullptr}, writer_);
+  note_moves(type, plan, wanted, items);
+  // Equal numbers say nothing about a move, unless the writer has named them or only reorders.
+  const bool moves_numbers = !ids.empty() || plan.is_permutation();
   const Array list(type);
   std::map<std::size_t, Splice> splices;  // by the index at which they end
   std::size_t next = plan.first + plan.stored.size();
@@ -327,7 +331,7 @@ Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
     const std::size_t index = plan.first + n;
     const Wanted item =
         wanted.node != nullptr ? Wanted(wanted.node->children[index]) : Wanted(items[index], shape);
-    SYNCLINE_TRY_ASSIGN(made, plan_step(list, plan, n, item, next, !ids.empty()));
+    SYNCLINE_TRY_ASSIGN(made, plan_step(list, plan, n, item, next, moves_numbers));
     if (made) splices[next].insertions.push_back(*std::move(made));
     const ListPlan::Step& step = plan.steps[n];
     if (step.kind == StepKind::kRevise || step.kind == StepKind::kReplace)
@@ -345,10 +349,41 @@ Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
   return {};
 }
 
+void Diff::note_moves(SharedType& list, const ListPlan& plan, Wanted wanted,
+                      std::span<const Value> items) {
+  if (!writer_.has_strict_lists() || grain_ != Grain::kFine) return;
+  const bool is_position = wanted.json != nullptr && is_tuple(*wanted.json, *wanted.shape);
+  const bool is_permutation = plan.is_permutation();
+  for (std::size_t n = 0; n < plan.steps.size(); ++n) {
+    const Value& item = items[plan.first + n];
+    if (plan.steps[n].kind == StepKind::kInsert && item.is_string())
+      planned_moves_.note_string(list, item.string());
+    if (plan.steps[n].kind != StepKind::kMove) continue;
+    const bool is_named = !wanted.element_ids.empty() && wanted.element_ids[plan.first + n];
+    const bool is_known = is_permutation || item.is_string() || item.is_object() || item.is_array();
+    if (is_named || (is_known && !is_position)) planned_moves_.note_reordering(list);
+  }
+}
+
+void Diff::note_copies(const Copy& copy, const Place& place) {
+  if (!writer_.has_strict_lists() || grain_ != Grain::kFine) return;
+  const auto* const index = std::get_if<std::size_t>(&place.step);
+  for (const Copy::Part& part : copy.parts) {
+    const std::optional<ID> source = part.source->element;
+    const Step& step = part.path.empty() ? place.step : part.path.back();
+    if (!source || part.source->log != writer_.moves() ||
+        !std::holds_alternative<std::size_t>(step))
+      continue;
+    const bool stays = index != nullptr && *index < Array(place.holder).size() &&
+                       element_id(place.holder, *index) == *source;
+    if (!stays) planned_moves_.note_copy(*source);
+  }
+}
+
 /// Returns the element to insert before the index `next`, if any.
 Result<std::optional<Diff::Insertion>> Diff::plan_step(Array list, const ListPlan& plan,
                                                        std::size_t n, Wanted wanted,
-                                                       std::size_t next, bool has_ids) {
+                                                       std::size_t next, bool moves_numbers) {
   using Planned = std::optional<Insertion>;
   const ListPlan::Step& step = plan.steps[n];
   const Place place{list.type(), plan.first + n};
@@ -379,10 +414,9 @@ Result<std::optional<Diff::Insertion>> Diff::plan_step(Array list, const ListPla
                                ? Insertion{.moved = type_in(stored)}
                                : Insertion{.input = input_of(read_content(stored).value())};
   if (!made.ok()) return made.error();
-  // Equal numbers say nothing about a move, unless the writer has named their elements.
   const auto* const plain = std::get_if<Value>(&stored);
-  const bool is_known =
-      plain == nullptr || has_ids || plain->is_string() || plain->is_object() || plain->is_array();
+  const bool is_known = plain == nullptr || moves_numbers || plain->is_string() ||
+                        plain->is_object() || plain->is_array();
   if (step.kind == StepKind::kMove && is_known) {
     made->from = element_id(list.type(), index);
     made->is_equal = stays && touches_.size() == touches;

@@ -14,6 +14,7 @@
 
 #include "content/copier.hpp"
 #include "content/list_plan.hpp"
+#include "content/strict_lists.hpp"
 #include "syncline/changes.hpp"
 
 namespace syncline::content {
@@ -64,6 +65,8 @@ class Diff {
   const std::vector<TreeTouch>& touches() const { return touches_; }
   /// The objects and arrays that the edits insert without a source.
   const std::vector<const Value*>& inserted() const { return inserted_; }
+  /// Fails if the writer has strict lists, and the edits would move an element.
+  Result<void> check_order() const { return planned_moves_.check(touches_); }
   /// Makes the edits in one transaction. REQUIRES: `doc` has not changed since the edits were
   /// planned.
   void apply(Doc& doc, RecordsByText* records = nullptr);
@@ -98,7 +101,11 @@ class Diff {
   Result<void> plan_by_index(Array list, Wanted wanted, Seen seen);
   Result<void> plan_elements(SharedType& type, Wanted wanted, Seen seen);
   Result<std::optional<Insertion>> plan_step(Array list, const ListPlan& plan, std::size_t n,
-                                             Wanted wanted, std::size_t next, bool has_ids);
+                                             Wanted wanted, std::size_t next, bool moves_numbers);
+  /// Both tell `planned_moves_`, if the writer has strict lists.
+  void note_moves(SharedType& list, const ListPlan& plan, Wanted wanted,
+                  std::span<const Value> items);
+  void note_copies(const Copy& copy, const Place& place);
   Result<void> plan_replacement(Array list, std::size_t index, Wanted wanted, Seen seen);
   void plan_replacement(Array list, std::size_t index, Insertion made);
   void copy_moved(Insertion& made);
@@ -115,6 +122,7 @@ class Diff {
   const Likeness likeness_;
   const Copier* const copier_;
   std::vector<TreeTouch> touches_;
+  PlannedMoves planned_moves_;
   std::vector<const Value*> inserted_;
   std::vector<std::function<void()>> edits_;
   /// Content that was read or parsed for the edits.

@@ -211,6 +211,12 @@ class ListPlanner {
 
 }  // namespace
 
+bool ListPlan::is_permutation() const {
+  const auto count = [this](StepKind kind) { return std::ranges::count(steps, kind, &Step::kind); };
+  return count(StepKind::kInsert) + count(StepKind::kReplace) == 0 &&
+         count(StepKind::kMove) == std::ranges::count(removed, true);
+}
+
 ListPlan plan_list(const ListAssignment& assignment, const Writer& writer) {
   return ListPlanner(assignment, writer).run();
 }

@@ -50,6 +50,9 @@ struct ListPlan {
   std::vector<bool> removed;
   /// For each wanted element of the part.
   std::vector<Step> steps;
+
+  /// Whether no element is added, replaced or dropped.
+  bool is_permutation() const;
 };
 
 using StepKind = ListPlan::Step::Kind;

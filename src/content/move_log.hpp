@@ -40,6 +40,7 @@ class MoveLog {
     const crdt::Clock since_;
   };
 
+  bool is_replacing() const { return is_replacing_; }
   /// Counts the edits.
   std::uint64_t edit() const { return edit_; }
   /// Forgets the edit, and starts the next.

@@ -437,6 +437,10 @@ Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOpti
                   : copier.pair_records(*stored, value, seen.json));
   SYNCLINE_TRY(has_pairs ? plan() : first);
   Diff& diff = *planned;
+  SYNCLINE_TRY(diff.check_order());
+  if (slot != nullptr && slot->in_list() && !diff.touches().empty() &&
+      may_begin_swap(writer_, value, options.sources))
+    return reordering_error(to_pointer(slot->above));
   for (const TreeTouch& touch : diff.touches()) {
     const Result<void> allowed = ask(touch);
     if (allowed.ok()) continue;

@@ -30,6 +30,7 @@ struct TreeTouch {
 };
 
 class MoveLog;
+class SplitMoves;
 
 /// A container that the library has made, and that other users write into too.
 struct NewCollection {
@@ -50,6 +51,10 @@ struct WriteLog {
   std::vector<NewCollection> new_collections = {};
   /// The new records that undo leaves once another user has written in them.
   std::vector<ID> shared_records = {};
+  /// Whether an assignment that reorders a list fails.
+  bool has_strict_lists = false;
+  /// If set, it is told of all list elements that are removed and inserted.
+  SplitMoves* split_moves = nullptr;
 };
 
 /// Returns the warning about a move or a replacement of a list element among peers.
@@ -67,6 +72,7 @@ class Writer {
       : log_(log), moves_(moves), typed_forms_(typed_forms) {}
 
   MoveLog* moves() const { return moves_; }
+  bool has_strict_lists() const { return log_ != nullptr && log_->has_strict_lists; }
   TypedForms typed_forms() const { return typed_forms_; }
   Writer with(TypedForms typed_forms) const { return Writer(log_, typed_forms, moves_); }
   /// Returns the writer of a draft. It keeps all changes since its baseline, also this client's.

@@ -11,6 +11,7 @@
 #include "base/check.hpp"
 #include "base/last_resort.hpp"
 #include "base/log.hpp"
+#include "content/strict_lists.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/rollback.hpp"
 #include "crdt/succession.hpp"
@@ -22,9 +23,21 @@
 namespace syncline::object {
 namespace {
 
-/// Whether the hub would reject a write for this reason. The schema is checked at the end.
+/// Whether a write that fails for this reason undoes its transaction. The schema is checked at the
+/// end.
 bool is_rejection(const Error& error) {
-  return error.code() == Code::kDenied || error.code() == Code::kTooLarge;
+  return error.code() == Code::kDenied || error.code() == Code::kTooLarge ||
+         error.reason() == content::kStrictLists;
+}
+
+/// Fails if the fine edits of an assignment would reorder a list. It changes nothing.
+Result<void> check_order(crdt::SharedType& root, content::Writer writer, const Path& path,
+                         const Value& value, const content::AssignOptions& options) {
+  const content::Tree::Gate deny = [](const content::TreeTouch&) -> Result<void> {
+    return Error(Code::kDenied, "dry run");
+  };
+  const Result<void> set = content::Tree(root, nullptr, deny, writer).set(path, value, options);
+  return !set.ok() && set.error().reason() == content::kStrictLists ? set : Result<void>();
 }
 
 void add_changed_units(const crdt::Update& update, crdt::IdSet& units) {
@@ -58,6 +71,7 @@ struct LiveObject::Attempt {
   bool is_strict = true;
   bool has_rejected_write = false;
   std::uint64_t writes = 0;
+  content::SplitMoves split_moves;
 };
 
 LiveObject::LiveObject(std::string url, std::string identity, std::unique_ptr<crdt::Doc> doc,
@@ -223,10 +237,17 @@ void LiveObject::begin_attempt() {
   begin_change();
   moves_.span_writes({doc_->client(), crdt::clock_of(*doc_, doc_->client())});
   attempt_ = std::make_unique<Attempt>(*doc_);
+  if (log_.has_strict_lists) log_.split_moves = &attempt_->split_moves;
 }
 
 void LiveObject::end_attempt(std::exception_ptr failure) {
   if (!failure) failure = attempt_->failure;
+  log_.split_moves = nullptr;
+  if (log_.has_strict_lists) {
+    const Result<void> ordered = attempt_->split_moves.check(*doc_, moves_.finish(*doc_));
+    if (!ordered.ok()) attempt_->has_rejected_write = true;
+    if (!ordered.ok() && !failure) failure = std::make_exception_ptr(ordered.error());
+  }
   if (failure && (attempt_->is_strict || attempt_->has_rejected_write)) {
     restored_ = attempt_->rollback.earlier_copy();
     is_rolling_back_ = restored_ != nullptr;
@@ -279,6 +300,7 @@ void LiveObject::begin_change() {
   phase_ = Phase::kLocal;
   allowed_ = false;
   log_.tentative.lists_all_moves = true;
+  log_.has_strict_lists = events_ != nullptr && events_->has_strict_lists();
 }
 
 void LiveObject::follow_moves() {
@@ -353,6 +375,7 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
         const auto violation = guard_->violation_by_inserting(path, value);
         return violation ? violation->error(url()) : Result<void>();
       });
+    if (log_.split_moves != nullptr) log_.split_moves->begin_write();
     const Result<void> done = edit(tree);
     if (moves_.has_new()) follow_moves();
     if (records != nullptr) sign(std::span(*records).subspan(before));
@@ -372,8 +395,12 @@ Result<void> LiveObject::assign(content::Tree& tree, const detail::Target& targe
                                 const void* holder) {
   SYNCLINE_TRY(check_size(tree, path, value));
   if (options.grain == content::Grain::kFine && !options.is_draft && events_ != nullptr &&
-      events_->forbids_fine_edits())
+      events_->forbids_fine_edits()) {
+    if (log_.has_strict_lists)
+      SYNCLINE_TRY(check_order(tree.root(), content::Writer(&log_, events_->typed_forms(), &moves_),
+                               path, value, options));
     options.grain = options.coarse();
+  }
   if (!options.sources.empty() && holder == nullptr) {
     const crdt::Clock since = crdt::clock_of(*doc_, doc_->client());
     SYNCLINE_TRY(tree.set(path, value, options));

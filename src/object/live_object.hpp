@@ -72,6 +72,7 @@ class LiveObjectEvents {
   virtual bool is_partial_copy() const { return false; }
   virtual bool may_lack_part_of(const content::TreeTouch& /*member*/) const { return false; }
   virtual content::TypedForms typed_forms() const { return content::TypedForms::kKinds; }
+  virtual bool has_strict_lists() const { return false; }
   /// The longest string, or bytes, that can be sent: a single value goes in one message.
   virtual std::size_t value_bytes_max() const { return std::numeric_limits<std::size_t>::max(); }
   /// After a local transaction that changed something, before observers hear of it: its v1 update,
@@ -219,6 +220,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Handle first_use() { return content::Writer(&log_).first_use(); }
   /// Has the moves of that transaction.
   content::MoveLog& move_log() { return moves_; }
+  /// Exempts the open transaction from strict lists, since it only repeats earlier edits.
+  void allow_reordering() { log_.has_strict_lists = false; }
   /// Runs `body`, which makes one transaction on doc() itself, as a local change. Rules by path are
   /// left to the room. Throws as write does, and kConflict "inside" in a transaction.
   void write_directly(FunctionRef<void()> body);

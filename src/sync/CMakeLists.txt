@@ -34,6 +34,7 @@ syncline_layer(sync SOURCES
   transfer_window.cpp
   transfers.cpp
   value_updates.cpp
+  strict_operations.cpp
   watched_lists.cpp
   write_rights.cpp
   absent_parts.cpp)

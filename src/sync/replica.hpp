@@ -52,6 +52,7 @@ class ReplicaContext {
   /// asked follows.
   virtual bool may_send(Replica& replica) = 0;
   virtual content::TypedForms typed_forms() const = 0;
+  virtual bool has_strict_lists() const = 0;
   /// Whether the host knows tentative writes.
   virtual bool takes_tentative() const = 0;
   /// Whether the host can reject an update whole.
@@ -192,6 +193,7 @@ class Replica final : public object::LiveObjectEvents,
   bool is_partial_copy() const override { return is_partial_; }
   bool may_lack_part_of(const content::TreeTouch& member) const override;
   content::TypedForms typed_forms() const override { return context_->typed_forms(); }
+  bool has_strict_lists() const override { return context_->has_strict_lists(); }
   std::size_t value_bytes_max() const override { return tuning::kUpdateBytesMax; }
   void on_local_update(SharedBytes update) override;
   std::size_t unacknowledged() const override;

@@ -56,6 +56,7 @@ void forget_overtaken_removals(const Changes& changes, crdt::Doc& doc) {
 /// Makes all of the changes by value, as one edit, or none of them.
 Result<void> remake_changes(object::LiveObject& live, const Changes& changes) try {
   live.transact_or_roll_back([&] {
+    live.allow_reordering();
     live.tentative().lists_all_moves = false;
     object::RecordFinder records(
         changes, access::view_of_copy(live.doc().state_vector()) != access::kWholeView);

@@ -99,6 +99,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     std::function<void(FunctionRef<void()>)> unlocked = {};
     /// Whether typed forms in written values name kinds.
     bool typed_forms = true;
+    /// Whether a write that reorders a plain list fails.
+    bool strict_lists = false;
   };
 
   /// All must outlive the syncer.
@@ -305,6 +307,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void warn_of_pending();
   void create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc, Bytes state,
                    CreateRequest request, Done<Object> done);
+  bool has_strict_lists() const override { return options_.strict_lists; }
   content::TypedForms typed_forms() const override {
     return static_cast<content::TypedForms>(options_.typed_forms);
   }

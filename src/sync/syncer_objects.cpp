@@ -12,6 +12,7 @@
 #include "object/client_id.hpp"
 #include "object/initial.hpp"
 #include "sync/own_url.hpp"
+#include "sync/strict_operations.hpp"
 #include "sync/syncer.hpp"
 #include "sync/tuning.hpp"
 
@@ -327,6 +328,9 @@ void Syncer::list(const std::string& glob, const std::string& after, std::uint64
 
 void Syncer::edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
                   Done<bus::Edited> done) {
+  if (options_.strict_lists && !place.kind.starts_with("as:"))
+    if (const Result<void> ordered = check_strict_lists(ops); !ordered.ok())
+      return later([done, ordered] { done(ordered.error()); });
   if (!options_.typed_forms && !place.kind.starts_with("as:")) bus::disable_typed_forms(ops);
   // Released programs know the errors of the other edits by their reasons, such as "storage".
   const Repeat repeat = !bus::is_conditional(ops)                  ? Repeat::kNo

@@ -208,7 +208,8 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .storage = host ? nullptr : storage.get(),
           .on_conflict = guarded(*runtime, options.on_conflict),
           .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
-          .typed_forms = options.typed_forms});
+          .typed_forms = options.typed_forms,
+          .strict_lists = options.strict_lists});
   updater = std::make_shared<object::Updater>(runtime, *syncer);
   if (!host) updater->hub_url = url;
   if (hub) updater->hub_url = "ws://" + hub->address();

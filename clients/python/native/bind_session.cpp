@@ -58,7 +58,8 @@ void start(Session& session, const nb::kwargs& keywords) {
                         .listen = given.optional_text("listen"),
                         .token = given.optional_text("token"),
                         .compression = given.flag("compression"),
-                        .typed_forms = given.flag("typed_forms")};
+                        .typed_forms = given.flag("typed_forms"),
+                        .strict_lists = given.flag("strict_lists")};
   if (given.has("data")) {
     const auto path = nb::cast<nb::bytes>(given.object("data"));
     options.data.assign(path.c_str(), path.size());

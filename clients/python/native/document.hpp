@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,15 @@ class Document {
   /// The places of the roots, by name and by whether they are lists.
   std::map<std::pair<std::string, bool>, std::weak_ptr<Place>> roots;
   Swaps swaps;
+  /// With strict lists: the last removal from a list outside a transaction.
+  struct Removal {
+    /// MoveLog::edit() after it.
+    std::uint64_t edit = 0;
+    /// Null unless it took one element, and did not follow another removal.
+    const std::string* root = nullptr;
+    crdt::ID element;
+  };
+  std::optional<Removal> last_removal;
 
  private:
   /// Calls `finish`, which ends the outermost transaction, and then undoes or forgets the journal.

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "content/list_plan.hpp"
+#include "content/strict_lists.hpp"
 #include "convert.hpp"
+#include "crdt/relative_position.hpp"
 
 namespace syncline::python {
 namespace {
@@ -260,6 +262,44 @@ std::vector<std::ptrdiff_t> splice_sources(Place& list, std::size_t index, std::
   return sources;
 }
 
+/// Returns what reject_if_moved() needs to know about a removal that is about to be made.
+std::optional<Document::Removal> describe_removal(Place& list, std::size_t index,
+                                                  std::size_t count) {
+  const Document& document = *list.document();
+  object::LiveObject& live = document.live();
+  if (live.events() == nullptr || !live.events()->has_strict_lists() || live.in_transaction())
+    return std::nullopt;
+  const std::uint64_t edit = live.move_log().edit();
+  crdt::SharedType* const stored = list.look().type;
+  // An error would lose the other elements that the program has taken out.
+  if (count != 1 || stored == nullptr ||
+      (document.last_removal && document.last_removal->edit == edit))
+    return Document::Removal{edit + 1, nullptr, {}};
+  return Document::Removal{edit + 1, list.target().root, content::element_id(*stored, index)};
+}
+
+/// Rejects `b.append(a.pop())` outside a transaction. The removal was sent, so it puts `item` back.
+void reject_if_moved(Document& document, const Incoming& item) {
+  object::LiveObject& live = document.live();
+  const std::optional<Document::Removal> removal = document.last_removal;
+  if (!removal || removal->root == nullptr || removal->edit != live.move_log().edit() ||
+      live.in_transaction())
+    return;
+  const bool is_removed = std::ranges::any_of(item.sources, [&](const content::SourceAt& one) {
+    return one.path.empty() && one.source && one.source->log == &live.move_log() &&
+           one.source->element == removal->element;
+  });
+  crdt::RelativePosition position;
+  position.item = removal->element;
+  const auto place = is_removed ? position.resolve(live.doc()) : std::nullopt;
+  if (!place || place->type->deleted()) return;
+  const Path path = place->type->path();
+  live.write(*removal->root, TypeKind::kArray, [&, index = place->index](content::Tree& tree) {
+    return tree.insert(path, index, item.value, item.sources);
+  });
+  throw content::reordering_error(to_pointer(path));
+}
+
 }  // namespace
 
 void assign(Place& container, const Step& step, nb::handle value, bool is_whole) {
@@ -296,6 +336,7 @@ void remove(Place& dict, std::span<const std::string> keys) {
 void insert(Place& list, std::size_t index, nb::handle values) {
   std::vector<Incoming> items = Incoming::of(values).parts();
   list.target();
+  if (items.size() == 1) reject_if_moved(*list.document(), items.front());
   index = std::min(index, list.size());
   if (shifts_views(list)) {
     const std::vector<std::ptrdiff_t> sources = splice_sources(list, index, 0, items.size());
@@ -319,7 +360,9 @@ void erase(Place& list, std::size_t index, std::size_t count) {
   Rehoming rehoming;
   for (std::size_t i = index; i < index + count && list.has_children(); ++i)
     if (const std::shared_ptr<Place> old = list.find_child(i)) rehoming.displace(old);
+  const std::optional<Document::Removal> removal = describe_removal(list, index, count);
   write(list, [&](content::Tree& tree, const Path& at) { return tree.erase(at, index, count); });
+  list.document()->last_removal = removal;
   rehoming.apply(list);
 }
 

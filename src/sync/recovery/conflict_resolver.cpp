@@ -108,6 +108,7 @@ bool ConflictResolver::write_wanted(object::LiveObject& live) {
   if (wanted.empty()) return false;
   try {
     live.transact([&] {
+      live.allow_reordering();
       for (const auto& [place, value] : wanted)
         live.write([&](content::Tree& tree) {
           return value ? tree.set(place, *value) : tree.remove(place);

@@ -65,6 +65,7 @@ class Connection(ABC):
         timeout: float = 30,
         poll: bool = False,
         typed_forms: bool = True,
+        strict_lists: bool = False,
     ) -> None:
         """Starts connecting in the background, and reconnects whenever that is needed.
 
@@ -84,6 +85,8 @@ class Connection(ABC):
             poll: For Syncer only. Remote changes and their callbacks arrive only inside `poll()`
                 and requests, on the calling thread.
             typed_forms: If False, a dict with the key "$type" is data, and never names a kind.
+            strict_lists: If True, reordering a plain list raises MalformedError and changes
+                nothing. Use an OrderedList or a Tree.
 
         `token` and `on_conflict` run with the syncer's lock held, and cannot make requests.
         """
@@ -120,6 +123,7 @@ class Connection(ABC):
             "resolves_conflicts": on_conflict is not None,
             "compression": compression,
             "typed_forms": typed_forms,
+            "strict_lists": strict_lists,
         }
         if token and not identity:
             _interruptibly(lambda: session.start(**options))
