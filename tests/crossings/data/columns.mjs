@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 const DENIED = "403 denied";
 const OVERTAKEN = "409 moved_meanwhile";
 
-/** `needs(holder)` tells whether the column can be played there. */
+/** `needs(holder)` tells whether the column can be played there. Both syncers get its `options`. */
 export const COLUMNS = [
   {
     name: "first use by two users",
@@ -171,6 +171,55 @@ export const COLUMNS = [
       yield "sync";
       await ann.sees([1, 2]);
       assert.equal(await ann.place(), moved);
+    },
+  },
+  {
+    name: "a move with strict lists",
+    needs: (holder) => "move" in holder,
+    options: { strict_lists: true },
+    async *play({ ann, bob, holder }) {
+      await bob.add(1);
+      yield "sync";
+      yield "disconnect";
+      const before = await ann.content();
+      if (holder.movesByCopy) {
+        await assert.rejects(ann.moveInTransaction(), { code: "400 strict_lists" });
+        assert.deepEqual(await ann.content(), before);
+      } else {
+        await ann.move();
+      }
+      await bob.add(2);
+      yield "reconnect";
+      await ann.add(3);
+      await ann.paste();
+      yield "sync";
+      await bob.sees([1, 2, 3]);
+      await bob.inCopy.sees([1, 2, 3]);
+    },
+  },
+  {
+    name: "offline beside an undone move to the trash",
+    needs: (holder) => "trash" in holder,
+    options: { strict_lists: true },
+    async *play({ ann, bob }) {
+      const place = await bob.place();
+      yield "disconnect";
+      await ann.add(1);
+      await bob.trash();
+      await bob.flush();
+      await bob.undo();
+      yield "reconnect";
+      await bob.sees([1]);
+      // This time her edit arrives while the card is in the trash.
+      yield "disconnect";
+      await ann.add(2);
+      await bob.trash();
+      yield "reconnect";
+      assert.match(await ann.place(), /^trash\//);
+      await bob.undo();
+      yield "sync";
+      await bob.sees([1, 2]);
+      assert.equal(await ann.place(), place);
     },
   },
   {

@@ -35,7 +35,7 @@ export class Program {
   async start(options) {
     if (this.#process?.ended) this.close();
     this.#process ??= new WriterProcess(LANGUAGES[this.language]);
-    await this.call("start", { value: options });
+    await this.call("start", { value: { ...options, ...this.columnOptions } });
   }
 
   /** Waits longer than the driver's own requests, whose errors are more exact. */

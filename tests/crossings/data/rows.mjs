@@ -36,7 +36,7 @@ const entryPath = (id) => ["cards", id, "value"];
 
 /**
  * A row's value is the member `work` of the record "card", and a holder has that record in `cards`.
- * `path(id, cards)` finds the card or its "copy". `move`, `remove` and `paste` are the driver's requests.
+ * `path(id, cards)` finds the card or its "copy". `move`, `trash`, `remove` and `paste` are the driver's requests.
  */
 export const HOLDERS = [
   {
@@ -66,9 +66,10 @@ export const HOLDERS = [
   {
     // The card is removed with its parent.
     name: "in a Tree",
-    cards: (card) => ({ card: { position: "other/V", value: card }, other: { position: "V", value: OTHER } }),
+    cards: (card) => ({ card: { position: "other/V", value: card }, other: { position: "V", value: OTHER }, trash: { position: "W", value: {} } }),
     path: entryPath,
     move: { op: "tree move", path: ["cards"], value: "card" },
+    trash: { op: "tree trash", path: ["cards"], value: "card" },
     remove: { op: "tree remove", path: ["cards"], value: "other" },
     paste: { op: "tree paste", path: ["cards"], value: entryPath("card") },
   },

@@ -51,6 +51,16 @@ export class User {
     return this.#send(this.cell.holder.move);
   }
 
+  /** The C++ and Python drivers always use a transaction. */
+  moveInTransaction() {
+    const { move } = this.cell.holder;
+    return this.#send(this.program.language === "javascript" ? { ...move, op: `${move.op} in a transaction` } : move);
+  }
+
+  trash() {
+    return this.#send(this.cell.holder.trash);
+  }
+
   paste() {
     return this.#send(this.cell.holder.paste);
   }

@@ -75,6 +75,7 @@ const std::map<std::string, void (*)(const Write&)> kWrites{
     {"tree paste",
      [](const Write& w) { Tree(w.node).insert(std::nullopt, 0, w.source(), "copy"); }},
     {"tree move", [](const Write& w) { Tree(w.node).move(w.value.string(), std::nullopt, 0); }},
+    {"tree trash", [](const Write& w) { Tree(w.node).move(w.value.string(), "trash", 0); }},
     {"tree remove", [](const Write& w) { Tree(w.node).erase(w.value.string()); }},
 };
 
@@ -146,7 +147,8 @@ syncline::SyncerOptions options_of(const Value& given, SharedText& token) {
   syncline::SyncerOptions options{.identity = text(given, "identity"),
                                   .hub = text(given, "hub"),
                                   .data = text(given, "data"),
-                                  .listen = text(given, "listen")};
+                                  .listen = text(given, "listen"),
+                                  .strict_lists = given.find("strict_lists") != nullptr};
   token.set(text(given, "token"));
   if (given.find("token")) options.new_token = [&token] { return token.get(); };
   if (const Value* const peer = given.find("peer"))

@@ -24,6 +24,7 @@ const WRITES = {
   "list add": ({ parent, key, value }) => (parent[key] ??= []).push(value),
   "list paste": ({ parent, key, source }) => parent[key].push(source()),
   "list move": ({ parent, key }) => parent[key].push(parent[key].shift()),
+  "list move in a transaction": (target) => target.object.transact(() => WRITES["list move"](target)),
   "text add"({ object, parent, key, value, stored }) {
     if (!(stored() instanceof Y.Text)) parent[key] = liveText(parent[key] ?? "");
     object.transact(() => stored().insert(stored().length, value.insert, value.attributes));
@@ -43,6 +44,7 @@ const WRITES = {
   "tree add": ({ parent, key, value }) => new Tree(parent, key).push(null, value),
   "tree paste": ({ parent, key, source }) => new Tree(parent, key).insert(null, 0, source(), "copy"),
   "tree move": ({ parent, key, value }) => new Tree(parent, key).move(value, null, 0),
+  "tree trash": ({ parent, key, value }) => new Tree(parent, key).move(value, "trash", 0),
   "tree remove": ({ parent, key, value }) => new Tree(parent, key).delete(value),
 };
 
@@ -83,11 +85,11 @@ class Session {
   #warnings = [];
   #connectionError = "";
 
-  constructor({ hub, identity, data, storage = "fileStorage", token }) {
+  constructor({ hub, identity, data, storage = "fileStorage", token, strict_lists: strictLists }) {
     console.warn = (...words) => this.#warnings.push(words.join(" "));
     this.token = token;
     this.storage = data && STORAGES[storage](data);
-    this.syncer = new Syncer({ url: hub, identity, storage: this.storage, token: token === undefined ? "" : () => this.token, WebSocket });
+    this.syncer = new Syncer({ url: hub, identity, storage: this.storage, token: token === undefined ? "" : () => this.token, strictLists, WebSocket });
     this.syncer.on("state", ({ state, error }) => state === "connecting" || (this.#connectionError = error ? codeOf(error) : ""));
   }
 

@@ -72,6 +72,7 @@ WRITES: dict[str, Callable[[Target], object]] = {
     "tree add": lambda t: Tree(t.parent, t.key).append(None, t.value),
     "tree paste": lambda t: Tree(t.parent, t.key).insert(None, 0, t.source, id="copy"),
     "tree move": lambda t: Tree(t.parent, t.key).move(t.value, None, 0),
+    "tree trash": lambda t: Tree(t.parent, t.key).move(t.value, "trash", 0),
     "tree remove": lambda t: Tree(t.parent, t.key).__delitem__(t.value),
 }
 
