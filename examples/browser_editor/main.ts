@@ -38,7 +38,11 @@ function createEditor(notes: DataObject): EditorView {
 }
 
 async function main(): Promise<void> {
-  const syncer = new Syncer({ url: hub, identity: `hyperty://example.org/${encodeURIComponent(name)}` });
+  const syncer = new Syncer({
+    url: hub,
+    identity: `hyperty://example.org/${encodeURIComponent(name)}`,
+    strictLists: true,
+  });
   syncer.on("state", ({ state }) => (status.textContent = `${name}: ${state} (${hub})`));
 
   const notes = await openNotes(syncer);

@@ -40,6 +40,7 @@ export const syncer = new Syncer({
   url: import.meta.env.VITE_HUB ?? "ws://127.0.0.1:4455",
   identity: `hyperty://example.org/${encodeURIComponent(me)}`,
   storage: indexedDbStorage("kanban"),
+  strictLists: true,
 });
 
 export const useOnline = () => useConnectionState(syncer) === "connected";
