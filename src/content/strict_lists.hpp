@@ -1,5 +1,5 @@
 // Finds the reorderings of plain lists that the syncer option `strict_lists` rejects.
-// docs/internals/decisions/0125-strict-lists.md has the rules.
+// docs/internals/decisions/0127-strict-lists.md has the rules.
 #pragma once
 
 #include <map>

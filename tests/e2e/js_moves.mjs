@@ -300,3 +300,48 @@ for (const [name, later] of Object.entries(LATER_EDITS)) {
     });
   }
 }
+
+const REORDERINGS = [
+  ({ list }) => list.sort(),
+  ({ list }) => list.reverse(),
+  ({ list }) => ([list[0], list[2]] = [list[2], list[0]]),
+  ({ list }) => Array.prototype.sort.call(list),
+  ({ list }) => Array.prototype.reverse.call(list),
+  (board) => (board.list = board.list.slice().sort()),
+  (board) => (board.list = [...board.list].sort()),
+];
+for (const reorder of REORDERINGS) {
+  test(`two users who reorder scalars double none: ${reorder}`, async () => {
+    for (const list of [["tea", "rice", "milk"], [..."babcab"], [..."cabca"], [3, 2, 1], [2, 1, 3, 4, 5], [true, null, false]]) {
+      const { hers, his, sync } = await share();
+      hers.value.board.list = list;
+      await sync();
+      const expected = { list };
+      for (const board of [hers.value.board, his.value.board, expected]) reorder(board);
+      assert.deepEqual([...(await sync()).list], expected.list);
+    }
+  });
+}
+
+test("with strictLists, an update may filter a list, but not sort it", async (t) => {
+  const carol = syncer(hub, "carol", { strictLists: true });
+  t.after(() => carol.close());
+  const object = await carol.create(unique(), { tags: ["c", "b", "a"] });
+  await assert.rejects(object.update("/tags", (tags) => tags.sort()), { code: 400, reason: "strict_lists" });
+  assert.deepEqual(await object.update("/tags", (tags) => tags.slice(1)), ["b", "a"]);
+});
+
+test("with strictLists, a filter works under rules that make it replace the list", async (t) => {
+  const rules = [
+    { effect: "allow", actions: ["read", "subscribe", "write"], who: "*" },
+    { effect: "deny", actions: "remove", who: "*", path: "/board/todo/*" },
+  ];
+  const carol = syncer(hub, "carol", { strictLists: true });
+  t.after(() => carol.close());
+  const { url, sync } = await share({ version: 1, rules });
+  const { board } = (await carol.subscribe(url)).value;
+  assert.throws(() => (board.todo = [...board.todo].reverse()), { reason: "strict_lists" });
+  board.todo = board.todo.slice(1);
+  await carol.flush();
+  assert.deepEqual(ids((await sync()).todo), [2, 3]);
+});

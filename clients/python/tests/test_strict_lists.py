@@ -141,3 +141,19 @@ def test_two_reorderings_double_nothing(pair, statement):
     run(statement, users.ours)
     run(statement, users.theirs)
     assert users.sync() == run(statement, copy.deepcopy(INITIAL))
+
+
+@pytest.mark.parametrize("who", [identity("ann"), "subscriber"])
+def test_a_filter_works_under_rules_that_make_it_replace_the_list(strict, bob, url, who):
+    rules = [
+        {"effect": "allow", "actions": ["read", "subscribe", "write"], "who": "*"},
+        {"effect": "deny", "actions": "remove", "who": who, "path": "/todo/*"},
+        {"effect": "deny", "actions": "write", "who": "group:guests", "path": "/done"},
+    ]
+    bob.create(url, INITIAL, access={"version": 1, "rules": rules[: 2 + (who == "subscriber")]})
+    board = strict.subscribe(url)
+    with rejected():
+        run("board['todo'] = todo[::-1]", board)
+    run("board['todo'] = todo[1:]", board, True)
+    strict.flush()
+    assert bob.read(url, "/todo") == INITIAL["todo"][1:]

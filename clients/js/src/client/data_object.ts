@@ -109,6 +109,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
         mayLackPartOf: (map, key) => this.replica.rights.mayLackPartOf(map, key, this.replica.selection.held),
       }),
       typedForms: this.wire.typedForms,
+      strictLists: this.wire.strictLists,
       hasHub: !isPeerUrl(this.url),
       reporting: () => this.reporting,
       requireWriter: () => this.requireWriter(),

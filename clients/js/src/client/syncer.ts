@@ -36,6 +36,7 @@ import type { Wire } from "../replica/wire.js";
 import type { Content, DataObject } from "./data_object.js";
 import { LiveLists } from "./live_list.js";
 import type { LiveList, WatchListOptions } from "./live_list.js";
+import { checkStrictLists } from "./strict_operations.js";
 import { Subscriptions } from "./subscriptions.js";
 
 export interface SyncerOptions {
@@ -55,6 +56,8 @@ export interface SyncerOptions {
   timeout?: number;
   /** If false, a written object with the member "$type" is data, and never names a stored kind. */
   typedForms?: boolean;
+  /** If true, reordering a plain list throws 400 "strict_lists". Use an `OrderedList` or a `Tree`. */
+  strictLists?: boolean;
   /** Receives every step of every change, for charts and debugging. */
   trace?: (step: Trace) => void;
 }
@@ -141,7 +144,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   constructor(options: SyncerOptions) {
     super();
     const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, ...others } = options ?? {};
-    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], ...rest } = others;
+    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], strictLists = false, ...rest } = others;
     refuseUnknown(rest);
     if (!Array.isArray(formerUrls)) throw new SynclineError(400, "malformed", 'invalid option "formerUrls": expected an array of hub URLs');
     const formerHubs = formerUrls.map(endpoint);
@@ -161,7 +164,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
     const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
     this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
-    this.wire = this.makeWire(trace, typedForms);
+    this.wire = this.makeWire(trace, { typedForms, strictLists });
     const session = { requests: this.requests, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
     this.store?.watch((records) => this.subscriptions.storageChanged(records));
@@ -426,7 +429,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   edit(url: string, ops: PlainEditOp[], options?: ReadOptions): Promise<EditResult & void>;
   edit<Void = unknown>(url: string, ops: EditOp[], options?: ReadOptions): EditPromise<ConditionalEditResult & Void>;
   async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult | ConditionalEditResult> {
-    const { results, warnings, seq } = await sendEdit(this.requests, url, placeOf(options), ops, this.wire.typedForms);
+    const check = this.wire.strictLists ? checkStrictLists : undefined;
+    const { results, warnings, seq } = await sendEdit(this.requests, url, placeOf(options), ops, this.wire.typedForms, check);
     for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);
     if (!isConditional(ops)) return { warnings };
     if (mayWrite(ops)) await this.subscriptions.get(objectUrl(url))?.object.valueUpdates.reach(seq);
@@ -511,7 +515,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     });
   }
 
-  private makeWire(trace: SyncerOptions["trace"], typedForms: boolean): Wire {
+  private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "strictLists">): Wire {
     const { link, requests } = this;
     const identity = (): string => this.identityNow;
     return {
@@ -536,7 +540,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       get tentative() {
         return link.features.includes("tentative");
       },
-      typedForms,
+      ...writes,
       channels: new Map(),
       rejected: new RejectedEdits(this.store),
       files: new Files(requests, () => link.state, link.url, (listener) => this.on("state", ({ state }) => state === "connected" && listener())),

@@ -17,7 +17,7 @@ const hasAllOf = (a: object, b: object): boolean =>
   Object.keys(b).every((name) => Object.hasOwn(a, name));
 
 /** Lists have keys of their own, so one record must also have all members of the other. A note such as `{id: 7}` is another record. */
-const fits = (inserted: object, old: object): boolean =>
+export const fits = (inserted: object, old: object): boolean =>
   hasAllOf(inserted, old) || (Object.keys(inserted).length > 1 && hasAllOf(old, inserted));
 
 export class RecordsByKey<T> {

@@ -59,13 +59,14 @@ export function mayWrite(ops: EditOp[]): boolean {
   return ops.some(({ op }) => op !== "test" && op !== "get");
 }
 
-/** Sends one edit. One that may write is never sent twice. */
+/** Sends one edit. One that may write is never sent twice. `check` gets the valid operations on JSON, and may throw. */
 export async function sendEdit(
   requests: Requests,
   url: string,
   place: { root: string; kind: string },
   operations: EditOp[],
   typedForms: boolean,
+  check?: (operations: EditOp[]) => void,
 ): Promise<Edited> {
   const asData = (one: EditOp): EditOp =>
     TAKES_TYPED_FORMS.has(one.op) ? { ...one, op: `${one.op}_data` as EditOp["op"] } : one;
@@ -74,6 +75,7 @@ export async function sendEdit(
   if (!Array.isArray(operations))
     throw new SynclineError(400, "malformed", "edit() takes a list of operations");
   const given = operations.map(checked);
+  if (!place.kind.startsWith("as:")) check?.(given);
   if (!isConditional(given)) {
     const answer = await requests.send(
       { type: "edit", url, ...place, ops: named(given) },

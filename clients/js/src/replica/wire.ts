@@ -8,6 +8,8 @@ import type { ConditionalEditResult } from "./edit.js";
 export interface Wire {
   /** Whether typed forms in assigned values name kinds. */
   readonly typedForms: boolean;
+  /** Whether reordering a plain list throws. */
+  readonly strictLists: boolean;
   readonly identity: string;
   readonly connected: boolean;
   /** The size of the largest message that the hub accepts. */

@@ -340,7 +340,7 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
       given,
       old,
       whole,
-      plan: (plan, at) => splices.map((splice) => plan.splice(this, splice, at)),
+      plan: (plan, at) => plan.splices(this, splices, at),
       report: (assigned, planned) => {
         assigned.script = script;
         if (script || splices.some(({ count, items }) => count > 0 && items.length > 0))

@@ -10,6 +10,7 @@ import type { ListSplice } from "./assign/list_plan.js";
 import type { ListNode } from "./list_node.js";
 import { nodeOf } from "./node.js";
 import { arrayIndex } from "./observe/records.js";
+import { hasDistinctStrings } from "./strict_lists.js";
 
 const HOLE = Symbol("hole");
 
@@ -82,6 +83,8 @@ export class Reordering {
   private readonly origins = new Map<number, number>();
   /** The origins of the values that were overwritten. */
   private readonly displaced = new Map<unknown, number>();
+  /** Whether the last write has put back an overwritten value, other than a number. */
+  private hasReturned = false;
 
   constructor(readonly node: ListNode) {
     const { tree } = node;
@@ -93,8 +96,9 @@ export class Reordering {
     queueMicrotask(() => tree.reordering === this && tree.settle());
   }
 
-  /** Whether a swap is complete. */
+  /** Whether a swap is complete. With strict lists, any cycle is, so that its write throws. */
   get complete(): boolean {
+    if (this.node.tree.strict && this.hasReturned && this.isPermutation()) return true;
     return !this.native && this.origins.size === 2 && this.isPermutation();
   }
 
@@ -131,6 +135,7 @@ export class Reordering {
       );
     }
     this.save(index);
+    this.hasReturned = typeof value !== "number" && origin !== index && this.origins.has(origin);
     this.origins.set(index, origin);
   }
 
@@ -201,6 +206,15 @@ export class Reordering {
     );
   }
 
+  /** Whether the written values may equal other elements by chance, as in a position or a board. */
+  private writesCells(): boolean {
+    const old = [...this.old.values()];
+    if (old.some((value) => nodeOf(value))) return false;
+    const { target } = this.node;
+    const before = (at: number): unknown => (this.old.has(at) ? this.old.get(at) : target[at]);
+    return !old.some((value) => typeof value === "string") || !hasDistinctStrings(target, before);
+  }
+
   /** One splice if the length has changed, and otherwise one for each run of written indexes. */
   private splices(): ListSplice[] {
     const { target } = this.node;
@@ -239,6 +253,14 @@ export class Reordering {
       while (end < this.length && this.origins.has(end)) ++end;
       splices.push(splice(index, end, end));
     }
+    if (this.node.tree.strict && this.writesCells())
+      return splices.map(({ index, count, items }) => ({
+        index,
+        count,
+        items,
+        known: unpaired(count),
+        exact: "mapped",
+      }));
     return splices;
   }
 }

@@ -29,6 +29,7 @@ import { nodeOf } from "./node.js";
 import type { ViewNode } from "./node.js";
 import { readings } from "./readings.js";
 import type { Reordering } from "./reordering.js";
+import { StrictLists } from "./strict_lists.js";
 
 /** How a view changes its document. The writing methods throw if the write is not allowed. */
 export interface Writer {
@@ -38,6 +39,7 @@ export interface Writer {
   readonly swaps: Swaps;
   /** Whether typed forms in assigned values name kinds. */
   readonly typedForms: boolean;
+  readonly strictLists: boolean;
   /** False among peers, where two concurrent replacements of a list element both stay. */
   readonly hasHub: boolean;
   /** Whether `changed` events are computed. */
@@ -91,6 +93,8 @@ export class ViewTree {
   log: WriteLog;
   /** Copies of XML types whose holder was removed, for when it is inserted again. */
   readonly preserved = new WeakMap<object, { copy: unknown; text: string }>();
+  /** Null unless the syncer has `strictLists`. */
+  readonly strict: StrictLists | null;
   readonly edits = new Edits();
   readonly literals = new Literals(this);
   /** The index writes to a list that the document does not have yet. */
@@ -124,6 +128,7 @@ export class ViewTree {
     readonly writer: Writer,
   ) {
     this.log = WriteLog.of(doc);
+    this.strict = writer.strictLists ? new StrictLists((list) => nodeFor(list) as ListNode) : null;
     this.root = nodeOf(this.mirror(doc.getMap("data"), null))!;
   }
 
@@ -183,6 +188,7 @@ export class ViewTree {
     let [plan, planned] = planFor(assignment.whole);
     // Only the whole plan shows a record that changes its list.
     if (!assignment.whole && (removed = plan.recordsThatReturn())) [plan, planned] = planFor(false);
+    this.strict?.check(plan, this.late);
     if (!assignment.whole && plan.mayBeDenied(this.writer.foresight, node.type!))
       [plan, planned] = planFor(true);
     this.writer.swaps.check(plan.records);
@@ -196,6 +202,7 @@ export class ViewTree {
         if (this.writer.reporting())
           assignment.report(Assigned.of(openTransaction(this.doc)!), planned);
         plan.orderKeys();
+        this.strict?.note(plan);
         assignment.commit(planned);
       });
     if (plan.isQuiet(node.type!)) this.replace(node.type!, change, commit, "several");
@@ -279,6 +286,7 @@ export class ViewTree {
     this.formerViews = null;
     if (transaction === this.own) return;
     if (this.reordering) this.settle();
+    this.strict?.forget();
     if (!transaction.local || !this.hasCaughtUp(transaction)) this.refresh(transaction);
     if (this.young.size > 0) this.young.clear();
     this.shown = transaction;
@@ -341,6 +349,7 @@ export class ViewTree {
       // Most maps are unchanged, and comparing them now saves a second pass over cold memory.
       if (!(node instanceof MapNode && node.isCurrent)) bound.push(node);
     };
+    this.strict?.forget();
     this.remote = doc !== this.doc;
     this.doc = doc;
     this.log = WriteLog.of(doc);

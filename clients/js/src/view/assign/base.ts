@@ -14,7 +14,7 @@ import { readings } from "../readings.js";
 import type { ListReading } from "../readings.js";
 
 /** What the views and snapshots of one record have in common. */
-function identityOf(value: unknown): object | undefined {
+export function identityOf(value: unknown): object | undefined {
   const node = nodeOf(value) ?? readings.sourceOf(value);
   return node && (node.lastType ?? node);
 }

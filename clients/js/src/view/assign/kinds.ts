@@ -108,6 +108,8 @@ export class Kinds {
   readonly copies: [source: Y.ID, copy: Y.ID | Y.AbstractType<unknown>][] = [];
   /** The new records that have a key, but no source. */
   readonly fresh: object[] = [];
+  /** The records in the new lists, unless those are part of a copied element. */
+  readonly listed: object[] = [];
   /** Finds the removed record that has the key of a new one. */
   recordFor: ((given: object) => ViewNode | undefined) | null = null;
   /** The list element whose copy is being made. */
@@ -284,6 +286,8 @@ export class Kinds {
     at: string,
     each: (value: unknown, key: string | number, at: string) => unknown,
   ): unknown {
+    if (this.holder.tree.strict && !this.outer && Array.isArray(container))
+      for (const value of container) if (isPlain(value)) this.listed.push(value);
     const conversion: Conversion = {
       ancestors: this.ancestors,
       part: (holder, key, path) => each(this.part(holder, key), key, path),

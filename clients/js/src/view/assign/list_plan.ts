@@ -1,6 +1,6 @@
 // Plans the edits that turn a range of a list into the assigned elements.
 import * as Y from "yjs";
-import { equal, isScalar } from "../../document/content.js";
+import { equal, isScalar, isTuple } from "../../document/content.js";
 import { isText } from "../../document/difference.js";
 import { element, isContainer } from "../../document/json.js";
 import { forEachGap, longestChain, unpaired } from "../../document/sequence.js";
@@ -33,6 +33,17 @@ export interface ListSplice extends Splice {
   exact?: "filtered" | "mapped";
 }
 
+/** An element that a splice removes or inserts, and has not paired with another of its own. */
+export interface ListElement {
+  list: Y.Array<unknown>;
+  id: Y.ID;
+  index: number;
+  /** As the view shows it, or as it was given. */
+  value: unknown;
+  /** As in a ListEdit. */
+  replaces: boolean;
+}
+
 export class ListPlan {
   /** The IDs and stored values of the new elements. An ID is valid once the edits are made. */
   readonly ids: Y.ID[] = [];
@@ -41,6 +52,7 @@ export class ListPlan {
 
   private readonly sources: Pairing;
   private readonly paired: Uint8Array;
+  private readonly isPermutation: boolean;
 
   constructor(
     private readonly plan: Plan,
@@ -53,6 +65,7 @@ export class ListPlan {
       count === 0 || items.length === 0 || plan.explicit ? unpaired(items.length) : this.match();
     this.paired = new Uint8Array(count);
     for (const from of this.sources) if (from >= 0) this.paired[from] = 1;
+    this.isPermutation = !plan.replaces && count === items.length && !this.sources.includes(-1);
     this.noteRemoved();
     const chain = plan.replaces ? unpaired(items.length) : this.chain();
     for (let from = 0, to = 0, end = 0; end <= items.length; ++end) {
@@ -212,15 +225,42 @@ export class ListPlan {
     for (let at = to; at < toEnd; ++at) {
       const source = replaces && this.sources[at] === from ? null : this.sourceOf(at);
       if (source) this.plan.kinds.copies.push([source, this.ids[at]!]);
+      if (source && this.sources[at]! >= 0 && (this.splice.moves || !isTuple(this.given)))
+        this.plan.reordered = this.node;
     }
+    if (this.splice.moves || this.node.tree.strict)
+      this.noteUnpaired(from, fromEnd, to, toEnd, replaces);
   }
 
-  /** The element that an item continues. Equal numbers say nothing about a move, unless the program has made one. */
+  private noteUnpaired(
+    from: number,
+    fromEnd: number,
+    to: number,
+    toEnd: number,
+    replaces: boolean,
+  ): void {
+    const { node, plan, splice } = this;
+    const list = node.type!;
+    for (let index = splice.index + from; from < fromEnd; ++from, ++index)
+      if (!this.paired[from])
+        plan.left.push({
+          list,
+          id: node.ids[index]!,
+          index,
+          value: node.target[index] ?? null,
+          replaces,
+        });
+    for (let index = splice.index + to; to < toEnd; ++to, ++index)
+      if (this.sources[to]! < 0)
+        plan.entered.push({ list, id: this.ids[to]!, index, value: this.item(to), replaces });
+  }
+
+  /** The element that an item continues. Equal numbers say nothing about a move, unless the program only reorders. */
   private sourceOf(to: number): Y.ID | null {
     const { node, splice } = this;
     const [item, from] = [this.item(to), this.sources[to]!];
     if (from >= 0)
-      return splice.moves || !isScalar(item) || typeof item === "string"
+      return splice.moves || this.isPermutation || !isScalar(item) || typeof item === "string"
         ? { ...node.ids[splice.index + from]! }
         : null;
     return isContainer(this.shared[to])

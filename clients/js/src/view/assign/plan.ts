@@ -9,6 +9,7 @@ import { isText, units } from "../../document/difference.js";
 import { contentOfTyped, describes, fromTyped, isContainer, isPlain } from "../../document/json.js";
 import type { Container, TypedForm } from "../../document/json.js";
 import { RecordsByKey } from "../../document/record_keys.js";
+import { pairInOrder } from "../../document/sequence.js";
 import { hasObservers } from "../../document/transactions.js";
 import { wordEdits } from "../../document/words.js";
 import type { Foresight } from "../../writing/foresight.js";
@@ -19,7 +20,7 @@ import { rebased } from "./base.js";
 import { isTypedOver, isXml, modelsForMember, open } from "./kinds.js";
 import type { Kinds } from "./kinds.js";
 import { ListPlan } from "./list_plan.js";
-import type { ListSplice } from "./list_plan.js";
+import type { ListElement, ListSplice } from "./list_plan.js";
 import type { AssignedRecord } from "./swaps.js";
 import type { ListNode } from "../list_node.js";
 import type { MapNode } from "../map_node.js";
@@ -58,6 +59,11 @@ export class Plan {
   readonly removed: ViewNode[] = [];
   /** The records of maps that it assigns a view or a snapshot over, except one with another key. */
   readonly records: AssignedRecord[] = [];
+  /** The elements that leave and enter lists. Only moving splices and strict lists note them. */
+  readonly left: ListElement[] = [];
+  readonly entered: ListElement[] = [];
+  /** A list whose elements change their order, unless it is assigned like a position. */
+  reordered: ListNode | null = null;
   /** Whether the program only adds one element to a list. */
   addsOneElement = false;
 
@@ -118,8 +124,24 @@ export class Plan {
     return shared;
   }
 
+  /** Plans the splices of one call. An element that it moves may leave one of them and enter another. */
+  splices(node: ListNode, splices: ListSplice[], at: string): ListPlan[] {
+    const lists = splices.map((splice) => this.splice(node, splice, at));
+    if (!splices[0]?.moves) return lists;
+    const { left, entered } = this;
+    pairInOrder(
+      left.map(({ value }) => value),
+      entered.map(({ value }) => value),
+    ).forEach((from, to) => {
+      if (from < 0) return;
+      this.kinds.copies.push([{ ...left[from]!.id }, entered[to]!.id]);
+      this.reordered = node;
+    });
+    return lists;
+  }
+
   /** Plans a splice of `node`. */
-  splice(node: ListNode, splice: ListSplice, at: string): ListPlan {
+  private splice(node: ListNode, splice: ListSplice, at: string): ListPlan {
     const list = new ListPlan(this, node, splice, at);
     const { edits } = list;
     if (edits.length === 0) return list;
