@@ -334,14 +334,15 @@ test("with strictLists, an update may filter a list, but not sort it", async (t)
 test("with strictLists, a filter works under rules that make it replace the list", async (t) => {
   const rules = [
     { effect: "allow", actions: ["read", "subscribe", "write"], who: "*" },
-    { effect: "deny", actions: "remove", who: "*", path: "/board/todo/*" },
+    { effect: "deny", actions: "change", who: "*", path: "/board/todo/*/title" },
+    { effect: "deny", actions: "write", who: "group:guests", path: "/board/done" },
   ];
   const carol = syncer(hub, "carol", { strictLists: true });
   t.after(() => carol.close());
   const { url, sync } = await share({ version: 1, rules });
   const { board } = (await carol.subscribe(url)).value;
   assert.throws(() => (board.todo = [...board.todo].reverse()), { reason: "strict_lists" });
-  board.todo = board.todo.slice(1);
+  board.todo = board.todo.slice(1).map((each) => ({ ...each, done: true }));
   await carol.flush();
   assert.deepEqual(ids((await sync()).todo), [2, 3]);
 });

@@ -198,6 +198,6 @@ export function asking(hub) {
   return { ok, fails, json: async (args) => JSON.parse(await ok(args)) };
 }
 
-export function syncer(hub, name) {
-  return new Syncer({ identity: `hyperty://example.org/${name}`, url: hub.url, WebSocket });
+export function syncer(hub, name, options = {}) {
+  return new Syncer({ identity: `hyperty://example.org/${name}`, url: hub.url, WebSocket, ...options });
 }

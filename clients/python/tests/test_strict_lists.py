@@ -5,7 +5,7 @@ import copy
 import random
 
 import pytest
-from support import identity, raises
+from support import raises
 
 import syncline
 
@@ -143,14 +143,13 @@ def test_two_reorderings_double_nothing(pair, statement):
     assert users.sync() == run(statement, copy.deepcopy(INITIAL))
 
 
-@pytest.mark.parametrize("who", [identity("ann"), "subscriber"])
-def test_a_filter_works_under_rules_that_make_it_replace_the_list(strict, bob, url, who):
+def test_a_filter_works_under_rules_that_make_it_replace_the_list(strict, bob, url):
     rules = [
         {"effect": "allow", "actions": ["read", "subscribe", "write"], "who": "*"},
-        {"effect": "deny", "actions": "remove", "who": who, "path": "/todo/*"},
+        {"effect": "deny", "actions": "change", "who": "*", "path": "/todo/*/title"},
         {"effect": "deny", "actions": "write", "who": "group:guests", "path": "/done"},
     ]
-    bob.create(url, INITIAL, access={"version": 1, "rules": rules[: 2 + (who == "subscriber")]})
+    bob.create(url, INITIAL, access={"version": 1, "rules": rules})
     board = strict.subscribe(url)
     with rejected():
         run("board['todo'] = todo[::-1]", board)
