@@ -72,6 +72,13 @@ bool is_edited_container(Wanted wanted, Seen seen) {
              : wanted.json->is_array() && !is_tuple(*wanted.json, *wanted.shape);
 }
 
+bool has_distinct_elements(SharedType& list) {
+  std::set<std::uint64_t> seen;
+  return std::ranges::all_of(Array(list).elements(), [&](const Element& element) {
+    return seen.insert(hash_value(to_json(element))).second;
+  });
+}
+
 }  // namespace
 
 Path Diff::Place::path() const {
@@ -354,15 +361,19 @@ void Diff::note_moves(SharedType& list, const ListPlan& plan, Wanted wanted,
   if (!writer_.has_strict_lists() || grain_ != Grain::kFine) return;
   const bool is_position = wanted.json != nullptr && is_tuple(*wanted.json, *wanted.shape);
   const bool is_permutation = plan.is_permutation();
+  bool has_match = false;
   for (std::size_t n = 0; n < plan.steps.size(); ++n) {
     const Value& item = items[plan.first + n];
     if (plan.steps[n].kind == StepKind::kInsert && item.is_string())
       planned_moves_.note_string(list, item.string());
     if (plan.steps[n].kind != StepKind::kMove) continue;
     const bool is_named = !wanted.element_ids.empty() && wanted.element_ids[plan.first + n];
-    const bool is_known = is_permutation || item.is_string() || item.is_object() || item.is_array();
-    if (is_named || (is_known && !is_position)) planned_moves_.note_reordering(list);
+    if (is_named) planned_moves_.note_reordering(list);
+    has_match |= is_permutation || item.is_string() || item.is_object() || item.is_array();
   }
+  // In a position, or where elements repeat, a new one may equal an old one by chance.
+  if (has_match && !is_position && has_distinct_elements(list))
+    planned_moves_.note_reordering(list);
 }
 
 void Diff::note_copies(const Copy& copy, const Place& place) {

@@ -13,6 +13,7 @@ const INITIAL = {
   tags: ["tea", "rice", "milk"],
   sides: { left: ["a", "b"], right: [] },
   log: ["ok", "bad", "ok", "ok"],
+  trail: [{ x: 1 }, { x: 2 }, { x: 2 }],
   position: [1, 2, 3, 4],
   scores: Array.from({ length: 20 }, (_, n) => 20 - n),
 };
@@ -75,6 +76,11 @@ const OTHER_WRITES = [
   ({ todo }) => todo.sort((a, b) => a.id - b.id),
   ({ todo, tags, log }) => [todo, tags, log].forEach((list) => native.shift.call(list)),
   ({ todo, tags }) => (native.unshift.call(todo, card(9)), native.splice.call(tags, 1, 0, "jam")),
+  ({ todo }) => (
+    todo.push(card(7)),
+    [3, 4].forEach((at) => native.splice.call(todo, at, 0, card(20 + at)))
+  ),
+  (board) => (board.trail = [...board.trail.slice(1), { x: 1 }]),
   ({ todo, done }) => done.push(todo[0]),
   ({ todo, done }) => (todo.shift(), done.push({ id: 1 })),
   ({ todo, done }) => (done.push({ id: 1 }), todo.shift()),
@@ -120,7 +126,10 @@ for (const write of [...IN_ONE_WRITE, ...IN_TWO_WRITES]) {
 for (const write of OTHER_WRITES) {
   strictly(`works: ${write}`, ({ value }) => {
     const expected = plain(INITIAL);
+    const logged = mock.method(console, "error").mock;
     for (const board of [value, expected]) write(board);
+    logged.restore();
+    assert.equal(logged.callCount(), 0);
     return expected;
   });
 }

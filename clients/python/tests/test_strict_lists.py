@@ -16,6 +16,7 @@ INITIAL = {
     "tags": ["tea", "rice", "milk"],
     "sides": {"left": ["a", "b"], "right": []},
     "log": ["ok", "bad", "ok", "ok"],
+    "trail": [{"x": 1}, {"x": 2}, {"x": 2}],
     "position": [1, 2, 3, 4],
     "scores": list(range(20, 0, -1)),
 }
@@ -58,6 +59,7 @@ OTHER_WRITES = [
     "board['log'] = [line for line in log if line == 'ok']",
     "todo[0] = {**todo[0], 'title': 'x'}",
     "del tags[::2]",
+    "board['trail'] = [*trail[1:], {'x': 1}]",
     "todo.sort(key=lambda card: card['id'])",
     "done.append(todo[0])",
     "board['current'] = todo.pop(0)",

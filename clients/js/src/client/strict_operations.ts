@@ -1,12 +1,12 @@
 // Applies the option `strictLists` to the operations of an edit, before they are sent.
-import { isScalar, isTuple, sameKey } from "../document/content.js";
+import { areDistinct, isScalar, isTuple, sameKey } from "../document/content.js";
 import type { Members } from "../document/content.js";
 import { isPlain } from "../document/json.js";
 import { RecordsByKey } from "../document/record_keys.js";
 import { longestChain } from "../document/sequence.js";
 import type { EditOp } from "../protocol/codec.js";
 import { matchLists } from "../view/assign/match.js";
-import { hasDistinctStrings, reorderingError } from "../view/strict_lists.js";
+import { reorderingError } from "../view/strict_lists.js";
 
 const ENDS_IN_INDEX = /\/(\d+|-)$/;
 
@@ -48,7 +48,7 @@ function isReordering(before: unknown, after: unknown): boolean {
     const [chain, kept, isDistinct] = [
       longestChain(sources),
       new Set(sources),
-      hasDistinctStrings(old),
+      areDistinct(old, (value) => value),
     ];
     for (const value of old.filter((_, at) => !kept.has(at))) {
       if (isPlain(value)) removedRecords.add(value, old);
@@ -59,7 +59,7 @@ function isReordering(before: unknown, after: unknown): boolean {
       const from = sources[to]!;
       if (from < 0) added.push([value, old]);
       const isKnown = isPermutation || typeof value === "string" || !isScalar(value);
-      return from >= 0 && (chain[to]! < 0 ? isKnown : reorders(old[from], value));
+      return from >= 0 && (chain[to]! < 0 ? isKnown && isDistinct : reorders(old[from], value));
     });
   };
   const sourceOf = (value: unknown): unknown =>

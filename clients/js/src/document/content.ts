@@ -64,6 +64,12 @@ export function equal(first: unknown, second: unknown, open: Open): boolean {
   );
 }
 
+/** Whether no two elements are equal. */
+export function areDistinct(list: unknown[], open: Open): boolean {
+  const seen = new Set<string>();
+  return list.every((value) => seen.size < seen.add(fingerprint(value, open)).size);
+}
+
 /** Returns a string that equal values share. */
 export function fingerprint(given: unknown, open: Open): string {
   const value = open(given);

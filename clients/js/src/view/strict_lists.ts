@@ -37,20 +37,22 @@ type Write = Pick<Plan, "left" | "entered">;
 class Elements {
   private readonly byName = new Map<unknown, ListElement>();
 
-  add(elements: ListElement[]): this {
+  /** Those in `added` were new, so only their views stand for them. */
+  add(elements: ListElement[], added?: Set<Y.ID>): this {
     for (const element of elements)
-      for (const name of namesOf(element.value)) this.byName.set(name, element);
+      for (const name of namesOf(element.value, added?.has(element.id)))
+        this.byName.set(name, element);
     return this;
   }
 
-  like(value: unknown): ListElement[] {
-    return namesOf(value).flatMap((name) => this.byName.get(name) ?? []);
+  like(value: unknown, onlyViews = false): ListElement[] {
+    return namesOf(value, onlyViews).flatMap((name) => this.byName.get(name) ?? []);
   }
 }
 
-function namesOf(value: unknown): unknown[] {
-  if (typeof value === "string") return [`"${value}`];
-  return [identityOf(value), isPlain(value) && recordKey(value)].filter(Boolean);
+function namesOf(value: unknown, onlyViews = false): unknown[] {
+  if (typeof value === "string" && !onlyViews) return [`"${value}`];
+  return [identityOf(value), !onlyViews && isPlain(value) && recordKey(value)].filter(Boolean);
 }
 
 /** The writes to lists since the turn or transaction began. */
@@ -90,7 +92,7 @@ export class StrictLists {
     if (!this.turn) queueMicrotask(() => this.forget());
     const turn = (this.turn ??= new Turn());
     turn.writes.push({ left, entered });
-    turn.left.add(left.filter(({ id, value }) => !turn.added.has(id) || typeof value !== "string"));
+    turn.left.add(left, turn.added);
     turn.entered.add(entered);
     for (const { id } of left) turn.added.delete(id);
     for (const { id } of entered) turn.added.add(id);
@@ -115,7 +117,7 @@ export class StrictLists {
     }
     const leavingIds = new Set(left.map(({ id }) => id));
     for (const from of left)
-      for (const to of turn?.entered.like(from.value) ?? [])
+      for (const to of turn?.entered.like(from.value, turn.added.has(from.id)) ?? [])
         if (turn!.added.has(to.id) && !leavingIds.has(to.id)) pairs.push([from, to]);
     const intoNewLists = kinds.listed.flatMap((value) =>
       [...leaving.like(value), ...sourcesOf(value)].filter((from) =>

@@ -1,12 +1,12 @@
 // Plans the edits that turn a range of a list into the assigned elements.
 import * as Y from "yjs";
-import { equal, isScalar, isTuple } from "../../document/content.js";
+import { areDistinct, equal, isScalar, isTuple } from "../../document/content.js";
 import { isText } from "../../document/difference.js";
 import { element, isContainer } from "../../document/json.js";
 import { forEachGap, longestChain, unpaired } from "../../document/sequence.js";
 import type { Pairing } from "../../document/sequence.js";
 import type { ListEdit } from "../../writing/list_edits.js";
-import { pairByIdentity } from "./base.js";
+import { identityOf, pairByIdentity } from "./base.js";
 import { isXml, modelsForElement, open, SIBLINGS_MAX } from "./kinds.js";
 import { matchLists } from "./match.js";
 import type { Plan } from "./plan.js";
@@ -53,6 +53,7 @@ export class ListPlan {
   private readonly sources: Pairing;
   private readonly paired: Uint8Array;
   private readonly isPermutation: boolean;
+  private isDistinct: boolean | undefined;
 
   constructor(
     private readonly plan: Plan,
@@ -225,11 +226,17 @@ export class ListPlan {
     for (let at = to; at < toEnd; ++at) {
       const source = replaces && this.sources[at] === from ? null : this.sourceOf(at);
       if (source) this.plan.kinds.copies.push([source, this.ids[at]!]);
-      if (source && this.sources[at]! >= 0 && (this.splice.moves || !isTuple(this.given)))
+      if (source && this.sources[at]! >= 0 && this.node.tree.strict && this.isReordered(at))
         this.plan.reordered = this.node;
     }
     if (this.splice.moves || this.node.tree.strict)
       this.noteUnpaired(from, fromEnd, to, toEnd, replaces);
+  }
+
+  /** Whether the program has moved an item. In a position, or where elements repeat, it may equal an old one by chance. */
+  private isReordered(to: number): boolean {
+    if (this.splice.moves || identityOf(this.item(to))) return true;
+    return !isTuple(this.given) && (this.isDistinct ??= areDistinct(this.node.target, open));
   }
 
   private noteUnpaired(
@@ -250,9 +257,13 @@ export class ListPlan {
           value: node.target[index] ?? null,
           replaces,
         });
+    // A native method that makes room leaves copies, which it overwrites next.
+    const makesRoom = splice.moves === false && splice.items.length > splice.count;
+    const valueAt = (at: number): unknown =>
+      makesRoom && this.isSibling(this.item(at)) ? null : this.item(at);
     for (let index = splice.index + to; to < toEnd; ++to, ++index)
       if (this.sources[to]! < 0)
-        plan.entered.push({ list, id: this.ids[to]!, index, value: this.item(to), replaces });
+        plan.entered.push({ list, id: this.ids[to]!, index, value: valueAt(to), replaces });
   }
 
   /** The element that an item continues. Equal numbers say nothing about a move, unless the program only reorders. */

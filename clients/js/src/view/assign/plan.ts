@@ -62,7 +62,7 @@ export class Plan {
   /** The elements that leave and enter lists. Only moving splices and strict lists note them. */
   readonly left: ListElement[] = [];
   readonly entered: ListElement[] = [];
-  /** A list whose elements change their order, unless it is assigned like a position. */
+  /** With strict lists: a list whose elements the program reorders. */
   reordered: ListNode | null = null;
   /** Whether the program only adds one element to a list. */
   addsOneElement = false;
