@@ -96,12 +96,12 @@ def cases(alone, in_transaction):
 
 
 @cases(REORDERINGS, REORDERINGS + REORDERINGS_IN_A_TRANSACTION)
-def test_a_reordering_raises_and_changes_nothing(strict, url, statement, in_transaction):
+def test_a_reordering_raises_and_changes_nothing(strict, bob, url, statement, in_transaction):
     board = strict.create(url, INITIAL)
     with rejected():
         run(statement, board, in_transaction)
     strict.flush()
-    assert board == strict.read(url) == INITIAL
+    assert board == bob.subscribe(url) == INITIAL
 
 
 @cases(OTHER_WRITES + REORDERINGS_IN_A_TRANSACTION, OTHER_WRITES)
@@ -157,4 +157,5 @@ def test_a_filter_works_under_rules_that_make_it_replace_the_list(strict, bob, u
         run("board['todo'] = todo[::-1]", board)
     run("board['todo'] = todo[1:]", board, True)
     strict.flush()
-    assert bob.read(url, "/todo") == INITIAL["todo"][1:]
+    bob.catch_up(url)
+    assert bob.subscribe(url)["todo"] == INITIAL["todo"][1:]
