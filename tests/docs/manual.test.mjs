@@ -1,7 +1,7 @@
-// Checks the manual's length, and its table of errors against the source. Run it in the repository's root.
+// Checks the manual's length and index, and its table of errors against the source. Run it in the repository's root.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import test from "node:test";
 
 const WORDS_MAX = 73_000;
@@ -48,6 +48,13 @@ test(`the manual has fewer than ${WORDS_MAX} words`, (t) => {
   const words = pages.flatMap((file) => read(file).match(/\S+/g) ?? []).length;
   t.diagnostic(`${words} words`);
   assert.ok(words < WORDS_MAX, `the manual has ${words} words: state each fact once, and link to it`);
+});
+
+test("the manual's index links every guide and reference", () => {
+  const index = read("docs/README.md");
+  const pages = ["docs/guides", "docs/reference"].flatMap(filesBelow).filter((file) => file.endsWith(".md"));
+  const missing = pages.filter((file) => !index.includes(`](${relative("docs", file)})`));
+  assert.deepEqual(missing, []);
 });
 
 test("errors.md lists each reason under its code", () => {
