@@ -154,7 +154,9 @@ struct Presence {
 /// Whether a syncer can reach its hub.
 struct ConnectionStatus {
   bool connected = false;
-  /// Why it cannot. The syncer keeps trying, unless the hub has rejected its identity or token.
+  /// Why it cannot. A syncer that has been connected keeps trying, also with a rejected token.
+  /// Before its first connection, it gives up if the hub rejects its identity or a fixed `token`.
+  /// With `new_token` it tries again, unless the token is another identity's.
   std::optional<Error> error{};
 };
 
