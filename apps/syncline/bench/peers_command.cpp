@@ -87,7 +87,7 @@ Value peer_catch_up(const std::string& folder, std::size_t entries) {
   return Value::object({{"seconds", seconds}, {"ok", separate && here.get() == there.get()}});
 }
 
-/// Each of 20 peers is connected to up to six others, and all of them write in turn.
+/// Each of 20 peers has up to six configured neighbours, and all of them write in turn.
 Value peer_mesh(const std::string& folder, std::size_t entries) {
   constexpr std::size_t kPeers = 20;
   std::deque<TemporaryPeer> peers;
@@ -111,7 +111,8 @@ Value peer_mesh(const std::string& folder, std::size_t entries) {
     return static_cast<double>(peer.status().find("connections")->items().size());
   };
   const auto received = [](TemporaryPeer& peer) { return status_number(peer, "entries_received"); };
-  wait_until("the mesh", [&] { return total(links) == 2.0 * (3 * kPeers - 1 - 3 - 7); });
+  // The owner also dials its members, which adds links.
+  wait_until("the mesh", [&] { return total(links) >= 2.0 * (3 * kPeers - 1 - 3 - 7); });
   const double before = total(received);
   for (std::size_t i = 0; i < entries; ++i) {
     copies[i % kPeers]["post " + std::to_string(i)] = Value(i);
