@@ -450,7 +450,12 @@ class Comparison {
     if (detail_ != Detail::kRestorable) return;
     const bool removes = (change.removed.is_string() && !change.removed.string().empty()) ||
                          (change.removed.is_array() && !change.removed.items().empty());
-    const std::int64_t side = removes || change.type == Change::Type::kFormat ? 0 : -1;
+    // For compatibility, a prefix that begins like the text goes behind other clients' prefixes.
+    const bool repeats_start = index == 0 && change.inserted.is_string() &&
+                               crdt::Text(from).size() > 0 &&
+                               change.inserted.string().starts_with(crdt::Text(from).slice(0, 1));
+    const std::int64_t side =
+        removes || repeats_start || change.type == Change::Type::kFormat ? 0 : -1;
     set_context(change, name, content::cursor_json(crdt::RelativePosition::at(from, index, side)));
     if (change.type == Change::Type::kFormat) {
       set_context(change, "formatted", crdt::Text(from).slice(index, change.delta.front().retain));
