@@ -79,6 +79,14 @@ bool has_distinct_elements(SharedType& list) {
   });
 }
 
+/// Whether `value` is a few numbers without an ID, like [1, 2] or {"x": 1, "y": 2}.
+bool is_point(const Value& value) {
+  if (!value.is_object()) return is_tuple(value);
+  Value::Array members;
+  for (const auto& [name, member] : value.members()) members.push_back(member);
+  return !RecordKey::of(value) && is_tuple(Value(std::move(members)));
+}
+
 }  // namespace
 
 Path Diff::Place::path() const {
@@ -369,7 +377,12 @@ void Diff::note_moves(SharedType& list, const ListPlan& plan, Wanted wanted,
     if (plan.steps[n].kind != StepKind::kMove) continue;
     const bool is_named = !wanted.element_ids.empty() && wanted.element_ids[plan.first + n];
     if (is_named) planned_moves_.note_reordering(list);
-    has_match |= is_permutation || item.is_string() || item.is_object() || item.is_array();
+    // A sliding window may gain at one end the number that it drops at the other.
+    const std::size_t from = plan.steps[n].from;
+    const bool slides = std::max(from, n) - std::min(from, n) + 1 == items.size();
+    has_match |= item.is_object() || item.is_array()
+                     ? !is_point(item)
+                     : item.is_string() || (is_permutation && !slides);
   }
   // In a position, or where elements repeat, a new one may equal an old one by chance.
   if (has_match && !is_position && has_distinct_elements(list))

@@ -5,6 +5,7 @@
 #include "content/record_match.hpp"
 #include "content/tree.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/relative_position.hpp"
 
 namespace syncline::content {
 namespace {
@@ -23,6 +24,34 @@ bool has_distinct_strings(SharedType& list, std::set<std::string> seen = {}) {
     if (text && !seen.insert(*text).second) return false;
   }
   return true;
+}
+
+/// The removed elements that are back in one list, by the IDs of their copies.
+using Returns = std::map<ID, ID>;
+
+/// Whether `returns` have their old order, among themselves and among the elements that stayed.
+/// `removed` and `inserted` are the halves of a SplitMoves.
+bool keeps_order(SharedType& list, const Returns& returns, const auto& removed,
+                 const auto& inserted) {
+  const std::vector<ID> ids = element_ids(list);
+  std::vector<std::size_t> stayed_before{0};
+  for (const ID id : ids)
+    stayed_before.push_back(stayed_before.back() + (inserted.contains(id) ? 0 : 1));
+  std::size_t count = 0;
+  std::pair<std::size_t, std::size_t> last;
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    const auto found = returns.find(ids[i]);
+    if (found == returns.end()) continue;
+    crdt::RelativePosition position;
+    position.item = found->second;
+    const auto gap = position.resolve(list.doc());
+    if (!gap || stayed_before.at(gap->index) != stayed_before[i]) return false;
+    const std::pair old_place(gap->index, removed.at(found->second).place.index);
+    if (count > 0 && old_place <= last) return false;
+    ++count;
+    last = old_place;
+  }
+  return count == returns.size();
 }
 
 }  // namespace
@@ -81,6 +110,7 @@ void SplitMoves::note(const Range& range, std::map<ID, Half>& halves) const {
 }
 
 Result<void> SplitMoves::check(const Doc& doc, std::span<const MoveLog::Entry> moves) const {
+  std::map<SharedType*, Returns> by_list;
   for (const MoveLog::Entry& entry : moves) {
     const auto from = removed_.find(entry.move.from);
     const auto to = inserted_.find(entry.move.to);
@@ -89,26 +119,34 @@ Result<void> SplitMoves::check(const Doc& doc, std::span<const MoveLog::Entry> m
     // PlannedMoves has checked each write by itself.
     if (to != inserted_.end() && to->second.write == from->second.write) continue;
     SharedType& list = *from->second.place.list;
-    if (!list.deleted()) return reordering_error(to_pointer(list.path()));
+    if (!list.deleted()) by_list[&list].emplace(entry.move.to, entry.move.from);
   }
+  for (const auto& [list, returns] : by_list)
+    if (!keeps_order(*list, returns, removed_, inserted_))
+      return reordering_error(to_pointer(list->path()));
   return check_strings();
 }
 
 Result<void> SplitMoves::check_strings() const {
-  std::map<std::string_view, const Half*> gone;
+  std::map<std::string_view, ID> gone;
+  std::map<SharedType*, Returns> by_list;
   for (const auto& [id, from] : removed_)
-    if (from.text && !inserted_.contains(id)) gone[*from.text] = &from;
+    if (from.text && !inserted_.contains(id)) gone[*from.text] = id;
   for (const auto& [id, to] : inserted_) {
     if (!to.text || removed_.contains(id) || !gone.contains(*to.text)) continue;
-    const Half& from = *gone.at(*to.text);
+    const Half& from = removed_.at(gone.at(*to.text));
     SharedType& list = *from.place.list;
     if (from.write == to.write || list.deleted()) continue;
-    const bool is_move = to.place.list == &list
-                             ? from.place.index != to.place.index && has_distinct_strings(list)
-                             : !from.place.is_overwritten && !to.place.is_overwritten &&
-                                   has_distinct_strings(list, {*to.text});
-    if (is_move) return reordering_error(to_pointer(list.path()));
+    if (to.place.list == &list) {
+      by_list[&list].emplace(id, gone.at(*to.text));
+    } else if (!from.place.is_overwritten && !to.place.is_overwritten &&
+               has_distinct_strings(list, {*to.text})) {
+      return reordering_error(to_pointer(list.path()));
+    }
   }
+  for (const auto& [list, returns] : by_list)
+    if (has_distinct_strings(*list) && !keeps_order(*list, returns, removed_, inserted_))
+      return reordering_error(to_pointer(list->path()));
   return {};
 }
 

@@ -4,6 +4,7 @@
 #include <numeric>
 #include <utility>
 
+#include "base/log.hpp"
 #include "content/list_plan.hpp"
 #include "content/strict_lists.hpp"
 #include "convert.hpp"
@@ -278,8 +279,17 @@ std::optional<Document::Removal> describe_removal(Place& list, std::size_t index
   return Document::Removal{edit + 1, list.target().root, content::element_id(*stored, index)};
 }
 
+/// Whether rules or a schema may reject a write, here or at the hub.
+bool may_reject_writes(const object::LiveObject& live) {
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): may_edit() changes nothing.
+  auto* const events = const_cast<object::LiveObjectEvents*>(live.events());
+  return events == nullptr || !live.schema().is_null() || !events->may_edit({}, {}).ok();
+}
+
 /// Rejects `b.append(a.pop())` outside a transaction. The removal was sent, so it puts `item` back.
-void reject_if_moved(Document& document, const Incoming& item) {
+/// If that might fail and lose the record, it only logs the error.
+void reject_if_moved(Place& list, std::size_t to, const Incoming& item) {
+  const Document& document = *list.document();
   object::LiveObject& live = document.live();
   const std::optional<Document::Removal> removal = document.last_removal;
   if (!removal || removal->root == nullptr || removal->edit != live.move_log().edit() ||
@@ -293,7 +303,10 @@ void reject_if_moved(Document& document, const Incoming& item) {
   position.item = removal->element;
   const auto place = is_removed ? position.resolve(live.doc()) : std::nullopt;
   if (!place || place->type->deleted()) return;
+  if (place->type == list.look().type && place->index == to) return;
   const Path path = place->type->path();
+  if (may_reject_writes(live))
+    return log::error("object", content::reordering_error(to_pointer(path)).what());
   live.write(*removal->root, TypeKind::kArray, [&, index = place->index](content::Tree& tree) {
     return tree.insert(path, index, item.value, item.sources);
   });
@@ -336,8 +349,8 @@ void remove(Place& dict, std::span<const std::string> keys) {
 void insert(Place& list, std::size_t index, nb::handle values) {
   std::vector<Incoming> items = Incoming::of(values).parts();
   list.target();
-  if (items.size() == 1) reject_if_moved(*list.document(), items.front());
   index = std::min(index, list.size());
+  if (items.size() == 1) reject_if_moved(list, index, items.front());
   if (shifts_views(list)) {
     const std::vector<std::ptrdiff_t> sources = splice_sources(list, index, 0, items.size());
     return rearrange(list, sources, std::move(items));

@@ -5,7 +5,7 @@ import copy
 import random
 
 import pytest
-from support import raises
+from support import absent_hub, identity, raises
 
 import syncline
 
@@ -17,6 +17,8 @@ INITIAL = {
     "sides": {"left": ["a", "b"], "right": []},
     "log": ["ok", "bad", "ok", "ok"],
     "trail": [{"x": 1}, {"x": 2}, {"x": 2}],
+    "pairs": [[1, 2], [2, 1]],
+    "points": [{"x": 1, "y": 2}, {"x": 2, "y": 1}],
     "position": [1, 2, 3, 4],
     "scores": list(range(20, 0, -1)),
 }
@@ -43,6 +45,8 @@ REORDERINGS = [
 ]
 # Outside a transaction, each of these is two unrelated edits.
 REORDERINGS_IN_A_TRANSACTION = [
+    "tags[0], tags[1] = tags[1], tags[0]",
+    "kept = tags[:0:-1]; tags.clear(); tags.extend(kept)",
     "tags.append(tags.pop(0))",
     "sides['right'].append(tags.pop())",
     "tags[0], tags[2] = tags[2], tags[0]",
@@ -53,6 +57,15 @@ REORDERINGS_IN_A_TRANSACTION = [
     "cards = [todo.pop(), todo.pop()]; done.append(cards[1]); done.append(cards[0])",
 ]
 OTHER_WRITES = [
+    "kept = todo[::2]; todo.clear(); todo.extend(kept)",
+    "kept = tags[::2]; tags.clear(); tags.extend(kept)",
+    "todo.insert(1, todo.pop(1))",
+    "for i in range(3): todo.insert(i, todo.pop(i))",
+    "for i in range(3): tags.insert(i, tags.pop(i))",
+    "board['pairs'] = [[y, x] for x, y in pairs]",
+    "board['points'] = [{'x': p['y'], 'y': p['x']} for p in points]",
+    "board['scores'] = [*scores[1:], 20]",
+    "board['scores'] = [1, *scores[:-1]]",
     "todo.insert(1, {'id': 9}); del todo[0]",
     "board['todo'] = [card for card in todo if card['id'] != 2]",
     "board['todo'] = [{**card, 'title': 'x'} for card in todo]",
@@ -159,3 +172,56 @@ def test_a_filter_works_under_rules_that_make_it_replace_the_list(strict, bob, u
     strict.flush()
     bob.catch_up(url)
     assert bob.subscribe(url)["todo"] == INITIAL["todo"][1:]
+
+
+def denying_additions(who):
+    rules = [
+        {"effect": "allow", "actions": ["read", "subscribe", "write"], "who": "*"},
+        {"effect": "deny", "actions": "add", "who": who, "path": "/todo/*"},
+    ]
+    return {"access": {"version": 2, "rules": rules}}
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        denying_additions(identity("ann")),
+        denying_additions("at:/guests"),
+        {"access": "open", "schema": {"properties": {"todo": {"items": {"maxProperties": 3}}}}},
+    ],
+)
+def test_a_move_is_logged_if_putting_back_may_fail(strict, bob, url, options, caplog):
+    initial = {**copy.deepcopy(INITIAL), "guests": [identity("ann")]}
+    his = bob.create(url, initial, **options)
+    board = strict.subscribe(url)
+    move = "done.append(todo.pop(0))"
+    with rejected():
+        run(move, board, True)
+    run(move, board)
+    strict.flush()
+    strict.close()
+    bob.catch_up(url)
+    assert his == run(move, initial)
+    assert "cannot reorder" in caplog.text
+
+
+def test_a_rejected_move_can_be_resumed(connect, ann, url, tmp_path):
+    ann.create(url, INITIAL, access="open")
+    data = tmp_path / "bob"
+    with connect("bob", data=data) as bob:
+        bob.subscribe(url)
+    with (
+        absent_hub() as away,
+        syncline.Syncer(hub=away, identity=identity("bob"), data=data) as bob,
+    ):
+        moved = run("todo.append(todo.pop(0))", bob.subscribe(url), True).to_py()
+    ann.set_access(url, "owner")
+    with connect("bob", data=data, strict_lists=True) as bob:
+        board = bob.subscribe(url)
+        with contextlib.suppress(syncline.Error):
+            bob.flush()
+        ann.set_access(url, "open")
+        bob.catch_up(url)
+        assert board == INITIAL
+        bob.resume(bob.parked()[0])
+        assert board == moved

@@ -96,6 +96,15 @@ TEST_F(StrictLists, AnUpdateThatReordersIsRejected) {
   expect_rejected([&] { board.update("/todo", reversed).get(); });
 }
 
+TEST_F(StrictLists, ARecordMayReturnToItsIndex) {
+  board.transact([&] {
+    const Value card = todo[1].get();
+    todo.erase(1);
+    todo.insert(1, card);
+  });
+  EXPECT_EQ(board.get(), to_value(initial));
+}
+
 TEST_F(StrictLists, OtherWritesWork) {
   Draft<StrictBoard> draft = view<StrictBoard>(board).draft();
   std::erase_if(draft->todo, [](const StrictCard& card) { return card.id == 2; });
