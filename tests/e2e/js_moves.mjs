@@ -346,3 +346,45 @@ test("with strictLists, a filter works under rules that make it replace the list
   await carol.flush();
   assert.deepEqual(ids((await sync()).todo), [2, 3]);
 });
+
+const CLOSED = { properties: { board: { properties: { todo: { items: { properties: { title: { const: "" } } } } } } } };
+for (const [name, access, schema] of [
+  ["a rule", denying("hyperty://example.org/carol", "add", "/board/todo/*")],
+  ["a rule that reads the content", { version: 2, ...denying("at:/guests", "add", "/board/todo/*") }],
+  ["a schema", "open", CLOSED],
+]) {
+  test(`with strictLists, a move is only logged if ${name} may reject putting the record back`, async (t) => {
+    const carol = syncer(hub, "carol", { strictLists: true });
+    t.after(() => carol.close());
+    const { url, hers, sync } = await share(access, schema);
+    hers.value.guests = ["hyperty://example.org/carol"];
+    await sync();
+    const object = await carol.subscribe(url);
+    const { todo, done } = object.value.board;
+    const move = () => done.push(Object.assign(todo.shift(), { title: "x" }));
+    assert.throws(() => object.transact(move), { reason: "strict_lists" });
+    const logged = t.mock.method(console, "error", () => {}).mock;
+    move();
+    await carol.flush();
+    assert.match(String(logged.calls[0].arguments), /strictLists/);
+    assert.deepEqual([ids(cardsIn(await sync())), reasons(object)], [[2, 3, 1], []]);
+  });
+}
+
+test("with strictLists, a rejected move can be resumed", async (t) => {
+  const carol = syncer(hub, "carol", { strictLists: true });
+  t.after(() => carol.close());
+  const { url, hers, sync } = await share({ version: 2, ...denying("at:/guests", "write", "/board/**") });
+  hers.value.guests = ["hyperty://example.org/carol"];
+  await sync();
+  const object = await carol.subscribe(url);
+  object.on("refused", () => {});
+  const todo = object.data.get("board").get("todo");
+  object.transact(() => (todo.push([todo.get(0).clone()]), todo.delete(0)));
+  await carol.flush();
+  hers.value.guests = [];
+  await sync();
+  await carol.resume(object.rejected[0]);
+  await carol.flush();
+  assert.deepEqual(ids((await sync()).todo), [2, 3, 1]);
+});

@@ -14,6 +14,14 @@ const INITIAL = {
   sides: { left: ["a", "b"], right: [] },
   log: ["ok", "bad", "ok", "ok"],
   trail: [{ x: 1 }, { x: 2 }, { x: 2 }],
+  pairs: [
+    [1, 2],
+    [2, 1],
+  ],
+  points: [
+    { x: 1, y: 2 },
+    { x: 2, y: 1 },
+  ],
   position: [1, 2, 3, 4],
   scores: Array.from({ length: 20 }, (_, n) => 20 - n),
 };
@@ -22,6 +30,7 @@ const plain = (value) => JSON.parse(JSON.stringify(value));
 const native = Array.prototype;
 
 const IN_ONE_WRITE = [
+  (board) => (board.points = [...board.points].reverse()),
   ({ todo }) => todo.reverse(),
   ({ tags }) => tags.sort(),
   ({ log }) => log.sort(),
@@ -45,6 +54,11 @@ const IN_ONE_WRITE = [
   },
 ];
 const IN_TWO_WRITES = [
+  ({ todo }) =>
+    todo
+      .splice(0)
+      .reverse()
+      .forEach((each) => todo.push(each)),
   ({ todo }) => todo.push(todo.shift()),
   ({ rows }) => rows.unshift(rows.pop()),
   ({ tags }) => tags.splice(2, 0, ...tags.splice(0, 1)),
@@ -70,6 +84,20 @@ const IN_TWO_WRITES = [
   },
 ];
 const OTHER_WRITES = [
+  ({ todo, tags }) => {
+    for (const list of [todo, tags]) {
+      const kept = list.filter((_, at) => at !== 1);
+      list.length = 0;
+      list.push(...kept);
+    }
+  },
+  ({ todo }) => todo.splice(0).forEach((each) => todo.push(each)),
+  ({ todo }) => todo.splice(1, 0, ...todo.splice(1, 1)),
+  ({ todo, tags, log }) => [todo, tags, log].forEach((list) => list.copyWithin(0, 1).pop()),
+  (board) => (board.pairs = board.pairs.map(([x, y]) => [y, x])),
+  (board) => (board.points = board.points.map(({ x, y }) => ({ x: y, y: x }))),
+  (board) => (board.scores = [...board.scores.slice(1), 20]),
+  (board) => (board.scores = [1, ...board.scores.slice(0, -1)]),
   ({ todo }) => (todo.splice(1, 0, card(9)), todo.shift()),
   ({ todo }) => (todo.push(card(9)), todo.pop()),
   ({ todo }) => (todo[0] = { ...todo[0], title: "x" }),
@@ -143,6 +171,12 @@ strictly("a record that is put back keeps its view and its text", async (object)
   assert.throws(() => done.push(todo.shift()), REJECTED);
   assert.equal(todo[0], first);
   assert.deepEqual(object.data.get("todo").get(0).get("title").toDelta(), delta);
+});
+
+strictly("a transaction may insert a record that was removed before it", (object) => {
+  const first = object.value.todo.shift();
+  object.transact(() => object.value.done.push(first));
+  return { ...INITIAL, todo: INITIAL.todo.slice(1), done: [4, 1].map(card) };
 });
 
 strictly("a move into a default list is only logged", async (object) => {

@@ -6,7 +6,7 @@ import { RecordsByKey } from "../document/record_keys.js";
 import { longestChain } from "../document/sequence.js";
 import type { EditOp } from "../protocol/codec.js";
 import { matchLists } from "../view/assign/match.js";
-import { reorderingError } from "../view/strict_lists.js";
+import { mayCoincide, reorderingError } from "../view/strict_lists.js";
 
 const ENDS_IN_INDEX = /\/(\d+|-)$/;
 
@@ -59,7 +59,12 @@ function isReordering(before: unknown, after: unknown): boolean {
       const from = sources[to]!;
       if (from < 0) added.push([value, old]);
       const isKnown = isPermutation || typeof value === "string" || !isScalar(value);
-      return from >= 0 && (chain[to]! < 0 ? isKnown && isDistinct : reorders(old[from], value));
+      return (
+        from >= 0 &&
+        (chain[to]! < 0
+          ? isKnown && isDistinct && !mayCoincide(given, from, to)
+          : reorders(old[from], value))
+      );
     });
   };
   const sourceOf = (value: unknown): unknown =>

@@ -37,7 +37,8 @@ for (const [name, spliceOf] of SPLICES) {
 
 for (const name of ["sort", "reverse", "fill", "copyWithin"]) {
   defineMethod(name, (node, args, native) => {
-    node.rearrange((copy) => native.apply(copy, args), name !== "fill");
+    const moves = name === "copyWithin" ? !node.tree.strict : name !== "fill";
+    node.rearrange((copy) => native.apply(copy, args), moves);
     return node.object;
   });
 }

@@ -2,6 +2,7 @@
 // docs/internals/decisions/0127-strict-lists.md has the rules.
 import type * as Y from "yjs";
 import { logError, SynclineError } from "../base/error.js";
+import { isScalar, isTuple } from "../document/content.js";
 import { isPlain } from "../document/json.js";
 import { fits, recordKey } from "../document/record_keys.js";
 import { identityOf } from "./assign/base.js";
@@ -30,8 +31,28 @@ export function hasDistinctStrings(
   return list.every((_, at) => typeof read(at) !== "string" || seen.size < seen.add(read(at)).size);
 }
 
+/**
+ * Whether `list[to]` may equal the old element at `from` by chance: as a point, which is a few numbers
+ * without an ID, or as the number that a sliding window drops at one end and gains at the other.
+ */
+export function mayCoincide(list: unknown[], from: number, to: number): boolean {
+  const value = list[to];
+  return isScalar(value)
+    ? typeof value !== "string" && Math.abs(from - to) === list.length - 1
+    : isTuple(Object.values(value!)) && !recordKey(value!);
+}
+
 /** The list elements that one write removes and inserts. */
-type Write = Pick<Plan, "left" | "entered">;
+interface Write extends Pick<Plan, "left" | "entered"> {
+  /** For a removal whose gap is being refilled: the old index of the last element that is back. */
+  refilled?: number | undefined;
+}
+
+/** A move into a list that the plan creates has no `to`. */
+type Move = [from: ListElement, to?: ListElement];
+
+const isRemoval = (write?: Write): write is Write =>
+  write?.entered.length === 0 || write?.refilled !== undefined;
 
 /** Finds the latest elements that may be the same record or string as a value. */
 class Elements {
@@ -66,6 +87,9 @@ class Turn {
 
 export class StrictLists {
   private turn: Turn | null = null;
+  private transaction: Y.Transaction | null = null;
+  /** The result of `refill` for the plan that was checked last. */
+  private refilled: number | undefined;
   private isReverting = false;
 
   /** `nodeFor` returns the current node of a list. */
@@ -73,16 +97,30 @@ export class StrictLists {
 
   /**
    * Throws if `plan` makes or completes a move. It first reverts the other half. If the write `isLate`,
-   * that would shift a list under the running program, so the error is only logged.
+   * that would shift a list under the running program, so the error is only logged. The same holds
+   * if rules or a schema may reject the reverting write, which would lose the element.
    */
-  check(plan: Plan, isLate: boolean): void {
+  check(plan: Plan, isLate: boolean, transaction: Y.Transaction | null): void {
     if (plan.explicit || this.isReverting) return;
+    // A rollback would also take back the write that reverts an earlier half.
+    if (transaction !== this.transaction) this.forget();
+    this.transaction = transaction;
     if (plan.reordered) throw reorderingError(plan.reordered.pointer);
     const moves = this.movesOf(plan);
-    if (!moves[0]) return;
-    const error = reorderingError(this.nodeFor(moves[0][0].list).pointer);
-    if (isLate) return logError(error);
-    this.revertWritesOf(new Set(moves.flat()));
+    this.refilled = moves[0] && this.refill(plan, moves);
+    if (!moves[0] || this.refilled !== undefined) return;
+    const { pointer, tree } = this.nodeFor(moves[0][0].list);
+    const error = reorderingError(pointer);
+    const writes = this.writesOf(new Set(moves.flat()));
+    const mayFail = !transaction && (tree.writer.foresight.judges || tree.writer.object.schema);
+    if (isLate || (writes[0] && mayFail)) return logError(error);
+    if (writes[0]) this.forget();
+    this.isReverting = true;
+    try {
+      this.revert(writes);
+    } finally {
+      this.isReverting = false;
+    }
     throw error;
   }
 
@@ -91,7 +129,10 @@ export class StrictLists {
     if (explicit || this.isReverting || left.length + entered.length === 0) return;
     if (!this.turn) queueMicrotask(() => this.forget());
     const turn = (this.turn ??= new Turn());
-    turn.writes.push({ left, entered });
+    if (this.refilled === undefined || !turn.writes[0]) turn.writes.push({ left, entered: [] });
+    const write = turn.writes.at(-1)!;
+    write.refilled = this.refilled;
+    for (const element of entered) write.entered.push(element);
     turn.left.add(left, turn.added);
     turn.entered.add(entered);
     for (const { id } of left) turn.added.delete(id);
@@ -103,8 +144,21 @@ export class StrictLists {
     this.turn = null;
   }
 
-  /** A move into a list that `plan` creates has no `to`. */
-  private movesOf({ left, entered, kinds }: Plan): [from: ListElement, to?: ListElement][] {
+  /** If `moves` only put elements back in order where the last write removed them, returns its new `refilled`. */
+  private refill({ left, entered }: Plan, moves: Move[]): number | undefined {
+    const gap = this.turn?.writes.at(-1);
+    if (!isRemoval(gap) || !gap.left[0] || left[0]) return;
+    const { list, index } = gap.left[0];
+    let last = gap.refilled ?? 0;
+    const isInOrder =
+      entered.every((to, n) => to.list === list && to.index === index + gap.entered.length + n) &&
+      moves.every(
+        ([from, to]) => to && gap.left[from.index - index] === from && last <= (last = from.index),
+      );
+    return isInOrder ? last : undefined;
+  }
+
+  private movesOf({ left, entered, kinds }: Plan): Move[] {
     const { turn } = this;
     const leaving = new Elements().add(left);
     const sourcesOf = (value: unknown): ListElement[] => turn?.left.like(value) ?? [];
@@ -116,9 +170,13 @@ export class StrictLists {
       for (const from of sourcesOf(to.value)) pairs.push([from, to]);
     }
     const leavingIds = new Set(left.map(({ id }) => id));
+    // After `copyWithin`, the copies are directly before the originals that are cut off.
+    const isShifted = (from: ListElement, to: ListElement): boolean =>
+      !entered[0] && this.nodeFor(from.list).ids[from.index - left.length] === to.id;
     for (const from of left)
       for (const to of turn?.entered.like(from.value, turn.added.has(from.id)) ?? [])
-        if (turn!.added.has(to.id) && !leavingIds.has(to.id)) pairs.push([from, to]);
+        if (turn!.added.has(to.id) && !leavingIds.has(to.id) && !isShifted(from, to))
+          pairs.push([from, to]);
     const intoNewLists = kinds.listed.flatMap((value) =>
       [...leaving.like(value), ...sourcesOf(value)].filter((from) =>
         isSameRecord(from.value, value),
@@ -140,13 +198,12 @@ export class StrictLists {
   }
 
   /** A program may take several elements out before it inserts the first, so the removals around `halves` are reverted too. */
-  private revertWritesOf(halves: Set<unknown>): void {
+  private writesOf(halves: Set<unknown>): Write[] {
     const writes = this.turn?.writes ?? [];
     const isHalf = ({ left, entered }: Write): boolean =>
       [...left, ...entered].some((each) => halves.has(each));
-    const isRemoval = (write?: Write): boolean => write?.entered.length === 0;
     let first = writes.findIndex(isHalf);
-    if (first < 0) return;
+    if (first < 0) return [];
     const tookOut = isRemoval(writes[first]);
     while (
       tookOut &&
@@ -154,15 +211,7 @@ export class StrictLists {
       writes[first - 1]!.left[0]!.list === writes[first]!.left[0]!.list
     )
       --first;
-    this.forget();
-    this.isReverting = true;
-    try {
-      this.revert(
-        writes.slice(first).filter((write) => isHalf(write) || (tookOut && isRemoval(write))),
-      );
-    } finally {
-      this.isReverting = false;
-    }
+    return writes.slice(first).filter((write) => isHalf(write) || (tookOut && isRemoval(write)));
   }
 
   private revert(writes: Write[]): void {

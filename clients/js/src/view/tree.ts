@@ -34,7 +34,7 @@ import { StrictLists } from "./strict_lists.js";
 /** How a view changes its document. The writing methods throw if the write is not allowed. */
 export interface Writer {
   /** The `DataObject` that the view belongs to. */
-  readonly object: { transact<R>(body: () => R): R };
+  readonly object: { readonly schema: unknown; transact<R>(body: () => R): R };
   readonly foresight: Foresight;
   readonly swaps: Swaps;
   /** Whether typed forms in assigned values name kinds. */
@@ -188,7 +188,7 @@ export class ViewTree {
     let [plan, planned] = planFor(assignment.whole);
     // Only the whole plan shows a record that changes its list.
     if (!assignment.whole && (removed = plan.recordsThatReturn())) [plan, planned] = planFor(false);
-    this.strict?.check(plan, this.late);
+    this.strict?.check(plan, this.late, openTransaction(this.doc));
     if (!assignment.whole && plan.mayBeDenied(this.writer.foresight, node.type!))
       [plan, planned] = planFor(true);
     this.writer.swaps.check(plan.records);

@@ -13,6 +13,7 @@ import type { Plan } from "./plan.js";
 import type { ListNode } from "../list_node.js";
 import { nodeOf } from "../node.js";
 import type { Splice } from "../observe/splices.js";
+import { mayCoincide } from "../strict_lists.js";
 
 /** How many elements on each side of a range count when keys and distinctive values are determined. */
 const NEIGHBOURS_MAX = 8;
@@ -236,7 +237,11 @@ export class ListPlan {
   /** Whether the program has moved an item. In a position, or where elements repeat, it may equal an old one by chance. */
   private isReordered(to: number): boolean {
     if (this.splice.moves || identityOf(this.item(to))) return true;
-    return !isTuple(this.given) && (this.isDistinct ??= areDistinct(this.node.target, open));
+    return (
+      !isTuple(this.given) &&
+      !mayCoincide(this.given, this.sources[to]!, to) &&
+      (this.isDistinct ??= areDistinct(this.node.target, open))
+    );
   }
 
   private noteUnpaired(
