@@ -65,6 +65,8 @@ class LiveObjectEvents {
     (void)since;
     return {};
   }
+  /// Whether the rules may deny some edit, here or at the hub.
+  virtual bool may_deny_edits() const { return false; }
   /// Whether the rules may forbid the fine edits of an assignment that they allow as a whole, in a
   /// way that may_edit cannot tell.
   virtual bool forbids_fine_edits() const { return false; }

@@ -189,6 +189,7 @@ class Replica final : public object::LiveObjectEvents,
   Result<void> may_write() override;
   bool judges_places() const override { return rights_.has_path_rules(); }
   Result<void> may_edit(const content::TreeTouch& touch, crdt::ID since) override;
+  bool may_deny_edits() const override { return rights_.may_deny_edits(); }
   bool forbids_fine_edits() const override { return rights_.forbids_fine_edits(); }
   bool is_partial_copy() const override { return is_partial_; }
   bool may_lack_part_of(const content::TreeTouch& member) const override;

@@ -73,14 +73,14 @@ void WriteRights::note_own(const crdt::Doc& doc) {
   if (foresight_) authors_.record(doc.client(), 0, doc.state_vector().get(doc.client()), identity_);
 }
 
+bool WriteRights::may_deny_edits() const {
+  if (!is_judged_by_path_) return false;
+  const Result<access::Rules> rules = access::Rules::parse(access_);
+  return !rules.ok() || rules->needs_paths();
+}
+
 Result<void> WriteRights::check(const content::TreeTouch& touch, crdt::ID since,
                                 const crdt::Doc& own, const std::string& url) const {
-  // A touch without a type asks whether every edit is certain to be allowed.
-  if (touch.type == nullptr) {
-    const Result<access::Rules> rules = access::Rules::parse(access_);
-    if (!is_judged_by_path_ || (rules.ok() && !rules->needs_paths())) return {};
-    return Error(Code::kDenied, "denied", "the rules of " + url + " may deny an edit");
-  }
   if (!foresight_) return {};
   return foresight_->judge(touch, since, KnownAuthors(authors_, own, identity_), url);
 }

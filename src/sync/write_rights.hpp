@@ -33,6 +33,8 @@ class WriteRights {
   bool is_read_only() const { return is_read_only_; }
   bool has_path_rules() const { return foresight_.has_value(); }
   bool forbids_fine_edits() const { return forbids_fine_edits_; }
+  /// Whether path rules apply to this writer, also those that only the hub can evaluate.
+  bool may_deny_edits() const;
   /// As Foresight::judge(). `own` is the replica's document.
   Result<void> check(const content::TreeTouch& touch, crdt::ID since, const crdt::Doc& own,
                      const std::string& url) const;

@@ -281,9 +281,7 @@ std::optional<Document::Removal> describe_removal(Place& list, std::size_t index
 
 /// Whether rules or a schema may reject a write, here or at the hub.
 bool may_reject_writes(const object::LiveObject& live) {
-  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): may_edit() changes nothing.
-  auto* const events = const_cast<object::LiveObjectEvents*>(live.events());
-  return events == nullptr || !live.schema().is_null() || !events->may_edit({}, {}).ok();
+  return live.events() == nullptr || !live.schema().is_null() || live.events()->may_deny_edits();
 }
 
 /// Rejects `b.append(a.pop())` outside a transaction. The removal was sent, so it puts `item` back.
