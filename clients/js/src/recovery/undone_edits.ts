@@ -5,7 +5,7 @@
 import * as Y from "yjs";
 import { identityOf } from "../document/element_index.js";
 import { clocksOf } from "../document/incarnation.js";
-import { idKey, idsIn, insertionsOf, placeKey, placeOf } from "../document/insertions.js";
+import { idKey, idsIn, insertionsOf, isLive, placeKey, placeOf } from "../document/insertions.js";
 import {
   deletionsFrom,
   documentOf,
@@ -144,7 +144,7 @@ export class UndoneEdits {
 
   /** `before` has applied `queue`, which has one tab's edits. The new document has the hub's state and nothing else yet, and `ids` leads there. */
   constructor(
-    queue: readonly Edit[],
+    queue: readonly Queued[],
     private readonly before: Y.Doc,
     private readonly ids: Translation,
     private readonly targets: Targets,
@@ -165,15 +165,21 @@ export class UndoneEdits {
         : (edit.members ?? [edit]).map(({ update }) => ({
             ...Y.decodeUpdate(update),
             restored: edit.restored,
+            unapplied: edit.unapplied,
           })),
     );
     const effects: Effect[] = [];
-    for (const { structs, ds, restored } of edits) {
+    for (const { structs, ds, restored, unapplied } of edits) {
       const inserted = structs.filter((struct) => struct instanceof Y.Item).map(rangeOf);
+      // An earlier rebase may have cancelled the edit, and filled its clocks for a later one.
+      const wasCancelled = (): boolean =>
+        unapplied !== undefined &&
+        this.atHub(inserted).length === 0 &&
+        this.atHub(restored ?? unitsIn(ds)).some((id) => isLive(hub, id));
       // Only its effect shows whether the hub has a mere deletion.
       const isUnsent =
         inserted.length > 0
-          ? !inserted.some((units) => ids.hasReached(units))
+          ? !inserted.some((units) => ids.hasReached(units)) || wasCancelled()
           : unitsIn(ds).some((units) => this.isUndeleted(units));
       effects.push({ inserted: isUnsent ? inserted : [], deleted: ds, isUnsent });
       if (isUnsent && restored) this.cancel(restored, effects);
