@@ -7,6 +7,7 @@ syncline_layer(content SOURCES
   content_node.cpp
   cursor.cpp
   diff.cpp
+  initial_content.cpp
   json_fidelity.cpp
   likeness.cpp
   list_plan.cpp

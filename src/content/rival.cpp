@@ -1,7 +1,10 @@
 #include "content/rival.hpp"
 
 #include <algorithm>
+#include <map>
+#include <set>
 
+#include "content/initial_content.hpp"
 #include "content/record_match.hpp"
 #include "content/text_difference.hpp"
 #include "content/writer.hpp"
@@ -56,8 +59,9 @@ std::optional<ID> start_of_copy(SharedType& text, const std::string& string) {
 
 class Yielding {
  public:
-  Yielding(const Doc& before, const crdt::Tentative& marks, bool was_deleted)
-      : before_(before), marks_(marks), was_deleted_(was_deleted) {}
+  Yielding(const Doc& before, const crdt::Tentative& marks, const crdt::IdSet& defaults,
+           bool was_deleted)
+      : before_(before), marks_(marks), defaults_(defaults), was_deleted_(was_deleted) {}
 
   void container(ID id, SharedType& rival) {
     SharedType* const ours = crdt::live_type_at(before_, id);
@@ -77,7 +81,7 @@ class Yielding {
     if (rival.kind() == TypeKind::kText) characters(*ours, rival);
   }
 
-  std::vector<crdt::Alias> take() && { return std::move(aliases_); }
+  Yielded take() && { return {std::move(aliases_), std::move(dropped_)}; }
 
  private:
   void unit(ID from, std::optional<ID> to) {
@@ -97,11 +101,25 @@ class Yielding {
     if (is_type(rival, type->kind())) container(id, *type_in(rival));
   }
 
+  /// Leaves out a default that the rival has deleted, unless its writer has added to it.
+  void drop(ID id, std::optional<ID> tombstone) {
+    const std::optional<crdt::IdSet> units = unedited_units(before_, id, defaults_);
+    if (!units) return;
+    dropped_.add(*units);
+    unit(id, crdt::live_type_at(before_, id) == nullptr ? tombstone : std::nullopt);
+  }
+
   void members(Map ours, Map rival) {
-    for (const std::string& key : ours.keys())
-      if (const ID id = *ours.entry_id(key); marks_.units.contains(id) && rival.has(key) &&
-                                             (!was_deleted_ || type_in(*ours.get(key)) != nullptr))
+    for (const std::string& key : ours.keys()) {
+      const ID id = *ours.entry_id(key);
+      if (!marks_.units.contains(id)) continue;
+      if (!rival.has(key)) {
+        if (crdt::value_at(rival.type().doc(), {.root = {}, .holder = rival.type().id()}, key))
+          drop(id, std::nullopt);
+      } else if (!was_deleted_ || type_in(*ours.get(key)) != nullptr) {
         value(id, *ours.get(key), *rival.entry_id(key), *rival.get(key));
+      }
+    }
   }
 
   void elements(SharedType& ours, SharedType& rival) {
@@ -120,12 +138,28 @@ class Yielding {
     }
     const std::vector<Pairing> pairings =
         match_records(listed(theirs.items()), listed(initial.items()));
+    std::map<ID, Counterpart> first;
+    std::set<ID> taken;
+    for (const Counterpart& pair : counterparts(ours, defaults_, rival)) {
+      first.emplace(pair.ours, pair);
+      taken.insert(pair.theirs);
+    }
     for (std::size_t n = 0; n < pairings.size(); ++n) {
+      const ID id = ids[indexes[n]];
+      const auto pair = first.find(id);
       const std::size_t at = pairings[n].from;
-      if (pairings[n].is_same() &&
-          (theirs[at] == initial[n] || has_same_key(theirs[at], initial[n])))
-        value(ids[indexes[n]], Array(ours).get(indexes[n]), element_id(rival, at),
-              Array(rival).get(at));
+      std::optional<ID> other;
+      if (pair != first.end() && !pair->second.is_deleted) {
+        other = pair->second.theirs;
+      } else if (pairings[n].is_same() && !taken.contains(element_id(rival, at)) &&
+                 (theirs[at] == initial[n] || has_same_key(theirs[at], initial[n]))) {
+        other = element_id(rival, at);
+      }
+      if (const auto element = other ? crdt::live_element_at(rival.doc(), *other) : std::nullopt) {
+        value(id, Array(ours).get(indexes[n]), *other, *element);
+      } else if (pair != first.end()) {
+        drop(id, pair->second.theirs);
+      }
     }
   }
 
@@ -142,7 +176,11 @@ class Yielding {
       ++index;
     }
     const std::size_t found = encoding::to_utf16(with_embeds(rival)).find(initial);
-    if (found == std::u16string::npos) return;
+    if (found == std::u16string::npos) {
+      for (const Counterpart& pair : counterparts(ours, defaults_, rival))
+        pair.is_deleted ? drop(pair.ours, pair.theirs) : unit(pair.ours, pair.theirs);
+      return;
+    }
     const std::vector<ID> theirs = element_ids(rival);
     for (std::size_t i = 0; i < ids.size(); ++i) unit(ids[i], theirs[found + i]);
   }
@@ -168,15 +206,21 @@ class Yielding {
 
   const Doc& before_;
   const crdt::Tentative& marks_;
+  /// The units that may yield to deleted content.
+  const crdt::IdSet& defaults_;
   const bool was_deleted_;
+  crdt::IdSet dropped_;
   std::vector<crdt::Alias> aliases_;
 };
 
 }  // namespace
 
-std::vector<crdt::Alias> yield_to(SharedType& rival, const Doc& before, ID ours,
-                                  const crdt::Tentative& marks, bool was_deleted) {
-  Yielding yielding(before, marks, was_deleted);
+Yielded yield_to(SharedType& rival, const Doc& before, ID ours, const crdt::Tentative& marks,
+                 const crdt::IdSet& initial, bool was_deleted) {
+  const crdt::IdSet none;
+  const bool is_default = !was_deleted && crdt::live_type_at(before, ours) != nullptr &&
+                          !is_single_entry(before, ours, initial);
+  Yielding yielding(before, marks, is_default ? initial : none, was_deleted);
   yielding.container(ours, rival);
   return std::move(yielding).take();
 }

@@ -56,6 +56,7 @@ syncline_layer(crdt SOURCES
   reapply.cpp
   rewrite.cpp
   squash.cpp
+  harmful_removals.cpp
   tentative.cpp
   derived_containers.cpp
   moves.cpp

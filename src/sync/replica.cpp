@@ -341,7 +341,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
   } else {
     if (!weigh(subscribed, room, step)) return {};
     const Journal::Batch batch = edits_.batch();
-    SYNCLINE_TRY(apply(subscribed.missing, room));
+    SYNCLINE_TRY(apply(subscribed.missing, room, subscribed.complete));
     if (phase_ == Phase::kEnded) return {};
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
     use_schema(subscribed.schema, is_partial);
@@ -382,8 +382,8 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
   return {};
 }
 
-Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
-                            const crdt::StateVector& accepted) {
+Result<bool> Replica::apply(const std::vector<bus::Part>& parts, const crdt::StateVector& accepted,
+                            bool is_log) {
   rights_.note_authors(live_->doc(), parts);
   std::vector<object::RemotePart> remote;
   remote.reserve(parts.size());
@@ -397,7 +397,7 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
   const bool is_decided = (resolver_.has_hook() && edits_.is_durable()) || rights_.is_read_only();
   const Removals which =
       phase_ == Phase::kLive || is_decided ? Removals::kPossibleMoves : Removals::kAll;
-  Overtaken overtaken = overtaken_by(parts, live_->doc(), edits_, which, accepted);
+  Overtaken overtaken = overtaken_by(parts, live_->doc(), edits_, which, accepted, is_log);
   if (overtaken.changes.empty()) return live_->apply_remote(remote, tentative);
   recovery_.note_reported(overtaken.units);
   mark_groups(overtaken.changes, edits_.outbox().edits(), live_->doc());
@@ -477,7 +477,8 @@ void Replica::on_update_refused(const bus::UpdateRefused& refused) {
   if (!edits_.outbox().holds(refused.sequence))
     return;  // Of before the last subscription or rebuild.
   const Error why(refused.code, refused.reason, refused.message);
-  if (why.reason() == bus::kCreatedMeanwhile || why.reason() == "deletion_rejected") {
+  if (why.reason() == bus::kCreatedMeanwhile || why.reason() == "deletion_rejected" ||
+      why.reason() == "removed_meanwhile") {
     recovery_.note_rival();
     return subscribe(Want::kRebuild);
   }

@@ -225,7 +225,8 @@ class Replica final : public object::LiveObjectEvents,
   void answered(Want asked, Result<Answer> answer);
   Result<void> adopt(const bus::Subscribed& subscribed, Want asked, const SharedBytes& loaded = {});
   /// `accepted`: the clocks up to which the room is known to have the queued updates.
-  Result<bool> apply(const std::vector<bus::Part>& parts, const crdt::StateVector& accepted = {});
+  Result<bool> apply(const std::vector<bus::Part>& parts, const crdt::StateVector& accepted = {},
+                     bool is_log = true);
   void watch_acks();
   void all_acknowledged();
   void settle();

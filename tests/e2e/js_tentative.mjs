@@ -146,6 +146,35 @@ for (const [name, [initial, first, second, expected]] of Object.entries(RACES)) 
   }
 }
 
+for (const [order, play] of Object.entries(ORDERS)) {
+  test(`a list does not lose to one that was created and removed, ${order}`, async () => {
+    const kept = ({ value }) => (value.tags = ["kept"]);
+    const removed = ({ value }) => ((value.tags = ["removed"]), delete value.tags);
+    for (const [first, second] of [[removed, kept], [kept, removed]]) {
+      for (const client of [100, 300]) {
+        const race = await shared({});
+        [race.theirs.doc.clientID, race.mine.doc.clientID] = [200, client];
+        const object = await play({ ...race, first, second });
+        await within(object.flush(), "the acknowledgement");
+        assert.deepEqual([await owner.read(object.url), object.rejected], [{ tags: ["kept"] }, []]);
+      }
+    }
+  });
+}
+
+test("other content that was taken for a late default can be resumed", async () => {
+  const race = await shared({});
+  const first = ({ value }) => {
+    value.notes = { hint: "his", tags: ["same", "his"], body: new Y.Text("same his") };
+    value.notes = { tags: ["same"], body: "same " };
+  };
+  const second = ({ value }) => (value.notes = { hint: "her", tags: ["same", "her"], body: new Y.Text("same her") });
+  const object = await ORDERS.offline({ ...race, first, second });
+  assert.deepEqual(object.toJSON().notes, { tags: ["same"], body: "same " });
+  await race.alice.resume(object.rejected[0]);
+  assert.deepEqual([object.toJSON().notes, object.rejected], [{ hint: "her", tags: ["same", "her"], body: "same her" }, []]);
+});
+
 test("a list that is deleted and created again in one turn is no rival of itself", async () => {
   for (const compacts of [false, true]) {
     const second = ({ value }) => (delete value.tags, (value.tags = ["new"]));

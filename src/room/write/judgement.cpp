@@ -6,6 +6,7 @@
 #include "access/blind_writes.hpp"
 #include "access/same_units.hpp"
 #include "access/touches.hpp"
+#include "crdt/harmful_removals.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/schedule.hpp"
 #include "crdt/tentative.hpp"
@@ -259,6 +260,21 @@ bool meets_visible_rival(const crdt::Update& update, crdt::IdSet tentative, cons
   return crdt::has_rival_creation(doc, update, tentative);
 }
 
+/// Whether a removed value would win over a concurrent container, and the writer's copy can have
+/// both. Otherwise its rebase would yield the same update.
+bool meets_visible_removal(const crdt::Update& update, const crdt::IdSet& tentative,
+                           const crdt::Doc& doc, const access::Authors& authors,
+                           const Writer& writer) {
+  const std::vector<crdt::ID> values = crdt::harmful_removals(doc, update, tentative);
+  if (values.empty() || writer.sight == nullptr) return !values.empty();
+  access::Mask mask(*writer.sight, doc, authors);
+  return std::ranges::any_of(values, [&](crdt::ID id) {
+    const crdt::UnitView value = *crdt::unit_at(doc, id);
+    return value.deleted ? !mask.is_collected(value)
+                         : mask.absence(value) == access::Mask::Absence::kPresent;
+  });
+}
+
 /// Whether `update` writes over a member's container that its writer took for deleted.
 bool follows_rejected_deletion(const crdt::Update& update, const crdt::Doc& doc) {
   const auto follows = [&](const crdt::Struct& one) {
@@ -419,8 +435,15 @@ std::optional<Judgement> UpdateChecks::check_declared(const Declared& declared) 
   if (!writer_.relayed && is_superseded(update_, doc_))
     return refused(Code::kConflict, "depends_on_refused",
                    "another tab has reapplied this client's edits to " + head_.url, {});
-  if (!meets_visible_rival(update_, declared.marks.units, doc_, authors_, writer_))
-    return std::nullopt;
+  if (!meets_visible_rival(update_, declared.marks.units, doc_, authors_, writer_)) {
+    if (!meets_visible_removal(update_, declared.marks.units, doc_, authors_, writer_))
+      return std::nullopt;
+    // The reason differs, so that earlier clients report the edit and do not resend it for ever.
+    return refused(
+        Code::kConflict, "removed_meanwhile",
+        "two clients have set the same member of " + head_.url + ", and one has removed it again",
+        {});
+  }
   // C++ clients before 0.4 see no rival here. After "created_meanwhile" they would resend for ever.
   if (follows_rejected_deletion(update_, doc_))
     return refused(Code::kConflict, "deletion_rejected",

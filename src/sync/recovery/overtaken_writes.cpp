@@ -6,6 +6,8 @@
 #include <ranges>
 
 #include "crdt/inspect.hpp"
+#include "object/element_index.hpp"
+#include "object/roots.hpp"
 #include "sync/recovery/overtaken_removals.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
@@ -139,6 +141,33 @@ crdt::IdSet units_inside(const crdt::IdSet& units, const crdt::Doc& doc,
   return inside;
 }
 
+/// Returns the `records` of `local`, except those of which `parts` bring an equal copy. A move has
+/// kept the writes in those.
+crdt::IdSet without_copied(const crdt::IdSet& records, const std::vector<bus::Part>& parts,
+                           crdt::Doc& local) {
+  const std::unique_ptr<crdt::Doc> merged = without(local, {});
+  for (const bus::Part& part : parts)
+    if (!merged->apply_update_v1(*part.update).ok()) return records;
+  std::map<std::string_view, object::ElementIndex> roots;
+  crdt::IdSet copied;
+  crdt::all_parts(local, records, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
+    if (unit->key) return true;
+    crdt::TypeView top = unit->parent;
+    while (top.holder) top = crdt::unit_at(local, *top.holder)->parent;
+    if (crdt::content_of_root(*merged, top.root).kind == crdt::TypeKind::kUntyped) return true;
+    const auto index = roots.try_emplace(top.root, object::open_root(*merged, top.root)).first;
+    const crdt::Element record = *crdt::live_element_at(local, unit->id);
+    for (const object::ListedElement& copy : index->second.find(object::identity_of(record)))
+      if (const auto* const type = std::get_if<crdt::SharedType*>(&copy.value);
+          type != nullptr && !crdt::unit_at(local, (*type)->id()) &&
+          to_json(copy.value) == to_json(record))
+        copied.add(unit->id.client, unit->id.clock, 1);
+    return true;
+  });
+  copied.add(units_inside(records, local, [&](crdt::ID id) { return copied.contains(id); }));
+  return minus(records, copied);
+}
+
 /// Returns `local` as it would be if `queue` had not `inserted` and `deleted` these units.
 std::unique_ptr<crdt::Doc> without_writes(const crdt::Doc& local, const Kept& confirmed,
                                           const Queue& queue, const crdt::IdSet& inserted,
@@ -230,8 +259,8 @@ Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const 
 }
 
 Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
-                       const PendingEdits& edits, Removals which,
-                       const crdt::StateVector& accepted) {
+                       const PendingEdits& edits, Removals which, const crdt::StateVector& accepted,
+                       bool is_log) {
   if (edits.empty()) return {};
   crdt::IdSet records;
   crdt::IdSet removed_twice;
@@ -250,7 +279,13 @@ Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
   crdt::IdSet left_out =
       initial_content(queue, local, [&](crdt::ID record) { return records.contains(record); });
   Overtaken overtaken;
-  for (const Stage& stage : stages_of(records, parts, queue, accepted)) {
+  const bool is_in_doubt = !is_log && std::ranges::any_of(queue, [&](const Outbox::Entry& entry) {
+    return has_reached(decoded(*entry.update), accepted);
+  });
+  const std::vector<Stage> stages =
+      is_in_doubt ? std::vector{Stage{{}, without_copied(records, parts, local)}}
+                  : stages_of(records, parts, queue, accepted);
+  for (const Stage& stage : stages) {
     Overtaken found = find_overtaken(
         local, [&] { return edits.confirmed(); }, queue,
         [&](crdt::ID record) { return stage.records.contains(record); }, stage.accepted, left_out);

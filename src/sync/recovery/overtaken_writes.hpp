@@ -42,10 +42,11 @@ Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const 
 
 /// Returns the queued writes and removals that `parts`, which `local` lacks, overtake. The
 /// hub's deletion of a record that it has rejected overtakes nothing. Neither does a removal that
-/// follows the edit in the hub's log.
+/// follows the edit in the hub's log. Unless `parts` `is_log`, that order is unknown, so the
+/// `accepted` edits count too.
 Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
-                       const PendingEdits& edits, Removals which,
-                       const crdt::StateVector& accepted);
+                       const PendingEdits& edits, Removals which, const crdt::StateVector& accepted,
+                       bool is_log);
 
 /// Marks the insertions of records that the log in `answer` shows as rejected, if later edits write
 /// in them. Those would count as overtaken. The hub repeats any other lost rejection when it gets

@@ -4,11 +4,13 @@
 #include <functional>
 #include <iterator>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "access/same_units.hpp"
 #include "access/view_mark.hpp"
 #include "content/rival.hpp"
+#include "crdt/harmful_removals.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/reapply.hpp"
 #include "object/reapply.hpp"
@@ -190,6 +192,7 @@ class Rebaser {
         continue;
       }
       written.add(units_of(update));
+      initial_ = entry->tentative.units;
       amounts_.correct(update, entry->tentative.totals);
       if (Bytes again = reapplier_->reapply(std::move(update)); !again.empty())
         out.push_back({.update = share(std::move(again)),
@@ -198,6 +201,7 @@ class Rebaser {
     }
     written = minus(std::move(written), common(undone_.copies, reapplier_->yielded()));
     lost_ = reapplier_->lost(minus(std::move(written), rejected_));
+    lost_.add(dropped_);
   }
 
   /// Sets the writes of `queue` that are inside removed records, and the others without a place.
@@ -229,7 +233,7 @@ class Rebaser {
     if (!undone_.spared.empty())
       for (Outbox::Entry& entry : queue) entry.refused |= undone_.changes(decoded(*entry.update));
     const auto is_gone = [&](crdt::ID old) {
-      if (rejected_.contains(old) || is_live_type(old)) return false;
+      if (rejected_.contains(old) || dropped_.contains(old) || is_live_type(old)) return false;
       // A member may be masked in another view, and a new one may have lost to a concurrent value.
       if (crdt::unit_at(before_, old)->key)
         return view_ == old_view_ && old.clock < accepted_.get(old.client);
@@ -286,7 +290,11 @@ class Rebaser {
   /// replaces the rival, and the hub rejects that with its reason.
   std::vector<crdt::Alias> yield(crdt::ID ours, crdt::SharedType& rival, bool was_deleted) {
     const crdt::Doc& source = undone_.surviving.contains(ours) ? as_created(ours) : before_;
-    std::vector<crdt::Alias> aliases = content::yield_to(rival, source, ours, marks_, was_deleted);
+    // After an earlier creation of this writer, the rival's deleted content may be its own.
+    const crdt::IdSet none;
+    const bool is_first = rivals_.insert(rival.id()).second;
+    content::Yielded yielded =
+        content::yield_to(rival, source, ours, marks_, is_first ? initial_ : none, was_deleted);
     const auto may_change = [this](const crdt::UnitView* unit, const crdt::IdRange&) {
       if (unit == nullptr || !unit->key || !options_.may_edit) return true;
       return options_
@@ -294,12 +302,13 @@ class Rebaser {
                      .key = std::string(*unit->key)})
           .ok();
     };
-    for (const crdt::Alias& alias : aliases)
+    for (const crdt::Alias& alias : yielded.aliases)
       if (!alias.is_container && alias.to &&
           !crdt::all_parts(doc_, crdt::IdRange{alias.to->client, alias.to->clock, alias.length},
                            may_change))
         return {};
-    return aliases;
+    dropped_.add(yielded.dropped);
+    return std::move(yielded.aliases);
   }
 
   /// Returns the old document after the edit that made `unit`. Call it in the order of the queue.
@@ -463,6 +472,7 @@ class Rebaser {
     const crdt::IdSet& marks = entry.tentative.units;
     return marks.empty() || (!crdt::has_rival_creation(doc_, update, marks) &&
                              !crdt::has_removed_rival(doc_, update, marks) &&
+                             crdt::harmful_removals(doc_, update, marks).empty() &&
                              crdt::lost_replacements(doc_, update, marks).empty());
   }
 
@@ -530,6 +540,11 @@ class Rebaser {
   crdt::IdSet moved_;
   /// The units that reapply() has found no place for.
   crdt::IdSet lost_;
+  /// The marked units of the edit that is being reapplied.
+  crdt::IdSet initial_;
+  /// The containers that creations have met, and the initial units that those had deleted.
+  std::set<crdt::ID> rivals_;
+  crdt::IdSet dropped_;
   /// What the rejected edits would have deleted.
   crdt::IdSet undeleted_;
   UndoneEdits undone_;

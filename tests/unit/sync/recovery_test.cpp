@@ -140,6 +140,68 @@ TEST_P(RecoveryTest, FollowsTheSharedTable) {
   }
 }
 
+// Each round has other client IDs, whose order must not matter.
+TEST_P(RecoveryTest, AStalledCreationDoesNotLoseToARemovedOne) {
+  const Value kept = Value::parse(R"([["set", "/tags", ["kept"]]])");
+  const Value removed = Value::parse(R"([["set", "/tags", ["removed"]], ["remove", "/tags"]])");
+  for (int round = 0; round < 16; ++round) {
+    begin(Value::object());
+    cable_.is_deaf = round % 4 < 2;
+    make(*hers_, round % 2 == 0 ? removed : kept);
+    make(*his_, round % 2 == 0 ? kept : removed);
+    settle();
+    go_offline();
+    go_online();
+
+    EXPECT_EQ(hers_->get().to_json(), R"({"tags":["kept"]})") << round;
+    EXPECT_EQ(bob_->refused, std::vector<std::string>());
+  }
+}
+
+TEST_P(RecoveryTest, AnotherListThatWasTakenForALateDefaultCanBeResumed) {
+  if (GetParam() == Mode::kInMemory) return;
+  begin(Value::object());
+  go_offline();
+  (*his_)["tags"] = Value::array({"same", "his"});
+  (*hers_)["tags"] = Value::array({"same", "hers"});
+  (*hers_)["tags"].erase(1);
+  go_online();
+
+  ASSERT_EQ(bob_->syncer->parked().size(), 1U);
+  const std::uint64_t id = bob_->syncer->parked().front().id;
+  done([&](auto then) { bob_->syncer->resume(kBoard, id, then); }).or_throw();
+  settle();
+  EXPECT_EQ(hers_->get().to_json(), R"({"tags":["same","his"]})");
+}
+
+TEST_P(RecoveryTest, AnUnacknowledgedEditThatAMoveOvertookIsReportedWithoutTheLog) {
+  for (const bool is_overtaken : {true, false}) {
+    begin(Value::parse(R"({"todo": [{"id": "a", "title": "Saw"}], "done": []})"));
+    const auto move = [this] {
+      hers_->transact([this] {
+        const Value card = hers_->at("/todo/0").get();
+        (*hers_)["todo"].erase(0);
+        (*hers_)["done"].push_back(card);
+      });
+      settle();
+    };
+    cable_.is_deaf = true;
+    if (is_overtaken) move();
+    his_->at("/todo/0/title") = "Cut";
+    settle();
+    go_offline();
+    if (!is_overtaken) move();
+    for (std::size_t i = 0; i <= 2 * room::kTailUpdates; ++i) {
+      (*hers_)["count"] = i;
+      settle();
+    }
+    go_online();
+
+    EXPECT_EQ(hers_->at("/done/0/title").get(), is_overtaken ? "Saw" : "Cut");
+    EXPECT_EQ(bob_->refused, std::vector<std::string>(is_overtaken ? 1 : 0, "moved_meanwhile"));
+  }
+}
+
 TEST_P(RecoveryTest, AWriteThatTheClientRejectsUndoesItsTransaction) {
   begin(accounts_);
   deny("write", "/pot");

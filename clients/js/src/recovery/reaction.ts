@@ -37,9 +37,9 @@ export interface Situation {
   mayWrite: boolean;
 }
 
-/** Whether the hub has a container in the place of one that the update creates. A rebuild merges the two. */
+/** Whether the hub has or had a container in the place of one that the update creates. A rebuild merges the two. */
 export const meetsRival = (reason: string): boolean =>
-  reason === "created_meanwhile" || reason === "deletion_rejected";
+  ["created_meanwhile", "deletion_rejected", "removed_meanwhile"].includes(reason);
 
 /** Whether `doc` has other content inside a container that `update` inserts, or the `queue` moves one of its elements. */
 export function hasDependents(update: Uint8Array, doc: Y.Doc, queue: readonly Queued[]): boolean {

@@ -153,11 +153,9 @@ export class Rebase {
     this.unseen =
       origin.former && items.length > 0 ? new UnseenParts(origin.former, items) : undefined;
     if (origin.initial)
-      mergeContent(
-        origin.initial.getMap("data"),
-        doc.getMap("data"),
-        this.reapplier().docs.ids.give,
-      );
+      mergeContent(origin.initial.getMap("data"), doc.getMap("data"), {
+        give: this.reapplier().docs.ids.give,
+      });
     if (!origin.maps.has(""))
       for (const item of items) if (!otherIncarnation(item)) this.revise(item);
   }
@@ -344,10 +342,11 @@ export class Rebase {
       return clients.size > 0 ? [map.crossingOf(clients)] : [];
     });
     const { steps, origin } = this;
-    const { docs, losses } = this.reapplier();
+    const { docs, losses, merges } = this.reapplier();
     const finished = {
       docs,
       losses,
+      merges,
       origin,
       steps,
       outcomes,

@@ -9,6 +9,7 @@ import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../rejected
 import { OvertakenMoves } from "../rejected/overtaken_moves.js";
 import { removedElements } from "../rejected/overtaken_removals.js";
 import type { Write } from "../rejected/writes.js";
+import { droppedWrites } from "./dropped_defaults.js";
 import type { Finished, Step } from "./steps.js";
 
 export interface Report {
@@ -56,7 +57,7 @@ function rejections({ steps, outcomes }: Finished): Report[] {
 
 /** The writes that were not rejected, but have lost their place. Each cause gets one report. */
 function lostPlaces(rebase: Finished, base: Uint8Array[]): Report[] {
-  const { docs, losses, origin, outcomes } = rebase;
+  const { docs, losses, merges, origin, outcomes } = rebase;
   const moves = overtakenMoves(rebase);
   const inCopies = new Set(standing(rebase).filter((item) => moves.writesOnlyInCopies(item)));
   const aroundMoves = moves.isEmpty
@@ -78,10 +79,16 @@ function lostPlaces(rebase: Finished, base: Uint8Array[]): Report[] {
     "depends_on_refused",
     "content was undone because the hub had lost it and cannot take it back",
   );
+  const whyDropped = new SynclineError(
+    409,
+    "created_meanwhile",
+    `writes were undone because another client has removed their place in ${docs.context.url}`,
+  );
   const report = (error: SynclineError, writes: Write[]): Report => ({ error, paths: [], writes });
   return [
     report(origin.whyLost, isCompacted ? [...overtaken, ...placeless] : placeless),
     report(whyUnrestored, unrestored),
+    report(whyDropped, droppedWrites(standing(rebase), docs.before, merges.dropped)),
     ...[isCompacted ? [] : overtaken, ...aroundMoves].map((writes) =>
       report(movedMeanwhile("writes were", docs.context.url), writes),
     ),

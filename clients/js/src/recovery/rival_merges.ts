@@ -5,13 +5,14 @@
 import * as Y from "yjs";
 import { idKey } from "../document/insertions.js";
 import { deletionsFrom, itemAt, unitsIn } from "../document/updates.js";
-import type { Deletions } from "../document/updates.js";
+import type { Deletions, Units } from "../document/updates.js";
 import type { Creation } from "../writing/tentative/marks.js";
 import { mergeCreation } from "../writing/tentative/merge.js";
 import { sameKind } from "../writing/tentative/rivals.js";
 import type { Edit } from "../queue/edit.js";
 import type { AbsentUnits } from "./absent_units.js";
 import type { DocumentPair } from "./document_pair.js";
+import { uneditedUnits } from "./dropped_defaults.js";
 import { RivalValues, UNPLACED } from "./rival_values.js";
 import type { Type } from "./targets.js";
 
@@ -21,6 +22,8 @@ export class RivalMerges {
   readonly merged: Creation[] = [];
   /** The edits that have those creations, or a counter's rejected amount. A stale tab's later edits depend on them. */
   readonly mergedEdits = new Set<Edit>();
+  /** The initial content that has yielded to deleted content of a rival. */
+  readonly dropped: Units[] = [];
   /** The edits whose creation does not merge into its rival: it is another record, has lost a claim, or was replaced since. */
   readonly overwriting = new Set<Edit>();
   /** The units that the old document has deleted, and for whose restored copies they stand. */
@@ -90,12 +93,19 @@ export class RivalMerges {
       origin !== null &&
       !ids.yields(origin.client, origin.clock) &&
       Y.compareIDs(ids.find(origin), rival._item!.id);
-    const merges =
-      !isReplaced &&
-      mergeCreation(creation, edit.update, rival, wasDeleted, (ours, theirs) => {
-        // Another tab has already added this unit to the rival, so it would be paired with its own copy.
-        if (!ids.find(ours) || ids.yields(ours.client, ours.clock)) pairs.push([ours, theirs]);
-      });
+    const give = (ours: Y.ID, theirs: Y.ID | null): void => {
+      // Another tab has already added this unit to the rival, so it would be paired with its own copy.
+      if (!ids.find(ours) || ids.yields(ours.client, ours.clock)) pairs.push([ours, theirs]);
+    };
+    const dropped: Units[][] = [];
+    const drops = (ours: Y.ID): boolean => {
+      const units = !ids.find(ours) && uneditedUnits(before, ours, creation.content);
+      if (units) dropped.push(units);
+      return Boolean(units);
+    };
+    // After an earlier creation of this writer, the rival's deleted content may be its own.
+    const merge = { give, wasDeleted, drops: targets.rivals.has(rival) ? undefined : drops };
+    const merges = !isReplaced && mergeCreation(creation, edit.update, rival, merge);
     const items = pairs.flatMap(([, theirs]) => (theirs ? [itemAt(doc, theirs)!] : []));
     // Where only the first writer of a member succeeds, the second must get the hub's rejection.
     const isFinal = ({ parent, parentSub, content }: Y.Item): boolean =>
@@ -107,6 +117,7 @@ export class RivalMerges {
     for (const pair of pairs) ids.give(...pair);
     for (const { content } of items)
       if (content instanceof Y.ContentType) targets.rivals.add(content.type);
+    for (const units of dropped.flat()) this.dropped.push(units);
     this.merged.push(creation);
     this.mergedEdits.add(edit);
   }

@@ -6,6 +6,7 @@ import type { DocumentPair } from "./document_pair.js";
 import type { IdMap } from "./id_map.js";
 import type { LostWrites } from "./lost_writes.js";
 import type { Reapplied } from "./reapply.js";
+import type { RivalMerges } from "./rival_merges.js";
 
 /** How the old document's IDs relate to the hub's. */
 export interface Origin {
@@ -37,6 +38,7 @@ export interface Step extends Reapplied {
 export interface Finished {
   docs: DocumentPair;
   losses: LostWrites;
+  merges: RivalMerges;
   origin: Origin;
   steps: readonly Step[];
   outcomes: ReadonlyMap<Queued, Outcome>;

@@ -5,6 +5,7 @@ import { SynclineError } from "../base/error.js";
 import { idKey } from "../document/insertions.js";
 import { holderOf, isRecord, recordsAround } from "../document/records_around.js";
 import {
+  contains,
   deletionsFrom,
   idsOf,
   inside,
@@ -16,6 +17,7 @@ import {
 import type { Deletions, Units } from "../document/updates.js";
 import type { Edit } from "../queue/edit.js";
 import type { QueueIndex } from "../queue/queue_index.js";
+import { copiedBy } from "./copied_records.js";
 import { RecordGroups } from "./overtaken_groups.js";
 import { ContestedRemovals, isRemovedElement, removedElements } from "./overtaken_removals.js";
 import type { History } from "./resume/timeline.js";
@@ -113,6 +115,13 @@ export function hasReached({ update }: Edit, clocks: Map<number, number>): boole
   return ids.length > 0 && ids.every(({ client, to }) => to <= (clocks.get(client) ?? 0));
 }
 
+/** How much of the queue the hub had with an update of a catch-up. */
+export interface Accepted {
+  clocks: Map<number, number>;
+  /** Otherwise the update is a state-vector difference, and its removals may precede those edits. */
+  isLog: boolean;
+}
+
 /**
  * For each update of the hub's `log`, which ends at `clocks`: how much of the `queue` the hub had with that update.
  * The log has queued edits if their answers were lost.
@@ -140,14 +149,14 @@ export function clocksAlong(
 
 /**
  * The queued writes inside the records that `updates`, which the document lacks, remove, and the removals that both make.
- * `accepted` has the hub's clocks at a catch-up. Otherwise only possible moves count:
+ * `accepted` is given at a catch-up. Otherwise only possible moves count:
  * more would fill the rejected edits of a game that removes its entities.
  */
 export function overtakenBy(
   updates: Uint8Array[],
   index: QueueIndex,
   history: () => History,
-  accepted?: Map<number, number>,
+  accepted?: Accepted,
 ): { writes: TracedWrite[]; removals: ContestedRemovals | null } | null {
   const { items: queue, doc } = index;
   if (queue.length === 0) return null;
@@ -169,11 +178,20 @@ export function overtakenBy(
     removed.some(isRemovedElement) &&
     (accepted || removing.some(({ structs }) => structs.some(isType)));
   if (!mayContest && ![...records].some((record) => index.writesIn(record))) return null;
-  const unsent = accepted ? queue.filter((edit) => !hasReached(edit, accepted)) : queue;
+  const unsent = accepted ? queue.filter((edit) => !hasReached(edit, accepted.clocks)) : queue;
   const applied = mayContest ? unsent.filter(({ unapplied }) => !unapplied) : [];
   const contested = inside(removedElements(applied, doc), deletionsFrom(deleted));
+  const isRemoved = (id: Y.ID): boolean => records.has(idKey(id));
+  // The removal of a record cannot precede its insertion.
+  const mayBeLate = ({ update }: Edit): boolean =>
+    recordsAround(update, doc).some((id) => isRemoved(id) && !contains(idsOf(update), id));
+  const late =
+    accepted?.isLog === false
+      ? queue.filter((edit) => !hasReached(edit, accepted.clocks) || mayBeLate(edit))
+      : unsent;
+  const isCopied = late.length > unsent.length ? copiedBy(updates, doc) : () => false;
   return {
-    writes: writesOvertaken(unsent, doc, (id) => records.has(idKey(id))),
+    writes: writesOvertaken(late, doc, (id) => isRemoved(id) && !isCopied(id)),
     removals:
       contested.length > 0 ? new ContestedRemovals(contested, doc, applied, history()) : null,
   };

@@ -12,6 +12,7 @@ import type { Edit } from "../queue/edit.js";
 import type { Outbox } from "../queue/outbox.js";
 import type { Notices } from "../rejected/notices.js";
 import { movedMeanwhile, overtakenBy } from "../rejected/overtaken.js";
+import type { Accepted } from "../rejected/overtaken.js";
 import type { Recovery } from "../recovery/recovery.js";
 import type { ReplicaHost } from "./replica.js";
 
@@ -29,7 +30,7 @@ export class Inbox {
   ) {}
 
   /** Applies updates that the hub has, and deletes the local replacements that lose to them. `accepted`: the hub's clocks, at a catch-up. */
-  applyRemote(updates: Uint8Array[], by = "", accepted?: Map<number, number>): void {
+  applyRemote(updates: Uint8Array[], by = "", accepted?: Accepted): void {
     const { outbox, notices, recovery } = this;
     const doc = this.host.doc();
     for (const update of updates) {

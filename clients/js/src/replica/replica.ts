@@ -37,6 +37,7 @@ import type { DataObjectEvents } from "../rejected/events.js";
 import { Notices } from "../rejected/notices.js";
 import type { Notice } from "../rejected/notices.js";
 import { clocksAlong } from "../rejected/overtaken.js";
+import type { Accepted } from "../rejected/overtaken.js";
 import { ReportedUnits } from "../rejected/reported.js";
 import type { Compaction, Compactions } from "../recovery/compaction.js";
 import { hasDependents, meetsRival, reactionTo } from "../recovery/reaction.js";
@@ -388,7 +389,7 @@ export class Replica {
     return plan;
   }
 
-  private catchUp({ position, missing, state_vector }: Subscribed): void {
+  private catchUp({ complete, position, missing, state_vector }: Subscribed): void {
     this.creation = null;
     this.compactions.clear();
     this.position = position;
@@ -399,7 +400,11 @@ export class Replica {
     this.journal?.described(this.rights.metadata, position.incarnation);
     const log = missing.map(({ update }) => update);
     // The hub rejects all edits of a reader, who would be told twice.
-    this.apply(missing, this.mayWrite ? clocksAlong(log, clocks, this.outbox.items) : []);
+    const accepted = this.mayWrite ? clocksAlong(log, clocks, this.outbox.items) : [];
+    this.apply(
+      missing,
+      accepted.map((each) => ({ clocks: each, isLog: complete })),
+    );
   }
 
   private resumeAsReader(message: Subscribed, mayDelete: boolean, want: Want): void {
@@ -536,7 +541,7 @@ export class Replica {
   }
 
   /** `accepted`: the hub's clocks with each part, at a catch-up. */
-  private apply(parts: Part[], accepted: Map<number, number>[] = []): void {
+  private apply(parts: Part[], accepted: Accepted[] = []): void {
     for (const [at, { by, update }] of parts.entries()) {
       this.trace("bus", "syncer", "post report change", by);
       this.trace("syncer", "object", "change", by);

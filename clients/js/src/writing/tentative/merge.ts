@@ -3,10 +3,12 @@
 import * as Y from "yjs";
 import { fingerprint, isTuple, KEY_NAMES, keyOf, sameKey } from "../../document/content.js";
 import { units } from "../../document/difference.js";
+import { idKey } from "../../document/insertions.js";
 import { plain } from "../../document/json.js";
 import { commonSubsequence, pairInOrder } from "../../document/sequence.js";
 import { updateOf } from "../../document/updates.js";
 import type { Struct, Units } from "../../document/updates.js";
+import { counterparts, isSingleEntry } from "./initial_content.js";
 import type { Creation } from "./marks.js";
 import { memberOf, sameKind } from "./rivals.js";
 
@@ -16,22 +18,32 @@ type List = Y.Array<unknown> | Y.XmlFragment;
 /** Receives each unit that yields, with the rival's unit that stands for it, or null if there is none. */
 export type Yield = (ours: Y.ID, theirs: Y.ID | null) => void;
 
-/**
- * Makes a creation yield to `rival`, and returns false if it replaces that instead. `update` has the creation.
- * Plain members and positions do not yield to a rival that `wasDeleted` by their writer, since they are newer.
- */
+export interface Merge {
+  give: Yield;
+  /** The writer had deleted the rival. Plain members and positions are then newer, and do not yield. */
+  wasDeleted?: boolean;
+  /** Decides whether a unit yields to one that the rival has deleted. Without it, none does. */
+  drops?: ((ours: Y.ID) => boolean) | undefined;
+}
+
+/** Makes a creation yield to `rival`, and returns false if it replaces that instead. `update` has the creation. */
 export function mergeCreation(
   mark: Creation,
   update: Uint8Array,
   rival: Type,
-  wasDeleted: boolean,
-  give: Yield,
+  merge: Merge,
 ): boolean {
+  const { give, wasDeleted } = merge;
   const { client, clock } = mark.content;
   const initial = mark.was === undefined ? initialValue(mark, update) : undefined;
   if (areOtherRecords(initial, rival) || (wasDeleted && arePositions(initial, rival))) return false;
   give(Y.createID(mark.client, mark.clock), rival._item!.id);
-  if (mark.was === undefined) mergeContent(initial, rival, give, wasDeleted);
+  if (mark.was === undefined)
+    mergeContent(
+      initial,
+      rival,
+      wasDeleted || isSingleEntry(initial) ? { ...merge, drops: undefined } : merge,
+    );
   else
     mergeString(mark.was, (at) => Y.createID(client, clock + at), rival as unknown as Y.Text, give);
   return true;
@@ -59,48 +71,54 @@ function arePositions(ours: unknown, theirs: unknown): boolean {
 }
 
 /** Makes the content of `ours` yield to that of `theirs`, if they are containers of one kind. */
-export function mergeContent(
-  ours: unknown,
-  theirs: unknown,
-  give: Yield,
-  wasDeleted = false,
-): void {
+export function mergeContent(ours: unknown, theirs: unknown, merge: Merge): void {
   if (!sameKind(ours, theirs)) return;
-  if (ours instanceof Y.Map) mergeMembers(ours, theirs as Type, give, wasDeleted);
+  if (ours instanceof Y.Map) mergeMembers(ours, theirs as Type, merge);
   else if (ours instanceof Y.Array || ours instanceof Y.XmlFragment)
-    mergeElements(ours, theirs as List, give, wasDeleted);
-  else if (ours instanceof Y.Text) mergeText(ours, theirs as Y.Text, give);
+    mergeElements(ours, theirs as List, merge);
+  else if (ours instanceof Y.Text) mergeText(ours, theirs as Y.Text, merge);
 }
 
-function mergeMembers(ours: Y.Map<unknown>, theirs: Type, give: Yield, wasDeleted: boolean): void {
+function mergeMembers(ours: Y.Map<unknown>, theirs: Type, merge: Merge): void {
   for (const [key, value] of ours) {
     const other = memberOf(theirs, key);
+    if (theirs._map.get(key)?.deleted) drop(ours._map.get(key)!.lastId, value, null, merge);
     if (
       other === undefined ||
       (other === null && value instanceof Y.AbstractType) ||
       areOtherRecords(value, other)
     )
       continue;
-    if (wasDeleted && (!sameKind(value, other) || arePositions(value, other))) continue;
-    pair(ours._map.get(key)!.lastId, value, theirs._map.get(key)!.lastId, other, give, wasDeleted);
+    if (merge.wasDeleted && (!sameKind(value, other) || arePositions(value, other))) continue;
+    pair(ours._map.get(key)!.lastId, value, theirs._map.get(key)!.lastId, other, merge);
   }
 }
 
-function mergeElements(ours: List, theirs: List, give: Yield, wasDeleted: boolean): void {
+function mergeElements(ours: List, theirs: List, merge: Merge): void {
   const [values, others] = [ours.toArray(), theirs.toArray()];
   const [ids, otherIds] = [liveIds(ours), liveIds(theirs)];
-  if (arePositions(ours, theirs)) return ids.forEach((id, at) => give(id, otherIds[at]!));
+  if (arePositions(ours, theirs)) return ids.forEach((id, at) => merge.give(id, otherIds[at]!));
   const identities = (list: unknown[]): string[] => list.map(plain).map(identityOf);
+  const first = merge.drops
+    ? counterparts(ours, theirs, (a, b) => identityOf(plain(a)) === identityOf(plain(b)))
+    : [];
+  const taken = new Set(first.map(({ id }) => idKey(id)));
   pairInOrder(identities(others), identities(values)).forEach((other, at) => {
-    if (other >= 0) pair(ids[at]!, values[at], otherIds[other]!, others[other], give, wasDeleted);
+    const [id, value, unit] = [ids[at]!, values[at], first[at]];
+    if (unit && !unit.deleted) pair(id, value, unit.id, unit.value, merge);
+    else if (other >= 0 && !taken.has(idKey(otherIds[other]!)))
+      pair(id, value, otherIds[other]!, others[other], merge);
+    else if (unit) drop(id, value, unit.id, merge);
   });
 }
 
-function mergeText(ours: Y.Text, theirs: Y.Text, give: Yield): void {
+function mergeText(ours: Y.Text, theirs: Y.Text, merge: Merge): void {
   const start = units(theirs).indexOf(units(ours));
-  if (start < 0) return;
-  const otherIds = liveIds(theirs);
-  liveIds(ours).forEach((id, at) => give(id, otherIds[start + at]!));
+  const [ids, otherIds] = [liveIds(ours), liveIds(theirs)];
+  if (start >= 0) return ids.forEach((id, at) => merge.give(id, otherIds[start + at]!));
+  if (!merge.drops) return;
+  for (const [at, { id, deleted }] of counterparts(ours, theirs, Object.is).entries())
+    if (!deleted || merge.drops(ids[at]!)) merge.give(ids[at]!, id);
 }
 
 function mergeString(
@@ -119,16 +137,16 @@ function mergeString(
   });
 }
 
-function pair(
-  id: Y.ID,
-  value: unknown,
-  otherId: Y.ID,
-  other: unknown,
-  give: Yield,
-  wasDeleted: boolean,
-): void {
-  give(id, otherId);
-  if (sameKind(value, other)) return mergeContent(value, other, give, wasDeleted);
+function pair(id: Y.ID, value: unknown, otherId: Y.ID, other: unknown, merge: Merge): void {
+  merge.give(id, otherId);
+  if (sameKind(value, other)) return mergeContent(value, other, merge);
+  if (value instanceof Y.AbstractType) dropContent(value, merge.give);
+}
+
+/** Leaves out a value that the rival has deleted. Later insertions beside a plain element follow the `tombstone`. */
+function drop(id: Y.ID, value: unknown, tombstone: Y.ID | null, { give, drops }: Merge): void {
+  if (!drops?.(id)) return;
+  give(id, value instanceof Y.AbstractType ? null : tombstone);
   if (value instanceof Y.AbstractType) dropContent(value, give);
 }
 

@@ -119,17 +119,19 @@ export class Rivals {
   }
 }
 
-/** Whether a creation in `update` could lose to a value of `doc` that its author had not seen, and that has been removed. */
+/** Whether a creation in `update` meets a value of `doc` that its author had not seen, and one of the two has been removed. */
 export function meetsRemovedRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boolean {
-  const created = new Set(marks.filter(({ kind }) => kind === "creation").map(idKey));
-  return (
-    created.size > 0 &&
-    newContainers(update, doc).some(({ id, place: { parent, key, struct } }) => {
-      const last =
-        created.has(idKey(id)) && key !== null ? holderAt(parent, doc)?._map.get(key) : undefined;
-      return last?.deleted === true && !Y.compareIDs(last.lastId, struct.origin);
-    })
-  );
+  const created = deletionsFrom(marks.filter(({ kind }) => kind === "creation"));
+  if (created.clients.size === 0) return false;
+  const { ds } = Y.decodeUpdate(update);
+  return insertionsOf(update, doc).some(({ parent, key, struct }) => {
+    if (key === null || !Y.isDeleted(created, struct.id) || !isNew(struct, doc)) return false;
+    const last = holderAt(parent, doc)?._map.get(key);
+    if (!last || Y.compareIDs(last.lastId, struct.origin)) return false;
+    return Y.isDeleted(ds, struct.id)
+      ? !last.deleted && !Y.isDeleted(ds, last.lastId)
+      : last.deleted;
+  });
 }
 
 const isNew = ({ id }: Y.Item, doc: Y.Doc): boolean => id.clock >= Y.getState(doc.store, id.client);
