@@ -18,6 +18,7 @@ endfunction()
 syncline_ledger(writes writes)
 syncline_ledger(partial partial)
 syncline_ledger(recovery recovery)
+syncline_ledger(core core)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
 
 add_test(NAME ledger.peers

@@ -92,6 +92,9 @@ export const INITIAL = {
   archive: [],
 };
 
+/** Every writer may create these members with the same tokens. */
+export const DEFAULTS = { extras: ["extra1", "extra2"], index: { entry1: "entry1", entry2: "entry2" }, memo: "789" };
+
 /** These records are never removed, so that a new record always has a sibling to take its kinds from. */
 export const PERMANENT = new Set(["card3", "row3", "shape3"]);
 

@@ -6,6 +6,7 @@
 //   like      the change whose idioms it shares
 //   weight    how often it is drawn, 1 by default
 //   needs     the feature of a profile that it needs
+//   reorders  it moves an element of a plain list, so a run with strict lists leaves it out
 //   risky     the hub or the client rejects it; an edit at two places prefers it as one half
 //   special   assigning `next` does not express it, so the idioms under `any` do not apply
 //
@@ -13,7 +14,7 @@
 // `destroys` the node. Concurrent edits of those are the documented exceptions to the promise, unless
 // the move is declared.
 // It may name a record that it `archives`, which makes it an edit at two places.
-import { inOrder, isInvalid, nameOf, newRecord, PERMANENT } from "./board.mjs";
+import { DEFAULTS, inOrder, isInvalid, nameOf, newRecord, PERMANENT } from "./board.mjs";
 
 const is = (...types) => ({ layout, value }) => types.includes(layout.type) && value !== undefined;
 const missing = (type) => ({ layout, value }) => layout.type === type && value === undefined;
@@ -81,6 +82,7 @@ export const CHANGES = {
     },
   },
   move: {
+    reorders: true,
     on: freeList,
     weight: 1.5,
     choose: (node, chance) => ({ target: chance.pick(names(node)), index: chance.below(node.value.length) }),
@@ -93,12 +95,14 @@ export const CHANGES = {
     },
   },
   reverse: {
+    reorders: true,
     on: freeList,
     weight: 0.3,
     plan: (node) => node.value.length > 1 && canReorder(node) && { moves: names(node), next: [...node.value].reverse() },
   },
   // YKeyValue removes a record that it changes, and appends the new one.
   "set and move shape": {
+    reorders: true,
     on: ({ place }) => place === "shapes",
     special: true,
     weight: 3,
@@ -127,10 +131,26 @@ export const CHANGES = {
   "create list": { on: missing("list"), weight: 3, plan: (_, { token }) => ({ element: token, next: [token] }) },
   "create map": { on: missing("dictionary"), plan: (_, { token }) => ({ name: token, next: { [token]: token } }) },
   "create text": { on: missing("text"), special: true, plan: type },
+  "add the default": {
+    on: ({ place, value }) => place in DEFAULTS && value === undefined,
+    needs: "defaults",
+    special: true,
+    weight: 4,
+    plan: ({ place }) => ({ next: DEFAULTS[place] }),
+  },
   drop: {
     on: ({ layout, value }) => layout.optional && value !== undefined,
     special: true,
     weight: 0.6,
+    plan: () => ({ destroys: true, next: undefined }),
+  },
+  // A stalled writer should often meet a container that came and went.
+  "drop early": {
+    on: ({ layout, value }) => layout.optional && value !== undefined && Object.keys(value).length <= 1,
+    needs: "stalls",
+    special: true,
+    weight: 3,
+    like: "drop",
     plan: () => ({ destroys: true, next: undefined }),
   },
   overwrite: {
@@ -245,6 +265,7 @@ export const CHANGES = {
   },
   // A user drags a card to a column that he may not add to.
   "move to the archive": {
+    reorders: true,
     on: ({ place }) => place === "cards",
     needs: "rules",
     risky: true,

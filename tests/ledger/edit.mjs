@@ -64,6 +64,7 @@ const allows = (idiom, edit) => idiom.condition?.(edit) ?? true;
 function chooseChange(run, nodes, chance, number, isWanted = () => true) {
   const applies = (change) => (node) => change.on(node) && isWanted(change, node);
   const options = Object.entries(CHANGES)
+    .filter(([, { reorders }]) => !(reorders && run.ledger.isStrict))
     .filter(([, change]) => (!change.needs || run.setup.features.includes(change.needs)) && nodes.some(applies(change)))
     .map(([name, { weight = 1 }]) => [weight * 10, name]);
   if (options.length === 0) return null;
@@ -176,7 +177,7 @@ export async function performEdit(run, writer, step) {
   const effects = effectsOf(before, after, { moved, declared, destroyed: overwrote });
   if (current) effects.takes.push(...overwrittenAtIndex(current, edit));
   const recorded = run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent, turn, isStock: writer.isStock, isCompound: halves.length > 1 });
-  Object.assign(recorded, { moved, overwrote, isOffline: run.ledger.hasHub && run.isOffline(writer) });
+  Object.assign(recorded, { moved, overwrote, fromCopy: idiom.fromCopy, isOffline: run.ledger.hasHub && run.isOffline(writer), connection: writer.link?.connections });
 
   await expectCopy(run, writer, !idiom.fromCopy && after, "wrong result");
   if (idiom.atOnce || !writer.link) await run.sync(writer);

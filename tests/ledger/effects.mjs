@@ -20,7 +20,7 @@ function commonNodes(before, after) {
 }
 
 /**
- * Returns the tokens that an edit `puts` and `takes`, and the places that it has `created` and `destroyed`.
+ * Returns the tokens that an edit `puts` and `takes`, and the places that it has `created`, `removed` and `destroyed`.
  * A moved element is destroyed, and its tokens are taken and put again as a `copy`. So are the tokens
  * of a plain value or a counter that changes, except that concurrent writers leave only one of those.
  * The same holds for the moves that are `declared`.
@@ -46,6 +46,7 @@ export function effectsOf(before, after, { moved = [], declared = [], destroyed 
       .filter((found) => again(found) || found.count > count(now, found))
       .map((found) => ({ ...found, all: again(found) || count(now, found) === 0 })),
     created: nodesOf(after).filter(({ layout, value, place }) => layout.optional && value !== undefined && !remaining.has(place)).map(({ place }) => place),
+    removed: removed.map(({ place }) => place),
     destroyed: [...removed.map(({ place }) => place), ...moved, ...destroyed],
     declared,
   };

@@ -3,6 +3,7 @@
 //   weight    how often it is drawn; an edit has the weight 100
 //   needs     the feature of a profile that it needs
 //   for       selects the writers that it can happen to; without it, it concerns no single writer
+//   isLocal   it can also happen to a writer whose connection is stalled
 //   choose    draws its `argument`
 //   perform   makes it happen, and tells the ledger what that means for the promise
 import { isDeepStrictEqual } from "node:util";
@@ -71,7 +72,7 @@ async function resume(run, writer) {
   // A resumed record replaces the one that is there. In JavaScript, so does a member.
   const replaced = nodesOf(before).filter(({ layout, value }) => layout.name && resumed.includes(value[layout.name])).map(({ place }) => place);
   const destroyed = isTab(writer) ? writes.filter(({ type, path, content }) => type === "set" && path.length === 1 && content instanceof Object).map(({ path }) => path[0]) : [];
-  run.ledger.record(writer.name, effectsOf(before, after, { moved: [...movedBetween(before, after), ...replaced], destroyed }), { dependent: true, isCompound: true });
+  run.ledger.record(writer.name, effectsOf(before, after, { moved: [...(run.ledger.isStrict ? [] : movedBetween(before, after)), ...replaced], destroyed }), { dependent: true, isCompound: true });
 }
 
 /** Whether two strings have a letter in common between their common start and end. */
@@ -108,6 +109,13 @@ async function restart(run, writer, how) {
   await run.open(writer);
 }
 
+/** The hub gets the writer's edits, and the connection breaks before any answer arrives. */
+async function loseAnswers(run, writer) {
+  await run.push(writer);
+  await writer.link.cut();
+  await writer.settle();
+}
+
 export const EVENTS = {
   sync: { weight: 35, for: isClient, perform: (run, writer) => run.sync(writer) },
   send: { weight: 15, for: isClient, choose: someFrames, perform: (run, writer, frames) => run.push(writer, frames) },
@@ -131,22 +139,23 @@ export const EVENTS = {
       await writer.settle();
     },
   },
-  // The hub gets the writer's edits, and the connection breaks before the writer learns which are denied.
-  "lose the answers": {
-    needs: "rules",
-    weight: 12,
-    for: isClient,
+  "lose the answers": { needs: "rules", weight: 12, for: isClient, perform: loseAnswers },
+  "send and disconnect": { needs: "stalls", weight: 5, for: isClient, perform: loseAnswers },
+  "send and restart": {
+    needs: "stalls",
+    weight: 8,
+    for: (writer) => writer.file || isTab(writer),
     async perform(run, writer) {
+      await run.save(writer);
       await run.push(writer);
-      await writer.link.cut();
-      await writer.settle();
+      await restart(run, writer);
     },
   },
   // Until its next sync a client hears nothing, so a long wait makes its socket look dead.
   wait: { needs: "offline", weight: 8, choose: (chance) => chance.pick([20, 600, 5000, 40_000]), perform: (_run, _writer, ms) => clock.advance(ms) },
 
-  undo: { needs: "undo", weight: 20, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "undo") },
-  redo: { needs: "undo", weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
+  undo: { needs: "undo", isLocal: true, weight: 20, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "undo") },
+  redo: { needs: "undo", isLocal: true, weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
   "resume a rejected edit": { needs: "resuming", weight: 10, for: (writer) => writer.file || isTab(writer), perform: resume },
   revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
   compact: { needs: "compaction", weight: 8, perform: ({ hub }) => hub.ok("POST", "/compact") },

@@ -60,6 +60,8 @@ export class Ledger {
   hasHub = true;
   /** A tab cannot divide another tab's turn, so it rejects all of one with an outdated move. */
   hasTabs = false;
+  /** The writers have strict lists. No move excuses anything, and fewer removals do. */
+  isStrict = false;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
   #entries = new Map();
   #syncedAt = new Map();
@@ -121,13 +123,13 @@ export class Ledger {
     // The hub also rejects the other insertions into that list which it gets with a move.
     const meetsSecrets = this.hasSecrets && (effects.destroyed.includes("point") || touched.some(({ place }) => isWithin(place, "cards")));
     const unanswered = this.edits.filter((other) => other.mayBeRejected && other.delivered === Infinity && userOf(other.writer) === userOf(writer));
-    const isInRejectable = touched.some(({ place }) => unanswered.some((other) => isInside(place, other))) || unanswered.some((other) => movesOn(effects, other));
+    const isInRejectable = touched.some(({ place }) => unanswered.some((other) => isInside(place, other))) || (!this.isStrict && unanswered.some((other) => movesOn(effects, other)));
     // The hub rejects a move whose source has changed, with the rest of its edit and what has no place without it.
     const moves = ({ puts, takes }) => puts.some(({ token, register }) => !register && has(takes, token) && !token.startsWith("vote"));
     const isBehindMove = this.edits.some(
       (other) => other.delivered === Infinity && userOf(other.writer) === userOf(writer) && moves(other) && touched.some(({ place }) => isInside(place, other)),
     );
-    const goesWithMove = this.hasHub && (isBehindMove || (isCompound && moves(effects)));
+    const goesWithMove = this.hasHub && !this.isStrict && (isBehindMove || (isCompound && moves(effects)));
     const mayBeRejected =
       goesWithMove || invalid || meetsSecrets || isInRejectable || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
     const edit = { ...effects, writer, basis, replaces, isUndo, turn, isStock, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
@@ -348,9 +350,13 @@ export class Ledger {
     const mayBeUntold = edit.isStock || edit.isByOwner;
     // `edit` has seen the write that first put a token which it overwrote, but maybe not a later rewrite.
     const wasSeen = (rival) => has(edit.takes, rival.token) && this.#entries.get(rival.token).puts[0].edit === other;
+    // In the core, a removal that the hub had first spares a new container. A catch-up reports the edits in a removed record.
+    const cameFirst = this.isStrict && other.delivered <= edit.heldUntil && other.writer !== edit.writer;
+    const isSpared = (container) => cameFirst && !edit.isUndo && !edit.fromCopy && edit.created.includes(container) && other.removed.includes(container);
+    const needsReport = (container) => other.declared.includes(container) || (cameFirst && edit.catchesUp && /#[^/]*$/.test(container));
     return (
       has(other.takes, token) ||
-      other.destroyed.some((container) => isWithin(place, container) && (!other.declared.includes(container) || mayBeUntold || this.#reported.has(token))) ||
+      other.destroyed.some((container) => isWithin(place, container) && !isSpared(container) && (!needsReport(container) || mayBeUntold || this.#reported.has(token))) ||
       (register && other.puts.some((rival) => rival.place === place && !wasSeen(rival)))
     );
   }

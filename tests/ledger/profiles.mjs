@@ -29,10 +29,16 @@ export const PROFILES = {
     features: { ...FEATURES, offline: 0.7, undo: 0.5, compaction: 0.5, restarts: 0.4, reloads: 0.5, "hub restarts": 0.05, schema: 0.6, rules: 0.4, restore: 0.15, resuming: 0.4 },
     members: [...ALL_MEMBERS, "point", "point", "point", "point", "tags", "tags", "cards", "cards"],
   },
+  core: {
+    steps: 60,
+    writers: { ann: ["javascript", 0.8], bob: ["javascript", 0.5], ...WRITERS },
+    features: { ...FEATURES, "strict lists": 1, stalls: 1, defaults: 0.4, offline: 0.5, reloads: 0.6, restarts: 0.4, undo: 0.3, compaction: 0.2, "hub restarts": 0.05, schema: 0.25, rules: 0.25, resuming: 0.4 },
+    members: [...ALL_MEMBERS.filter((name) => name !== "shapes"), "cards", "cards", "queue", "outline", "extras", "extras", "index", "memo", "likes", "guests"],
+  },
 };
 
 /** The members on which a feature acts. */
-const MEMBERS_OF = { schema: ["title", "point", "point", "tags", "seats"], rules: ["budget", "budget", "cards", "rows", "rows"] };
+const MEMBERS_OF = { schema: ["title", "point", "point", "tags", "seats"], rules: ["budget", "budget", "cards", "rows", "rows"], defaults: ["extras", "index", "memo"] };
 
 /** `without` lists the kinds of writer to leave out. */
 export function setupOf(profile, seed, without = []) {

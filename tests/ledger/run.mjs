@@ -23,6 +23,8 @@ import { YjsWriter } from "./writers/yjs.mjs";
 const PATIENCE_MS = 12_000;
 /** Real milliseconds after which the hub and the programs may drop a presence that virtual time has not renewed. */
 const PRESENCE_MS = 25_000;
+/** With the feature "stalls", one writer after the other only works locally for this many steps. */
+const STALL_STEPS = 20;
 /** Leaves out the steps whose printed line matches, in order to look past a known fault. */
 const SKIPPED = process.env.SYNCLINE_LEDGER_SKIP ? new RegExp(process.env.SYNCLINE_LEDGER_SKIP) : null;
 
@@ -65,8 +67,9 @@ export class Run {
     this.hub.secrets = features.includes("hidden paths") ? new Secrets(this.hub) : null;
     await this.hub.secrets?.start();
     Object.assign(this.ledger, { hasSecrets: Boolean(this.hub.secrets), hasSchema: features.includes("schema"), hasTabs: Object.values(writers).includes("second tab") });
+    this.ledger.isStrict = features.includes("strict lists");
     for (const [name, kind] of Object.entries(writers)) {
-      const writer = this.#newWriter(name, kind);
+      const writer = Object.assign(this.#newWriter(name, kind), { strictLists: this.ledger.isStrict });
       this.writers.push(writer);
       if (!writer.link) continue;
       await this.open(writer, { online: true });
@@ -99,8 +102,9 @@ export class Run {
       const writer = last?.keepsTurn ? this.writers.find(({ name }) => name === last.by) : chance.pick(this.writers);
       return number <= EDITS_MAX && chooseEdit(this, writer, chance, number);
     }
-    const { for: applies, choose } = EVENTS[event];
-    const writer = applies && chance.pick(this.writers.filter(applies));
+    const { for: applies, choose, isLocal } = EVENTS[event];
+    const stalled = this.setup.features.includes("stalls") && !isLocal && this.writers[Math.floor(index / STALL_STEPS) % this.writers.length];
+    const writer = applies && chance.pick(this.writers.filter((each) => each !== stalled && applies(each)));
     return (writer || !applies) && { event, by: writer?.name, argument: choose?.(chance) };
   }
 
@@ -146,10 +150,12 @@ export class Run {
   }
 
   push(writer, frames) {
+    for (const edit of this.ledger.editsOf(writer.name)) edit.heldUntil ??= this.ledger.time;
     return writer.link.push(frames);
   }
 
   async pull(writer, frames) {
+    for (const edit of this.ledger.editsOf(writer.name)) edit.catchesUp ??= edit.isOffline || edit.connection < writer.link.connections;
     const received = await writer.link.pull(frames);
     if (received) await writer.settle();
     return received;

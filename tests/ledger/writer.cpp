@@ -147,7 +147,8 @@ class Session {
       : syncer_({.identity = request["identity"].string(),
                  .hub = request["hub"].string(),
                  .data = request["data"].string(),
-                 .poll = true}),
+                 .poll = true,
+                 .strict_lists = request["strict_lists"] == true}),
         opening_(syncer_.subscribe(syncline::room_url(request["room"].string()))),
         on_refused_(syncer_.on_refused([this](const std::string&, const syncline::Error& error) {
           notices_.emplace_back(error.message());

@@ -31,7 +31,7 @@ class Session:
     """One life of the program, from "start" to "stop"."""
 
     def __init__(self, request):
-        options = {name: request[name] for name in ("hub", "identity", "data")}
+        options = {name: request[name] for name in ("hub", "identity", "data", "strict_lists")}
         self.syncer = syncline.AsyncSyncer(**options)
         self.opening = asyncio.create_task(self.syncer.subscribe(request["room"]))
         self.catching_up = None

@@ -71,6 +71,7 @@ export const IDIOMS = {
   "show string": { "LiveText::string": ({ path }) => ["text string", { path }] },
   "create list": { push_back: pushBack },
   "create text": { "LiveText::insert": insertText },
+  "add the default": { assign: ({ path, next }) => ["assign", { path, value: typeof next === "string" ? { $type: "text", text: next } : next }] },
   drop: { remove: ({ path }) => ["remove", { path }] },
   overwrite: { replace: assign("replace") },
   enqueue: { OrderedList: ({ path, element }) => ["ordered push_back", { path, value: element }] },

@@ -130,6 +130,7 @@ export const IDIOMS = {
     "_.set": ({ board, path, name }) => _.set(board, [...path, name], name),
   },
   "create text": { "new Y.Text": assigning(({ next }) => new Y.Text(next)), bindInput: typeInField },
+  "add the default": { "??=": ({ parent, key, next }) => (parent[key] ??= typeof next === "string" ? new Y.Text(next) : next) },
   drop: { delete: ({ parent, key }) => delete parent[key] },
   overwrite: { replace: ({ parent, key, next }) => replace(parent, key, next) },
   enqueue: { OrderedList: ({ view, element }) => new OrderedList(view).push(element) },

@@ -78,6 +78,7 @@ export const IDIOMS = {
   "create list": { setdefault: python("parent.setdefault(key, []).append(element)") },
   "create map": { setdefault: python("parent.setdefault(key, {})[name] = name") },
   "create text": { insert: python(insertText) },
+  "add the default": { setdefault: python("parent.setdefault(key, {'$type': 'text', 'text': next} if isinstance(next, str) else next)") },
   drop: { del: python("del parent[key]"), pop: python("parent.pop(key)") },
   overwrite: { replace: python("parent.replace(key, next)") },
   enqueue: { OrderedList: python("OrderedList(parent, key).append(element)") },

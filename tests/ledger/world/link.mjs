@@ -17,6 +17,8 @@ export function roundTrip(socket) {
 export class Link {
   /** The client's current connection: `{ client, up, down, socket, epoch }`, or null. */
   #connection = null;
+  /** How many connections the client has made. */
+  connections = 0;
 
   constructor(hub) {
     this.hub = hub;
@@ -37,6 +39,7 @@ export class Link {
    */
   attach(client) {
     this.#drop();
+    this.connections++;
     const connection = (this.#connection = { client, up: [], down: [], socket: null });
     return {
       send: (frame) => connection.up.push(Buffer.from(frame)),

@@ -40,7 +40,7 @@ export class JavaScriptWriter {
     const WebSocket = socketClass(this.link, () => storage.isAlive);
     this.#window = new EventTarget();
     globalThis.addEventListener = this.#window.addEventListener.bind(this.#window);
-    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity });
+    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity, strictLists: this.strictLists });
     this.#flush = null;
     this.object = await this.#syncer.subscribe(this.hub.room, { only: this.only });
     this.object.on("refused", ({ edit }) => storage.isAlive && edit && this.#reports.push(edit));
