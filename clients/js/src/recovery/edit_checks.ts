@@ -81,6 +81,7 @@ export class EditChecks {
       !this.absent.unmade.has(idKey(holder)) &&
       (holder.clock < ids.end(holder.client) ||
         ids.isDropped(holder) ||
+        ids.cancelled.has(idKey(holder)) ||
         !!ids.find(holder) ||
         isDeletedByOther(holderOf(holder)));
     return structs.some((struct) => {

@@ -171,18 +171,20 @@ export class UndoneEdits {
     const effects: Effect[] = [];
     for (const { structs, ds, restored, unapplied } of edits) {
       const inserted = structs.filter((struct) => struct instanceof Y.Item).map(rangeOf);
+      const hasReached = inserted.some((units) => ids.hasReached(units));
       // An earlier rebase may have cancelled the edit, and filled its clocks for a later one.
-      const wasCancelled = (): boolean =>
+      const wasCancelled =
+        hasReached &&
         unapplied !== undefined &&
         this.atHub(inserted).length === 0 &&
         this.atHub(restored ?? unitsIn(ds)).some((id) => isLive(hub, id));
       // Only its effect shows whether the hub has a mere deletion.
       const isUnsent =
         inserted.length > 0
-          ? !inserted.some((units) => ids.hasReached(units)) || wasCancelled()
+          ? !hasReached || wasCancelled
           : unitsIn(ds).some((units) => this.isUndeleted(units));
       effects.push({ inserted: isUnsent ? inserted : [], deleted: ds, isUnsent });
-      if (isUnsent && restored) this.cancel(restored, effects);
+      if (isUnsent && restored) this.cancel(restored, effects, wasCancelled);
     }
     for (const id of unitsIn(this.withdrawn).flatMap(idsIn)) this.give(id, null);
   }
@@ -251,7 +253,7 @@ export class UndoneEdits {
   }
 
   /** Cancels the restorations of the last of `effects`. */
-  private cancel(restored: Restoration[], effects: Effect[]): void {
+  private cancel(restored: Restoration[], effects: Effect[], wasCancelled: boolean): void {
     const copyOf = new Map(
       restored.flatMap((each) =>
         idsIn(each).map(
@@ -274,7 +276,8 @@ export class UndoneEdits {
     for (let at = effects.length - 2; at >= 0 && open.length > 0; --at) {
       const { deleted, isUnsent } = effects[at]!;
       for (const id of inside(open, deleted).flatMap(idsIn))
-        if ((isUnsent || this.isSuperseded(copyOf.get(idKey(id))!)) && spare(id)) first = at;
+        if ((isUnsent || wasCancelled || this.isSuperseded(copyOf.get(idKey(id))!)) && spare(id))
+          first = at;
       open = outside(open, deleted);
     }
     // Another tab may have cancelled the removal already.
