@@ -21,8 +21,8 @@ Result<Bytes> encode_initial(const Value& initial, content::TypedForms typed_for
 }
 
 /// Encodes `initial` under a client ID that is a hash of the URL and the content, as initialState()
-/// in clients/js/src/document/creation.ts does. Clients that open an object offline thus edit the same
-/// items.
+/// in clients/js/src/document/creation.ts does. Clients that open an object offline thus edit the
+/// same items.
 Result<Bytes> shared_initial_state(const std::string& url, const Value& initial,
                                    content::TypedForms typed_forms) {
   SYNCLINE_TRY_ASSIGN(draft, encode_initial(initial, typed_forms, 0));
