@@ -90,16 +90,14 @@ export class Version {
     for (let item = list._start; item; item = item.right) {
       const { client, clock } = item.id;
       if (this.shows(item))
-        item.content
-          .getContent()
-          .forEach((value, at) =>
-            elements.push({
-              list,
-              index: elements.length,
-              id: Y.createID(client, clock + at),
-              value,
-            }),
-          );
+        item.content.getContent().forEach((value, at) =>
+          elements.push({
+            list,
+            index: elements.length,
+            id: Y.createID(client, clock + at),
+            value,
+          }),
+        );
     }
     return elements;
   }

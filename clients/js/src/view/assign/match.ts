@@ -3,7 +3,13 @@
 import { equal, fingerprint, isScalar, KEY_NAMES, keyOf } from "../../document/content.js";
 import type { Members, Open } from "../../document/content.js";
 import { isPlain } from "../../document/json.js";
-import { commonSubsequence, forEachGap, longestChain, pairInOrder, unpaired } from "../../document/sequence.js";
+import {
+  commonSubsequence,
+  forEachGap,
+  longestChain,
+  pairInOrder,
+  unpaired,
+} from "../../document/sequence.js";
 import type { Pairing } from "../../document/sequence.js";
 
 /** Pairs the elements of `after` with those of `before`. `known` has the pairs by identity. */
