@@ -33,7 +33,9 @@ export interface Rewritten {
   gaveWay: boolean;
 }
 
-interface Transacted extends Required<Pick<Edit, "wholes" | "madeIn">> {
+interface Transacted {
+  wholes: Edit["wholes"];
+  madeIn: Edit["madeIn"];
   transaction: Y.Transaction;
   masked: Units[];
 }
