@@ -64,7 +64,7 @@ const allows = (idiom, edit) => idiom.condition?.(edit) ?? true;
 function chooseChange(run, nodes, chance, number, isWanted = () => true) {
   const applies = (change) => (node) => change.on(node) && isWanted(change, node);
   const options = Object.entries(CHANGES)
-    .filter(([, { reorders }]) => !(reorders && run.ledger.isStrict))
+    .filter(([, { reorders }]) => !(reorders && run.setup.features.includes("strict lists")))
     .filter(([, change]) => (!change.needs || run.setup.features.includes(change.needs)) && nodes.some(applies(change)))
     .map(([name, { weight = 1 }]) => [weight * 10, name]);
   if (options.length === 0) return null;
