@@ -9,7 +9,7 @@ target_include_directories(syncline_json_lines PUBLIC ${CMAKE_CURRENT_SOURCE_DIR
 target_link_libraries(syncline_json_lines PRIVATE syncline_flags PUBLIC syncline::content)
 
 add_executable(syncline_command
-  bulk_import.cpp command_line.cpp connection.cpp
+  bulk_import.cpp bulk_run.cpp command_line.cpp connection.cpp schema.cpp
   document_upload.cpp engine.cpp files.cpp forms.cpp history.cpp hub.cpp import_sources.cpp kept.cpp main.cpp
   maintenance.cpp objects.cpp page_table.cpp pages.cpp peer_copy.cpp peers.cpp people.cpp policy.cpp progress_bar.cpp
   table.cpp temporary_directory.cpp temporary_peer.cpp terminal.cpp token.cpp transfer.cpp unused_files.cpp watch.cpp watch_list.cpp

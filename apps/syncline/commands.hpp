@@ -234,6 +234,14 @@ struct Compact {
   std::string automatic;
   bool json = false;
 };
+struct SetSchema {
+  Caller caller;
+  std::string glob;
+  std::string file;
+  std::optional<std::string> operations;
+  std::optional<std::string> min_app_version;
+  bool dry_run = false;
+};
 struct Log {
   Caller caller;
   std::string object;
@@ -420,6 +428,7 @@ int run(const Download& arguments);
 int run(const Files& arguments);
 int run(const Info& arguments);
 int run(const Compact& arguments);
+int run(const SetSchema& arguments);
 int run(const Log& arguments);
 int run(const Revert& arguments);
 int run(const NameVersion& arguments);
@@ -451,7 +460,7 @@ using Command =
                  Edit, Delete, Watch, List, Info, Compact, Export, Import, Invite, Kick, Transfer,
                  Accept, Decline, Access, Execute, Event, PolicyCheck, ParkedEdits, Engine,
                  BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory, Upload, Download,
-                 Files>;
+                 Files, SetSchema>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

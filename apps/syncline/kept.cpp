@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "adapters/os/path.hpp"
+#include "bus/app_version.hpp"
 #include "editors/readable.hpp"
 #include "encoding/json.hpp"
 #include "forms.hpp"
@@ -51,7 +52,8 @@ std::unique_ptr<Syncer> open_file(const Caller& caller, const ConflictHook& on_c
                         .data = caller.data,
                         .token = caller.token,
                         .on_conflict = on_conflict,
-                        .typed_forms = typed_forms};
+                        .typed_forms = typed_forms,
+                        .app_version = bus::kHighestAppVersion};
   try {
     return wait_for_file(options);
   } catch (const Error& error) {

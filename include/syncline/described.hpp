@@ -46,7 +46,8 @@
 namespace syncline {
 
 /// Specialize this as true for a struct whose members keep their default values where the stored
-/// data lacks them, as older data does. Without it, a missing member throws kSchema.
+/// data lacks them, as older data does, or has an enumerator that this program does not know.
+/// Without it, both throw kSchema.
 template <typename T>
 inline constexpr bool kKeepsDefaults = false;
 
@@ -190,6 +191,17 @@ inline void require(bool is_right, const Value& from, const Path& at, std::strin
   if (!is_right) located(at, [&] { detail::throw_wrong_kind(from, expected().c_str()); });
 }
 
+/// Whether T is an enum, and `stored` is a name that it lacks.
+template <typename T>
+bool is_unknown_name([[maybe_unused]] const Value& stored) {
+  if constexpr (Enum<T>) {
+    T named{};
+    return stored.is_string() && !boost::describe::enum_from_string(stored.string().c_str(), named);
+  } else {
+    return false;
+  }
+}
+
 template <typename Key>
 Key read_key(const std::string& name, Path& at) {
   if constexpr (std::integral<Key>) {
@@ -260,7 +272,7 @@ T read(const Value* from, Path& at) {
     each_member<T>([&](const char* name, auto member) {
       using M = std::remove_cvref_t<decltype(made.*member)>;
       const Value* const stored = value.find(name);
-      if (stored != nullptr || !kKeepsDefaults<T> || Optional<M>)
+      if (!kKeepsDefaults<T> || Optional<M> || (stored != nullptr && !is_unknown_name<M>(*stored)))
         made.*member = read_below<M>(stored, at, name);
     });
     return made;
@@ -372,6 +384,17 @@ const Value& default_of() {
   return value;
 }
 
+/// The shape of an enum member that reads an unknown name as its default, and does not write that
+/// back.
+template <typename T, auto kMember, Enum M>
+const detail::Shape& shape_of_open_enum() {
+  static const detail::Shape shape{
+      .kind = detail::Shape::Kind::kEnum, .round_trip = [](const Value& stored) {
+        return is_unknown_name<M>(stored) ? default_of<T, kMember>() : stored;
+      }};
+  return shape;
+}
+
 template <Struct T>
 detail::Shape shape_of_struct() {
   using namespace boost::describe;
@@ -381,6 +404,8 @@ detail::Shape shape_of_struct() {
     made.members.push_back({D::name, &shape_of<M>});
     if constexpr (kKeepsDefaults<T> && !Optional<M>)
       made.members.back().fallback = &default_of<T, D::pointer>;
+    if constexpr (kKeepsDefaults<T> && Enum<M>)
+      made.members.back().shape = &shape_of_open_enum<T, D::pointer, M>;
   });
   return made;
 }
@@ -642,6 +667,10 @@ class View {
   T read(std::optional<Value> here) const {
     if (const Value* const value = here ? nullptr : fallback()) here = *value;
     if (!here && !described::Optional<T>) here = place_.get();
+    // Only an enum member's own default is a string: those around it are containers.
+    if (here && !defaults_.empty() && defaults_.back().value->is_string() &&
+        described::is_unknown_name<T>(*here))
+      here = *defaults_.back().value;
     Path at = place_.path();
     return described::read<T>(here ? &*here : nullptr, at);
   }

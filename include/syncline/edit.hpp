@@ -1,8 +1,9 @@
-// Conditional writes: the arguments of Syncer::edit and DataObject::update, which the hub runs in
-// one step (docs/guides/conditional-writes.md).
+// Conditional writes: the arguments of Syncer::edit, Syncer::set_schema and DataObject::update,
+// which the hub runs in one step (docs/guides/conditional-writes.md).
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -42,6 +43,26 @@ struct EditResult {
   /// undefined. Null for the others.
   std::vector<Value> results{};
   /// What the write of an editor's document could not keep as it was given.
+  std::vector<std::string> warnings{};
+};
+
+struct SetSchemaOptions {
+  /// Bring the content into the new shape. They count as the caller's writes.
+  std::vector<EditOperation> operations{};
+  /// The lowest SyncerOptions::app_version that may subscribe from now on; nullopt leaves it as it
+  /// is.
+  std::optional<std::uint64_t> min_app_version{};
+  /// The epoch that the object must have; 0 accepts any.
+  std::uint64_t if_epoch = 0;
+  /// Gives the result or the error, and changes nothing.
+  bool dry_run = false;
+};
+
+struct SetSchemaResult {
+  /// Whether the schema, the minimum version or the content has changed, or would in a dry run.
+  bool changed = false;
+  std::uint64_t epoch = 0;
+  /// Ignored keywords of the schema, and containers that the operations remove.
   std::vector<std::string> warnings{};
 };
 

@@ -69,6 +69,10 @@ struct SyncerOptions {
   /// If true, a write or transaction that reorders a plain list throws kMalformed "strict_lists",
   /// and changes nothing. Use an OrderedList or a Tree (docs/reference/merging.md#strict-lists).
   bool strict_lists = false;
+  /// The version of this program (docs/guides/new-version.md). An object with a higher minimum
+  /// ends, or fails to open, with kDenied "upgrade_required". `data` keeps its unsent edits for the
+  /// upgraded program.
+  std::uint64_t app_version = 0;
 };
 
 struct CreateOptions {
@@ -83,6 +87,8 @@ struct CreateOptions {
   Value schema{};
   /// As SyncerOptions::typed_forms, for the initial value. Either can turn them off.
   bool typed_forms = true;
+  /// The lowest SyncerOptions::app_version that may subscribe.
+  std::uint64_t min_app_version = 0;
 };
 
 /// The paths of a partial subscription, such as `{"/rooms/kitchen", "/players/*/name"}`.
@@ -273,6 +279,12 @@ class Syncer {
   /// (docs/guides/access.md). A nonzero `if_epoch` is the epoch that the object must have. Errors:
   /// kDenied, kMalformed, kConflict "epoch".
   Pending<Unit> set_access(const std::string& url, Value access, std::uint64_t if_epoch = 0);
+  /// Replaces the schema and edits the content in one step, or changes nothing
+  /// (docs/guides/new-version.md). A null `schema` removes it. Needs the rights to administer and
+  /// to read everything. It is never sent twice. Errors: kSchema if the result does not fit;
+  /// kMalformed; kConflict "epoch"; those of edit().
+  Pending<SetSchemaResult> set_schema(const std::string& url, Value schema,
+                                      SetSchemaOptions options = SetSchemaOptions());
   /// Rewrites an object to the size of its content. Open copies carry on by themselves; Yjs clients
   /// must reload (docs/guides/high-rate-data.md). Needs the right `administer`. Errors: kDenied,
   /// kNotFound; kMalformed "unknown_message" from a hub of version 0.1.

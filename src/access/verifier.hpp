@@ -18,6 +18,7 @@ namespace syncline::access {
 struct Claim {
   std::string identity;
   std::string token;
+  std::uint64_t app_version = 0;
 };
 
 /// Who a connection is from now on.

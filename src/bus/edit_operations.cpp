@@ -154,7 +154,15 @@ Result<Edited> read_edit_reply(Body reply, std::size_t count) {
   return unexpected(reply);
 }
 
+Result<SetSchemaResult> read_schema_reply(const Value& reply) try {
+  return SetSchemaResult{reply["changed"].boolean(), reply["epoch"].as<std::uint64_t>(),
+                         reply["warnings"].as<std::vector<std::string>>()};
+} catch (const Error& error) {
+  return Error(Code::kInternal, "unexpected answer from the hub: " + error.message());
+}
+
 bool may_hide_success(const Error& error) {
+  if (error.reason() == kUpgrading) return false;
   return error.code() == Code::kTimeout || static_cast<int>(error.code()) >= 500;
 }
 

@@ -45,6 +45,8 @@ struct Edited {
 };
 /// Reads the answer to an edit of `count` operations. Errors: kInternal.
 Result<Edited> read_edit_reply(Body reply, std::size_t count);
+/// Reads the value that answers SetSchema. Errors: kInternal.
+Result<SetSchemaResult> read_schema_reply(const Value& reply);
 
 /// Whether a hub that answers an edit with `error` may have applied it.
 bool may_hide_success(const Error& error);

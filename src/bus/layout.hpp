@@ -351,6 +351,16 @@ SYNCLINE_LAYOUT(Extended<Edit>, 56, "conditional_edit") {
   FullOps<std::remove_reference_t<decltype((m.ops))>> ops{m.ops};
   io("ops", ops);
 }
+SYNCLINE_LAYOUT(SetSchema, 64, "set_schema") {
+  io("url", m.url);
+  io("schema", m.schema);
+  FullOps<std::remove_reference_t<decltype((m.ops))>> ops{m.ops};
+  io("ops", ops);
+  io("min_app_version", m.min_app_version);
+  io("if_epoch", m.if_epoch);
+  io("dry_run", m.dry_run);
+  io("once", m.once);
+}
 
 inline bool is_extended(const Edit& m) { return is_conditional(m.ops); }
 inline bool is_extended(const Update& m) { return m.tentative != nullptr; }

@@ -172,6 +172,20 @@ struct SetAccess {
   Value access;                ///< a preset's name or a rule set
   std::uint64_t if_epoch = 0;  ///< only if the object has this epoch; 0: whatever it has
 };
+/// Changes an object's schema and content in one step. Answered with a ValueReply.
+struct SetSchema {
+  RequestId request = 0;
+  std::string url;
+  Value schema = {};  ///< null: none
+  std::vector<EditOp> ops = {};
+  Value min_app_version = {};  ///< null: unchanged
+  std::uint64_t if_epoch = 0;  ///< as in SetAccess
+  bool dry_run = false;
+  /// Skips `ops` if the object has this schema already.
+  bool once = false;
+};
+/// The reason why a subscription ends after SetSchema. The next one brings the new schema.
+inline constexpr const char* kSchemaChanged = "schema_changed";
 /// Offers an object to another owner, who hears an Offer and answers with TakeOver or Decline.
 struct Transfer {
   RequestId request = 0;
@@ -333,6 +347,8 @@ struct Refused {
   std::string message;  ///< for people
   std::string rule;     ///< which rule decided, where one did
 };
+/// The reason of the kUnavailable error for a request that some hub of the cluster is too old for.
+inline constexpr const char* kUpgrading = "upgrading";
 struct Created {
   RequestId request = 0;
   Channel channel = 0;  ///< the creator is subscribed
@@ -506,7 +522,7 @@ using Bodies =
                  Refused, Created, Provisional, Subscribed, Current, Ack, UpdateRefused, Updated,
                  Changed, Invitation, Offer, Declined, Asked, ValueReply, Entries, Done, Lacks,
                  Unsubscribed, Deleted, Piece, Compact, IdMapRequest, History, Inspect, File,
-                 FilePart, WatchList, UnwatchList, ListChanged, ListEnded>;
+                 FilePart, WatchList, UnwatchList, ListChanged, ListEnded, SetSchema>;
 
 /// What a message says. Copied, moved and destroyed in message.cpp alone: compiled in each file
 /// that touches a message, a variant of so many costs g++ 15 s every time.
@@ -548,6 +564,9 @@ struct Message {
   /// If not empty, the message is for each of these sessions, and `to` is empty. A room sends a
   /// batch of updates, awareness changes or an event to its subscribers in this way.
   std::vector<Address> recipients = {};
+  /// The version that the sender's program claims. Only Subscribe and Create take it to another
+  /// hub.
+  std::uint64_t app_version = 0;
 };
 
 /// The request id of a body, 0 where it has none.

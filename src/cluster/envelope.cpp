@@ -230,9 +230,12 @@ bus::Body substitute_for(ByteView frame, const bus::Address& to, const Error& er
 void write_appendix(FieldWriter& out, const bus::Body& body) {
   if (const auto* edit = std::get_if<bus::Edit>(&body); edit && edit->import) out(*edit->import);
   if (const auto* event = std::get_if<bus::Event>(&body); event && event->standalone) out(true);
-  if (const auto* subscribe = std::get_if<bus::Subscribe>(&body);
-      subscribe && subscribe->takes_partial)
-    out(true);
+  if (const auto* subscribe = std::get_if<bus::Subscribe>(&body)) out(subscribe->takes_partial);
+}
+
+/// Whether the sender's app version follows the appendix.
+bool has_app_version(const bus::Body& body) {
+  return std::holds_alternative<bus::Subscribe>(body) || std::holds_alternative<bus::Create>(body);
 }
 
 void read_appendix(FieldReader& in, bus::Body& body) {
@@ -317,6 +320,7 @@ Bytes encode_envelope(const bus::Message& message) {
     out(BodyKind::kFrame, bus::encode(body));
     bus_only_fields(out, body);
     write_appendix(out, body);
+    if (has_app_version(body)) out(message.app_version);
   }
   return out.writer.take();
 }
@@ -325,6 +329,7 @@ Result<bus::Message> decode_envelope(ByteView bytes) {
   FieldReader in(bytes);
   auto message = in.next<bus::Message>();
   message.body = read_body(in, message.to);
+  if (has_app_version(message.body) && !in.reader.at_end()) in(message.app_version);
   if (in.reader.failed()) return in.reader.error();
   return message;
 }

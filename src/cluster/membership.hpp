@@ -41,6 +41,8 @@ struct View {
   bool all_read_erasures = true;
   /// The stored record of one of `hubs` shows a version before 0.4.
   bool has_older_hub = false;
+  /// The stored record of one of `hubs` shows that it cannot read head format 16.
+  bool lacks_head_16 = false;
 
   /// Whether all hubs cope with an object that leaves a live owner. Release 0.2 does not.
   bool all_can_move() const { return !self.empty() && loads.size() == hubs.size(); }
@@ -77,6 +79,7 @@ class Membership {
     std::optional<HubLoad> load = {};
     bool lacks_live_lists = false;
     bool reads_erasures = false;
+    bool reads_head_16 = false;
   };
 
   void join();

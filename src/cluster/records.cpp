@@ -157,8 +157,11 @@ Bytes encode_hub(const HubRecord& record) {
   if (record.load) {
     writer.var_uint(record.load->objects);
     writer.u8(record.load->is_new ? 1 : 0);
-    if (record.has_live_lists) writer.u8(1);
-    if (record.has_live_lists && record.reads_erasures) writer.u8(1);
+    for (const bool feature :
+         {record.has_live_lists, record.reads_erasures, record.reads_head_16}) {
+      if (!feature) break;
+      writer.u8(1);
+    }
   }
   return writer.take();
 }
@@ -173,6 +176,7 @@ Result<HubRecord> decode_hub(ByteView bytes) {
     record.load = HubLoad{static_cast<std::size_t>(reader.var_uint()), reader.u8() != 0};
   if (!reader.at_end()) record.has_live_lists = reader.u8() != 0;
   if (!reader.at_end()) record.reads_erasures = reader.u8() != 0;
+  if (!reader.at_end()) record.reads_head_16 = reader.u8() != 0;
   return unless_failed(reader, std::move(record));
 }
 

@@ -123,6 +123,8 @@ struct HubRecord {
   bool has_live_lists = false;
   /// Whether the hub reads erasure_journal(). Only a record that `has_live_lists` can say so.
   bool reads_erasures = false;
+  /// Whether the hub reads head format 16. Only a record that `reads_erasures` can say so.
+  bool reads_head_16 = false;
 };
 
 Bytes encode_hub(const HubRecord& record);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bus/address.hpp"
+#include "bus/app_version.hpp"
 #include "cluster/envelope.hpp"
 #include "cluster/tuning.hpp"
 #include "room/files/file_store.hpp"
@@ -38,6 +39,13 @@ bool needs_claim(const bus::Message& message) {
   const auto* const subscribe = std::get_if<bus::Subscribe>(&message.body);
   if (subscribe != nullptr) return subscribe->create_open;
   return std::holds_alternative<bus::Create>(message.body) || is_internal(message);
+}
+
+/// Whether a hub that cannot read head format 16 would fail at the request, or at its result.
+bool needs_head_16(const bus::Body& body) {
+  if (const auto* const create = std::get_if<bus::Create>(&body))
+    return bus::minimum_in(create->access) != nullptr;
+  return std::holds_alternative<bus::SetSchema>(body);
 }
 
 }  // namespace
@@ -76,6 +84,12 @@ bool Router::take(bus::Message& message) {
         room::send_internal(ports_.bus, message.to, room::SubdocumentsNamed{{url}, named->naming});
       return true;
     }
+  }
+  if (view_->lacks_head_16 && needs_head_16(message.body)) {
+    ports_.bus.refuse(message,
+                      {Code::kUnavailable, bus::kUpgrading,
+                       "a hub of this cluster is too old for this request: finish the upgrade"});
+    return true;
   }
   const std::string* const url = object_of(message);
   return url != nullptr && route(std::string(*url), message);

@@ -289,7 +289,9 @@ void HocuspocusSocket::open(const std::string& name, std::string token, bool sen
   document->session = open_(std::make_unique<Line>(document),
                             {.url = *url,
                              .create = *url == "yjs://local/" + bus::percent_encode(room),
-                             .claim = {.identity = outside_.identity, .token = std::move(token)},
+                             .claim = {.identity = outside_.identity,
+                                       .token = std::move(token),
+                                       .app_version = outside_.app_version},
                              .on_settled = on_settled,
                              .on_rights = on_rights,
                              .socket = this});

@@ -59,7 +59,8 @@ Cost QuotaGate::cost_of(const bus::Body& body) {
   } else if (const auto* create = std::get_if<bus::Create>(&body)) {
     cost[kCreates] = 1;
     cost[kBytes] = create->state.size();
-  } else if (std::holds_alternative<bus::Edit>(body)) {
+  } else if (std::holds_alternative<bus::Edit>(body) ||
+             std::holds_alternative<bus::SetSchema>(body)) {
     cost[kUpdates] = 1;
     cost[kBytes] = bus::encode(body).size();
   } else if (const auto* history = std::get_if<bus::History>(&body)) {

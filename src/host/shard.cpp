@@ -22,6 +22,13 @@ std::size_t bytes_in(const Value& value) {
 }
 
 /// Estimates the content of the messages that a client can send, or cause, in a stream.
+std::size_t bytes_in(std::span<const bus::EditOp> ops) {
+  std::size_t bytes = 0;
+  for (const bus::EditOp& op : ops)
+    bytes += bytes_in(op.value) + (op.base ? bytes_in(*op.base) : 0);
+  return bytes;
+}
+
 std::size_t bytes_in(const bus::Body& body) {
   if (const auto* update = std::get_if<bus::Update>(&body))
     return bytes_in(update->update) + bytes_in(update->tentative);
@@ -30,14 +37,14 @@ std::size_t bytes_in(const bus::Body& body) {
   if (const auto* event = std::get_if<bus::Event>(&body)) return bytes_in(event->value);
   if (const auto* execute = std::get_if<bus::Execute>(&body)) return bytes_in(execute->parameters);
   if (const auto* answer = std::get_if<bus::Answer>(&body)) return bytes_in(answer->value);
-  if (const auto* edit = std::get_if<bus::Edit>(&body)) return bytes_in(edit->import);
+  if (const auto* edit = std::get_if<bus::Edit>(&body))
+    return bytes_in(edit->import) + bytes_in(std::span(edit->ops));
+  if (const auto* change = std::get_if<bus::SetSchema>(&body))
+    return bytes_in(change->schema) + bytes_in(std::span(change->ops));
   if (const auto* create = std::get_if<bus::Create>(&body)) return create->state.size();
   std::size_t bytes = 0;
   if (const auto* updated = std::get_if<bus::Updated>(&body))
     for (const bus::Part& part : updated->parts) bytes += bytes_in(part.update);
-  if (const auto* edit = std::get_if<bus::Edit>(&body))
-    for (const bus::EditOp& op : edit->ops)
-      bytes += bytes_in(op.value) + (op.base ? bytes_in(*op.base) : 0);
   return bytes;
 }
 

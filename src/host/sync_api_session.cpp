@@ -9,6 +9,7 @@
 
 #include "access/claims.hpp"
 #include "bus/address.hpp"
+#include "bus/app_version.hpp"
 #include "bus/codec.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/lib0.hpp"
@@ -195,6 +196,7 @@ void SyncApiSession::greet(bus::Body body) {
   takes_partial_ = std::ranges::find(hello->features, bus::kPartial) != hello->features.end();
   takes_warnings_ = std::ranges::find(hello->features, bus::kWarnings) != hello->features.end();
   takes_read_paths_ = std::ranges::find(hello->features, bus::kReadPaths) != hello->features.end();
+  app_version_ = bus::app_version_in(hello->features);
   connection_->let_in();
   expiry_.watch(who_.until_ms);
   welcome(hello->request);
@@ -383,7 +385,8 @@ void SyncApiSession::ask(std::string to, Asked::Kind kind, bus::Body body) {
   if (kind == Asked::Kind::kFollow && !std::holds_alternative<bus::Create>(body)) end_channel(to);
   const bool may_take_long =
       std::holds_alternative<bus::Create>(body) || std::holds_alternative<bus::Edit>(body) ||
-      std::holds_alternative<bus::File>(body) || std::holds_alternative<bus::WatchList>(body);
+      std::holds_alternative<bus::File>(body) || std::holds_alternative<bus::WatchList>(body) ||
+      std::holds_alternative<bus::SetSchema>(body);
   asked_.emplace(request, Asked{.kind = kind, .url = to});
   if (may_take_long) report_progress(request, ports_.clock.now() + tuning::kProgressMost);
   if (auto* const file = std::get_if<bus::File>(&body)) return files_.send(std::move(*file));
@@ -404,7 +407,8 @@ void SyncApiSession::post(const std::string& to, bus::Body body) {
                        .identity = who_.identity,
                        .token = who_.token,
                        .plain = false,
-                       .body = std::move(body)};
+                       .body = std::move(body),
+                       .app_version = app_version_};
   holding_ ? held_.push_back(std::move(message)) : quota_.send(std::move(message));
 }
 

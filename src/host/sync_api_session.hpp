@@ -125,6 +125,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   bool takes_pieces_ = false;
   bool takes_deadlines_ = false;
   bool takes_partial_ = false;
+  std::uint64_t app_version_ = 0;
   bool takes_warnings_ = false;
   bool takes_read_paths_ = false;
   bool has_lists_ = false;

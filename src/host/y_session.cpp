@@ -237,7 +237,8 @@ void YSession::post(bus::Body body) {
                .identity = who_.identity,
                .token = who_.token,
                .plain = true,
-               .body = std::move(body)});
+               .body = std::move(body),
+               .app_version = request_.claim.app_version});
 }
 
 void YSession::tell_flow() {

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "bus/app_version.hpp"
 #include "encoding/base64.hpp"
 
 namespace syncline::hub {
@@ -25,6 +26,7 @@ std::string_view token_in_subprotocol(std::string_view offer) {
 access::Claim claim_of(const transport::Request& request) {
   access::Claim claim{.identity = request.query_value("identity").value_or(""),
                       .token = request.query_value("token").value_or("")};
+  claim.app_version = bus::parse_app_version(request.query_value("app_version").value_or(""));
   constexpr std::string_view kBearer = "Bearer ";
   const auto authorization = request.headers.find("Authorization");
   if (authorization && authorization->size() > kBearer.size() &&

@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "bus/address.hpp"
+#include "bus/app_version.hpp"
+#include "bus/edit_operations.hpp"
 #include "encoding/json.hpp"
 #include "hub/etag.hpp"
 #include "hub/responses.hpp"
@@ -86,8 +88,8 @@ Result<bus::Create> creation_options(const std::string& url, const Value& fields
 }
 
 Result<void> create(RestCall& call, const RestRequest& request) {
-  SYNCLINE_TRY_ASSIGN(fields,
-                      request.fields({"url", "data", "access", "invite", "schema", "durable"}));
+  SYNCLINE_TRY_ASSIGN(fields, request.fields({"url", "data", "access", "invite", "schema",
+                                              "durable", "min_app_version"}));
   if (fields.find("url") == nullptr)
     return Error(Code::kMalformed,
                  R"(missing field "url": send a body such as {"url":"comm://example.org/board"})");
@@ -105,6 +107,10 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   options.state = doc.encode_state_as_update_v1();
   if (const Result<access::Rules> rules = access::Rules::parse(options.access); rules.ok())
     call.warnings().add_from_room(access::data_warnings_of(*rules, doc));
+  if (const Value* const given = fields.find("min_app_version")) {
+    SYNCLINE_TRY_ASSIGN(minimum, bus::read_min_app_version(*given));
+    options.access = bus::access_with_minimum(std::move(options.access), minimum);
+  }
   const auto on_created = [&call, &request, url](const Result<bus::Body>& reply) {
     if (reply.ok()) return call.answer(created(request, url));
     const Error& error = reply.error();
@@ -153,6 +159,33 @@ Result<void> compact(RestCall& call, const RestRequest& request) {
   call.send(std::move(message), request.precondition,
             call.on<bus::ValueReply>([&call](const bus::ValueReply& reply) {
               call.answer(json_response(reply.value));
+            }));
+  return {};
+}
+
+Result<void> set_schema(RestCall& call, const RestRequest& request) {
+  SYNCLINE_TRY_ASSIGN(
+      fields, request.fields({"schema", "operations", "min_app_version", "if_epoch", "dry_run"}));
+  if (fields.find("schema") == nullptr)
+    return Error(Code::kMalformed,
+                 R"(missing field "schema": give a JSON Schema, or null for none)");
+  SYNCLINE_TRY_ASSIGN(operations, field<Value>(fields, "operations", Value::array()));
+  SYNCLINE_TRY_ASSIGN(ops, bus::read_operations(std::move(operations)));
+  SYNCLINE_TRY_ASSIGN(typed, has_typed_forms(request));
+  if (!typed) bus::disable_typed_forms(ops);
+  SYNCLINE_TRY_ASSIGN(minimum, field<Value>(fields, "min_app_version", Value()));
+  SYNCLINE_TRY_ASSIGN(if_epoch, field<std::uint64_t>(fields, "if_epoch", 0));
+  SYNCLINE_TRY_ASSIGN(dry_run, field<bool>(fields, "dry_run", false));
+  if (!dry_run) call.report_unknown_outcome();
+  call.send(bus::SetSchema{.request = kRequest,
+                           .url = request.url,
+                           .schema = std::move(fields["schema"]),
+                           .ops = std::move(ops),
+                           .min_app_version = std::move(minimum),
+                           .if_epoch = if_epoch,
+                           .dry_run = dry_run},
+            request.precondition, call.on<bus::ValueReply>([&call](const bus::ValueReply& reply) {
+              call.answer(with_etag(json_response(reply.value), reply.version));
             }));
   return {};
 }
@@ -331,6 +364,7 @@ constexpr std::array kRoutes = {
     Route{"GET", "update", RouteCost::kFree, export_update, Conditions::kAll},
     Route{"POST", "update", RouteCost::kImport, import_update, Conditions::kAll},
     Route{"PUT", "access", RouteCost::kFree, set_access, Conditions::kAll},
+    Route{"PUT", "schema", RouteCost::kUpdate, set_schema, Conditions::kAll},
     Route{"POST", "compact", RouteCost::kFree, compact, Conditions::kAll},
     Route{"POST", "files", RouteCost::kUpload, upload_file},
     Route{"GET", "files", RouteCost::kFree, get_files},

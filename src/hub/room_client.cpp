@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "bus/app_version.hpp"
 #include "bus/files.hpp"
 
 namespace syncline::hub {
@@ -41,7 +42,8 @@ void RoomClient::post(bus::Body body, std::shared_ptr<const bus::Precondition> p
              .identity = caller_.identity,
              .token = caller_.token,
              .body = std::move(body),
-             .precondition = std::move(precondition)});
+             .precondition = std::move(precondition),
+             .app_version = bus::kHighestAppVersion});
 }
 
 void RoomClient::receive(bus::Body body) {

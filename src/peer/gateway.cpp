@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "bus/app_version.hpp"
 #include "room/table/table.hpp"
 
 namespace syncline::peer {
@@ -17,6 +18,10 @@ Error unsupported_rules() {
   return unsupported("access rules", "use `syncline invite URL IDENTITY --role ROLE`");
 }
 
+Error unsupported_schemas() {
+  return unsupported("schemas", "concurrent valid edits could merge into an invalid state");
+}
+
 Result<void> check_update_size(std::size_t bytes) {
   if (bytes <= tuning::kUpdateBytesMax) return {};
   return Error(Code::kTooLarge, "the update has " + std::to_string(bytes) +
@@ -27,6 +32,7 @@ Result<void> check_update_size(std::size_t bytes) {
 /// Rejects the requests whose effect depends on an order, which peers do not agree on.
 Result<void> check_supported(const bus::Body& body) {
   if (std::holds_alternative<bus::SetAccess>(body)) return unsupported_rules();
+  if (std::holds_alternative<bus::SetSchema>(body)) return unsupported_schemas();
   if (std::holds_alternative<bus::Transfer>(body) || std::holds_alternative<bus::TakeOver>(body))
     return unsupported("transfers", "its URL names its owner; export it and import it elsewhere");
   if (const auto* compact = std::get_if<bus::Compact>(&body);
@@ -112,10 +118,11 @@ Result<void> Gateway::check_create(const bus::Create& request, const PublicKey& 
     return Error(Code::kGone, request.url +
                                   " was deleted, and other peers may remember that: choose "
                                   "another path");
+  if (bus::minimum_in(request.access) != nullptr)
+    return unsupported("a minimum app version", "only a hub can turn a program away");
   if (request.access != Value("owner") && request.access != Value("private"))
     return unsupported_rules();
-  if (!request.schema.is_null() && !request.schema.is_undefined())
-    return unsupported("schemas", "concurrent valid edits could merge into an invalid state");
+  if (!request.schema.is_null() && !request.schema.is_undefined()) return unsupported_schemas();
   if (!request.durable) return unsupported("durable = false", "its entries are always stored");
   for (const std::string& identity : request.invite) SYNCLINE_TRY(parse_identity(identity));
   return check_update_size(request.state.size());

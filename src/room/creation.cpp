@@ -5,6 +5,7 @@
 #include "access/blind_writes.hpp"
 #include "access/initial_content.hpp"
 #include "bus/address.hpp"
+#include "bus/app_version.hpp"
 #include "crdt/doc.hpp"
 #include "object/live_object.hpp"
 #include "object/schema_guard.hpp"
@@ -60,7 +61,7 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
   if (request.invite.size() > kInvited)
     return Error(Code::kTooLarge,
                  "an object can have at most " + std::to_string(kInvited) + " invited identities");
-  SYNCLINE_TRY_ASSIGN(rules, rules_for(request.access, identity));
+  SYNCLINE_TRY_ASSIGN(rules, rules_for(bus::rules_in(request.access), identity));
   SYNCLINE_TRY_ASSIGN(initial, state_of(request.state));
   if (initial)
     for (const auto& [client, structs] : initial->structs)
@@ -69,6 +70,10 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
   if (!request.schema.is_null() && !request.schema.is_undefined()) {
     SYNCLINE_TRY(check_schema(request.schema, initial, request.url));
     out.head.schema = request.schema;
+  }
+  if (const Value* const given = bus::minimum_in(request.access)) {
+    SYNCLINE_TRY_ASSIGN(minimum, bus::read_min_app_version(*given));
+    out.head.min_app_version = minimum;
   }
   out.head.url = request.url;
   out.head.owner = identity;

@@ -58,6 +58,7 @@ Value description_of(const RoomServices& room, const std::string& identity, Exte
                              {"seq", room.state.seq},
                              {"durable", head.durable},
                              {"schema", head.schema},
+                             {"min_app_version", head.min_app_version},
                              {"created_ms", head.created_ms},
                              {"invited", std::move(invited)},
                              {"offered_to", offered ? Value(head.offered->to) : Value()},

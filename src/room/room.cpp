@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "access/warnings.hpp"
+#include "bus/app_version.hpp"
 #include "room/deletion_request.hpp"
 #include "room/write/precondition.hpp"
 
@@ -18,6 +19,7 @@ bool needs_structs(const bus::Message& message) {
   if (const auto* update = std::get_if<bus::Update>(&message.body))
     return update->update && update->update->size() > 2;
   return std::holds_alternative<bus::SetAccess>(message.body) ||
+         std::holds_alternative<bus::SetSchema>(message.body) ||
          std::holds_alternative<bus::Compact>(message.body) ||
          std::holds_alternative<bus::Invite>(message.body) ||
          std::holds_alternative<bus::Kick>(message.body) ||
@@ -56,6 +58,9 @@ Room::Room(Ports ports, RoomEvents& events, ObjectState state)
       gate_(state_.head, log_.outputs(), ports.clock, ports.counters, ports.policy),
       writes_(services_, presence_,
               [this](const auto& urls, const Namer& by) { share_rights(urls, by); }),
+      schema_changes_(services_, writes_,
+                      {std::bind_front(&Room::end_subscription, this),
+                       std::bind_front(&Room::rights_changed, this)}),
       public_(state_.head.is_public()) {}
 
 Room::~Room() {
@@ -135,6 +140,8 @@ void Room::dispatch(const bus::Message& message) {
           writes_.update(message, body);
         else if constexpr (std::is_same_v<M, bus::Edit>)
           writes_.edit(message, body);
+        else if constexpr (std::is_same_v<M, bus::SetSchema>)
+          schema_changes_.receive(message, body);
         else if constexpr (std::is_same_v<M, bus::Presence> || std::is_same_v<M, bus::Event>)
           presence_.receive(message, body);
         else if constexpr (std::is_same_v<M, bus::Read>)
@@ -212,9 +219,10 @@ void Room::create_again(const bus::Message& message, const bus::Create& request)
   const bool repeated =
       !head.nonce.empty() && request.nonce == head.nonce && (caller.owner || caller.invited) &&
       gate_.may(access::Action::kSubscribe, message.identity, message.token.get());
-  if (repeated) return answer_created(message);
-  services_.refuse(message,
-                   Error(Code::kConflict, "exists", "there is an object at " + url() + " already"));
+  const Result<void> allowed =
+      repeated ? bus::check_app_version(message.app_version, head.min_app_version, url())
+               : Error(Code::kConflict, "exists", "there is an object at " + url() + " already");
+  allowed.ok() ? answer_created(message) : services_.refuse(message, allowed.error());
 }
 
 void Room::answer_created(const bus::Message& message) {
@@ -237,6 +245,10 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
   if (const Result<void> judged = gate_.judge(message); !judged.ok())
     return calls_.request_join(message, judged.error());
   const Head& head = state_.head;
+  if (const Result<void> recent =
+          bus::check_app_version(message.app_version, head.min_app_version, url());
+      request.live && !recent.ok())
+    return services_.refuse(message, recent.error());
   crdt::StateVector theirs;
   if (!request.state_vector.empty()) {
     Result<crdt::StateVector> decoded = crdt::StateVector::decode(request.state_vector);

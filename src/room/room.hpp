@@ -23,6 +23,7 @@
 #include "room/members/presence_relay.hpp"
 #include "room/reads.hpp"
 #include "room/services.hpp"
+#include "room/write/schema_changes.hpp"
 #include "room/write/writes.hpp"
 
 namespace syncline::room {
@@ -215,6 +216,7 @@ class Room final : public std::enable_shared_from_this<Room>,
   PresenceRelay presence_{services_};
   Calls calls_{services_};
   Writes writes_;
+  SchemaChanges schema_changes_;
   HistoryRecorder history_{services_, writes_};
   Files files_{services_};
   ListNotices list_notices_{services_, events_.list_topics()};

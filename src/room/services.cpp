@@ -30,6 +30,10 @@ Error RoomServices::ended() const {
 
 void RoomServices::log_head(const std::string& author) const {
   log.append_head(author);
+  release_epoch();
+}
+
+void RoomServices::release_epoch() const {
   if (const std::uint64_t epoch = state.head.epoch; epoch != subscribers.released_epoch())
     when_durable([this, epoch] { subscribers.release_epoch(epoch); });
 }

@@ -43,6 +43,8 @@ struct RoomServices {
   void log_head(const std::string& author) const;
 
   // Each of these takes effect once everything that was decided so far is durable.
+  /// Lets subscribers see the epoch of the head.
+  void release_epoch() const;
   void send(const bus::Address& to, bus::Body body) const;
   void refuse(const bus::Message& request, const Error& error, std::string rule = {}) const;
   void when_durable(std::function<void()> action) const {

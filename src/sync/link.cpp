@@ -9,6 +9,7 @@
 #include "access/claims.hpp"
 #include "base/check.hpp"
 #include "base/log.hpp"
+#include "bus/app_version.hpp"
 #include "bus/codec.hpp"
 #include "bus/tuning.hpp"
 #include "sync/tuning.hpp"
@@ -128,7 +129,8 @@ void Link::greet(const std::string& token) {
                              .session = session_,
                              .features = {std::string(bus::kPieces), std::string(bus::kDeadlines),
                                           std::string(bus::kPartial), std::string(bus::kWarnings),
-                                          std::string(bus::kReadPaths)}})));
+                                          std::string(bus::kReadPaths),
+                                          bus::app_version_feature(options_.app_version)}})));
 }
 
 void Link::on_message(ByteView message) {

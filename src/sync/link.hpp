@@ -25,6 +25,7 @@ struct LinkOptions {
   /// Gives the token of each connection instead, and another before one ends; null: `token` is all
   /// there is. Called on the executor.
   std::function<Result<std::string>()> new_token = {};
+  std::uint64_t app_version = 0;
 };
 
 /// Hears of a link. A handler may send, but not destroy the link.

@@ -267,6 +267,7 @@ void Replica::answered(Want asked, Result<Answer> answer) {
     return subscribe(Want::kRebuild);
   }
   if (!answer.ok()) {
+    if (answer.error().reason() == bus::kUpgradeRequired) return end(answer.error());
     const bool gone = answer.error().code() == Code::kNotFound;
     if (creation_.is_joining() && (gone || !may_pass(answer.error(), true)))
       return part_again(answer.error());
@@ -330,9 +331,12 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
   if (position_ && (position_->seq > subscribed.position.seq ||
                     (asked == Want::kResume && !subscribed.complete)))
     room_went_back_ = true;
+  // A new schema must not come after the content that needs it. A first state needs no check.
+  const bool checks_updates = !empty_ && !is_partial_;
   if (step == kRebase) {
     const crdt::StateVector* const clocks = recovery_.clocks_to_weigh(room);
     if (clocks != nullptr && !weigh(subscribed, *clocks, step)) return {};
+    if (checks_updates) use_schema(subscribed.schema);
     SYNCLINE_TRY(rebuild(subscribed, copy));
     if (phase_ == Phase::kEnded) return {};  // An observer ended it.
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
@@ -341,6 +345,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
   } else {
     if (!weigh(subscribed, room, step)) return {};
     const Journal::Batch batch = edits_.batch();
+    if (checks_updates) use_schema(subscribed.schema);
     SYNCLINE_TRY(apply(subscribed.missing, room, subscribed.complete));
     if (phase_ == Phase::kEnded) return {};
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
@@ -526,8 +531,9 @@ void Replica::on_unsubscribed(const bus::Unsubscribed& unsubscribed) {
   } else {
     leave_channel();
     if (why.reason() == bus::kCompacted) recovery_.note_compaction();
-    recovery_.needs_id_map() || why.reason() == bus::kViewChanged ? subscribe(Want::kResume)
-                                                                  : subscribe_later(Want::kResume);
+    const bool is_ready = recovery_.needs_id_map() || why.reason() == bus::kViewChanged ||
+                          why.reason() == bus::kSchemaChanged;
+    is_ready ? subscribe(Want::kResume) : subscribe_later(Want::kResume);
   }
 }
 

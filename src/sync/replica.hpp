@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "base/backoff.hpp"
+#include "bus/app_version.hpp"
 #include "bus/message.hpp"
 #include "crdt/id_map.hpp"
 #include "object/live_object.hpp"
@@ -75,6 +76,8 @@ class ReplicaContext {
   virtual void on_ended(Replica& replica) = 0;
 
   // For replicas with a journal.
+  /// False if journals are only in memory.
+  virtual bool has_data_file() const = 0;
   virtual std::int64_t wall_ms() const = 0;
   /// Null: nobody wants to be asked.
   virtual const ConflictHook& conflict_hook() const = 0;
@@ -110,6 +113,11 @@ class Replica final : public object::LiveObjectEvents,
   bus::Channel channel() const { return channel_; }
   /// Why it follows no room any more; nothing while it does.
   const std::optional<Error>& ended() const { return ended_; }
+  /// Whether it has ended, but its copy and queue stay in the data file for a newer program.
+  bool awaits_upgrade() const {
+    return ended_ && ended_->reason() == bus::kUpgradeRequired && context_ != nullptr &&
+           context_->has_data_file();
+  }
 
   const PendingEdits& edits() const { return edits_; }
   const ConflictResolver& resolver() const { return resolver_; }
@@ -123,8 +131,9 @@ class Replica final : public object::LiveObjectEvents,
   Result<bool> in_step(std::uint64_t made) const;
 
   /// Why nothing that is written here goes up, though the host can be reached: it does not know the
-  /// object. nullptr where it does, as far as that is known.
+  /// object, or needs a newer program. Otherwise nullptr.
   const Error* unknown() const {
+    if (awaits_upgrade()) return &*ended_;
     return context_->up() && unwelcome_ && unwelcome_->code() == Code::kNotFound ? &*unwelcome_
                                                                                  : nullptr;
   }

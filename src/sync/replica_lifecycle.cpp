@@ -84,7 +84,7 @@ Facts Replica::facts() const {
           .creation = creation_.to_keep(),
           .schema = schema_,
           .missing = missing_,
-          .followed = phase_ != Phase::kEnded,
+          .followed = phase_ != Phase::kEnded || awaits_upgrade(),
           .only = selection_.held,
           .read_paths = selection_.read_paths};
 }
@@ -102,7 +102,7 @@ void Replica::restore(const Kept& kept) {
   if (!kept.facts.incarnation.empty())
     position_ = bus::Position{.incarnation = kept.facts.incarnation, .seq = kept.position};
   if (const std::optional<Creation>& creation = kept.facts.creation) {
-    rights_.learn(creation->access, "paths", owner_, context_->role_on(url_));
+    rights_.learn(bus::rules_in(creation->access), "paths", owner_, context_->role_on(url_));
     creation_ = {*creation, kept.first, true};
   }
   selection_.wanted = selection_.held = kept.facts.only;
@@ -126,7 +126,7 @@ void Replica::begin(Creation creation, SharedBytes state, const Value& schema) {
   SYNCLINE_CHECK(edits_.is_durable(), "an object that begins here is kept");
   empty_ = false;
   owner_ = context_->identity();
-  rights_.learn(creation.access, "paths", owner_, context_->role_on(url_));
+  rights_.learn(bus::rules_in(creation.access), "paths", owner_, context_->role_on(url_));
   creation_ = {std::move(creation), std::move(state), false};
   use_schema(schema);
   // What was kept of an earlier object here goes.
@@ -177,6 +177,7 @@ void Replica::create_answered(Result<Answer> answer, bool lacks) {
       break;
   }
   if (context_->on_not_created(*this, why)) return forget(why);
+  if (why.reason() == bus::kUpgradeRequired) return end(why);
   if (why.reason() == "exists") return meet_existing(why);
   hold(why);
   context_->on_refused(*this, why);
@@ -452,7 +453,8 @@ void Replica::forget(const Error& why) {
   if (phase_ == Phase::kEnded) return;
   edits_.clear();
   creation_ = {};
-  end(why);
+  // Nothing waits for an upgrade.
+  end(why.reason() == bus::kUpgradeRequired ? Error(why.code(), why.message()) : why);
 }
 
 /// Nothing of the copy stays, but for what was written here and is in no room: that is parked.
@@ -466,6 +468,10 @@ void Replica::end(const Error& why) {
   retry_.reset();
   ++attempt_;
   leave_channel();
+  if (awaits_upgrade()) {
+    settle();
+    return context_->on_ended(*this);
+  }
   Queue unsent = edits_.outbox().edits();
   if (creation_.is_open()) unsent.push_front({.update = creation_.first()});
   for (Outbox::Entry& edit : unsent) edit.refused = true;

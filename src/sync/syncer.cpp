@@ -383,14 +383,17 @@ void Syncer::on_violation(Replica& replica, const Error& error) {
 
 void Syncer::on_ended(Replica& replica) {
   const auto self = replica.shared_from_this();
-  if (ended_.empty()) later([this] { retire_ended(); });
-  ended_.push_back(self);
   leaving_.erase(&replica);
-  last_copies_[replica.url()] = replica.live();
-  if (const auto found = replicas_.find(replica.url());
-      found != replicas_.end() && found->second == self) {
-    replicas_.erase(found);
-    on_not_created(replica, *replica.ended());  // Where its create still waits.
+  // One that awaits an upgrade keeps its URL, so that no new copy replaces its stored queue.
+  if (!replica.awaits_upgrade()) {
+    if (ended_.empty()) later([this] { retire_ended(); });
+    ended_.push_back(self);
+    last_copies_[replica.url()] = replica.live();
+    if (const auto found = replicas_.find(replica.url());
+        found != replicas_.end() && found->second == self) {
+      replicas_.erase(found);
+      on_not_created(replica, *replica.ended());  // Where its create still waits.
+    }
   }
   talks_.forget(replica.url());
   denied_.erase(replica.url());

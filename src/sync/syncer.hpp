@@ -101,6 +101,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     bool typed_forms = true;
     /// Whether a write that reorders a plain list fails.
     bool strict_lists = false;
+    /// Whether `storage` is lost when the program ends.
+    bool is_storage_volatile = false;
   };
 
   /// All must outlive the syncer.
@@ -189,6 +191,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Gives an object another rule set: a preset's name or rules. `if_epoch`: only if the object
   /// has that epoch still (409 "epoch"); 0: whatever it has.
   void set_access(const std::string& url, Value access, std::uint64_t if_epoch, Done<void> done);
+  /// Is answered once the local copy, if any, has the change. Errors: as edit().
+  void set_schema(bus::SetSchema request, Done<SetSchemaResult> done);
   /// Rewrites an object to the size of its content. The value has `bytes_before` and `bytes_after`.
   void compact(const std::string& url, Done<Value> done);
   void set_auto_compact(const std::string& url, bool enabled, Done<void> done);
@@ -277,6 +281,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void on_refused(Replica& replica, const Error& error) override;
   void on_violation(Replica& replica, const Error& error) override;
   void on_ended(Replica& replica) override;
+  bool has_data_file() const override { return store_ && !options_.is_storage_volatile; }
   std::int64_t wall_ms() const override { return clock_.wall_ms(); }
   const ConflictHook& conflict_hook() const override { return options_.on_conflict; }
   bool follows(const std::string& url) const override { return replicas_.contains(url); }
@@ -304,6 +309,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void create_offline(const std::string& url);
 
   ReplicaContext& context() { return *this; }
+  /// Applies the options `strict_lists` and `typed_forms` to JSON operations.
+  Result<void> prepare(std::vector<bus::EditOp>& ops) const;
   void warn_of_pending();
   void create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc, Bytes state,
                    CreateRequest request, Done<Object> done);

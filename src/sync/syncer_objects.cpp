@@ -153,6 +153,7 @@ void Syncer::get_copy(const std::string& url, const Value& only, Done<Object> do
     return;
   }
   if (const auto known = replica(*canonical)) {
+    if (known->ended()) return later([done, why = *known->ended()] { done(why); });
     leaving_.erase(known.get());
     later([done, live = known->live()] { done(live); });
     return;
@@ -326,12 +327,36 @@ void Syncer::list(const std::string& glob, const std::string& after, std::uint64
                      });
 }
 
+Result<void> Syncer::prepare(std::vector<bus::EditOp>& ops) const {
+  if (options_.strict_lists) SYNCLINE_TRY(check_strict_lists(ops));
+  if (!options_.typed_forms) bus::disable_typed_forms(ops);
+  return {};
+}
+
+void Syncer::set_schema(bus::SetSchema request, Done<SetSchemaResult> done) {
+  if (const Result<void> valid = prepare(request.ops); !valid.ok())
+    return later([done, valid] { done(valid.error()); });
+  const std::string url = request.url;
+  const auto on_answer = [this, url, done](const Result<Value>& answer) {
+    if (!answer.ok() && answer.error().reason() == "unknown_message")
+      return done(
+          Error(Code::kMalformed, "unknown_message", "the hub cannot change schemas: upgrade it"));
+    if (!answer.ok()) return done(answer.error());
+    const Result<SetSchemaResult> result = bus::read_schema_reply(*answer);
+    // The change is stored even if there is no copy, or it cannot catch up.
+    catch_up(url, [done, result](const Result<void>&) { done(result); });
+  };
+  once_shared(url, [this, message = std::move(request), on_answer](const Result<void>& shared) {
+    if (!shared.ok()) return on_answer(shared.error());
+    request_value(message, message.dry_run ? Repeat::kYes : Repeat::kNever, on_answer);
+  });
+}
+
 void Syncer::edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
                   Done<bus::Edited> done) {
-  if (options_.strict_lists && !place.kind.starts_with("as:"))
-    if (const Result<void> ordered = check_strict_lists(ops); !ordered.ok())
-      return later([done, ordered] { done(ordered.error()); });
-  if (!options_.typed_forms && !place.kind.starts_with("as:")) bus::disable_typed_forms(ops);
+  if (!place.kind.starts_with("as:"))
+    if (const Result<void> valid = prepare(ops); !valid.ok())
+      return later([done, valid] { done(valid.error()); });
   // Released programs know the errors of the other edits by their reasons, such as "storage".
   const Repeat repeat = !bus::is_conditional(ops)                  ? Repeat::kNo
                         : std::ranges::any_of(ops, bus::may_write) ? Repeat::kNever

@@ -5,6 +5,7 @@
 
 #include "access/claims.hpp"
 #include "syncline/ask_identity.hpp"
+#include "syncline/create_request.hpp"
 #include "transport/connector.hpp"
 
 namespace syncline {
@@ -27,14 +28,6 @@ std::function<void(Result<T>)> once(std::function<void(Result<T>)> done) {
   };
 }
 
-sync::CreateRequest request_of(const CreateOptions& options) {
-  return {.access = options.access,
-          .invite = options.invite,
-          .durable = options.durable,
-          .schema = options.schema,
-          .typed_forms = options.typed_forms};
-}
-
 }  // namespace
 
 Client::Client(ClientOptions options)
@@ -44,7 +37,8 @@ Client::Client(ClientOptions options)
     options.identity = ask_identity(options.hub, options.token);
   sync::Syncer::Options syncer{.link = {.url = sync_url(options.hub),
                                         .identity = checked_identity(options.identity),
-                                        .token = options.token},
+                                        .token = options.token,
+                                        .app_version = bus::kHighestAppVersion},
                                .wait_for_host = false,
                                .hooks = std::move(options.hooks)};
   syncer.hooks.on_refused = [refused = refused_, also = std::move(syncer.hooks.on_refused)](

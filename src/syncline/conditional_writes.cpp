@@ -1,4 +1,4 @@
-// Syncer::edit and DataObject::update.
+// Syncer::edit, Syncer::set_schema and DataObject::update.
 #include "syncline/conditional_writes.hpp"
 
 #include <algorithm>
@@ -34,6 +34,19 @@ Pending<EditResult> Syncer::edit(const std::string& url, std::vector<EditOperati
                           edited.ok() ? done(std::move(edited->result)) : done(edited.error());
                         });
   });
+}
+
+Pending<SetSchemaResult> Syncer::set_schema(const std::string& url, Value schema,
+                                            SetSchemaOptions options) {
+  bus::SetSchema request{.url = url,
+                         .schema = std::move(schema),
+                         .ops = std::move(options.operations),
+                         .if_epoch = options.if_epoch,
+                         .dry_run = options.dry_run};
+  if (options.min_app_version)
+    request.min_app_version = static_cast<double>(*options.min_app_version);
+  return impl_->ask<SetSchemaResult>(
+      [&](auto done) { impl_->syncer->set_schema(std::move(request), std::move(done)); });
 }
 
 Pending<Value> DataObject::update(const std::string& pointer, UpdateFunction function,

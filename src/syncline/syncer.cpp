@@ -16,6 +16,7 @@
 #include "host/loopback_connector.hpp"
 #include "storage/memory.hpp"
 #include "syncline/ask_identity.hpp"
+#include "syncline/create_request.hpp"
 #include "syncline/late_shutdown.hpp"
 #include "syncline/syncer_impl.hpp"
 
@@ -202,14 +203,16 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .link = {.url = url,
                    .identity = identity,
                    .token = options.token,
-                   .new_token = guarded(*runtime, options.new_token)},
+                   .new_token = guarded(*runtime, options.new_token),
+                   .app_version = options.app_version},
           .wait_for_host = true,
           .hooks = std::move(hooks),
           .storage = host ? nullptr : storage.get(),
           .on_conflict = guarded(*runtime, options.on_conflict),
           .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
           .typed_forms = options.typed_forms,
-          .strict_lists = options.strict_lists});
+          .strict_lists = options.strict_lists,
+          .is_storage_volatile = options.data.empty()});
   updater = std::make_shared<object::Updater>(runtime, *syncer);
   if (!host) updater->hub_url = url;
   if (hub) updater->hub_url = "ws://" + hub->address();
@@ -362,12 +365,7 @@ Pending<DataObject> Syncer::create(const std::string& url, const Value& initial,
                                    CreateOptions options) {
   return impl_->ask<DataObject>([&](auto done) {
     impl_->syncer->create(url, initial.is_null() ? Value::object() : initial,
-                          {.access = std::move(options.access),
-                           .invite = std::move(options.invite),
-                           .durable = options.durable,
-                           .schema = std::move(options.schema),
-                           .typed_forms = options.typed_forms},
-                          impl_->handle(std::move(done)));
+                          request_of(std::move(options)), impl_->handle(std::move(done)));
   });
 }
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "bus/address.hpp"
+#include "syncline/create_request.hpp"
 #include "syncline/syncer_impl.hpp"
 
 namespace syncline {
@@ -25,12 +26,7 @@ Pending<DataObject> Syncer::open(const std::string& url, const Value& initial,
                                  CreateOptions options) {
   return impl_->ask<DataObject>([&](auto done) {
     impl_->syncer->open(url, initial.is_null() ? Value::object() : initial,
-                        {.access = std::move(options.access),
-                         .invite = std::move(options.invite),
-                         .durable = options.durable,
-                         .schema = std::move(options.schema),
-                         .typed_forms = options.typed_forms},
-                        impl_->handle(std::move(done)));
+                        request_of(std::move(options)), impl_->handle(std::move(done)));
   });
 }
 

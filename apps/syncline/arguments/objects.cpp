@@ -191,6 +191,24 @@ void add_compact(CommandLine& line) {
   add_caller(sub, to.caller);
 }
 
+void add_schema(CommandLine& line) {
+  auto [sub, to] = line.add<SetSchema>(
+      "schema", "Give objects a new schema, and migrate their content",
+      "  syncline schema 'comm://local/plans/*' v2.json --operations to-v2.json --dry-run\n"
+      "  syncline schema 'comm://local/plans/*' v2.json --min-app-version 2");
+  sub.add_option("GLOB", to.glob, "Objects to migrate")->type_name("")->required();
+  sub.add_option("FILE", to.file, "File with a JSON Schema, or with null for none")
+      ->type_name("")
+      ->required();
+  sub.add_option("--operations", to.operations,
+                 "Edit each object that does not have the schema yet")
+      ->type_name("FILE");
+  sub.add_option("--min-app-version", to.min_app_version, "Turn away programs of a lower version")
+      ->type_name("N");
+  sub.add_flag("--dry-run", to.dry_run, "Name the objects that would fail, and change nothing");
+  add_caller(sub, to.caller);
+}
+
 void add_log(CommandLine& line) {
   auto [sub, to] = line.add<Log>("log", "List an object's versions with their authors and times",
                                  "  syncline log docs/plan\n"
@@ -314,6 +332,7 @@ void add_object_commands(CommandLine& line) {
   add_list(line);
   add_info(line);
   add_compact(line);
+  add_schema(line);
   add_log(line);
   add_revert(line);
   add_name(line);

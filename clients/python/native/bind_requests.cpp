@@ -28,6 +28,9 @@ Value result_of(const CompactResult& sizes) {
 Value result_of(const EditResult& edit) {
   return {{"results", edit.results}, {"warnings", edit.warnings}};
 }
+Value result_of(const SetSchemaResult& set) {
+  return {{"changed", set.changed}, {"epoch", set.epoch}, {"warnings", set.warnings}};
+}
 Value result_of(const RevertResult& revert) {
   return {{"version", revert.version}, {"changed", revert.changed}};
 }
@@ -124,7 +127,8 @@ CreateOptions create_options(const Arguments& given) {
   return {.access = given.value("access"),
           .invite = given.texts("invite"),
           .durable = given.flag("durable"),
-          .schema = given.value("schema")};
+          .schema = given.value("schema"),
+          .min_app_version = given.count("min_app_version")};
 }
 
 VersionId version_of(const Arguments& given) {
@@ -177,6 +181,15 @@ AnyPending execute(const Call& c) {
 AnyPending edit(const Call& c) {
   return c.syncer.edit(c.url(), bus::read_operations(c.value("ops")).take_or_throw(),
                        {c.optional_text("root"), c.optional_text("as"), c.optional_text("editor")});
+}
+
+AnyPending set_schema(const Call& c) {
+  SetSchemaOptions options{
+      .operations = bus::read_operations(c.value("operations")).take_or_throw(),
+      .if_epoch = c.count("if_epoch"),
+      .dry_run = c.flag("dry_run")};
+  if (c.has("min_app_version")) options.min_app_version = c.count("min_app_version");
+  return c.syncer.set_schema(c.url(), c.value("schema"), std::move(options));
 }
 
 /// Gives a value, and the operation that tests for it. Python's own form may differ from what is
@@ -232,6 +245,7 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
                                     {c.texts("only"), c.text("after"), c.count("limit")});
        }},
       {"edit", edit},
+      {"set_schema", set_schema},
       {"get", get},
       {"flush", [](C c) { return c.syncer.flush(); }},
       {"catch_up", [](C c) { return c.syncer.catch_up(c.url()); }},

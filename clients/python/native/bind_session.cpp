@@ -59,7 +59,8 @@ void start(Session& session, const nb::kwargs& keywords) {
                         .token = given.optional_text("token"),
                         .compression = given.flag("compression"),
                         .typed_forms = given.flag("typed_forms"),
-                        .strict_lists = given.flag("strict_lists")};
+                        .strict_lists = given.flag("strict_lists"),
+                        .app_version = given.count("app_version")};
   if (given.has("data")) {
     const auto path = nb::cast<nb::bytes>(given.object("data"));
     options.data.assign(path.c_str(), path.size());

@@ -10,7 +10,7 @@ namespace {
 Error closed_list() { return {Code::kUnavailable, "cancelled", "the list was closed"}; }
 
 Error outdated_cluster() {
-  return {Code::kUnavailable, "upgrading",
+  return {Code::kUnavailable, bus::kUpgrading,
           "a hub of this cluster does not support live lists: finish the upgrade"};
 }
 

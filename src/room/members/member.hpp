@@ -63,6 +63,7 @@ struct Member {
   std::string identity;
   std::shared_ptr<const access::Token> token;
   bool plain = false;
+  std::uint64_t app_version = 0;
   access::WriteVerdict verdict;
   /// Null if it gets the whole object. It never changes: the member is removed instead.
   std::shared_ptr<const access::Sight> sight;
@@ -97,7 +98,7 @@ struct Member {
   bool had_content = false;
   /// A Yjs client's first state vector, if it may be a template. Reset by its first sync step 2.
   std::shared_ptr<const crdt::StateVector> arrived_with;
-  /// It subscribed before a compaction, and is removed once that is durable.
+  /// It subscribed before a compaction or a change of the schema, and is about to be removed.
   bool outdated = false;
 };
 

@@ -22,14 +22,6 @@ Result<std::string> named_identity(const std::string& text, const char* action) 
   return identity;
 }
 
-/// An `epoch` of 0 matches any.
-Result<void> expect_epoch(const Head& head, std::uint64_t epoch) {
-  if (epoch == 0 || epoch == head.epoch) return {};
-  return Error(
-      Code::kConflict, "epoch",
-      head.url + " has epoch " + std::to_string(head.epoch) + ", not " + std::to_string(epoch));
-}
-
 void withdraw(PeopleChange& change, const std::string& identity, Notice notice) {
   change.changed = true;
   change.notices.push_back({identity, std::move(notice), true});
@@ -111,7 +103,7 @@ Result<PeopleChange> change_people(Head& head, const Requester& /*by*/, const bu
 }
 
 Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Transfer& request) {
-  SYNCLINE_TRY(expect_epoch(head, request.if_epoch));
+  SYNCLINE_TRY(head.check_epoch(request.if_epoch));
   PeopleChange change;
   if (request.to.empty()) {
     withdraw_offer(head, change);
@@ -178,7 +170,7 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::H
 }
 
 Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::SetAccess& request) {
-  SYNCLINE_TRY(expect_epoch(head, request.if_epoch));
+  SYNCLINE_TRY(head.check_epoch(request.if_epoch));
   SYNCLINE_TRY_ASSIGN(rules, rules_for(request.access, head.owner));
   head.leave_parent();
   head.rules = std::move(rules);

@@ -68,6 +68,7 @@ Member& Subscribers::add(const bus::Message& message) {
   member.identity = message.identity;
   member.token = message.token;
   member.plain = message.plain;
+  member.app_version = message.app_version;
   member.epoch = state_.head.epoch;
   by_id_.emplace(member.id, &member);
   return member;

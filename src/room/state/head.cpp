@@ -34,7 +34,9 @@ constexpr std::uint64_t kFilesFormat = 14;
 /// Adds nothing. Only objects whose rules have `new` or `delete_file` have it. Older versions would
 /// take them for damaged, and let a `create` replace them.
 constexpr std::uint64_t kNewValueFormat = 15;
-constexpr std::uint64_t kFormat = kNewValueFormat;
+/// Adds `min_app_version`. Only objects with one have it.
+constexpr std::uint64_t kApplicationFormat = 16;
+constexpr std::uint64_t kFormat = kApplicationFormat;
 
 bool needs_new_value_format(const access::Rule& rule) {
   return rule.tests_new() || rule.actions.contains(access::Action::kDeleteFile);
@@ -86,12 +88,21 @@ access::Subject Head::subject(std::string_view identity, const access::Token* to
   return out;
 }
 
+std::string_view schema_name(const Value& schema) {
+  const Value* const name = schema.is_object() ? schema.find("$id") : &schema;
+  return name != nullptr && name->is_string() ? name->string() : std::string_view();
+}
+
 access::Circumstances Head::circumstances(std::int64_t now_ms, const access::Policy* policy) const {
   access::Circumstances now{.now_ms = now_ms, .schema = {}, .hub = policy};
-  // A schema is known by its name: itself, or its $id.
-  const Value* name = schema.is_object() ? schema.find("$id") : &schema;
-  if (name != nullptr && name->is_string()) now.schema = name->string();
+  now.schema = schema_name(schema);
   return now;
+}
+
+Result<void> Head::check_epoch(std::uint64_t expected) const {
+  if (expected == 0 || expected == epoch) return {};
+  return Error(Code::kConflict, "epoch",
+               url + " has epoch " + std::to_string(epoch) + ", not " + std::to_string(expected));
 }
 
 bool Head::is_public() const {
@@ -176,6 +187,7 @@ Bytes Head::encode() const {
   if (has_credits || rules.version() > 1) format = kCreditsFormat;
   if (has_files) format = kFilesFormat;
   if (std::ranges::any_of(rules.rules(), needs_new_value_format)) format = kNewValueFormat;
+  if (min_app_version > 0) format = kApplicationFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);
@@ -236,6 +248,7 @@ Bytes Head::encode() const {
   if (format >= kTemplatesFormat) templates.write(writer);
   if (format >= kCreditsFormat) writer.u8(has_credits ? 1 : 0);
   if (format >= kFilesFormat) writer.u8(has_files ? 1 : 0);
+  if (format >= kApplicationFormat) writer.var_uint(min_app_version);
   return writer.take();
 }
 
@@ -320,6 +333,7 @@ Result<Head> Head::decode(ByteView bytes) {
   if (format >= kTemplatesFormat) head.templates = Templates::read(reader);
   if (format >= kCreditsFormat) head.has_credits = read_flag(reader);
   if (format >= kFilesFormat) head.has_files = read_flag(reader);
+  if (format >= kApplicationFormat) head.min_app_version = reader.var_uint();
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
   if (reader.failed())
     return Error(Code::kMalformed,

@@ -78,6 +78,9 @@ struct Heritage {
   friend bool operator==(const Heritage&, const Heritage&) = default;
 };
 
+/// The name by which rules know a schema: itself, or its $id. Empty if it has none.
+std::string_view schema_name(const Value& schema);
+
 /// Value type.
 struct Head {
   std::string url;
@@ -91,6 +94,8 @@ struct Head {
   std::string incarnation;
   std::int64_t created_ms = 0;
   Value schema;
+  /// Programs of a lower version cannot subscribe.
+  std::uint64_t min_app_version = 0;
   /// Of the request that created it.
   std::string nonce;
   std::vector<Invited> invited;  ///< see find_invited
@@ -139,6 +144,8 @@ struct Head {
   access::Subject subject(std::string_view identity, const access::Token* token) const;
   /// What decisions about it depend on beside. `policy`: the hub's, or null.
   access::Circumstances circumstances(std::int64_t now_ms, const access::Policy* policy) const;
+  /// Fails with kConflict "epoch" unless `expected` is its epoch, or 0.
+  Result<void> check_epoch(std::uint64_t expected) const;
   /// Whether it is as plain Yjs clients open rooms: everybody's, and nobody gave it other rights.
   bool is_public() const;
   /// Takes the place of a deleted object, and keeps what that one knew of the dead.

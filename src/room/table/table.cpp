@@ -7,6 +7,7 @@
 #include "base/glob.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
+#include "bus/app_version.hpp"
 #include "room/drawn_random.hpp"
 #include "room/gate.hpp"
 #include "room/history/archive.hpp"
@@ -23,6 +24,8 @@ Result<Creation> validate_create(const bus::Message& message, std::size_t object
                                  const access::Circumstances& now) {
   SYNCLINE_TRY_ASSIGN(creation, judge_creation(std::get<bus::Create>(message.body),
                                                message.identity, message.token.get(), now));
+  SYNCLINE_TRY(
+      bus::check_app_version(message.app_version, creation.head.min_app_version, message.to));
   if (creation.initial)
     SYNCLINE_TRY(check_initial_size(*creation.initial, message.to, object_bytes));
   return creation;

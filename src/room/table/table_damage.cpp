@@ -4,6 +4,7 @@
 
 #include "access/decide.hpp"
 #include "base/log.hpp"
+#include "bus/app_version.hpp"
 #include "room/creation.hpp"
 #include "room/table/table.hpp"
 
@@ -32,7 +33,10 @@ Result<void> authorize_discard(const Head& head, const bus::Message& message,
     // A retry of an earlier request does not ask for a replacement.
     if (!create->nonce.empty() && (create->nonce == head.nonce || head.buries(create->nonce)))
       return damaged_object(head.url);
-    SYNCLINE_TRY(judge_creation(*create, message.identity, message.token.get(), now));
+    SYNCLINE_TRY_ASSIGN(creation,
+                        judge_creation(*create, message.identity, message.token.get(), now));
+    SYNCLINE_TRY(
+        bus::check_app_version(message.app_version, creation.head.min_app_version, head.url));
   }
   const access::Subject subject = head.subject(message.identity, message.token.get());
   const access::Decision decision =

@@ -42,14 +42,6 @@ TypeKind actual_kind(const crdt::Doc& doc, const std::string& name) {
   return content.kind == TypeKind::kUntyped ? opened : content.kind;
 }
 
-/// A copy to try things on: same content, nobody listens.
-std::unique_ptr<crdt::Doc> copy_of(const crdt::Doc& doc) {
-  auto copy =
-      std::make_unique<crdt::Doc>(crdt::DocOptions{.client = doc.client(), .cleanup = false});
-  copy->load_own_state(doc.encode_state_as_update_v1());
-  return copy;
-}
-
 /// Members and elements at every depth, and the value itself.
 std::size_t count_values(const Value& value) {
   std::size_t count = 1;
@@ -165,6 +157,13 @@ Result<Bytes> apply_as(TypeKind kind, crdt::Doc& doc, const bus::Edit& edit,
 }
 
 }  // namespace
+
+std::unique_ptr<crdt::Doc> copy_of(const crdt::Doc& doc) {
+  auto copy =
+      std::make_unique<crdt::Doc>(crdt::DocOptions{.client = doc.client(), .cleanup = false});
+  copy->load_own_state(doc.encode_state_as_update_v1());
+  return copy;
+}
 
 Result<Value> read_value(crdt::Doc& doc, const bus::Read& read, std::uint64_t memory_max) {
   if (editors::format_of_kind(read.kind)) {

@@ -18,6 +18,9 @@
 
 namespace syncline::room {
 
+/// Returns a copy with the same content and client ID, and without observers.
+std::unique_ptr<crdt::Doc> copy_of(const crdt::Doc& doc);
+
 /// The JSON value at a pointer. Reading never decides what kind an unopened root has, but for the
 /// object's own tree (root "data"). kNotFound, kSchema, kMalformed (pointer, kind); kTooLarge if
 /// it would take more than `memory_max` bytes.

@@ -22,6 +22,9 @@ struct Write {
   /// The first state of an object, which passed the size limit and the schema before its room was
   /// made.
   bool is_first = false;
+  /// If set, it replaces the object's guard, and the write has passed its schema already. It holds
+  /// null to remove the schema.
+  std::optional<std::unique_ptr<object::SchemaGuard>> new_guard = {};
   /// Subscribers are not told its author, since their access check would take that for the creator
   /// of what it restores.
   bool hides_author = false;

@@ -170,7 +170,8 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
     write.relay = std::move(applied.update);
   }
 
-  if (state.guard && write.is_first) {
+  if (write.new_guard) state.guard = std::move(*write.new_guard);
+  if (state.guard && (write.is_first || write.new_guard)) {
     state.guard->watch(*state.doc);
   } else if (const auto violation = state.guard ? state.guard->violation() : std::nullopt) {
     state.take_back(random);
@@ -269,7 +270,8 @@ bool Writes::is_compaction_due() {
 
 // ---- requests -----------------------------------------------------------------------------------
 
-void Writes::run_request(bool large, const bus::Message& message, Judge judge, Reply reply) {
+void Writes::run_request(bool large, const bus::Message& message, Judge judge, Reply reply,
+                         std::function<void()> before_log) {
   room_.jobs.run(
       large, message,
       [this, judge = std::move(judge), random = random_for_job(room_),
@@ -284,10 +286,13 @@ void Writes::run_request(bool large, const bus::Message& message, Judge judge, R
         SYNCLINE_TRY(check(write, {request.identity, request.token, 0, sight.get()}, random));
         return std::move(write);
       },
-      [this, reply = std::move(reply)](const bus::Message& request, Result<Write> write) {
+      [this, reply = std::move(reply), before_log = std::move(before_log)](
+          const bus::Message& request, Result<Write> write) {
         if (write.ok() && write->judgement.refusal) ++room_.ports.counters.updates_refused;
-        if (write.ok() && write->is(Outcome::kTaken))
+        if (write.ok() && write->is(Outcome::kTaken)) {
+          if (before_log) before_log();
           commit(*write, {request.identity, request.token});
+        }
         reply(request, write);
         retry_parked();
       });

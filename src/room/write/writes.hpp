@@ -29,6 +29,9 @@ class Writes {
  public:
   /// Receives the rooms of the subdocuments that a write adds, before the write is logged.
   using OnSubdocuments = std::function<void(const std::vector<std::string>& urls, const Namer& by)>;
+  /// The second argument is the sender's standing under the access rules.
+  using Judge = std::function<Result<Write>(const bus::Message&, const Writer&)>;
+  using Reply = std::function<void(const bus::Message&, const Result<Write>&)>;
 
   /// `room` and `presence` must outlive it.
   Writes(const RoomServices& room, const PresenceRelay& presence, OnSubdocuments on_subdocuments);
@@ -48,7 +51,13 @@ class Writes {
   /// Applies durable updates of other hosts without validation, then calls `done`, unless the room
   /// has ended.
   void apply_remote(std::vector<bus::Part> updates, std::function<void(Unmerged)> done);
+  /// Runs the write of a caller that need not be subscribed. If it is accepted, `before_log` may
+  /// change the head, which then goes to the log in the same append.
+  void run_request(bool large, const bus::Message& message, Judge judge, Reply reply,
+                   std::function<void()> before_log = {});
 
+  /// Answers a request whose write failed wholly or in part. Returns false if it did not.
+  bool reply_failure(const bus::Message& request, const Result<Write>& write) const;
   /// Drops the pending updates of `member` without an answer.
   void drop_pending(Member& member) { pending_.drop(member); }
 
@@ -70,9 +79,6 @@ class Writes {
     /// Null if it reads the whole object.
     const access::Sight* sight = nullptr;
   };
-  /// The second argument is the sender's standing under the access rules.
-  using Judge = std::function<Result<Write>(const bus::Message&, const Writer&)>;
-  using Reply = std::function<void(const bus::Message&, const Result<Write>&)>;
 
   /// Applies `write`, or rejects it. An error means that an edit is invalid. Safe on a worker.
   Result<void> check(Write& write, const Author& author, Random& random);
@@ -83,10 +89,6 @@ class Writes {
   void log_update(Bytes update, const std::string& author, MemberId from,
                   std::unique_ptr<const MaskedUpdates> masked = nullptr);
 
-  /// Runs the write of a caller that need not be subscribed.
-  void run_request(bool large, const bus::Message& message, Judge judge, Reply reply);
-  /// Answers a request whose write failed wholly or in part. Returns false if it did not.
-  bool reply_failure(const bus::Message& request, const Result<Write>& write) const;
   void import(const bus::Message& message, const bus::Edit& edit);
 
   // A member's updates. The first three are safe on a worker.

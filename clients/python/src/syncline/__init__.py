@@ -59,6 +59,7 @@ from ._records import (
     Presence,
     RecordPath,
     Reverted,
+    SchemaChange,
     Version,
 )
 from ._syncer import Syncer
@@ -105,6 +106,7 @@ __all__ = [
     "RecordPath",
     "Resolution",
     "Reverted",
+    "SchemaChange",
     "SchemaError",
     "SharedDict",
     "SharedList",

@@ -23,6 +23,7 @@ from ._records import (
     Parked,
     Presence,
     Reverted,
+    SchemaChange,
     Version,
     history_of,
     parked_of,
@@ -81,15 +82,18 @@ class Calls(Connection):
         invite: Sequence[str] = (),
         durable: bool = True,
         schema: Mapping[str, Any] | None = None,
+        min_app_version: int = 0,
         timeout: float | None = None,
     ) -> Request[DataObject]:
         """Subscribes to an object, and creates it with the other arguments if it does not exist.
 
         `invite` names identities that may read a private object. Unless `durable`, the hub keeps
-        it in memory only. `schema` is a JSON Schema. With a data file, this works offline.
+        it in memory only. `schema` is a JSON Schema. Programs whose `app_version` is below
+        `min_app_version` cannot subscribe. With a data file, this works offline.
         """
         options = {"access": access, "invite": invite, "durable": durable, "schema": schema}
-        return Request("open", timeout, {"url": url, "initial": initial, **options})
+        start = {"url": url, "initial": initial, "min_app_version": min_app_version}
+        return Request("open", timeout, {**start, **options})
 
     @request
     def create(
@@ -101,11 +105,13 @@ class Calls(Connection):
         invite: Sequence[str] = (),
         durable: bool = True,
         schema: Mapping[str, Any] | None = None,
+        min_app_version: int = 0,
         timeout: float | None = None,
     ) -> Request[DataObject]:
         """As `open`, but raises ConflictError if the object exists."""
         options = {"access": access, "invite": invite, "durable": durable, "schema": schema}
-        return Request("create", timeout, {"url": url, "initial": initial, **options})
+        start = {"url": url, "initial": initial, "min_app_version": min_app_version}
+        return Request("create", timeout, {**start, **options})
 
     @request
     def subscribe(
@@ -183,6 +189,35 @@ class Calls(Connection):
         place = {"url": url, "root": root, "as": format, "editor": editor_text(editor)}
         return Request(
             "edit", timeout, {**place, "ops": operations}, lambda done: Edited(**done), is_once=True
+        )
+
+    @request
+    def set_schema(
+        self,
+        url: str,
+        schema: Mapping[str, Any] | None,
+        *,
+        operations: Sequence[Mapping[str, Any]] = (),
+        min_app_version: int | None = None,
+        if_epoch: int = 0,
+        dry_run: bool = False,
+        timeout: float | None = None,
+    ) -> Request[SchemaChange]:
+        """Replaces the schema and edits the content in one step (docs/guides/new-version.md).
+
+        `operations` are those of `edit`. If the result does not fit, it raises SchemaError and
+        changes nothing. The minimum version stays unless one is given.
+        """
+        arguments = {
+            "url": url,
+            "schema": schema,
+            "operations": operations,
+            "min_app_version": min_app_version,
+            "if_epoch": if_epoch,
+            "dry_run": dry_run,
+        }
+        return Request(
+            "set_schema", timeout, arguments, lambda done: SchemaChange(**done), is_once=not dry_run
         )
 
     # Waiting, and rejected edits

@@ -66,6 +66,7 @@ class Connection(ABC):
         poll: bool = False,
         typed_forms: bool = True,
         strict_lists: bool = False,
+        app_version: int = 0,
     ) -> None:
         """Starts connecting in the background, and reconnects whenever that is needed.
 
@@ -87,6 +88,8 @@ class Connection(ABC):
             typed_forms: If False, a dict with the key "$type" is data, and never names a kind.
             strict_lists: If True, reordering a plain list raises MalformedError and changes
                 nothing. Use an OrderedList or a Tree.
+            app_version: The version of this program. An object with a higher minimum ends, or
+                fails to open, with DeniedError "upgrade_required".
 
         `token` and `on_conflict` run with the syncer's lock held, and cannot make requests.
         """
@@ -124,6 +127,7 @@ class Connection(ABC):
             "compression": compression,
             "typed_forms": typed_forms,
             "strict_lists": strict_lists,
+            "app_version": app_version,
         }
         if token and not identity:
             _interruptibly(lambda: session.start(**options))

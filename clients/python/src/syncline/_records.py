@@ -193,6 +193,17 @@ class Edited:
 
 
 @dataclass(frozen=True, slots=True)
+class SchemaChange:
+    """The outcome of `Syncer.set_schema`."""
+
+    # Whether the schema, the minimum version or the content has changed, or would in a dry run.
+    changed: bool
+    epoch: int
+    # Ignored keywords of the schema, and containers that the operations remove.
+    warnings: list[str]
+
+
+@dataclass(frozen=True, slots=True)
 class Compacted:
     """The stored size of an object before and after a compaction."""
 

@@ -1,0 +1,105 @@
+// syncline schema: gives all objects that match a glob a new schema.
+//
+// The hub skips the operations for an object that has the schema already, so repeating the command
+// resumes it.
+#include "schema/schema.hpp"
+
+#include <set>
+
+#include "bulk_run.hpp"
+#include "bus/app_version.hpp"
+#include "commands.hpp"
+#include "connection.hpp"
+#include "forms.hpp"
+
+namespace syncline::command {
+namespace {
+
+class BulkMigration final : public BulkRun {
+ public:
+  /// `request` lacks the URL. It and `objects` must outlive the run.
+  BulkMigration(Client& client, const std::vector<bus::Entry>& objects,
+                const bus::SetSchema& request)
+      : BulkRun(client, objects.size(), "object"), objects_(objects), request_(request) {}
+
+ private:
+  bool start(std::size_t index) override {
+    bus::SetSchema request = request_;
+    request.url = objects_[index].url;
+    send(index, [&](sync::Syncer& syncer, const Report& report) {
+      syncer.set_schema(std::move(request),
+                        [this, index, report](const Result<SetSchemaResult>& result) {
+                          report([this, index, result] { return finish(index, result); });
+                        });
+    });
+    return true;
+  }
+
+  Result<void> finish(std::size_t index, const Result<SetSchemaResult>& result) {
+    if (!result.ok()) return result.error();
+    ++(result->changed ? migrated_ : unchanged_);
+    for (const std::string& warning : result->warnings)
+      if (warnings_.insert(warning).second) warn_of(objects_[index].url, {warning});
+    return {};
+  }
+
+  std::string failure(std::size_t index) const override {
+    return "cannot migrate " + objects_[index].url;
+  }
+
+  std::string successes() const override {
+    return std::to_string(migrated_) + (request_.dry_run ? " would be migrated, " : " migrated, ") +
+           std::to_string(unchanged_) + " unchanged";
+  }
+
+  const std::vector<bus::Entry>& objects_;
+  const bus::SetSchema& request_;
+  std::size_t migrated_ = 0;
+  std::size_t unchanged_ = 0;
+  /// Each is printed for the first object that has it.
+  std::set<std::string> warnings_;
+};
+
+bus::SetSchema migration_of(const SetSchema& arguments) {
+  bus::SetSchema request{.url = {}, .dry_run = arguments.dry_run, .once = true};
+  Warnings repeated;
+  request.schema = read_json_file(arguments.file, repeated, [](Value source) {
+    if (!source.is_null()) (void)schema::Schema::compile(source).take_or_throw();
+    return source;
+  });
+  warn(arguments.file, repeated);
+  if (arguments.operations) {
+    request.ops = read_json_file(*arguments.operations, repeated, [](Value list) {
+      return bus::read_operations(std::move(list)).take_or_throw();
+    });
+    warn(*arguments.operations, repeated);
+  }
+  if (const auto& text = arguments.min_app_version) {
+    const std::uint64_t minimum = bus::parse_app_version(*text);
+    if (std::to_string(minimum) != *text)
+      throw Usage{"invalid --min-app-version " + Value(*text).to_json() +
+                  ": expected an integer, such as 2"};
+    request.min_app_version = minimum;
+  }
+  return request;
+}
+
+}  // namespace
+
+int run(const SetSchema& arguments) {
+  // An unset shell variable must not select every object.
+  if (arguments.glob.empty()) throw Usage{"GLOB is empty: name the objects to migrate"};
+  const std::string glob = object_glob(arguments.glob);
+  const bus::SetSchema request = migration_of(arguments);
+  int status = kDone;
+  ask_hub(arguments.caller, [&](Client& hub) {
+    const std::vector<bus::Entry> objects = hub.list(glob);
+    if (objects.empty())
+      throw Error(Code::kNotFound,
+                  "no object that " + hub.identity() + " may read matches " + glob);
+    status = BulkMigration(hub, objects, request).run();
+  });
+  return status;
+}
+
+}  // namespace syncline::command
