@@ -17,13 +17,14 @@ std::optional<std::string> string_shown_by(const Element& element) {
 }
 
 /// A string identifies an element only in a list where none repeats, unlike in a log or a board.
-/// `seen` has further strings that count as elements.
-bool has_distinct_strings(SharedType& list, std::set<std::string> seen = {}) {
+/// Returns the strings of such a list, and none of another.
+std::optional<std::set<std::string>> distinct_strings(SharedType& list) {
+  std::set<std::string> seen;
   for (std::size_t i = 0; i < Array(list).size(); ++i) {
     const std::optional<std::string> text = string_shown_by(Array(list).get(i));
-    if (text && !seen.insert(*text).second) return false;
+    if (text && !seen.insert(*text).second) return std::nullopt;
   }
-  return true;
+  return seen;
 }
 
 /// The removed elements that are back in one list, by the IDs of their copies.
@@ -89,9 +90,15 @@ bool may_begin_swap(const Writer& writer, const Value& value, std::span<const So
 Result<void> PlannedMoves::check(std::span<const TreeTouch> touches) const {
   if (reordered_ != nullptr) return reordering_error(to_pointer(reordered_->path()));
   if (copied_.empty() && strings_.empty()) return {};
+  std::set<const SharedType*> searched;
+  const auto has_identity = [&](SharedType& list, std::size_t index) {
+    return copied_.contains(element_id(list, index)) ||
+           (searched.insert(&list).second && distinct_strings(list));
+  };
   for (const TreeTouch& touch : touches)
     for (std::size_t i = touch.index; i < touch.index + touch.count; ++i)
-      if (is_moved(*touch.type, i)) return reordering_error(to_pointer(touch.type->path()));
+      if (is_moved(*touch.type, i) && has_identity(*touch.type, i))
+        return reordering_error(to_pointer(touch.type->path()));
   return {};
 }
 
@@ -99,7 +106,7 @@ bool PlannedMoves::is_moved(SharedType& list, std::size_t index) const {
   if (copied_.contains(element_id(list, index))) return true;
   const std::optional<std::string> text = string_shown_by(Array(list).get(index));
   const auto found = text ? strings_.find(*text) : strings_.end();
-  return found != strings_.end() && found->second != &list && has_distinct_strings(list);
+  return found != strings_.end() && found->second != &list;
 }
 
 void SplitMoves::note(const Range& range, std::map<ID, Half>& halves) const {
@@ -129,6 +136,7 @@ Result<void> SplitMoves::check(const Doc& doc, std::span<const MoveLog::Entry> m
 
 Result<void> SplitMoves::check_strings() const {
   std::map<std::string_view, ID> gone;
+  std::map<SharedType*, std::optional<std::set<std::string>>> strings;
   std::map<SharedType*, Returns> by_list;
   for (const auto& [id, from] : removed_)
     if (from.text && !inserted_.contains(id)) gone[*from.text] = id;
@@ -139,13 +147,14 @@ Result<void> SplitMoves::check_strings() const {
     if (from.write == to.write || list.deleted()) continue;
     if (to.place.list == &list) {
       by_list[&list].emplace(id, gone.at(*to.text));
-    } else if (!from.place.is_overwritten && !to.place.is_overwritten &&
-               has_distinct_strings(list, {*to.text})) {
-      return reordering_error(to_pointer(list.path()));
+    } else if (!from.place.is_overwritten && !to.place.is_overwritten) {
+      if (!strings.contains(&list)) strings[&list] = distinct_strings(list);
+      if (const auto& left = strings[&list]; left && !left->contains(*to.text))
+        return reordering_error(to_pointer(list.path()));
     }
   }
   for (const auto& [list, returns] : by_list)
-    if (has_distinct_strings(*list) && !keeps_order(*list, returns, removed_, inserted_))
+    if (distinct_strings(*list) && !keeps_order(*list, returns, removed_, inserted_))
       return reordering_error(to_pointer(list->path()));
   return {};
 }
