@@ -461,6 +461,9 @@ class Comparison {
       set_context(change, "formatted", crdt::Text(from).slice(index, change.delta.front().retain));
     } else if (change.inserted.is_string() && !removes) {
       set_context(change, "right", content::cursor_json(crdt::RelativePosition::at(from, index)));
+    } else if (change.removed.is_string() &&
+               index + encoding::utf16_length(change.removed.string()) == crdt::Text(from).size()) {
+      set_context(change, "last", true);
     }
   }
 

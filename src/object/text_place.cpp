@@ -10,14 +10,24 @@
 namespace syncline::object {
 namespace {
 
-/// Resolves a relative position. One without a character is the start or the end of any text.
+/// Resolves a relative position. One behind no character is the start of any text.
 std::optional<std::size_t> index_in_text(const Value* json, crdt::SharedType& text) {
   if (json == nullptr) return std::nullopt;
   const Result<crdt::RelativePosition> position = crdt::RelativePosition::from_json(*json);
   if (!position.ok()) return std::nullopt;
-  if (!position->item) return position->assoc < 0 ? 0 : crdt::Text(text).size();
+  if (!position->item) return position->assoc < 0 ? std::optional<std::size_t>(0) : std::nullopt;
   const std::optional<crdt::AbsolutePosition> found = position->resolve(text.doc());
   return found && found->type == &text ? std::optional(found->index) : std::nullopt;
+}
+
+/// Whether `change` inserts at the end of its text, and does not replace the last characters.
+bool appends(const Change& change, const Changes& edit) {
+  const Value* const right = change.context.find("right");
+  if (right == nullptr) return false;
+  const Result<crdt::RelativePosition> position = crdt::RelativePosition::from_json(*right);
+  return position.ok() && !position->item && std::ranges::none_of(edit, [&](const Change& other) {
+           return other.context.find("last") != nullptr && is_same_target(other, change);
+         });
 }
 
 /// Whether remake() may search for the characters that `change` removes. It must not have to
@@ -25,7 +35,8 @@ std::optional<std::size_t> index_in_text(const Value* json, crdt::SharedType& te
 bool may_search_for(const Change& change, const Changes& edit, crdt::Text text) {
   const std::string now = text.slice(0, text.size());
   const auto inserts_there = [&](const Change& other) {
-    return other.context.find("right") != nullptr && is_same_target(other, change);
+    return other.context.find("right") != nullptr && is_same_target(other, change) &&
+           !appends(other, edit);
   };
   return now.find(change.removed.string()) == now.rfind(change.removed.string()) &&
          std::ranges::none_of(edit, inserts_there);
@@ -39,6 +50,7 @@ Result<TextPlace> place_in_text(const Change& change, const Changes& edit, crdt:
   for (const Value* const position : {anchor, change.context.find("right")})
     if (const auto index = index_in_text(position, text))
       return TextPlace{.index = *index, .is_exact = true};
+  if (appends(change, edit)) return TextPlace{.index = crdt::Text(text).size(), .is_exact = true};
 
   const TextPlace recorded{.index = change.index};
   const Value* const formatted = change.context.find("formatted");
@@ -47,7 +59,11 @@ Result<TextPlace> place_in_text(const Change& change, const Changes& edit, crdt:
   const crdt::Text now(text);
   if (now.slice(change.index, encoding::utf16_length(old.string())) == old.string())
     return recorded;
-  if (plain != nullptr && may_search_for(change, edit, now)) return recorded;
+  // In a rich text there is no search, but a removal whose characters are gone is skipped.
+  const bool is_gone = formatted == nullptr && change.inserted.string().empty() &&
+                       now.slice(0, now.size()).find(old.string()) == std::string::npos;
+  if ((plain != nullptr || is_gone) && may_search_for(change, edit, now))
+    return TextPlace{.index = std::min(change.index, now.size())};
   return text_changed(text.path());
 }
 

@@ -4,6 +4,7 @@
 //   anchor, after   a relative position, in rich and in plain text: behind the left neighbour of an
 //                   insertion, or at the first character that is removed or formatted
 //   right           of an insertion: the position of its right neighbour, or the end of the text
+//   last            of a removal: present if it takes the end of the text
 //   formatted       of a change of formats: its characters
 #pragma once
 
