@@ -238,7 +238,15 @@ void Room::answer_created(const bus::Message& message) {
     return subscribers_.add_denied_creator(message.from);
   const Member& member = join(message);
   // The creator has the whole first state, which the rules may not let it keep.
-  if (!end_if_view_changed(member)) activate(member.id);
+  if (end_if_view_changed(member)) return;
+  // A creator assumes that a preset lets it write everything, but the hub's rules may not.
+  const Head& head = state_.head;
+  if (member.verdict.verdict == access::Verdict::kByPath && head.rules.print().is_string())
+    services_.send(message.from, bus::Changed{.epoch = head.epoch,
+                                              .owner = head.owner,
+                                              .access = head.rules.print(),
+                                              .may_write = "paths"});
+  activate(member.id);
 }
 
 void Room::subscribe(const bus::Message& message, const bus::Subscribe& request) {

@@ -1,6 +1,6 @@
 // JavaScript writers that overwrite the same fields for ever, against a real hub: sizes stay flat.
 import assert from "node:assert/strict";
-import { statSync } from "node:fs";
+import { statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { toShared } from "@syncline/client";
@@ -189,6 +189,23 @@ for (const creation of ["online", "offline", "before a restart"]) {
     assert.deepEqual(await alice.read(url), { note: "allowed", locked: 0 });
   });
 }
+
+test("under hub-wide rules alone, a denied overwrite spares the creator's allowed value", async (t) => {
+  const config = join(temporaryDirectory(), "hub.json");
+  writeFileSync(config, JSON.stringify({ access: denying("*", "write", "/locked") }));
+  const guarded = await startHub({ more: ["--config", config] });
+  const writer = offlineSyncer(guarded, "alice");
+  t.after(() => writer.close().then(() => guarded.stop()));
+  await writer.goOnline();
+  const object = await writer.create(unique(), { note: "", locked: 0 }, { access: "open" });
+  await writer.read(object.url);
+  await writer.goOffline();
+  object.on("refused", () => {});
+  object.transact(() => (object.value.note = "allowed"));
+  for (let n = 1; n <= 20; ++n) object.transact(() => Object.assign(object.value, { note: `${n}`.padEnd(10240), locked: n }));
+  await writer.goOnline();
+  assert.deepEqual(await writer.read(object.url), { note: "allowed", locked: 0 });
+});
 
 test("a tab sends the rest of a merged edit whose first part another tab has sent", async () => {
   const [url, file] = [unique(), join(temporaryDirectory(), "client.db")];
