@@ -38,7 +38,7 @@ export class RivalMerges {
 
   /** Makes the tentative units of `edit` yield to their rivals. Returns how many rivals there are. */
   yieldToRivals(edit: Edit, structs: Y.Item[], ds: Deletions): number {
-    const { before, ids } = this.docs;
+    const { before, ids, targets } = this.docs;
     let found = 0;
     const creations = new Map(
       edit.marks.flatMap((mark) =>
@@ -60,6 +60,9 @@ export class RivalMerges {
       const target =
         creation || Y.isDeleted(replacements, id) ? this.docs.targetOf(struct, edit, id) : null;
       if (!target) continue;
+      // A converted string may have yielded to the rival's text, which its deletion must not remove.
+      if (creation?.was !== undefined && target.key !== null && targets.rivals.has(target.parent))
+        ids.give(struct.origin!, null);
       const rival =
         target.key === null
           ? this.rivals.ofElement(struct, target.parent, tombstones)
