@@ -9,6 +9,7 @@
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/incarnation.hpp"
+#include "crdt/harmful_removals.hpp"
 #include "sync/absent_parts.hpp"
 #include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
@@ -60,7 +61,9 @@ SharedBytes encoded(const crdt::Tentative& marks, const ReplicaContext& host) {
   const bool declares = marks.declares_moves() && host.takes_moves();
   if (!declares && (marks.empty() || !host.takes_tentative())) return nullptr;
   encoding::Writer writer;
-  marks.units.write_v1(writer);
+  crdt::IdSet units = marks.units;
+  if (!units.empty()) units.add(crdt::kReappliesMark.client, crdt::kReappliesMark.clock, 1);
+  units.write_v1(writer);
   if (declares) marks.write_declaration(writer);
   return share(writer.take());
 }
@@ -403,11 +406,14 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts, const crdt::Sta
   const Removals which =
       phase_ == Phase::kLive || is_decided ? Removals::kPossibleMoves : Removals::kAll;
   Overtaken overtaken = overtaken_by(parts, live_->doc(), edits_, which, accepted, is_log);
-  if (overtaken.changes.empty()) return live_->apply_remote(remote, tentative);
+  if (overtaken.changes.empty() && overtaken.in_doubt.empty())
+    return live_->apply_remote(remote, tentative);
   recovery_.note_reported(overtaken.units);
   mark_groups(overtaken.changes, edits_.outbox().edits(), live_->doc());
   const auto self = shared_from_this();
   Result<bool> pending = live_->apply_remote(remote, tentative);
+  for (Changes& group : overtaken.in_doubt)
+    report({.why = maybe_overtaken(url_), .changes = std::move(group)});
   for (Changes& group : split_groups(std::move(overtaken.changes)))
     report({.why = moved_meanwhile("writes were", url_), .changes = std::move(group)});
   return pending;
@@ -482,8 +488,7 @@ void Replica::on_update_refused(const bus::UpdateRefused& refused) {
   if (!edits_.outbox().holds(refused.sequence))
     return;  // Of before the last subscription or rebuild.
   const Error why(refused.code, refused.reason, refused.message);
-  if (why.reason() == bus::kCreatedMeanwhile || why.reason() == "deletion_rejected" ||
-      why.reason() == "removed_meanwhile") {
+  if (why.reason() == bus::kCreatedMeanwhile || why.reason() == "deletion_rejected") {
     recovery_.note_rival();
     return subscribe(Want::kRebuild);
   }

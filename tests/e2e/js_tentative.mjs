@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { replace, toShared, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
+import { decode, encode } from "../../clients/js/dist/protocol/codec.js";
 import { offlineSyncer } from "./js_support.mjs";
 import { holds, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
 
@@ -161,6 +162,21 @@ for (const [order, play] of Object.entries(ORDERS)) {
     }
   });
 }
+
+test("the hub accepts the edit of a 0.5 client whose container loses to a removed one", async () => {
+  const { theirs, mine, alice } = await shared({});
+  [theirs.doc.clientID, mine.doc.clientID] = [200, 100];
+  const { socket } = alice;
+  const send = socket.send.bind(socket);
+  // Such a client lists only the container, 100:0.
+  socket.send = (frame) => send(encode({ ...decode(frame), tentative: Uint8Array.of(1, 100, 1, 0, 1) }));
+  socket.removeAllListeners("message");
+  theirs.transact((data) => (data.set("draft", new Y.Map()), data.delete("draft")));
+  await theirs.flush();
+  mine.transact((data) => (data.set("draft", new Y.Map()), data.set("title", "Plan")));
+  await holds(theirs, ({ title }) => title === "Plan", "her title");
+  await alice.goOffline();
+});
 
 test("other content that was taken for a late default can be resumed", async () => {
   const race = await shared({});

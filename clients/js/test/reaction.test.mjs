@@ -28,7 +28,6 @@ const TABLE = [
   [{ code: 409, reason: "created_meanwhile", setbacks: 7 }, "rebuild"],
   [{ code: 409, reason: "created_meanwhile", setbacks: 8 }, "divide"],
   [{ code: 409, reason: "deletion_rejected" }, "rebuild"],
-  [{ code: 409, reason: "removed_meanwhile" }, "rebuild"],
   [{ code: 409, reason: "depends_on_refused", relayed: true, restores: true }, "reject"],
   [{ relayed: true }, "reject in part"],
   [{ wholeUpdates: false }, "reject in part"],

@@ -265,6 +265,7 @@ bool meets_visible_rival(const crdt::Update& update, crdt::IdSet tentative, cons
 bool meets_visible_removal(const crdt::Update& update, const crdt::IdSet& tentative,
                            const crdt::Doc& doc, const access::Authors& authors,
                            const Writer& writer) {
+  if (!tentative.contains(crdt::kReappliesMark)) return false;
   const std::vector<crdt::ID> values = crdt::harmful_removals(doc, update, tentative);
   if (values.empty() || writer.sight == nullptr) return !values.empty();
   access::Mask mask(*writer.sight, doc, authors);
@@ -435,15 +436,9 @@ std::optional<Judgement> UpdateChecks::check_declared(const Declared& declared) 
   if (!writer_.relayed && is_superseded(update_, doc_))
     return refused(Code::kConflict, "depends_on_refused",
                    "another tab has reapplied this client's edits to " + head_.url, {});
-  if (!meets_visible_rival(update_, declared.marks.units, doc_, authors_, writer_)) {
-    if (!meets_visible_removal(update_, declared.marks.units, doc_, authors_, writer_))
-      return std::nullopt;
-    // The reason differs, so that earlier clients report the edit and do not resend it for ever.
-    return refused(
-        Code::kConflict, "removed_meanwhile",
-        "two clients have set the same member of " + head_.url + ", and one has removed it again",
-        {});
-  }
+  if (!meets_visible_rival(update_, declared.marks.units, doc_, authors_, writer_) &&
+      !meets_visible_removal(update_, declared.marks.units, doc_, authors_, writer_))
+    return std::nullopt;
   // C++ clients before 0.4 see no rival here. After "created_meanwhile" they would resend for ever.
   if (follows_rejected_deletion(update_, doc_))
     return refused(Code::kConflict, "deletion_rejected",

@@ -8,6 +8,7 @@
 #include "crdt/inspect.hpp"
 #include "object/element_index.hpp"
 #include "object/roots.hpp"
+#include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_removals.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
@@ -200,12 +201,33 @@ std::unique_ptr<crdt::Doc> without_writes(const crdt::Doc& local, const Kept& co
   return doc;
 }
 
+/// Returns the writes of the `reached` edits in `records`, as they were before any later edit.
+Overtaken in_doubt(const Queue& reached, const Kept& confirmed, const crdt::IdSet& records,
+                   const crdt::IdSet& initial) {
+  const std::unique_ptr<crdt::Doc> doc = base_document(confirmed, 0);
+  for (const Outbox::Entry& entry : reached) doc->apply(decoded(*entry.update));
+  Overtaken found = find_overtaken(
+      *doc, [&] { return confirmed; }, reached,
+      [&](crdt::ID record) { return records.contains(record); }, {}, initial);
+  mark_groups(found.changes, reached, *doc);
+  return {.changes = {},
+          .units = std::move(found.units),
+          .in_doubt = split_groups(std::move(found.changes))};
+}
+
 }  // namespace
 
 Error moved_meanwhile(const std::string& what, const std::string& url) {
   return {
       Code::kConflict, bus::kMovedMeanwhile,
       what + " undone because another client has moved, changed or removed the record in " + url};
+}
+
+Error maybe_overtaken(const std::string& url) {
+  return {Code::kConflict, "maybe_overtaken",
+          "writes may have been undone because another client has moved, changed or removed the "
+          "record in " +
+              url};
 }
 
 crdt::IdSet initial_content(const Queue& queue, const crdt::Doc& local,
@@ -279,13 +301,13 @@ Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
   crdt::IdSet left_out =
       initial_content(queue, local, [&](crdt::ID record) { return records.contains(record); });
   Overtaken overtaken;
-  const bool is_in_doubt = !is_log && std::ranges::any_of(queue, [&](const Outbox::Entry& entry) {
-    return has_reached(decoded(*entry.update), accepted);
-  });
-  const std::vector<Stage> stages =
-      is_in_doubt ? std::vector{Stage{{}, without_copied(records, parts, local)}}
-                  : stages_of(records, parts, queue, accepted);
-  for (const Stage& stage : stages) {
+  Queue reached;
+  for (const Outbox::Entry& entry : queue)
+    if (!is_log && has_reached(decoded(*entry.update), accepted)) reached.push_back(entry);
+  if (!reached.empty())
+    overtaken =
+        in_doubt(reached, edits.confirmed(), without_copied(records, parts, local), left_out);
+  for (const Stage& stage : stages_of(records, parts, queue, accepted)) {
     Overtaken found = find_overtaken(
         local, [&] { return edits.confirmed(); }, queue,
         [&](crdt::ID record) { return stage.records.contains(record); }, stage.accepted, left_out);

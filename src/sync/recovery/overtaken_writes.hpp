@@ -13,6 +13,9 @@ namespace syncline::sync {
 /// The error for a move, or for a write inside an element, that another client's move has
 /// overtaken.
 Error moved_meanwhile(const std::string& what, const std::string& url);
+/// The error for writes that may have arrived in time. Programs resume "moved_meanwhile" unasked,
+/// which would double those, or restore their removed record.
+Error maybe_overtaken(const std::string& url);
 
 /// Which removals are looked for.
 enum class Removals {
@@ -26,6 +29,8 @@ struct Overtaken {
   Changes changes;
   /// The units that those insert.
   crdt::IdSet units;
+  /// The groups of earlier writes that reached the hub, before or after their record's removal.
+  std::vector<Changes> in_doubt = {};
 };
 
 /// Returns what the edits of `queue` have put inside their own new records, of which the hub
@@ -43,7 +48,7 @@ Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const 
 /// Returns the queued writes and removals that `parts`, which `local` lacks, overtake. The
 /// hub's deletion of a record that it has rejected overtakes nothing. Neither does a removal that
 /// follows the edit in the hub's log. Unless `parts` `is_log`, that order is unknown, so the
-/// `accepted` edits count too.
+/// `accepted` edits are in doubt.
 Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
                        const PendingEdits& edits, Removals which, const crdt::StateVector& accepted,
                        bool is_log);

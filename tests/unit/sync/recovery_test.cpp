@@ -24,6 +24,22 @@ enum class Mode { kInMemory, kWithFile, kRestarted };
 /// Alice owns the object. Bob writes, and may lose his connection.
 class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<Mode> {
  protected:
+  void finish_first_card() {
+    hers_->transact([this] {
+      const Value card = hers_->at("/todo/0").get();
+      (*hers_)["todo"].erase(0);
+      (*hers_)["done"].push_back(card);
+    });
+    settle();
+  }
+
+  void outrun_log() {
+    for (std::size_t i = 0; i <= 2 * room::kTailUpdates; ++i) {
+      (*hers_)["count"] = i;
+      settle();
+    }
+  }
+
   void begin(const Value& initial, const Value& schema = {}) {
     bob_.reset();
     if (hers_) done([&](auto then) { alice_->syncer->remove(kBoard, then); }).or_throw();
@@ -177,28 +193,40 @@ TEST_P(RecoveryTest, AnotherListThatWasTakenForALateDefaultCanBeResumed) {
 TEST_P(RecoveryTest, AnUnacknowledgedEditThatAMoveOvertookIsReportedWithoutTheLog) {
   for (const bool is_overtaken : {true, false}) {
     begin(Value::parse(R"({"todo": [{"id": "a", "title": "Saw"}], "done": []})"));
-    const auto move = [this] {
-      hers_->transact([this] {
-        const Value card = hers_->at("/todo/0").get();
-        (*hers_)["todo"].erase(0);
-        (*hers_)["done"].push_back(card);
-      });
-      settle();
-    };
     cable_.is_deaf = true;
-    if (is_overtaken) move();
+    if (is_overtaken) finish_first_card();
     his_->at("/todo/0/title") = "Cut";
     settle();
     go_offline();
-    if (!is_overtaken) move();
-    for (std::size_t i = 0; i <= 2 * room::kTailUpdates; ++i) {
-      (*hers_)["count"] = i;
-      settle();
-    }
+    if (!is_overtaken) finish_first_card();
+    outrun_log();
     go_online();
 
     EXPECT_EQ(hers_->at("/done/0/title").get(), is_overtaken ? "Saw" : "Cut");
-    EXPECT_EQ(bob_->refused, std::vector<std::string>(is_overtaken ? 1 : 0, "moved_meanwhile"));
+    EXPECT_EQ(bob_->refused, std::vector<std::string>(is_overtaken ? 1 : 0, "maybe_overtaken"));
+  }
+}
+
+TEST_P(RecoveryTest, AnUnsentEditIsResumedApartFromAnUnacknowledgedOne) {
+  if (GetParam() == Mode::kInMemory) return;
+  for (const bool is_overtaken : {true, false}) {
+    begin(Value::parse(R"({"todo": [{"id": "a", "note": {"$type": "text"}}], "done": []})"));
+    cable_.is_deaf = true;
+    if (is_overtaken) finish_first_card();
+    his_->at("/todo/0/note") = "sent";
+    settle();
+    go_offline();
+    his_->at("/todo/0/note") = "sent unsent";
+    if (!is_overtaken) finish_first_card();
+    outrun_log();
+    go_online();
+
+    EXPECT_EQ(bob_->refused, (std::vector<std::string>{"maybe_overtaken", "moved_meanwhile"}));
+    for (const auto& edit : bob_->syncer->parked())
+      if (is_overtaken || edit.why.reason() == "moved_meanwhile")
+        done([&](auto then) { bob_->syncer->resume(kBoard, edit.id, then); }).or_throw();
+    settle();
+    EXPECT_EQ(hers_->at("/done/0/note").get(), "sent unsent");
   }
 }
 

@@ -39,7 +39,7 @@ export interface Situation {
 
 /** Whether the hub has or had a container in the place of one that the update creates. A rebuild merges the two. */
 export const meetsRival = (reason: string): boolean =>
-  ["created_meanwhile", "deletion_rejected", "removed_meanwhile"].includes(reason);
+  reason === "created_meanwhile" || reason === "deletion_rejected";
 
 /** Whether `doc` has other content inside a container that `update` inserts, or the `queue` moves one of its elements. */
 export function hasDependents(update: Uint8Array, doc: Y.Doc, queue: readonly Queued[]): boolean {

@@ -61,6 +61,20 @@ export class Notices {
     });
   }
 
+  /** The writes `inDoubt` get another reason, since programs resume `moved_meanwhile` unasked. */
+  addOvertaken(inDoubt: TracedWrite[], writes: TracedWrite[]): void {
+    this.addAll(
+      [
+        {
+          error: movedMeanwhile("writes may be", this.url, "maybe_overtaken"),
+          paths: [],
+          writes: inDoubt,
+        },
+        { error: movedMeanwhile("writes were", this.url), paths: [], writes },
+      ].filter(({ writes }) => writes.length > 0),
+    );
+  }
+
   /** Reports the removals that another client's move has overtaken, if there are any. */
   addRemovals(removals: Described[]): void {
     for (const part of removals) this.keep(movedMeanwhile("writes were", this.url), [], part);

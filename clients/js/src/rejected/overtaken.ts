@@ -25,10 +25,14 @@ import { writesOf } from "./writes.js";
 import type { TracedWrite } from "./writes.js";
 
 /** The error for a move, or for writes inside an element, that another client's move has overtaken. */
-export function movedMeanwhile(what: "a move was" | "writes were", url: string): SynclineError {
+export function movedMeanwhile(
+  what: "a move was" | "writes were" | "writes may be",
+  url: string,
+  reason = "moved_meanwhile",
+): SynclineError {
   return new SynclineError(
     409,
-    "moved_meanwhile",
+    reason,
     `${what} undone because another client has moved, changed or removed the record in ${url}`,
   );
 }
@@ -151,13 +155,14 @@ export function clocksAlong(
  * The queued writes inside the records that `updates`, which the document lacks, remove, and the removals that both make.
  * `accepted` is given at a catch-up. Otherwise only possible moves count:
  * more would fill the rejected edits of a game that removes its entities.
+ * The writes `inDoubt` have reached the hub, before or after the removal.
  */
 export function overtakenBy(
   updates: Uint8Array[],
   index: QueueIndex,
   history: () => History,
   accepted?: Accepted,
-): { writes: TracedWrite[]; removals: ContestedRemovals | null } | null {
+): { inDoubt: TracedWrite[]; writes: TracedWrite[]; removals: ContestedRemovals | null } | null {
   const { items: queue, doc } = index;
   if (queue.length === 0) return null;
   const removing = updates
@@ -185,13 +190,13 @@ export function overtakenBy(
   // The removal of a record cannot precede its insertion.
   const mayBeLate = ({ update }: Edit): boolean =>
     recordsAround(update, doc).some((id) => isRemoved(id) && !contains(idsOf(update), id));
-  const late =
-    accepted?.isLog === false
-      ? queue.filter((edit) => !hasReached(edit, accepted.clocks) || mayBeLate(edit))
-      : unsent;
-  const isCopied = late.length > unsent.length ? copiedBy(updates, doc) : () => false;
+  const late = queue.filter(
+    (edit) => accepted?.isLog === false && hasReached(edit, accepted.clocks) && mayBeLate(edit),
+  );
+  const isCopied = late[0] && copiedBy(updates, doc);
   return {
-    writes: writesOvertaken(late, doc, (id) => isRemoved(id) && !isCopied(id)),
+    inDoubt: writesOvertaken(late, doc, (id) => isRemoved(id) && !isCopied!(id)),
+    writes: writesOvertaken(unsent, doc, isRemoved),
     removals:
       contested.length > 0 ? new ContestedRemovals(contested, doc, applied, history()) : null,
   };

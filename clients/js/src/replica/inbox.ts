@@ -11,7 +11,7 @@ import { deletionOf } from "../queue/edit.js";
 import type { Edit } from "../queue/edit.js";
 import type { Outbox } from "../queue/outbox.js";
 import type { Notices } from "../rejected/notices.js";
-import { movedMeanwhile, overtakenBy } from "../rejected/overtaken.js";
+import { overtakenBy } from "../rejected/overtaken.js";
 import type { Accepted } from "../rejected/overtaken.js";
 import type { Recovery } from "../recovery/recovery.js";
 import type { ReplicaHost } from "./replica.js";
@@ -38,8 +38,7 @@ export class Inbox {
       if (this.selection.view) outbox.noteArrival(update);
     }
     const overtaken = overtakenBy(updates, outbox.indexIn(doc), recovery.history, accepted);
-    if (overtaken?.writes.length)
-      notices.add(movedMeanwhile("writes were", notices.url), [], overtaken.writes);
+    if (overtaken) notices.addOvertaken(overtaken.inDoubt, overtaken.writes);
     let losers: Units[] = [];
     // In one transaction, so that observers never see an element together with its rival.
     this.apply(updates, by, (transaction) => {

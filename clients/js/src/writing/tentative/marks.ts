@@ -167,7 +167,10 @@ export function creationsIn(state: Uint8Array): Mark[] {
 
 /** The field `tentative` of an update. */
 export function encodeMarks(marks: Mark[], more: Units[], declared?: Declaration): Uint8Array {
-  const units = marks.flatMap((mark) => (mark.kind === "creation" ? [mark, mark.content] : [mark]));
+  // The unit of client 0 is kReappliesMark, which src/crdt/harmful_removals.hpp explains.
+  const units = marks.flatMap((mark) =>
+    mark.kind === "creation" ? [mark, mark.content, { client: 0, clock: 1e6, len: 1 }] : [mark],
+  );
   const set = updateOf([], deletionsFrom([...units, ...more])).subarray(1);
   if (!declared) return set;
   const numbers = declared.moves.flatMap(({ from, to }) => [
