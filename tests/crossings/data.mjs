@@ -18,7 +18,7 @@ function cellsOf(setting, language, column) {
   // In a sample the holders take turns, so that a row meets each one in some setting and language.
   const turn = Object.keys(SETTINGS).indexOf(setting) + Object.keys(LANGUAGES).indexOf(language);
   const holdersOf = (index) => (sample ? [holders[(turn + index) % holders.length]] : holders);
-  const cells = ROWS.flatMap((row, index) => holdersOf(index).map((holder) => {
+  const cells = ROWS.filter((row) => column.takes?.(row) ?? true).flatMap((row, index) => holdersOf(index).map((holder) => {
     const name = [setting, language, column.name, holder.name, row.name].join("/");
     return { name, holder, row, script: LIMITS.find((limit) => limit.cells.test(name)) ?? column };
   }));

@@ -65,6 +65,7 @@ function chooseChange(run, nodes, chance, number, isWanted = () => true) {
   const applies = (change) => (node) => change.on(node) && isWanted(change, node);
   const options = Object.entries(CHANGES)
     .filter(([, { reorders }]) => !(reorders && run.setup.features.includes("strict lists")))
+    .filter(([name]) => !(/^(create|drop)/.test(name) && run.setup.features.includes("only defaults")))
     .filter(([, change]) => (!change.needs || run.setup.features.includes(change.needs)) && nodes.some(applies(change)))
     .map(([name, { weight = 1 }]) => [weight * 10, name]);
   if (options.length === 0) return null;
@@ -177,6 +178,7 @@ export async function performEdit(run, writer, step) {
   const effects = effectsOf(before, after, { moved, declared, destroyed: overwrote });
   if (current) effects.takes.push(...overwrittenAtIndex(current, edit));
   const recorded = run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent, turn, isStock: writer.isStock, isCompound: halves.length > 1 });
+  recorded.defaults = halves.filter(({ step }) => step.change === "add the default").map(({ edit }) => edit.place);
   Object.assign(recorded, { moved, overwrote, fromCopy: idiom.fromCopy, isOffline: run.ledger.hasHub && run.isOffline(writer), connection: writer.link?.connections });
 
   await expectCopy(run, writer, !idiom.fromCopy && after, "wrong result");

@@ -158,7 +158,14 @@ export const EVENTS = {
   redo: { needs: "undo", isLocal: true, weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
   "resume a rejected edit": { needs: "resuming", weight: 10, for: (writer) => writer.file || isTab(writer), perform: resume },
   revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
-  compact: { needs: "compaction", weight: 8, perform: ({ hub }) => hub.ok("POST", "/compact") },
+  compact: {
+    needs: "compaction",
+    weight: 8,
+    async perform({ hub, ledger }) {
+      await hub.ok("POST", "/compact");
+      ledger.wasCompacted = true;
+    },
+  },
 
   "lock budget": { needs: "rules", weight: 8, perform: (run) => lockBudget(run, true) },
   "unlock budget": { needs: "rules", weight: 4, perform: (run) => lockBudget(run, false) },

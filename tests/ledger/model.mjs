@@ -3,7 +3,7 @@
 // The model does not merge. It knows only that one edit precedes another if the same writer made
 // both, or if the hub had the first when the second's writer last synced. Other edits are concurrent.
 import { Tree } from "@syncline/client";
-import { INITIAL, isInvalid, isWithin, kindOf, nodesOf, SEATS_MAX, storedAt, tokensOf } from "./board.mjs";
+import { DEFAULTS, INITIAL, isInvalid, isWithin, kindOf, nodesOf, SEATS_MAX, storedAt, tokensOf } from "./board.mjs";
 import { countTokens, effectsOf } from "./effects.mjs";
 
 /** A broken promise. Two faults with the same `kind` count as the same when a script is shrunk. */
@@ -62,6 +62,8 @@ export class Ledger {
   hasTabs = false;
   /** The writers have strict lists. No move excuses anything, and fewer removals do. */
   isStrict = false;
+  /** The hub has forgotten what was deleted. */
+  wasCompacted = false;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
   #entries = new Map();
   #syncedAt = new Map();
@@ -239,6 +241,25 @@ export class Ledger {
       }
     }
     this.#auditReplacements(present);
+    if (this.isStrict && !this.wasCompacted) for (const member of Object.keys(DEFAULTS)) this.#auditDefault(member, present);
+  }
+
+  /** If only defaults have created `member`, a late one must not restore a token that was deleted. */
+  #auditDefault(member, present) {
+    const isCertain = (edit) => !edit.mayBeLost && !edit.mayBeRejected;
+    const isDefault = (edit) => isCertain(edit) && edit.defaults?.includes(member);
+    if (this.edits.some((edit) => edit.destroyed.includes(member) || (edit.created.includes(member) && !isDefault(edit)))) return;
+    const entries = [...this.#entries.values()].filter(({ place }) => isWithin(place, member));
+    const defaults = entries.filter(({ puts }) => puts.every(({ edit }) => isDefault(edit)));
+    // If none of them is left and more was added, the first default seems to have been longer.
+    if (entries.length > defaults.length && defaults.every(({ takes }) => takes.length > 0)) return;
+    for (const { token, place, takes, puts } of defaults) {
+      // A deletion in the late default itself need not reach the first one.
+      const isFirst = (own) => puts.every(({ edit }) => edit === own || own.delivered <= edit.heldUntil);
+      const isInFirst = ({ writer, time }) => puts.every(({ edit }) => edit.writer !== writer || edit.delivered < time || isFirst(edit));
+      const removal = present.has(token) && takes.find(({ edit, all }) => all && isCertain(edit) && isInFirst(edit));
+      if (removal) throw new Fault("default restored", `the hub has ${token} at ${place}, which ${removal.edit.writer} has deleted`);
+    }
   }
 
   /** Checks that the hub's content has no value that the schema or the rules forbid. This holds at any time. */

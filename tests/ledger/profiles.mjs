@@ -35,6 +35,12 @@ export const PROFILES = {
     features: { ...FEATURES, "strict lists": 1, stalls: 1, defaults: 0.4, offline: 0.5, reloads: 0.6, restarts: 0.4, undo: 0.3, compaction: 0.2, "hub restarts": 0.05, schema: 0.25, rules: 0.25, resuming: 0.4 },
     members: [...ALL_MEMBERS.filter((name) => name !== "shapes"), "cards", "cards", "queue", "outline", "extras", "extras", "index", "memo", "likes", "guests"],
   },
+  defaults: {
+    steps: 25,
+    writers: { ann: ["javascript", 0.8], bob: ["javascript", 0.5], ...WRITERS },
+    features: { "strict lists": 1, stalls: 1, defaults: 1, "only defaults": 1, offline: 0.5, restarts: 0.4 },
+    members: ["extras", "index", "memo"],
+  },
 };
 
 /** The members on which a feature acts. */

@@ -21,7 +21,13 @@ export class Cable {
     this.#sockets.clear();
   }
 
+  /** Holds back what Ann would receive, until `plug`. She can still send. */
+  stall() {
+    for (const socket of this.#sockets) socket.cork();
+  }
+
   plug() {
+    if (this.#isPlugged) return this.#sockets.forEach((socket) => socket.uncork());
     this.#isPlugged = true;
     for (const socket of this.#sockets) this.#forward(socket);
   }

@@ -5,9 +5,10 @@
 import assert from "node:assert/strict";
 
 const DENIED = "403 denied";
+const OMITTED = "409 created_meanwhile";
 const OVERTAKEN = "409 moved_meanwhile";
 
-/** `needs(holder)` tells whether the column can be played there. Both syncers get its `options`. */
+/** `needs(holder)` and `takes(row)` tell whether the column can be played there. Both syncers get its `options`. */
 export const COLUMNS = [
   {
     name: "first use by two users",
@@ -29,6 +30,52 @@ export const COLUMNS = [
       yield "sync";
       await ann.seesNotes();
       await ann.sees([]);
+    },
+  },
+  {
+    name: "a stalled creation beside a removed one",
+    takes: (row) => row.initial === undefined,
+    async *play({ ann, bob }) {
+      yield "stall";
+      await bob.add(2);
+      await bob.remove("value");
+      await bob.flush();
+      await ann.add(1);
+      yield "reconnect";
+      await bob.sees([1]);
+    },
+  },
+  {
+    name: "a late default beside a deleted value",
+    takes: (row) => row.initial !== undefined,
+    async *play({ ann, bob }) {
+      yield "disconnect";
+      await ann.addDefault();
+      await bob.addDefault();
+      await bob.inDefault.remove("value");
+      yield "reconnect";
+      await bob.inDefault.lacks("value");
+      await ann.hasReport(OMITTED);
+      await ann.resume();
+      yield "sync";
+      await bob.inDefault.sees([]);
+    },
+  },
+  {
+    name: "a late default with work in it",
+    async *play({ ann, bob }) {
+      yield "disconnect";
+      await ann.addDefault();
+      await ann.inDefault.add(1);
+      await bob.addDefault();
+      await bob.inDefault.add(2);
+      await bob.inDefault.remove("hint");
+      yield "reconnect";
+      await bob.inDefault.lacks("hint");
+      await ann.hasReport(OMITTED);
+      await ann.resume();
+      yield "sync";
+      await bob.inDefault.sees([1, 2], [2, 1]);
     },
   },
   {

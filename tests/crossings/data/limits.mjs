@@ -73,6 +73,35 @@ export const LIMITS = [
     },
   },
   {
+    cells: /^peers\/.*\/a stalled creation/,
+    reason: "among peers, a removed value may win over a concurrent creation; its peer lists what it lost",
+    async *play({ ann, bob, row }) {
+      yield "stall";
+      await bob.add(2);
+      await bob.remove("value");
+      await ann.add(1);
+      yield "reconnect";
+      await bob.sees([1], []);
+      if (!JSON.stringify(await ann.content()).includes('"work":')) await (row.isOneValue ? ann.hasLostJson("[1,") : ann.hasLost(1));
+    },
+  },
+  {
+    cells: /^peers\/.*\/a late default/,
+    reason: "of two peers' defaults, one wins whole, so deleted content may return; the other peer lists what it lost",
+    async *play({ ann, bob }) {
+      yield "disconnect";
+      await ann.addDefault();
+      await ann.inDefault.add(1);
+      await bob.addDefault();
+      await bob.inDefault.add(2);
+      await bob.inDefault.remove("hint");
+      yield "reconnect";
+      const [loser, work] = JSON.stringify(await ann.content()).includes('"hint":') ? [bob, 1] : [ann, 2];
+      await loser.inDefault.sees([work]);
+      await loser.hasLostJson("Notes");
+    },
+  },
+  {
     cells: /^peers\/.*\/offline beside a move\/in a list\//,
     reason: "a peer's move in a plain list is a copy without the concurrent edits; both users are warned",
     async *play({ ann, bob }) {

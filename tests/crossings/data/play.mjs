@@ -33,6 +33,7 @@ async function kill(setting, cells, program) {
 const EVENTS = {
   sync,
   "disconnect": (setting) => setting.disconnect(),
+  "stall": (setting) => setting.cable.stall(),
   async "reconnect"(setting, cells) {
     // Bob's edits always arrive first.
     await forEach(cells, ({ url }) => setting.flush(setting.bob, url));

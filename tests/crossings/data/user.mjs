@@ -6,6 +6,8 @@ import { eventually } from "../../e2e/peer_support.mjs";
 const valueAt = (content, path) => path.reduce((value, step) => value?.[step], content);
 
 export class User {
+  /** The path from the card to the map that has the value. */
+  within = [];
   #checkedLosses = [];
 
   /** Works in the record `id` of the cell's object. */
@@ -16,6 +18,16 @@ export class User {
   /** The same user, working in the pasted card. */
   get inCopy() {
     return new User(this.program, this.cell, "copy");
+  }
+
+  /** The same user, working in the default that `addDefault` puts into the card. */
+  get inDefault() {
+    return Object.assign(new User(this.program, this.cell), { within: ["default"] });
+  }
+
+  async addDefault() {
+    const value = { title: "Notes", hint: "Type here", work: this.cell.row.initial };
+    await this.#send({ op: "assign", path: [...(await this.#path("card")), "default"], value });
   }
 
   content() {
@@ -42,7 +54,7 @@ export class User {
     return this.#send({ op: "list add", path: ["log"], value });
   }
 
-  /** `part` is "card" or "value". */
+  /** `part` is "card", "value", or the key of a member beside the value. */
   async remove(part) {
     await this.#send(part === "card" ? this.cell.holder.remove : { op: "remove", path: await this.#path(part) });
   }
@@ -160,7 +172,7 @@ export class User {
     const card = this.cell.holder.path(this.id, cards);
     if (part === "card") return card;
     assert.ok(valueAt({ cards }, card), `${this.program.name} has lost the ${this.id}`);
-    return [...card, "work"];
+    return [...card, ...this.within, part === "value" ? "work" : part];
   }
 
   #send({ op, ...parameters }) {
