@@ -12,7 +12,7 @@ import { elementIds, listChanges } from "./list_changes.js";
 import type { ListChanges } from "./list_changes.js";
 import { LIST_TRAPS } from "./list_traps.js";
 import { nodeOf, unsupported, ViewNode } from "./node.js";
-import { spliceSilently } from "./observe/recorder.js";
+import { spliceSilently } from "./observe/proxy_subject.js";
 import { arrayIndex } from "./observe/records.js";
 import type { Splice } from "./observe/splices.js";
 import { readings } from "./readings.js";

@@ -8,7 +8,7 @@ import { SynclineError, undisturbed } from "../base/error.js";
 import type { Container, Shareable } from "../document/json.js";
 import type { ViewWrite } from "./edits.js";
 import type { ListNode } from "./list_node.js";
-import { Recorder } from "./observe/recorder.js";
+import { ProxySubject } from "./observe/proxy_subject.js";
 import { Subject } from "./observe/subject.js";
 import { readings } from "./readings.js";
 import type { ViewTree } from "./tree.js";
@@ -40,7 +40,7 @@ const displaced = new Set<() => void>();
 export abstract class ViewNode<
   T extends object = object,
   C extends Container = Container,
-> extends Recorder<T> {
+> extends ProxySubject<T> {
   readonly object: T;
   declare parent: ViewNode | null;
   /** The shared type that this node mirrors. Null if the node is detached or mirrors `json`. */

@@ -1,6 +1,9 @@
 // The functions of ES7's Object.observe. Their TypeErrors keep V8's wording, which existing code matches.
+import { notify } from "./audience.js";
 import { Observer } from "./delivery.js";
+import { recordWith } from "./proxy_subject.js";
 import { RawSubject } from "./raw.js";
+import { Recorder } from "./recorder.js";
 import type { ObserverCallback } from "./records.js";
 import { Subject } from "./subject.js";
 
@@ -58,6 +61,7 @@ export function observe<T extends object>(
       "Object.observe cannot observe a raw object deeply: wrap it with observable()",
     );
   }
+  recordWith(Recorder);
   subject.observe(Observer.of(callback), {
     accept: new Set(Array.from(acceptTypes, String)),
     deep,
@@ -101,7 +105,7 @@ function notifierOf(subject: Subject): Notifier {
   const send = (type: string, source: object): void => {
     const fields: Record<string, unknown> = {};
     for (const name in source) if (name !== "object") fields[name] = Reflect.get(source, name);
-    subject.notify({ ...fields, type });
+    notify(subject, { ...fields, type });
   };
   return {
     notify(record) {

@@ -1,7 +1,8 @@
 // Observables: proxies that give exact change records for objects that are not shared.
 import { isPlain } from "../../document/json.js";
+import { notify } from "./audience.js";
+import { ProxySubject } from "./proxy_subject.js";
 import { RawSubject } from "./raw.js";
-import { Recorder } from "./recorder.js";
 import { spliceChange } from "./records.js";
 import { SPLICES } from "./splices.js";
 import { Subject } from "./subject.js";
@@ -26,7 +27,7 @@ function isProxy(value: object): boolean {
   return subject !== undefined && !(subject instanceof RawSubject);
 }
 
-class Observable extends Recorder {
+class Observable extends ProxySubject {
   /** Replacements for the array methods that are reported as one splice, by the native method. */
   private static readonly methods = new Map<unknown, Method>(
     [...SPLICES].map(([name, spliceOf]) => {
@@ -38,7 +39,7 @@ class Observable extends Recorder {
         const removed = (this as unknown[]).slice(index, index + count);
         const result = subject.perform("splice", () => native.apply(this, args));
         const added = items.map((item) => subject.present(item));
-        if (count > 0 || added.length > 0) subject.notify(spliceChange(index, removed, added));
+        if (count > 0 || added.length > 0) notify(subject, spliceChange(index, removed, added));
         return result;
       };
       return [native, method];
@@ -60,8 +61,18 @@ class Observable extends Recorder {
     this.represent(this.object);
   }
 
-  protected override present(value: unknown): unknown {
+  override present(value: unknown): unknown {
     return Array.isArray(value) || isPlain(value) ? observable(value) : value;
+  }
+
+  keyOf(child: Subject): string | number | undefined {
+    const holds = (value: unknown): boolean => this.present(value) === child.object;
+    if (!Array.isArray(this.target))
+      return Object.keys(this.target).find((key) =>
+        holds(Reflect.getOwnPropertyDescriptor(this.target, key)?.value),
+      );
+    const index = this.target.findIndex(holds);
+    return index < 0 ? undefined : index;
   }
 
   private read(key: string | symbol, receiver: unknown): unknown {
@@ -80,14 +91,14 @@ class Observable extends Recorder {
   private setPrototype(prototype: object | null): boolean {
     const oldValue = Reflect.getPrototypeOf(this.target);
     if (!Reflect.setPrototypeOf(this.target, prototype)) return false;
-    if (oldValue !== prototype) this.notify({ type: "setPrototype", name: "__proto__", oldValue });
+    if (oldValue !== prototype) notify(this, { type: "setPrototype", name: "__proto__", oldValue });
     return true;
   }
 
   private preventExtensions(): boolean {
     const wasExtensible = Reflect.isExtensible(this.target);
     if (!Reflect.preventExtensions(this.target)) return false;
-    if (wasExtensible) this.notify({ type: "preventExtensions" });
+    if (wasExtensible) notify(this, { type: "preventExtensions" });
     return true;
   }
 }

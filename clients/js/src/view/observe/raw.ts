@@ -1,6 +1,7 @@
 // Observation of raw objects. Nothing intercepts their writes, so they are compared with a snapshot:
 // inside the API calls, and on one timer that runs only while a raw object is observed.
 import { logError } from "../../base/error.js";
+import { notify } from "./audience.js";
 import type { Observer } from "./delivery.js";
 import { arrayIndex, propertyChange, spliceChange } from "./records.js";
 import { Subject } from "./subject.js";
@@ -81,17 +82,17 @@ export class RawSubject extends Subject {
     for (const change of changes) {
       const name = change.name as string | symbol;
       if (splice && (name === "length" || arrayIndex(name) >= 0))
-        super.perform("splice", () => this.notify(change));
-      else this.notify(change);
+        super.perform("splice", () => notify(this, change));
+      else notify(this, change);
     }
-    if (splice) this.notify(splice);
-    if (before.extensible !== after.extensible) this.notify({ type: "preventExtensions" });
+    if (splice) notify(this, splice);
+    if (before.extensible !== after.extensible) notify(this, { type: "preventExtensions" });
     if (before.prototype !== after.prototype)
-      this.notify({ type: "setPrototype", name: "__proto__", oldValue: before.prototype });
+      notify(this, { type: "setPrototype", name: "__proto__", oldValue: before.prototype });
     return changes.length > 0;
   }
 
-  protected keyOf(): undefined {
+  keyOf(): undefined {
     return undefined;
   }
 }

@@ -1,50 +1,46 @@
-// Changes the target of a proxy and reports each change with the records that ES7 specifies.
-// Views and observables make all of their changes through this class.
+// Changes the target of an observed proxy and reports each change with the records that ES7 specifies.
+import { isWanted, notify } from "./audience.js";
+import { spliceSilently } from "./proxy_subject.js";
+import type { ProxySubject } from "./proxy_subject.js";
 import { arrayIndex, propertyChange, spliceChange, valueChange } from "./records.js";
-import { Subject } from "./subject.js";
 
-/** Elements per native call, far below the engines' limits on arguments. */
-const SPREAD_MAX = 10_000;
+export class Recorder {
+  private readonly target: object;
 
-export abstract class Recorder<T extends object = object> extends Subject {
-  constructor(readonly target: T) {
-    super();
+  constructor(private readonly subject: ProxySubject) {
+    this.target = subject.target;
   }
 
   /** As Reflect.defineProperty. A change of an array's length is also a splice. */
-  protected define(key: string | symbol, descriptor: PropertyDescriptor): boolean {
+  define(key: string | symbol, descriptor: PropertyDescriptor): boolean {
     const { target } = this;
-    if (!this.observed) return Reflect.defineProperty(target, key, descriptor);
     if (!Array.isArray(target)) return this.defineOwn(key, descriptor);
     const { length } = target;
     if (key !== "length" && arrayIndex(key) < length) return this.defineOwn(key, descriptor);
 
     const cut = key === "length" && "value" in descriptor ? target.slice(descriptor.value) : [];
-    const defined = this.perform("splice", () =>
+    const defined = this.subject.perform("splice", () =>
       key === "length" ? this.resize(descriptor) : this.append(key, descriptor),
     );
     if (target.length === length) return defined;
     const removed = this.presentAll(cut.slice(cut.length - Math.max(0, length - target.length)));
-    this.notify(
+    notify(
+      this.subject,
       spliceChange(Math.min(length, target.length), removed, this.presentAll(target.slice(length))),
     );
     return defined;
   }
 
-  /** Writes an ordinary data property. */
-  protected put(key: string, value: unknown): void {
-    const { observed } = this;
+  /** Assigns an existing data property. */
+  update(key: string, value: unknown): void {
     const target = this.target as Record<string, unknown>;
-    // Assignment is several times faster than definition, but "__proto__" would reach a setter.
-    if (key === "__proto__" || (observed && !Object.hasOwn(target, key)))
-      return void this.define(key, { value, writable: true, enumerable: true, configurable: true });
-    const change = observed && valueChange(key, target[key], value);
+    const change = valueChange(key, target[key], value);
     target[key] = value;
-    if (change) this.notify(change);
+    if (change) notify(this.subject, change);
   }
 
   /** As Reflect.deleteProperty. */
-  protected remove(key: string | symbol): boolean {
+  remove(key: string | symbol): boolean {
     const before = this.describe(key);
     if (!Reflect.deleteProperty(this.target, key)) return false;
     this.report(key, before);
@@ -52,32 +48,19 @@ export abstract class Recorder<T extends object = object> extends Subject {
   }
 
   /** As Array.prototype.splice with valid arguments, but `items` may have holes. */
-  protected splice(index: number, count: number, items: unknown[]): void {
+  splice(index: number, count: number, items: unknown[]): void {
     const array = this.target as unknown[];
-    if (!this.observed) return spliceSilently(array, index, count, items);
     const removed = array.slice(index, index + count);
-    this.perform("splice", () => {
-      if (this.wants("add", "update", "delete")) this.spliceByIndex(index, count, items);
+    this.subject.perform("splice", () => {
+      if (isWanted(this.subject, "add", "update", "delete"))
+        this.spliceByIndex(index, count, items);
       else spliceSilently(array, index, count, items);
     });
-    if (count > 0 || items.length > 0) this.notify(spliceChange(index, removed, items));
-  }
-
-  /** A stored value as programs read it. */
-  protected present(value: unknown): unknown {
-    return value;
-  }
-
-  protected keyOf(child: Subject): string | number | undefined {
-    const holds = (value: unknown): boolean => this.present(value) === child.object;
-    if (!Array.isArray(this.target))
-      return Object.keys(this.target).find((key) => holds(this.describe(key)?.value));
-    const index = this.target.findIndex(holds);
-    return index < 0 ? undefined : index;
+    if (count > 0 || items.length > 0) notify(this.subject, spliceChange(index, removed, items));
   }
 
   private presentAll(values: unknown[]): unknown[] {
-    return values.map((value) => this.present(value));
+    return values.map((value) => this.subject.present(value));
   }
 
   private describe(key: string | symbol): PropertyDescriptor | undefined {
@@ -85,13 +68,14 @@ export abstract class Recorder<T extends object = object> extends Subject {
       this.target,
       key,
     );
-    if (descriptor && "value" in descriptor) descriptor.value = this.present(descriptor.value);
+    if (descriptor && "value" in descriptor)
+      descriptor.value = this.subject.present(descriptor.value);
     return descriptor;
   }
 
   private report(key: string | symbol, before: PropertyDescriptor | undefined): void {
-    const change = this.observed && propertyChange(key, before, this.describe(key));
-    if (change) this.notify(change);
+    const change = propertyChange(key, before, this.describe(key));
+    if (change) notify(this.subject, change);
   }
 
   private defineOwn(key: string | symbol, descriptor: PropertyDescriptor): boolean {
@@ -126,7 +110,7 @@ export abstract class Recorder<T extends object = object> extends Subject {
     const { length } = array;
     const shift = items.length - count;
     const copy = (source: unknown[], from: number, to: number): unknown =>
-      from in source ? this.put(String(to), source[from]) : this.remove(String(to));
+      from in source ? this.subject.put(String(to), source[from]) : this.remove(String(to));
     if (shift < 0) {
       for (let from = index + count; from < length; ++from) copy(array, from, from + shift);
       for (let at = length - 1; at >= length + shift; --at) this.remove(String(at));
@@ -136,12 +120,4 @@ export abstract class Recorder<T extends object = object> extends Subject {
     for (let at = 0; at < items.length; ++at) copy(items, at, index + at);
     this.define("length", { value: length + shift });
   }
-}
-
-/** As Array.prototype.splice, for any number of items. Keeps their holes. */
-export function spliceSilently<T>(array: T[], index: number, count: number, items: T[]): void {
-  array.splice(index, count, ...items.slice(0, SPREAD_MAX));
-  for (let at = SPREAD_MAX; at < items.length; at += SPREAD_MAX)
-    array.splice(index + at, 0, ...items.slice(at, at + SPREAD_MAX));
-  for (let at = 0; at < items.length; ++at) if (!(at in items)) delete array[index + at];
 }

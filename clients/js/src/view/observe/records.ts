@@ -34,7 +34,7 @@ export interface Fields {
   [WRITTEN]?: { value: unknown };
 }
 
-const WRITTEN = Symbol("written");
+const WRITTEN = /* @__PURE__ */ Symbol("written");
 
 /** Builds the frozen record. */
 export function recordOf(object: object, fields: Fields, path?: Path): ChangeRecord {

@@ -1,8 +1,5 @@
 // An object as its observers see it: who observes it, and which records each of them accepts.
-import type { Path } from "../../document/changes.js";
 import type { Observer } from "./delivery.js";
-import { recordOf } from "./records.js";
-import type { ChangeRecord, Fields } from "./records.js";
 
 export interface Observation {
   accept: ReadonlySet<string>;
@@ -19,9 +16,9 @@ export abstract class Subject {
   /** The subject that contains this one, for deep observers. */
   parent: Subject | null = null;
 
-  protected observations: Map<Observer, Observation> | null = null;
+  observations: Map<Observer, Observation> | null = null;
   /** The types of the changes that `perform` is running. */
-  private performing: string[] | null = null;
+  performing: string[] | null = null;
 
   static of(object: object): Subject | undefined {
     return subjects.get(object);
@@ -42,17 +39,6 @@ export abstract class Subject {
       this.observations = null;
   }
 
-  /** Queues a record for every observer that accepts it. */
-  notify(fields: Fields): void {
-    let shallow: ChangeRecord | undefined;
-    this.forAudience((observation, observer, holder) => {
-      if (!this.accepts(observation, fields.type)) return;
-      const path = observation.deep ? this.pathFrom(holder) : undefined;
-      if (path) observer.enqueue(recordOf(this.object, fields, path));
-      else if (path === undefined) observer.enqueue((shallow ??= recordOf(this.object, fields)));
-    });
-  }
-
   /** Runs `change`. Observers that accept `type` receive none of the records that it causes. */
   perform<T>(type: string, change: () => T): T {
     (this.performing ??= []).push(type);
@@ -68,38 +54,6 @@ export abstract class Subject {
     return this.observations !== null || (this.parent?.observed ?? false);
   }
 
-  /** Whether any observer would receive a record of one of these types now. */
-  protected wants(...types: string[]): boolean {
-    let wanted = false;
-    this.forAudience(
-      (observation) => (wanted ||= types.some((type) => this.accepts(observation, type))),
-    );
-    return wanted;
-  }
-
   /** The key under which this object holds `child`, or undefined if it no longer does. */
-  protected abstract keyOf(child: Subject): string | number | undefined;
-
-  private accepts({ accept }: Observation, type: string): boolean {
-    return accept.has(type) && !this.performing?.some((outer) => accept.has(outer));
-  }
-
-  private forAudience(
-    visit: (observation: Observation, observer: Observer, holder: Subject) => void,
-    deepOnly = false,
-  ): void {
-    this.observations?.forEach(
-      (observation, observer) =>
-        (observation.deep || !deepOnly) && visit(observation, observer, this),
-    );
-    this.parent?.forAudience(visit, true);
-  }
-
-  private pathFrom(ancestor: Subject): Path | null {
-    if (ancestor === this) return [];
-    const key = this.parent?.keyOf(this);
-    const above = key === undefined ? null : this.parent!.pathFrom(ancestor);
-    above?.push(key!);
-    return above;
-  }
+  abstract keyOf(child: Subject): string | number | undefined;
 }
