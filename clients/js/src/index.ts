@@ -1,4 +1,9 @@
 // @syncline/client: live data objects in browsers and Node.
+// Bundlers emit modules in the order of these lines, and this one compresses well.
+export { UndoHistory } from "./undo/undo_history.js";
+export { bindInput } from "./input/binding.js";
+export type { InputOptions, StringKey } from "./input/binding.js";
+export type { TextElement } from "./input/field.js";
 export { Syncer } from "./client/syncer.js";
 export type { Asked, CompactResult, OpenOptions, SubscribeOptions, SyncerEvents, SyncerOptions } from "./client/syncer.js";
 export type { DocumentFormat, EditorDescription, EditorPreset, EditorSchema, ReadOptions } from "./protocol/place.js";
@@ -33,11 +38,7 @@ export { SharedSet } from "./collections/shared_set.js";
 export type { SetElements } from "./collections/shared_set.js";
 export { Tree } from "./collections/tree.js";
 export { writeBack } from "./bindings/write_back.js";
-export { bindInput } from "./input/binding.js";
-export type { InputOptions, StringKey } from "./input/binding.js";
-export type { TextElement } from "./input/field.js";
 export { replace } from "./view/node.js";
 export { liveText, toShared } from "./document/json.js";
 export type { Shareable } from "./document/json.js";
 export type { Participant, Trace } from "./base/trace.js";
-export { UndoHistory } from "./undo/undo_history.js";

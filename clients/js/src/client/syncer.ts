@@ -1,5 +1,6 @@
 // A client of one hub: the public API for objects and requests.
 import * as Y from "yjs";
+import { applyPatch } from "../rejected/resume/apply.js";
 import { identityUrl, objectUrl } from "../base/address.js";
 import { Emitter } from "../base/emitter.js";
 import { logError, refuseUnknown, SynclineError } from "../base/error.js";
@@ -24,7 +25,6 @@ import { baseOf, stateOf } from "../document/incarnation.js";
 import { fill, withTypedForms } from "../document/json.js";
 import { RejectedEdits } from "../rejected/rejected.js";
 import type { RejectedEdit } from "../rejected/rejected.js";
-import { applyPatch } from "../rejected/resume/apply.js";
 import type { Storage } from "../storage/storage.js";
 import { StorageFailure, Store } from "../storage/store.js";
 import { StoredLists } from "../storage/stored_lists.js";

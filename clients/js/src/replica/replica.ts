@@ -4,6 +4,8 @@
 // stored. After a lost connection the replica subscribes again from its position and sends what is
 // still queued; the hub skips what it already has. Whenever that is not enough, recovery/ rebuilds the document.
 import * as Y from "yjs";
+import { Recovery } from "../recovery/recovery.js";
+import type { Copy, RebuildOptions } from "../recovery/recovery.js";
 import { isPeerUrl } from "../base/address.js";
 import { SynclineError, undisturbed } from "../base/error.js";
 import type { Message, MessageOf, Part, Position } from "../protocol/codec.js";
@@ -43,11 +45,7 @@ import type { Compaction, Compactions } from "../recovery/compaction.js";
 import { hasDependents, meetsRival, reactionTo } from "../recovery/reaction.js";
 import type { Reaction } from "../recovery/reaction.js";
 import type { Rebased, Trial } from "../recovery/rebase.js";
-import { Recovery } from "../recovery/recovery.js";
-import type { Copy, RebuildOptions } from "../recovery/recovery.js";
 import type { Journal, StoredCopy } from "../storage/journal.js";
-import { Attachment } from "./attachment.js";
-import type { AttachmentOwner } from "./attachment.js";
 import { Channel } from "./channel.js";
 import { findingsFor } from "./divergence.js";
 import { Inbox } from "./inbox.js";
@@ -59,6 +57,8 @@ import { Sender } from "./sender.js";
 import { UnqueuedContent } from "./unqueued.js";
 import { tracerFor } from "./wire.js";
 import type { Tracer, Wire } from "./wire.js";
+import { Attachment } from "./attachment.js";
+import type { AttachmentOwner } from "./attachment.js";
 
 /** What a replica needs from its data object. */
 export interface ReplicaHost {

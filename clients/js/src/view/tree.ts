@@ -17,7 +17,6 @@ import type { Draft } from "../writing/draft.js";
 import type { Foresight } from "../writing/foresight.js";
 import { WriteLog } from "../writing/write_log.js";
 import { isXml, Kinds } from "./assign/kinds.js";
-import { editText, Plan } from "./assign/plan.js";
 import type { Swaps } from "./assign/swaps.js";
 import { Edits } from "./edits.js";
 import { FormerViews } from "./former_views.js";
@@ -30,6 +29,7 @@ import type { ViewNode } from "./node.js";
 import { readings } from "./readings.js";
 import type { Reordering } from "./reordering.js";
 import { StrictLists } from "./strict_lists.js";
+import { editText, Plan } from "./assign/plan.js";
 
 /** How a view changes its document. The writing methods throw if the write is not allowed. */
 export interface Writer {
