@@ -5,8 +5,8 @@ import { brotliCompressSync, gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import { repository } from "./support.mjs";
 
-/** About 1% above the figure in docs/reference/performance.md. Change both together. */
-const GZIPPED_BYTES_MAX = 145_000;
+/** About 2% above the figure in docs/reference/performance.md. Change both together. */
+const GZIPPED_BYTES_MAX = 142_000;
 
 const PROGRAM = `
   import { Syncer } from "@syncline/client";
