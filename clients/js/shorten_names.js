@@ -6,6 +6,8 @@ import { dirname, resolve } from "node:path";
 import { build } from "esbuild";
 import ts from "typescript";
 
+/** Private members that tests read. */
+const READ_BY_TESTS = ["confirmed", "outbox", "recovery", "wire"];
 /** The declarations of JavaScript, the DOM and Yjs. */
 const FOREIGN_TYPES = /node_modules\/(typescript|yjs|y-protocols|lib0)\//;
 
@@ -83,7 +85,7 @@ function propertyAt(name) {
 }
 
 /** The strings of the client, and the properties that are not internal. */
-const reserved = new Set();
+const reserved = new Set(READ_BY_TESTS);
 /** @type {Map<ts.SourceFile, string[]>} The names that a module uses only for private members. */
 const candidates = new Map();
 for (const file of program.getSourceFiles()) {
