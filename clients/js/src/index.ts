@@ -8,6 +8,7 @@ export { Syncer } from "./client/syncer.js";
 export type { Asked, CompactResult, OpenOptions, SubscribeOptions, SyncerEvents, SyncerOptions } from "./client/syncer.js";
 export type { DocumentFormat, EditorDescription, EditorPreset, EditorSchema, ReadOptions } from "./protocol/place.js";
 export type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from "./replica/edit.js";
+export type { SetSchemaOptions, SetSchemaResult } from "./client/schema_change.js";
 export type { UpdateFunction, UpdateOptions } from "./client/value_updates.js";
 export type { FileReference, FileUrlOptions, StoredFile, TransferOptions, UploadOptions } from "./protocol/files.js";
 export { LiveList } from "./client/live_list.js";

@@ -23,6 +23,16 @@ export function refuseUnknown(rest: object): void {
   if (name !== undefined) throw new SynclineError(400, "malformed", `unknown option "${name}"`);
 }
 
+export function invalidOption(name: string, expected: string): SynclineError {
+  return new SynclineError(400, "malformed", `invalid option "${name}": expected ${expected}`);
+}
+
+/** Throws 400 unless the option `name` is an integer from 0 to 2^53 - 1. */
+export function checkInteger(name: string, value: number): void {
+  if (!Number.isSafeInteger(value) || value < 0)
+    throw invalidOption(name, `an integer from 0 to 2^53 - 1, got ${typeof value} ${value}`);
+}
+
 /** Reports what a caller's callback threw as uncaught, without disturbing who called it. */
 export function reportUncaught(error: unknown): void {
   queueMicrotask(() => {

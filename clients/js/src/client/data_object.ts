@@ -155,7 +155,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   get mayWrite(): MayWrite {
     return this.replica.rights.metadata.mayWrite;
   }
-  /** Counts the changes of owner and access rules. */
+  /** Counts the changes of owner, access rules and schema. */
   get epoch(): number {
     return this.replica.rights.metadata.epoch;
   }

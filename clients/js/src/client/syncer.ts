@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { applyPatch } from "../rejected/resume/apply.js";
 import { identityUrl, objectUrl } from "../base/address.js";
 import { Emitter } from "../base/emitter.js";
-import { logError, refuseUnknown, SynclineError } from "../base/error.js";
+import { checkInteger, invalidOption, logError, refuseUnknown, SynclineError } from "../base/error.js";
 import type { Trace } from "../base/trace.js";
 import { COMPACT } from "../protocol/codec.js";
 import type { EditOp, Entry, Json, JsonInput, Message, MessageName, MessageOf, UnknownMessage } from "../protocol/codec.js";
@@ -36,6 +36,8 @@ import type { Wire } from "../replica/wire.js";
 import type { Content, DataObject } from "./data_object.js";
 import { LiveLists } from "./live_list.js";
 import type { LiveList, WatchListOptions } from "./live_list.js";
+import { changeSchema } from "./schema_change.js";
+import type { SetSchemaOptions, SetSchemaResult } from "./schema_change.js";
 import { checkStrictLists } from "./strict_operations.js";
 import { Subscriptions } from "./subscriptions.js";
 
@@ -58,6 +60,8 @@ export interface SyncerOptions {
   typedForms?: boolean;
   /** If true, reordering a plain list throws 400 "strict_lists". Use an `OrderedList` or a `Tree`. */
   strictLists?: boolean;
+  /** This program's version, 0 by default. An object with a higher `minAppVersion` ends with 403 "upgrade_required". */
+  appVersion?: number;
   /** Receives every step of every change, for charts and debugging. */
   trace?: (step: Trace) => void;
 }
@@ -143,15 +147,16 @@ export class Syncer extends Emitter<SyncerEvents> {
    */
   constructor(options: SyncerOptions) {
     super();
-    const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, ...others } = options ?? {};
+    const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, appVersion = 0, ...others } = options ?? {};
     const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], strictLists = false, ...rest } = others;
     refuseUnknown(rest);
-    if (!Array.isArray(formerUrls)) throw new SynclineError(400, "malformed", 'invalid option "formerUrls": expected an array of hub URLs');
+    if (!Array.isArray(formerUrls)) throw invalidOption("formerUrls", "an array of hub URLs");
+    checkInteger("appVersion", appVersion);
     const formerHubs = formerUrls.map(endpoint);
     const hub = endpoint(url);
     this.identityNow = identity && identityUrl(identity);
     this.link = new Connection(
-      { url: hub, identity: this.identityNow, token, WebSocket: storage?.unavailable ?? WebSocket ?? NO_WEBSOCKET },
+      { url: hub, identity: this.identityNow, token, appVersion, WebSocket: storage?.unavailable ?? WebSocket ?? NO_WEBSOCKET },
       {
         state: (state, error) => this.stateChanged(state, error),
         welcome: (welcome) => this.welcomed(welcome),
@@ -298,6 +303,14 @@ export class Syncer extends Emitter<SyncerEvents> {
   async setAccess(url: string, access: JsonInput, { ifEpoch = 0, ...rest } = {}): Promise<void> {
     refuseUnknown(rest);
     await this.changeRights({ type: "set_access", url, access: access as Json, if_epoch: ifEpoch });
+  }
+
+  /**
+   * Replaces the schema, or removes it with null, and applies `operations` in the same step. Needs `administer`.
+   * Errors: 422 if the content would not fit; 409 "epoch"; those of `edit`; 400 "unknown_message" from an older hub.
+   */
+  async setSchema(url: string, schema: JsonInput, options: SetSchemaOptions = {}): Promise<SetSchemaResult> {
+    return changeSchema(this.requests, this.wire, url, this.subscriptions.get(objectUrl(url))?.object, schema, options);
   }
 
   /** Lets an identity read a private object, and tells it. */
@@ -489,9 +502,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** The part of `storage` that belongs to this syncer's identity and hub. */
   private partOf(storage: Storage, { hub, formerHubs }: Pick<Login, "hub" | "formerHubs">, token: NonNullable<SyncerOptions["token"]>): UserStorage {
-    if (typeof storage?.write !== "function") {
-      throw new SynclineError(400, "malformed", 'invalid option "storage": expected indexedDbStorage(name) or fileStorage(path)');
-    }
+    if (typeof storage?.write !== "function") throw invalidOption("storage", "indexedDbStorage(name) or fileStorage(path)");
     const login: Login = {
       hub,
       formerHubs,

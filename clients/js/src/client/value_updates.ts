@@ -60,12 +60,16 @@ export class ValueUpdates {
     return result;
   }
 
-  /** Resolves when the copy has the updates up to `seq`, or can no longer get them. */
-  async reach(seq: number): Promise<void> {
+  /** Resolves when the copy has the updates up to `seq` and the metadata of `epoch`, or can no longer get them. */
+  async reach(seq: number, epoch = 0): Promise<void> {
     const { object, wire } = this;
     // The hub holds back the updates that change nothing in a partial copy.
     if (object.channel !== 0 && !object.replica.hasReached(seq)) object.replica.reopen();
-    while (wire.connected && !object.ended && !object.replica.hasReached(seq))
+    while (
+      wire.connected &&
+      !object.ended &&
+      (!object.replica.hasReached(seq) || object.epoch < epoch)
+    )
       await sleep(LOOK_EVERY);
   }
 

@@ -1,6 +1,6 @@
 // An object that this client is creating, or will create when it reaches the hub.
 import * as Y from "yjs";
-import { refuseUnknown, SynclineError } from "../base/error.js";
+import { checkInteger, invalidOption, refuseUnknown } from "../base/error.js";
 import { randomId } from "../base/random.js";
 import type { Json, JsonInput, MessageOf } from "../protocol/codec.js";
 import { baseOf, hash } from "./incarnation.js";
@@ -29,11 +29,15 @@ export interface CreateOptions {
   invite?: string[];
   /** If false, the hub keeps the object in memory only. */
   durable?: boolean;
+  /** The lowest `appVersion` that may subscribe. */
+  minAppVersion?: number;
 }
 
-export interface Creation extends Required<CreateOptions> {
+export interface Creation extends CreateOptions {
   access: Json;
   schema: Json;
+  invite: string[];
+  durable: boolean;
   /** Makes the request repeatable: the hub recognises its own object by it. */
   nonce: string;
   /** The initial content, as an update. */
@@ -44,19 +48,23 @@ export interface Creation extends Required<CreateOptions> {
 
 /** Throws 400 for an invalid option. */
 export function creationOf(state: Uint8Array, options: CreateOptions, orOpen: boolean): Creation {
-  const { access = "owner", schema = null, invite = [], durable = true, ...rest } = options;
+  const {
+    access = "owner",
+    schema = null,
+    invite = [],
+    durable = true,
+    minAppVersion = 0,
+    ...rest
+  } = options;
   refuseUnknown(rest);
-  if (!Array.isArray(invite))
-    throw new SynclineError(
-      400,
-      "malformed",
-      'invalid option "invite": expected an array of identities',
-    );
+  if (!Array.isArray(invite)) throw invalidOption("invite", "an array of identities");
+  checkInteger("minAppVersion", minAppVersion);
   return {
     access: access as Json,
     schema: schema as Json,
     invite,
     durable,
+    minAppVersion,
     nonce: randomId(),
     state,
     orOpen,

@@ -176,6 +176,7 @@ const layouts = {
   watch_list: [57, { list: uint, glob: string, after: string, limit: uint, only: list(string) }],
   unwatch_list: [58, { list: uint }],
   file: [61, { url: string, op: string, file: string, offset: uint, size: uint, media_type: string, bytes }],
+  set_schema: [64, { url: string, schema: any, ops: list(fullOp), min_app_version: any, if_epoch: uint, dry_run: flag, once: flag }],
   // From the room.
   welcome: [32, { identity: string, session: string, limits: any, features: list(string) }],
   refused: [33, { code: uint, reason: string, message: string, rule: string }],

@@ -35,6 +35,7 @@ export interface ConnectionOptions {
   url: string;
   identity: string;
   token: string | (() => string | Promise<string>);
+  appVersion: number;
   /** The class, or why no connection can be made in this environment. */
   WebSocket: WebSocketConstructor | string;
 }
@@ -258,12 +259,13 @@ export class Connection {
   }
 
   private async hello(socket: WebSocketLike): Promise<void> {
-    const { token, identity } = this.options;
+    const { token, identity, appVersion } = this.options;
     const word = typeof token === "function" ? await token() : token;
     if (this.socket !== socket) return;
     this.shown = word;
     const { session } = this;
     const features = ["pieces", "partial", "warnings", "read_paths"];
+    if (appVersion) features.push(`app_version=${appVersion}`);
     socket.send(encode({ type: "hello", request: HELLO, version: VERSION, token: word, identity, session, features }));
   }
 

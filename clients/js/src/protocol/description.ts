@@ -9,7 +9,7 @@ export type Description = {
   access: Json;
   /** The object that holds this subdocument, or null. */
   parent: string | null;
-  /** Counts the changes of owner and access rules. */
+  /** Counts the changes of owner, access rules and schema. */
   epoch: number;
   incarnation: string;
   /** The position of the latest change. */
@@ -17,6 +17,8 @@ export type Description = {
   durable: boolean;
   /** A JSON Schema, or null. */
   schema: Json;
+  /** The lowest `appVersion` that may subscribe. Missing up to hub 0.5.0. */
+  min_app_version?: number;
   created_ms: number;
   invited: string[];
   offered_to: string | null;

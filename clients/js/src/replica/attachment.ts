@@ -149,7 +149,17 @@ export class Attachment {
 
   private create(options: RequestOptions): Promise<void> {
     const { url } = this.owner.object;
-    const { nonce, schema, access, state, invite, durable } = this.replica.creation!;
+    const {
+      nonce,
+      schema,
+      access: rules,
+      state,
+      invite,
+      durable,
+      minAppVersion,
+    } = this.replica.creation!;
+    // A hub that cannot enforce a minimum version rejects this form of `access`.
+    const access = minAppVersion ? { min_app_version: minAppVersion, access: rules } : rules;
     return this.ask(
       { type: "create", url, nonce, schema, access, state, invite, durable },
       options,

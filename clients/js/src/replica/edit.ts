@@ -68,10 +68,8 @@ export async function sendEdit(
   typedForms: boolean,
   check?: (operations: EditOp[]) => void,
 ): Promise<Edited> {
-  const asData = (one: EditOp): EditOp =>
-    TAKES_TYPED_FORMS.has(one.op) ? { ...one, op: `${one.op}_data` as EditOp["op"] } : one;
   const named = (ops: EditOp[]): EditOp[] =>
-    typedForms || place.kind.startsWith("as:") ? ops : ops.map(asData);
+    typedForms || place.kind.startsWith("as:") ? ops : ops.map(withoutTypedForms);
   if (!Array.isArray(operations))
     throw new SynclineError(400, "malformed", "edit() takes a list of operations");
   const given = operations.map(checked);
@@ -105,8 +103,13 @@ export async function sendEdit(
   }
 }
 
+/** Returns the variant of an operation that stores a "$type" member as data. */
+export function withoutTypedForms(one: EditOp): EditOp {
+  return TAKES_TYPED_FORMS.has(one.op) ? { ...one, op: `${one.op}_data` as EditOp["op"] } : one;
+}
+
 /** Returns the operation with plain values. Throws 400 for a missing member, and for a value such as a Date, which would arrive as `{}`. */
-function checked(operation: EditOp): EditOp {
+export function checked(operation: EditOp): EditOp {
   const { op, pointer, from, value, base } = operation;
   const needs = (name: string): never => {
     throw new SynclineError(400, "malformed", `the operation "${op}" needs "${name}"`);
@@ -138,7 +141,7 @@ function withoutClasses(value: unknown, copies = new Map<unknown, object>()): un
 }
 
 /** Gives an operation all members of the wire. Throws 400 for one that is misspelt. */
-function complete({ op, pointer, value, from, base, ...rest }: EditOp): EditOp {
+export function complete({ op, pointer, value, from, base, ...rest }: EditOp): EditOp {
   refuseUnknown(rest);
   return {
     op,

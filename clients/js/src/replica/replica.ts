@@ -573,7 +573,8 @@ export class Replica {
       this.compactions.want(this.incarnation);
       return this.reopen();
     }
-    if (code === 503) return reason === "view_changed" ? this.reopen() : this.channel.retryLater();
+    if (reason === "view_changed" || reason === "schema_changed") return this.reopen();
+    if (code === 503) return this.channel.retryLater();
     const message = `the hub ended the subscription to ${this.url} (${reason})`;
     // An explanation may follow the reason: "kicked: be kind".
     this.host.end(new SynclineError(code, reason.replace(/:.*/s, ""), message));

@@ -1,0 +1,65 @@
+// Syncer.setSchema: changes an object's schema, content and minimum version in one step.
+import { checkInteger, invalidOption, refuseUnknown } from "../base/error.js";
+import type { EditOp, Json, JsonInput, MessageOf } from "../protocol/codec.js";
+import type { Requests } from "../protocol/requests.js";
+import { checked, complete, withoutTypedForms } from "../replica/edit.js";
+import type { Wire } from "../replica/wire.js";
+import type { DataObject } from "./data_object.js";
+import { checkStrictLists } from "./strict_operations.js";
+
+export interface SetSchemaOptions {
+  /** Operations as for `Syncer.edit`, which make the content fit the new schema. */
+  operations?: EditOp[];
+  /** The lowest `appVersion` that may subscribe. By default it stays as it is. */
+  minAppVersion?: number;
+  /** Fails with 409 "epoch" unless the object has this epoch. 0 matches any. */
+  ifEpoch?: number;
+  /** Gives the result or the error, and changes nothing. */
+  dryRun?: boolean;
+}
+
+export interface SetSchemaResult {
+  /** Whether the schema, the content or the minimum version has changed, or would in a dry run. */
+  changed: boolean;
+  epoch: number;
+  /** One for each removed container, since offline edits inside it can be lost. They are also logged. */
+  warnings: string[];
+}
+
+/** Resolves once `object`, the caller's open copy if it has one, shows the change. */
+export async function changeSchema(
+  requests: Requests,
+  wire: Wire,
+  url: string,
+  object: DataObject | undefined,
+  schema: JsonInput,
+  { operations = [], minAppVersion, ifEpoch = 0, dryRun = false, ...rest }: SetSchemaOptions,
+): Promise<SetSchemaResult> {
+  refuseUnknown(rest);
+  checkInteger("minAppVersion", minAppVersion ?? 0);
+  checkInteger("ifEpoch", ifEpoch);
+  if (typeof dryRun !== "boolean") throw invalidOption("dryRun", "true or false");
+  if (!Array.isArray(operations)) throw invalidOption("operations", "an array");
+  const ops = operations.map(checked).map(complete);
+  if (wire.strictLists) checkStrictLists(ops);
+  // The writes of this turn were made for the old schema.
+  object?.seal();
+  const answer = await requests.send(
+    {
+      type: "set_schema",
+      url,
+      schema: schema as Json,
+      ops: (wire.typedForms ? ops : ops.map(withoutTypedForms)) as Required<EditOp>[],
+      min_app_version: minAppVersion ?? null,
+      if_epoch: ifEpoch,
+      dry_run: dryRun,
+      once: false,
+    },
+    dryRun ? { repeatable: true } : { unknownOutcome: "reason" },
+  );
+  const { value } = answer as MessageOf<"value">;
+  const { seq, ...result } = value as unknown as SetSchemaResult & { seq: number };
+  for (const warning of result.warnings) console.warn(`syncline: ${url}: ${warning}`);
+  if (!dryRun) await object?.valueUpdates.reach(seq, result.epoch);
+  return result;
+}
