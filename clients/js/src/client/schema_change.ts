@@ -57,9 +57,8 @@ export async function changeSchema(
     },
     dryRun ? { repeatable: true } : { unknownOutcome: "reason" },
   );
-  const { value } = answer as MessageOf<"value">;
-  const { seq, ...result } = value as unknown as SetSchemaResult & { seq: number };
+  const result = (answer as MessageOf<"value">).value as unknown as SetSchemaResult;
   for (const warning of result.warnings) console.warn(`syncline: ${url}: ${warning}`);
-  if (!dryRun) await object?.valueUpdates.reach(seq, result.epoch);
+  if (!dryRun) await object?.valueUpdates.reach(0, result.epoch);
   return result;
 }

@@ -1,7 +1,7 @@
 // The files of objects: uploads and downloads, part by part over the syncer's connection, and links.
 import { encodeUtf8 } from "lib0/string";
 import { isPeerUrl } from "../base/address.js";
-import { refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
+import { invalidOption, refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
 import type { Message, MessageOf } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Requests } from "./requests.js";
@@ -227,8 +227,7 @@ export class Files {
       );
     const { name = "", ...rest } = options;
     refuseUnknown(rest);
-    if (typeof name !== "string")
-      throw new SynclineError(400, "malformed", 'invalid option "name": expected a string');
+    if (typeof name !== "string") throw invalidOption("name", "a string");
     const fields = { file: idOf(reference), bytes: encodeUtf8(name) };
     const link = valueOf<{ url: string; valid_ms: number }>(
       await this.call(object, undefined, (ask) => ask("link", fields)),
@@ -367,13 +366,9 @@ function checked<Options extends TransferOptions>(options: Options): Options {
     );
   const { signal, onProgress } = options;
   if (signal !== undefined && typeof signal?.throwIfAborted !== "function")
-    throw new SynclineError(
-      400,
-      "malformed",
-      'invalid option "signal": expected an AbortSignal, such as controller.signal',
-    );
+    throw invalidOption("signal", "an AbortSignal, such as controller.signal");
   if (onProgress !== undefined && typeof onProgress !== "function")
-    throw new SynclineError(400, "malformed", 'invalid option "onProgress": expected a function');
+    throw invalidOption("onProgress", "a function");
   return options;
 }
 
