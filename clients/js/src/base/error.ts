@@ -29,8 +29,7 @@ export function invalidOption(name: string, expected: string): SynclineError {
 
 /** Throws 400 unless the option `name` is an integer from 0 to 2^53 - 1. */
 export function checkInteger(name: string, value: number): void {
-  if (!Number.isSafeInteger(value) || value < 0)
-    throw invalidOption(name, `an integer of 0 or more, got ${typeof value} ${value}`);
+  if (!Number.isSafeInteger(value) || value < 0) throw invalidOption(name, "an integer of 0 or more");
 }
 
 /** Reports what a caller's callback threw as uncaught, without disturbing who called it. */

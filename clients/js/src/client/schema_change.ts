@@ -22,7 +22,7 @@ export interface SetSchemaResult {
   /** Whether the schema, the content or the minimum version has changed, or would in a dry run. */
   changed: boolean;
   epoch: number;
-  /** One for each removed container, since offline edits inside it can be lost. They are also logged. */
+  /** Ignored schema keywords, and removed containers, whose offline edits can be lost. They are also logged. */
   warnings: string[];
 }
 
@@ -30,8 +30,8 @@ export interface SetSchemaResult {
 export async function changeSchema(
   requests: Requests,
   wire: Wire,
-  url: string,
   object: DataObject | undefined,
+  url: string,
   schema: JsonInput,
   { operations = [], minAppVersion, ifEpoch = 0, dryRun = false, ...rest }: SetSchemaOptions,
 ): Promise<SetSchemaResult> {

@@ -142,11 +142,11 @@ export class Subscription implements AttachmentOwner {
   fail(error: SynclineError): void {
     const { object } = this;
     if (object.ended) return;
-    const { replica } = object;
     // The upgraded program continues from the storage.
-    const staysStored = error.reason === "upgrade_required" && replica.journal && this.handedOut;
-    if (replica.creation && !replica.confirmed && !staysStored)
-      replica.abandon(error, this.handedOut);
+    const staysStored =
+      error.reason === "upgrade_required" && object.replica.journal && this.handedOut;
+    if (object.replica.creation && !object.replica.confirmed && !staysStored)
+      object.replica.abandon(error, this.handedOut);
     object.end(error);
   }
 

@@ -310,7 +310,7 @@ export class Syncer extends Emitter<SyncerEvents> {
    * Errors: 422 if the content would not fit; 409 "epoch"; those of `edit`; 400 "unknown_message" from an older hub.
    */
   async setSchema(url: string, schema: JsonInput, options: SetSchemaOptions = {}): Promise<SetSchemaResult> {
-    return changeSchema(this.requests, this.wire, url, this.subscriptions.get(objectUrl(url))?.object, schema, options);
+    return changeSchema(this.requests, this.wire, this.subscriptions.get(objectUrl(url))?.object, url, schema, options);
   }
 
   /** Lets an identity read a private object, and tells it. */

@@ -264,8 +264,7 @@ export class Connection {
     if (this.socket !== socket) return;
     this.shown = word;
     const { session } = this;
-    const features = ["pieces", "partial", "warnings", "read_paths"];
-    if (appVersion) features.push(`app_version=${appVersion}`);
+    const features = ["pieces", "partial", "warnings", "read_paths", `app_version=${appVersion}`];
     socket.send(encode({ type: "hello", request: HELLO, version: VERSION, token: word, identity, session, features }));
   }
 
