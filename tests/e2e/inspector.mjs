@@ -475,6 +475,20 @@ test("a hub without tokens: empty, offline, another identity, and a deleted obje
   await view.sees("No objects");
 });
 
+test("it stays open through a new minimum version, shows it, and puts it into the snippets", async (t) => {
+  await alice.create("versioned", { title: "Plan" });
+  const view = await openAs(t, "alice", { object: "versioned" });
+  await view.row("title").waitFor();
+  const operations = [{ op: "move", from: "/title", pointer: "/heading" }];
+  await alice.ok("PUT", "versioned", "schema", { schema: { required: ["heading"] }, operations, min_app_version: 7 });
+  await view.row("heading").waitFor();
+  await view.sees(/Minimum app version\s*7/);
+  await view.tab("Connect");
+  await view.sees("app_version: 7");
+  await view.tab("Hocuspocus");
+  await view.sees("/hocuspocus?app_version=7");
+});
+
 test("it works over the hub's own TLS, and an expired token clears the page", async (t) => {
   const { key, cert } = selfSigned();
   const secure = await startHub({ more: ["--auth", keyFile, "--tls-cert", cert, "--tls-key", key] });

@@ -27,7 +27,13 @@ export class Hub {
   readonly hasToken = token() !== "";
   /** The identity to claim on a hub without authentication. */
   private readonly claimed = this.hasToken ? "" : (sessionStorage.getItem(IDENTITY_KEY) ?? "");
-  readonly syncer = new Syncer({ url: `${this.socketUrl}sync`, identity: this.claimed, token: token() });
+  readonly syncer = new Syncer({
+    url: `${this.socketUrl}sync`,
+    identity: this.claimed,
+    token: token(),
+    // The inspector shows any shape, so it passes every object's minimum.
+    appVersion: Number.MAX_SAFE_INTEGER,
+  });
 
   get connected(): boolean {
     return this.syncer.state === "connected";

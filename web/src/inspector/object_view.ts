@@ -145,6 +145,7 @@ export class ObjectView {
       objectName(about.url) !== about.url && fact("URL", about.url),
       fact("Owner", about.owner && about.owner !== ANONYMOUS ? identityName(about.owner) : "none"),
       fact("Access", typeof about.access === "string" ? about.access : "custom rules"),
+      !!about.min_app_version && fact("Minimum app version", String(about.min_app_version)),
       fact("Size", bytes(about.bytes)),
       !!about.files && fact("Files", `${about.files.toLocaleString("en")} (${bytes(about.file_bytes ?? 0)})`),
       fact("Created", dateAndTime(new Date(about.created_ms))),

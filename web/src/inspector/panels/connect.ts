@@ -11,7 +11,7 @@ const quote = JSON.stringify;
 const shellWord = (text: string): string => (/^[\w%:/.@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
 
 /** The lines of each snippet, by its title. */
-function sources(hub: Hub, url: string, root: string): Record<string, (string | false)[]> {
+function sources(hub: Hub, url: string, root: string, appVersion: number): Record<string, (string | false)[]> {
   const { hasToken, socketUrl, httpUrl } = hub;
   const identity = hub.syncer.identity === ANONYMOUS ? "hyperty://example.org/alice" : hub.syncer.identity;
   const room = url.startsWith(ROOM_PREFIX) && !objectName(url).includes("://") ? objectName(url) : url;
@@ -20,13 +20,14 @@ function sources(hub: Hub, url: string, root: string): Record<string, (string | 
   const query = root === "data" ? "" : `?root=${encodeURIComponent(root)}`;
   const caller = hasToken ? "" : ` --identity ${shellWord(identity)}`;
   const restUrl = `${httpUrl}api/v1/objects/${encodeURIComponent(url)}/data${query}`;
+  const version = (prefix: string): string => (appVersion ? `${prefix}${appVersion}` : "");
   return {
     "y-websocket": [
       `import { WebsocketProvider } from "y-websocket";`,
       `import * as Y from "yjs";\n`,
       `const doc = new Y.Doc();`,
       `const provider = new WebsocketProvider(${quote(`${socketUrl}y`)}, ${quote(roomInUrl)}, doc, {`,
-      `  params: { ${hasToken ? "token" : `identity: ${quote(identity)}`} },`,
+      `  params: { ${hasToken ? "token" : `identity: ${quote(identity)}`}${version(", app_version: ")} },`,
       `});`,
     ],
     Hocuspocus: [
@@ -34,7 +35,7 @@ function sources(hub: Hub, url: string, root: string): Record<string, (string | 
       `import * as Y from "yjs";\n`,
       `const doc = new Y.Doc();`,
       `const provider = new HocuspocusProvider({`,
-      `  url: ${quote(`${socketUrl}hocuspocus${hasToken ? "" : `?identity=${identity.replaceAll("%", "%25")}`}`)},`,
+      `  url: ${quote(`${socketUrl}hocuspocus${hasToken ? "" : `?identity=${identity.replaceAll("%", "%25")}`}${version(`${hasToken ? "?" : "&"}app_version=`)}`)},`,
       `  name: ${quote(room)},`,
       `  document: doc,`,
       hasToken && `  token,`,
@@ -42,13 +43,13 @@ function sources(hub: Hub, url: string, root: string): Record<string, (string | 
     ],
     JavaScript: [
       `import { Syncer } from "@syncline/client";\n`,
-      `const syncer = new Syncer({ url: ${quote(socketUrl)}, ${hasToken ? "token" : `identity: ${quote(identity)}`} });`,
+      `const syncer = new Syncer({ url: ${quote(socketUrl)}, ${hasToken ? "token" : `identity: ${quote(identity)}`}${version(", appVersion: ")} });`,
       `const object = await syncer.open(${quote(url)});`,
       `object.on("changed", (changes) => console.log(changes));`,
     ],
     "C++": [
       `#include <syncline/syncline.hpp>\n`,
-      `syncline::Syncer syncer{{${hasToken ? `.hub = ${quote(socketUrl)}, .token = token` : `.identity = ${quote(identity)}, .hub = ${quote(socketUrl)}`}}};`,
+      `syncline::Syncer syncer{{${hasToken ? `.hub = ${quote(socketUrl)}, .token = token` : `.identity = ${quote(identity)}, .hub = ${quote(socketUrl)}`}${version(", .app_version = ")}}};`,
       `auto object = syncer.open(${quote(url)}).get();`,
     ],
     Command: [
@@ -64,8 +65,8 @@ function sources(hub: Hub, url: string, root: string): Record<string, (string | 
   };
 }
 
-export function snippets(hub: Hub, url: string, root: string): HTMLElement {
-  const all = sources(hub, url, root);
+export function snippets(hub: Hub, url: string, root: string, appVersion = 0): HTMLElement {
+  const all = sources(hub, url, root, appVersion);
   const titles = Object.keys(all);
   const show = (id: string): void => {
     const text = all[titles[Number(id)]!]!.filter(Boolean).join("\n");
@@ -98,6 +99,6 @@ export const connectPanel: Panel = ({ hub, about }) => {
   return h(
     "div",
     { class: "page" },
-    h("section", {}, h("h2", {}, "Connect to this object"), snippets(hub, about.url, root)),
+    h("section", {}, h("h2", {}, "Connect to this object"), snippets(hub, about.url, root, about.min_app_version)),
   );
 };

@@ -15,6 +15,7 @@ export interface Description {
   epoch: number;
   durable: boolean;
   schema: unknown;
+  min_app_version?: number;
   created_ms: number;
   invited: string[];
   bytes: number;
