@@ -144,13 +144,11 @@ export class LiveLists {
       this.received(answer);
     };
     await this.requests
-      .send(query, { repeatable: true, answered })
+      .send(query, { feature: "live lists", repeatable: true, answered })
       .catch((error: SynclineError) => {
         // After a timeout, the hub may still open it.
         list.close();
-        throw error.reason === "unknown_message"
-          ? new SynclineError(400, error.reason, "the hub does not support live lists: upgrade it")
-          : error;
+        throw error;
       });
     return list;
   }

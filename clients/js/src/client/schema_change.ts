@@ -44,6 +44,7 @@ export async function changeSchema(
   if (wire.strictLists) checkStrictLists(ops);
   // The writes of this turn were made for the old schema.
   object?.seal();
+  const feature = "schema changes";
   const answer = await requests.send(
     {
       type: "set_schema",
@@ -55,7 +56,7 @@ export async function changeSchema(
       dry_run: dryRun,
       once: false,
     },
-    dryRun ? { repeatable: true } : { unknownOutcome: "reason" },
+    dryRun ? { feature, repeatable: true } : { feature, unknownOutcome: "reason" },
   );
   const result = (answer as MessageOf<"value">).value as unknown as SetSchemaResult;
   for (const warning of result.warnings) console.warn(`syncline: ${url}: ${warning}`);

@@ -317,8 +317,8 @@ export class Files {
 
   private async send(url: string, op: string, fields: Fields = {}): Promise<Message> {
     if (this.state() !== "connected") throw offline(`the syncer is ${this.state()}`);
-    try {
-      return await this.requests.send({
+    return this.requests.send(
+      {
         type: "file",
         url,
         op,
@@ -328,16 +328,9 @@ export class Files {
         media_type: "",
         bytes: new Uint8Array(),
         ...fields,
-      });
-    } catch (error) {
-      throw (error as SynclineError).reason === "unknown_message"
-        ? new SynclineError(
-            400,
-            "unknown_message",
-            `the hub does not support ${op === "link" ? "links to files" : "files"}: upgrade it`,
-          )
-        : error;
-    }
+      },
+      { feature: op === "link" ? "links to files" : "files" },
+    );
   }
 }
 

@@ -19,6 +19,8 @@ export interface RequestOptions {
   patient?: boolean;
   /** How an error says that the hub may have carried it out: in its message, or also by the reason "unknown_outcome". */
   unknownOutcome?: "message" | "reason";
+  /** What an older hub lacks if it does not know the request, for the error's message. */
+  feature?: string;
   /** Called with the answer before any later message is handled. `repeated`: it was sent more than once. */
   answered?(answer: Message, repeated: boolean): void;
 }
@@ -151,10 +153,11 @@ export class Requests {
     } else {
       if (message.code !== 408 && message.code < 500) delete waiting.unknownOutcome;
       if (message.reason === "kicked" && "url" in waiting.message) this.kicked(waiting.message.url);
-      this.settle(
-        id,
-        new SynclineError(message.code, message.reason, message.message, message.rule),
-      );
+      const text =
+        message.reason === "unknown_message" && waiting.feature
+          ? `the hub does not support ${waiting.feature}: upgrade it`
+          : message.message;
+      this.settle(id, new SynclineError(message.code, message.reason, text, message.rule));
     }
   }
 

@@ -86,21 +86,13 @@ export async function sendEdit(
     };
   }
   const ops = named(given.map(complete)) as Required<EditOp>[];
-  try {
-    return readAnswer(
-      await requests.send(
-        { type: "conditional_edit", url, ...place, ops },
-        mayWrite(given) ? { unknownOutcome: "reason" } : { repeatable: true },
-      ),
-    );
-  } catch (error) {
-    if (!(error instanceof SynclineError) || error.reason !== "unknown_message") throw error;
-    throw new SynclineError(
-      400,
-      "unknown_message",
-      "the hub does not support conditional writes: upgrade it",
-    );
-  }
+  const feature = "conditional writes";
+  return readAnswer(
+    await requests.send(
+      { type: "conditional_edit", url, ...place, ops },
+      mayWrite(given) ? { feature, unknownOutcome: "reason" } : { feature, repeatable: true },
+    ),
+  );
 }
 
 /** Returns the variant of an operation that stores a "$type" member as data. */
