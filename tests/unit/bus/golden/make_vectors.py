@@ -75,6 +75,7 @@ def optional(item):
 position = record(incarnation=string, seq=var_uint)
 part = record(by=string, update=data)
 op = record(op=string, pointer=string, value=any_value)
+conditional_op = record(op=string, pointer=string, value=any_value, **{"from": string}, base=any_value)
 entry = record(url=string, about=any_value)
 
 LAYOUT = {
@@ -134,6 +135,8 @@ LAYOUT = {
     "list_ended": (60, dict(list=var_uint, code=var_uint, reason=string, message=string)),
     "file": (61, dict(url=string, op=string, file=string, offset=var_uint, size=var_uint, media_type=string, bytes=data)),
     "file_part": (62, dict(bytes=data)),
+    "set_schema": (64, dict(url=string, schema=any_value, ops=many(conditional_op), min_app_version=any_value, if_epoch=var_uint,
+                            dry_run=flag, once=flag)),
 }
 
 ALICE = "hyperty://example.org/alice"
@@ -219,6 +222,11 @@ MESSAGES = [
     ("list ended", dict(type="list_ended", request=0, list=1, code=503, reason="upgrading", message="")),
     ("file", dict(type="file", request=12, url=BOARD, op="write", file="0f", offset=262144, size=0, media_type="", bytes={"$hex": "ffd8"})),
     ("file part", dict(type="file_part", request=13, bytes={"$hex": "ffd8"})),
+    ("set schema to none", dict(type="set_schema", request=14, url=BOARD, schema=None, ops=[], min_app_version=None, if_epoch=0,
+                                dry_run=True, once=False)),
+    ("set schema with operations", dict(type="set_schema", request=15, url=BOARD, schema={"required": ["name"]},
+                                        ops=[{"op": "set", "pointer": "/name", "value": "Plan B", "from": "", "base": "Plan"}],
+                                        min_app_version=2, if_epoch=3, dry_run=False, once=True)),
 ]
 
 
