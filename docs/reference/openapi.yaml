@@ -52,6 +52,7 @@ paths:
                 schema: {description: A JSON Schema}
                 invite: {type: array, items: {$ref: "#/components/schemas/Identity"}}
                 durable: {type: boolean, default: true}
+                min_app_version: {$ref: "#/components/schemas/MinAppVersion"}
             example: {url: "comm://example.org/new-board", data: {title: Plan}, access: open}
       responses:
         "201": {$ref: "#/components/responses/Created"}
@@ -556,6 +557,48 @@ paths:
               schema: {$ref: "#/components/schemas/AccessCheck"}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/objects/{object}/schema:
+    parameters:
+      - $ref: "#/components/parameters/object"
+    put:
+      operationId: setSchema
+      summary: Change the schema and the content in one step
+      description: Content that would not fit gets 422, and nothing changes.
+      parameters:
+        - $ref: "#/components/parameters/typed"
+        - $ref: "#/components/parameters/ifMatch"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [schema]
+              properties:
+                schema: {description: "A JSON Schema, or null for none"}
+                operations: {type: array, maxItems: 10000, items: {$ref: "#/components/schemas/EditOperation"}}
+                min_app_version: {$ref: "#/components/schemas/MinAppVersion"}
+                if_epoch: {type: integer, format: int64}
+                dry_run: {type: boolean, default: false}
+            example:
+              schema: {required: [due]}
+              operations:
+                - {op: set, pointer: /due, value: Friday}
+      responses:
+        "200":
+          description: Done and stored, or the result of a dry run
+          headers: {ETag: {$ref: "#/components/headers/ETag"}}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [changed, epoch, warnings]
+                properties:
+                  changed: {type: boolean}
+                  epoch: {type: integer, format: int64}
+                  warnings: {type: array, items: {type: string}}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/objects/{object}/access:
     parameters:
       - $ref: "#/components/parameters/object"
@@ -903,6 +946,7 @@ components:
             reason: {type: string}
             message: {type: string}
     Identity: {type: string, description: "hyperty://DOMAIN/NAME"}
+    MinAppVersion: {type: integer, format: int64, minimum: 0, description: The lowest application version that may subscribe}
     Preset: {type: string, enum: [owner, open, private]}
     RuleSet:
       type: object
@@ -976,6 +1020,7 @@ components:
         seq: {type: integer, format: int64}
         durable: {type: boolean}
         schema: {description: A JSON Schema or null}
+        min_app_version: {$ref: "#/components/schemas/MinAppVersion"}
         created_ms: {type: integer, format: int64}
         invited: {type: array, items: {$ref: "#/components/schemas/Identity"}}
         offered_to: {type: [string, "null"]}

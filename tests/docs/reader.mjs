@@ -57,7 +57,7 @@ export class Reader {
   #script({ language, code }) {
     if (language === "sh") return code;
     if (language === "js") {
-      const module = join(this.#shell.home, `${this.#shell.jobs.length}.mjs`);
+      const module = join(this.#shell.cwd, `${this.#shell.jobs.length}.mjs`);
       write(module, code);
       return `node "${module}"`;
     }
