@@ -15,6 +15,11 @@
 namespace syncline::command {
 namespace {
 
+Error without_prefix(const Error& error, const std::string& prefix) {
+  if (!error.message().starts_with(prefix)) return error;
+  return {error.code(), std::string(error.reason()), error.message().substr(prefix.size())};
+}
+
 class BulkMigration final : public BulkRun {
  public:
   /// `request` lacks the URL. It and `objects` must outlive the run.
@@ -36,7 +41,7 @@ class BulkMigration final : public BulkRun {
   }
 
   Result<void> finish(std::size_t index, const Result<SetSchemaResult>& result) {
-    if (!result.ok()) return result.error();
+    if (!result.ok()) return without_prefix(result.error(), objects_[index].url + ": ");
     ++(result->changed ? migrated_ : unchanged_);
     for (const std::string& warning : result->warnings)
       if (warnings_.insert(warning).second) warn_of(objects_[index].url, {warning});

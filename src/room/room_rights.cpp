@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "access/warnings.hpp"
-#include "bus/app_version.hpp"
 #include "room/room.hpp"
 
 namespace syncline::room {
@@ -84,10 +83,6 @@ void Room::renew_rights() {
     const access::Verdict now = member.verdict.verdict;
     if (!gate_.may(access::Action::kSubscribe, member.identity, member.token.get())) {
       shut_out(member);
-      continue;
-    }
-    if (member.app_version < head.min_app_version) {
-      end_subscription(member, {.code = Code::kDenied, .reason = bus::kUpgradeRequired});
       continue;
     }
     if (end_if_view_changed(member)) continue;

@@ -162,12 +162,15 @@ void SchemaChanges::change_head(const Plan& plan) {
   ++head.epoch;
   room_.log.mark_head_changed();
   // Only a new subscription brings the schema, which a client needs before the update. A Yjs client
-  // needs none; if it is too old, rights_changed() ends it.
+  // needs none, and stays unless it is too old.
   for (auto& [session, member] : room_.subscribers) {
     if (member.plain && member.app_version >= head.min_app_version) continue;
     member.outdated = true;
     writes_.drop_pending(member);
-    if (!member.plain) hooks_.end_subscription(member, {.reason = bus::kSchemaChanged});
+    hooks_.end_subscription(
+        member, member.plain
+                    ? bus::Unsubscribed{.code = Code::kDenied, .reason = bus::kUpgradeRequired}
+                    : bus::Unsubscribed{.reason = bus::kSchemaChanged});
   }
 }
 

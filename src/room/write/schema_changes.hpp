@@ -15,7 +15,7 @@ class SchemaChanges {
  public:
   struct Hooks {
     std::function<void(const Member&, bus::Unsubscribed)> end_subscription;
-    /// Called after a change, since rights depend on the schema's name and on the minimum version.
+    /// Called after a change, since rules can test the schema's name.
     std::function<void(const bus::Message&)> rights_changed;
   };
 
