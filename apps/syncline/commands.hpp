@@ -253,6 +253,7 @@ struct Revert {
   Caller caller;
   std::string object;
   std::optional<std::string> at;
+  std::vector<std::string> only;
   bool json = false;
 };
 struct NameVersion {
@@ -291,6 +292,13 @@ struct Invite {
   std::string role;
   bool ticket = false;
   std::string expires;
+};
+struct SetMember {
+  Caller caller;
+  std::string object;
+  std::string identity;
+  std::optional<std::string> role;
+  bool remove = false;
 };
 struct Kick {
   Caller caller;
@@ -353,6 +361,7 @@ struct PolicyCheck {
   std::string data;
   std::string value;
   bool invited = false;
+  std::string member_role;
   bool exists = false;
   bool json = false;
 };
@@ -435,6 +444,7 @@ int run(const NameVersion& arguments);
 int run(const Export& arguments);
 int run(const Import& arguments);
 int run(const Invite& arguments);
+int run(const SetMember& arguments);
 int run(const Kick& arguments);
 int run(const Transfer& arguments);
 int run(const Accept& arguments);
@@ -460,7 +470,7 @@ using Command =
                  Edit, Delete, Watch, List, Info, Compact, Export, Import, Invite, Kick, Transfer,
                  Accept, Decline, Access, Execute, Event, PolicyCheck, ParkedEdits, Engine,
                  BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory, Upload, Download,
-                 Files, SetSchema>;
+                 Files, SetSchema, SetMember>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

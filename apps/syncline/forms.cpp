@@ -120,11 +120,16 @@ void warn(const std::string& source, const Warnings& warnings) {
 
 Value access_of(const std::string& text, const access::Policy* policy) {
   if (text == "owner" || text == "open" || text == "private") return text;
+  // A rules file could have this name before the preset had it.
+  if (std::error_code ignored;
+      text == "members" && !std::filesystem::is_regular_file(text, ignored))
+    return text;
   // What can only be a file is looked for as every other.
   std::error_code unreadable;
   if (text.find_first_of("./") == std::string::npos &&
       !std::filesystem::is_regular_file(adapters::os::to_path(text), unreadable))
-    throw Usage{"invalid access \"" + text + "\": expected owner, open, private or a rules file"};
+    throw Usage{"invalid access \"" + text +
+                "\": expected owner, open, private, members or a rules file"};
   Warnings repeated;
   return read_json_file(text, repeated, [&](Value source) {
     const access::Rules rules = access::Rules::parse(source).take_or_throw();

@@ -54,7 +54,7 @@ using access::Warnings;
 /// Prints each warning about `source`, a file or an object, to standard error.
 void warn(const std::string& source, const Warnings& warnings);
 
-/// "owner", "open", "private", or the rules in a file. Warns of rules that cannot match; with a
+/// A preset's name, or the rules in a file. Warns of rules that cannot match; with a
 /// `policy`, also of groups and roles that it does not define.
 Value access_of(const std::string& text, const access::Policy* policy = nullptr);
 

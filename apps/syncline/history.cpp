@@ -112,12 +112,15 @@ int run(const Revert& arguments) {
   check_at(arguments.at);
   const std::string at = arguments.at.value_or("");
   ask_hub(arguments.caller, [&](Client& hub) {
-    const Value result = hub.history(url, "revert", Value::object({{"at", at}}));
+    Value request = Value::object({{"at", at}});
+    if (!arguments.only.empty()) request.set("only", arguments.only);
+    const Value result = hub.history(url, "revert", request);
+    const std::string what = arguments.only.empty() ? url : "the selected part of " + url;
     if (arguments.json) return print(encoding::write_json(result) + "\n");
     print(result["changed"].boolean()
-              ? "reverted " + url + " to " + at + ", as version " + result["version"].to_json() +
+              ? "reverted " + what + " to " + at + ", as version " + result["version"].to_json() +
                     "\n"
-              : url + " already has the content of " + at + "; nothing changed\n");
+              : what + " already has the content of " + at + "; nothing changed\n");
   });
   return kDone;
 }

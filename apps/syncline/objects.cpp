@@ -47,6 +47,21 @@ void edit(const Caller& caller, const Location& location, const std::string& op,
   });
 }
 
+/// One line for each member with its role, or for each kick with its reason.
+std::string people_lines(const Value& people, std::size_t indent) {
+  if (people.is_null()) return "(shown to administrators)";
+  std::string lines;
+  for (const Value& one : people.items()) {
+    if (!lines.empty()) lines += "\n" + std::string(indent, ' ');
+    lines += cell(one.find("identity"));
+    if (const Value* const role = one.find("role"); role != nullptr && !role->is_null())
+      lines += "  " + cell(role);
+    if (const Value* const reason = one.find("reason"); reason != nullptr && *reason != Value(""))
+      lines += "  " + reason->to_json();
+  }
+  return lines.empty() ? "none" : lines;
+}
+
 }  // namespace
 
 int run(const Create& arguments) {
@@ -190,7 +205,11 @@ int run(const Info& arguments) {
       std::string title = when ? "created" : name;
       std::replace(title.begin(), title.end(), '_', ' ');
       const std::string padding(width - title.size() + 2, ' ');
-      out += styled(Style::kBold, title) + padding + (when ? date(&value) : cell(&value)) + "\n";
+      const bool lists_people = name == "members" || name == "kicked";
+      const std::string text = when           ? date(&value)
+                               : lists_people ? people_lines(value, width + 2)
+                                              : cell(&value);
+      out += styled(Style::kBold, title) + padding + text + "\n";
     }
     print(out);
   });

@@ -1,5 +1,5 @@
-// invite, kick, transfer, accept, decline, access, execute, event: who comes to an object, whose it
-// is, and what is asked of it.
+// invite, member, kick, transfer, accept, decline, access, execute, event: who comes to an object,
+// whose it is, and what is asked of it.
 #include <algorithm>
 
 #include "commands.hpp"
@@ -46,6 +46,18 @@ int run(const Invite& arguments) {
   const std::string identity = identity_of(arguments.identity);
   return request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
     hub.invite(url, identity, std::move(done));
+  });
+}
+
+int run(const SetMember& arguments) {
+  if (arguments.role.has_value() == arguments.remove)
+    throw Usage{"member needs either a role or --remove"};
+  const bus::SetMember change{.url = object_url(arguments.object),
+                              .identity = identity_of(arguments.identity),
+                              .role = arguments.role ? Value(*arguments.role) : Value(),
+                              .remove = arguments.remove};
+  return request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
+    hub.set_member(change, std::move(done));
   });
 }
 

@@ -124,7 +124,8 @@ int run(const PolicyCheck& arguments) {
   subject.identity = identities_of({arguments.identity}).front();
   subject.owner =
       !arguments.owner.empty() && identities_of({arguments.owner}).front() == subject.identity;
-  subject.invited = arguments.invited;
+  subject.member_role = arguments.member_role;
+  subject.invited = arguments.invited || !arguments.member_role.empty();
   const std::string object = object_url(arguments.object);
   if (!arguments.grants.empty()) {
     std::vector<access::Grant> grants;

@@ -76,7 +76,7 @@ struct SyncerOptions {
 };
 
 struct CreateOptions {
-  /// "owner", "open", "private", or a rule set.
+  /// "owner", "open", "private", "members", or a rule set.
   Value access = "owner";
   /// Identities to invite. Each may read a private object, and is notified.
   std::vector<std::string> invite{};
@@ -105,6 +105,29 @@ struct SelectedPaths {
 struct SubscribeOptions {
   /// The part of the object to subscribe to (docs/guides/partial.md).
   SelectedPaths only{};
+};
+
+struct RevertOptions {
+  /// The members to restore, such as `{"/text"}`. A path has only map keys.
+  SelectedPaths only{};
+};
+
+/// The identities that an object has invited, and those that it has banned.
+struct ObjectMembers {
+  struct Member {
+    std::string identity{};
+    std::optional<std::string> role{};
+    friend bool operator==(const Member&, const Member&) = default;
+  };
+  struct Kick {
+    std::string identity{};
+    std::string reason{};
+    friend bool operator==(const Kick&, const Kick&) = default;
+  };
+
+  std::vector<Member> members{};
+  /// nullopt without the right `administer`.
+  std::optional<std::vector<Kick>> kicked{};
 };
 
 struct TransferOptions {
@@ -261,6 +284,18 @@ class Syncer {
   Pending<Unit> remove(const std::string& url);
   /// Lets an identity read a private object, and notifies it.
   Pending<Unit> invite(const std::string& url, const std::string& identity);
+  /// Invites an identity with a role, or changes its role (docs/guides/access.md). Needs the right
+  /// `administer`. Errors: kDenied; kMalformed for an invalid or unknown role.
+  Pending<Unit> set_member(const std::string& url, const std::string& identity,
+                           const std::optional<std::string>& role);
+  /// Takes away an identity's invitation and role. It neither bans nor lifts a ban. Needs the right
+  /// `administer`.
+  Pending<Unit> remove_member(const std::string& url, const std::string& identity);
+  Pending<ObjectMembers> members(const std::string& url);
+  /// Asks the hub whether this identity may do `action`, such as "write", at the JSON pointer
+  /// `path`. The answer is false if it may not read the object.
+  Pending<bool> can(const std::string& url, const std::string& action,
+                    const std::string& path = std::string());
   /// Ends an identity's subscriptions, with the reason, and keeps it out until it is invited again.
   Pending<Unit> kick(const std::string& url, const std::string& identity,
                      const std::string& reason = {});
@@ -275,7 +310,7 @@ class Syncer {
   /// Declines. The sender is notified with the reason, when it is next connected.
   Pending<Unit> decline(const InvitationNotice& invitation, const std::string& reason = {});
   Pending<Unit> decline(const OfferNotice& offer, const std::string& reason = {});
-  /// Replaces the access rules with "owner", "open", "private" or a rule set
+  /// Replaces the access rules with "owner", "open", "private", "members" or a rule set
   /// (docs/guides/access.md). A nonzero `if_epoch` is the epoch that the object must have. Errors:
   /// kDenied, kMalformed, kConflict "epoch".
   Pending<Unit> set_access(const std::string& url, Value access, std::uint64_t if_epoch = 0);
@@ -329,6 +364,10 @@ class Syncer {
   /// Restores the content of a version as a new change by this identity. Further errors: those of a
   /// write.
   Pending<RevertResult> revert(const std::string& url, const VersionId& at);
+  /// The same for some members. One that the version lacked is removed. Further errors: kMalformed
+  /// for a list index or `*`; kNotFound "no_value" for a missing parent.
+  Pending<RevertResult> revert(const std::string& url, const VersionId& at,
+                               const RevertOptions& options);
   /// Names a version, which exempts it from retention. Needs the right to write too. Further
   /// errors: kConflict "name_taken".
   Pending<Version> name_version(const std::string& url, const VersionId& at,

@@ -86,6 +86,8 @@ bool Standing::is(const Who& who, Action action) const {
       return action != Action::kSubscribe && may_subscribe();
     case Who::Kind::kInvited:
       return subject_.invited;
+    case Who::Kind::kMember:
+      return who.text == subject_.member_role;
     case Who::Kind::kUnnamed:
       return is_anonymous(subject_.identity);
     case Who::Kind::kIdentity:

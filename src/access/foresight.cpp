@@ -19,7 +19,7 @@ using crdt::SharedType;
 bool turns_on_the_room(const Rule& rule) {
   return (rule.when && (rule.when->depends_on_time() || rule.when->asks_schema())) ||
          rule.asks(Who::Kind::kInvited) || rule.asks(Who::Kind::kGroup) ||
-         rule.asks(Who::Kind::kRole);
+         rule.asks(Who::Kind::kRole) || rule.asks(Who::Kind::kMember);
 }
 
 Place place_of(SharedType& type) {

@@ -59,6 +59,8 @@ struct Subject {
   std::vector<std::string> groups = {};
   std::vector<std::string> roles = {};
   Role grant = Role::kWriter;
+  /// Its role as a member of the object; empty for none. Unrelated to `roles`.
+  std::string member_role = {};
 
   /// Owns the object, or may do what its owner may.
   bool acts_as_owner() const { return owner || grant == Role::kOwner; }

@@ -22,6 +22,9 @@ constexpr std::array<std::string_view, kActions> kNames{
 constexpr std::array<std::string_view, 3> kCombines{"deny-overrides", "allow-overrides",
                                                     "first-applicable"};
 
+constexpr std::string_view kMemberPrefix = "member:";
+constexpr std::size_t kMemberRoleBytesMax = 32;
+
 struct Word {
   std::string_view text;
   Who::Kind kind;
@@ -85,6 +88,12 @@ Result<Who> read_who(const std::string& text, const std::string& where) {
     if (text == word.text) return Who{word.kind, {}};
   if (text.starts_with("group:") && text.size() > 6) return Who{Who::Kind::kGroup, text.substr(6)};
   if (text.starts_with("role:") && text.size() > 5) return Who{Who::Kind::kRole, text.substr(5)};
+  if (text.starts_with(kMemberPrefix)) {
+    std::string role = text.substr(kMemberPrefix.size());
+    if (const Result<void> valid = check_member_role(role); !valid.ok())
+      return malformed(where, valid.error().message());
+    return Who{Who::Kind::kMember, std::move(role)};
+  }
   if (text.starts_with(kDataPrefix)) return Who{Who::Kind::kAt, text};
   if (text.find("://") != std::string::npos || text == "**") {
     const bool glob = text.find('*') != std::string::npos;
@@ -95,8 +104,8 @@ Result<Who> read_who(const std::string& text, const std::string& where) {
   return malformed(where,
                    "unknown subject \"" + text +
                        "\"; expected owner, creator, self, subscriber, invited, anonymous, *, "
-                       "group:NAME, role:NAME, at:POINTER or an identity (hyperty://DOMAIN/NAME, "
-                       "with * and ** as wildcards)");
+                       "member:ROLE, group:NAME, role:NAME, at:POINTER or an identity "
+                       "(hyperty://DOMAIN/NAME, with * and ** as wildcards)");
 }
 
 std::string print_who(const Who& who) {
@@ -104,6 +113,7 @@ std::string print_who(const Who& who) {
     if (who.kind == word.kind) return std::string(word.text);
   if (who.kind == Who::Kind::kGroup) return "group:" + who.text;
   if (who.kind == Who::Kind::kRole) return "role:" + who.text;
+  if (who.kind == Who::Kind::kMember) return std::string(kMemberPrefix) + who.text;
   return who.text;
 }
 
@@ -285,7 +295,26 @@ std::vector<Rule> open_rules() {
   return rules;
 }
 
+std::vector<Rule> members_rules() {
+  std::vector<Rule> rules = Rules::closed().rules();
+  rules.push_back(allow({Action::kAdd, Action::kChange, Action::kRemove, Action::kHistory},
+                        {Who{Who::Kind::kMember, "editor"}}));
+  return rules;
+}
+
 }  // namespace
+
+Result<void> check_member_role(std::string_view role) {
+  if (role == "owner")
+    return Error(Code::kMalformed,
+                 "invalid role \"owner\": an object has one owner, which only a transfer changes");
+  if (!role.empty() && role.size() <= kMemberRoleBytesMax &&
+      role.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") == std::string_view::npos)
+    return {};
+  return Error(Code::kMalformed, "invalid role " + encoding::write_json_short(std::string(role)) +
+                                     ": expected 1 to " + std::to_string(kMemberRoleBytesMax) +
+                                     " of the characters a-z, 0-9, _ and -");
+}
 
 Result<std::vector<Who>> parse_who(const Value& value, const std::string& where) {
   SYNCLINE_TRY_ASSIGN(texts, texts_of(value, where));
@@ -319,18 +348,26 @@ Rules Rules::closed() {
   return preset;
 }
 
+Rules Rules::members() {
+  static const Rules& preset =
+      *new Rules("members", Combine::kDenyOverrides, numbered(members_rules()));
+  return preset;
+}
+
 Result<Rules> Rules::parse(const Value& value) {
   if (value.is_string()) {
     if (value.string() == "owner") return owner();
     if (value.string() == "open") return open();
     if (value.string() == "private") return closed();
+    if (value.string() == "members") return members();
     return Error(Code::kMalformed, "unknown access preset \"" + value.string().substr(0, 40) +
-                                       "\"; expected owner, open, private, or a rule set");
+                                       "\"; expected owner, open, private, members, or a rule set");
   }
   if (!value.is_object())
-    return Error(Code::kMalformed,
-                 "access must be a preset (owner, open, private) or an object with rules, got " +
-                     encoding::write_json_short(value));
+    return Error(
+        Code::kMalformed,
+        "access must be a preset (owner, open, private, members) or an object with rules, got " +
+            encoding::write_json_short(value));
   SYNCLINE_TRY_ASSIGN(version, read_version(value));
   Combine combine = Combine::kDenyOverrides;
   std::vector<Rule> rules;
@@ -417,6 +454,14 @@ bool Rules::needs_paths() const {
 }
 
 bool Rules::reads_parts() const { return std::ranges::any_of(*rules_, &Rule::reads_part); }
+
+bool Rules::names_member(std::string_view role) const {
+  return std::ranges::any_of(*rules_, [role](const Rule& rule) {
+    return std::ranges::any_of(rule.who, [role](const Who& who) {
+      return who.kind == Who::Kind::kMember && (role.empty() || who.text == role);
+    });
+  });
+}
 
 bool Rules::depends_on_time() const {
   return std::ranges::any_of(

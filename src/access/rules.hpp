@@ -1,5 +1,5 @@
 // Rules: what an object lets whom do. Parsed from and printed to the JSON form of
-// docs/guides/access.md; the presets are names for three of them.
+// docs/guides/access.md; the presets are names for four of them.
 #pragma once
 
 #include <cstdint>
@@ -80,12 +80,16 @@ struct Who {
     kGroup,       ///< "group:NAME"
     kRole,        ///< "role:NAME"
     kAt,          ///< "at:POINTER"
+    kMember,      ///< "member:NAME"
   };
   Kind kind = Kind::kAnyone;
   std::string text;  ///< the glob, the NAME, or all of "at:POINTER"
 
   friend bool operator==(const Who&, const Who&) = default;
 };
+
+/// Fails with kMalformed unless `role` can name the role of a member.
+Result<void> check_member_role(std::string_view role);
 
 /// Reads the subjects of a rule: a list, or one string. kMalformed; `where` begins the message.
 Result<std::vector<Who>> parse_who(const Value& value, const std::string& where);
@@ -135,6 +139,7 @@ class Rules {
   static Rules owner();
   static Rules open();
   static Rules closed();  ///< the preset "private"
+  static Rules members();
 
   /// A preset's name or the JSON form. kMalformed names the rule, the field and what would do:
   /// unknown fields, actions, subjects and conditions are refused. Bounded by tuning.hpp.
@@ -154,6 +159,8 @@ class Rules {
   bool needs_paths() const;
   /// Whether some rule allows or denies reading a part of the object.
   bool reads_parts() const;
+  /// Whether some rule has the subject "member:ROLE". An empty `role` stands for any.
+  bool names_member(std::string_view role = {}) const;
   /// Whether decisions may change with time alone.
   bool depends_on_time() const;
 

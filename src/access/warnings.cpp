@@ -358,7 +358,8 @@ bool misses_new_members(const Rules& rules, const Rule& rule, const Pattern& pat
 Problem unread_subscriber_problem(const Rules& rules, const Who& who) {
   const auto covers = [&](const Who& reader) {
     return reader == who || reader.kind == Who::Kind::kAnyone ||
-           reader.kind == Who::Kind::kSubscriber;
+           reader.kind == Who::Kind::kSubscriber ||
+           (reader.kind == Who::Kind::kInvited && who.kind == Who::Kind::kMember);
   };
   const auto decides_read = [&](const Rule& rule) {
     return rule.actions.contains(Action::kRead) && std::ranges::any_of(rule.who, covers);

@@ -173,6 +173,12 @@ SYNCLINE_LAYOUT(File, 61, "file") {
   io("media_type", m.type);
   io("bytes", m.bytes);
 }
+SYNCLINE_LAYOUT(SetMember, 65, "set_member") {
+  io("url", m.url);
+  io("identity", m.identity);
+  io("role", m.role);
+  io("remove", m.remove);
+}
 
 SYNCLINE_LAYOUT(Flow, 0, "flow") {}
 SYNCLINE_LAYOUT(Internal, 0, "internal") {}

@@ -84,6 +84,14 @@ struct Invite {
   std::string url;
   std::string identity;
 };
+/// Invites an identity with a role, changes its role, or removes it without a ban.
+struct SetMember {
+  RequestId request = 0;
+  std::string url;
+  std::string identity;
+  Value role = {};  ///< null: none
+  bool remove = false;
+};
 struct Subscribe {
   RequestId request = 0;
   std::string url;
@@ -522,7 +530,7 @@ using Bodies =
                  Refused, Created, Provisional, Subscribed, Current, Ack, UpdateRefused, Updated,
                  Changed, Invitation, Offer, Declined, Asked, ValueReply, Entries, Done, Lacks,
                  Unsubscribed, Deleted, Piece, Compact, IdMapRequest, History, Inspect, File,
-                 FilePart, WatchList, UnwatchList, ListChanged, ListEnded, SetSchema>;
+                 FilePart, WatchList, UnwatchList, ListChanged, ListEnded, SetSchema, SetMember>;
 
 /// What a message says. Copied, moved and destroyed in message.cpp alone: compiled in each file
 /// that touches a message, a variant of so many costs g++ 15 s every time.

@@ -107,6 +107,7 @@ class FieldWriter {
   void put(const Bytes& bytes) { writer.var_bytes(bytes); }
   void put(const Value& value) { writer.any(value); }
   void put(const access::Rules& rules) { writer.any(rules.print()); }
+  void put(const room::InvitedList& list) { put(list.entries()); }
   void put(const std::map<std::string, std::string>& map) {
     writer.var_uint(map.size());
     for (const auto& [key, value] : map) (*this)(key, value);
@@ -175,6 +176,9 @@ class FieldReader {
     Result<access::Rules> parsed = access::Rules::parse(reader.any());
     if (!parsed.ok()) return reader.fail("invalid access rules");
     rules = *std::move(parsed);
+  }
+  void get(room::InvitedList& list) {
+    list = room::InvitedList(next<std::vector<room::Invited>>());
   }
   void get(std::map<std::string, std::string>& map) {
     for (std::uint64_t left = reader.var_uint(); left > 0 && !reader.failed(); --left)
@@ -250,11 +254,30 @@ void read_appendix(FieldReader& in, bus::Body& body) {
   if (auto* subscribed = std::get_if<bus::Subscribed>(&body)) in(subscribed->read_paths);
 }
 
+/// Writes the roles of the members in `rights`, which may be null.
+void member_roles(FieldWriter& out, const std::shared_ptr<const room::Heritage>& rights) {
+  if (!rights) return;
+  for (const room::Invited& member : rights->invited) out(member.role);
+}
+
+/// Reads them.
+void member_roles(FieldReader& in, std::shared_ptr<const room::Heritage>& rights) {
+  if (!rights) return;
+  std::vector<room::Invited> members = rights->invited.entries();
+  for (room::Invited& member : members) in(member.role);
+  rights = std::make_shared<const room::Heritage>(room::Heritage{
+      rights->owner, rights->rules, room::InvitedList(std::move(members)), rights->kicked});
+}
+
 /// Calls `io` with the appendix of an internal message.
 template <typename Io, typename Message>
 void internal_appendix(Io& io, Message& message) {
   if (auto* const listed = std::get_if<room::VolatileListed>(&message)) io(listed->depends_on_time);
   if (auto* const changed = std::get_if<room::TopicChanged>(&message)) io(changed->head);
+  if (auto* const named = std::get_if<room::SubdocumentsNamed>(&message))
+    member_roles(io, named->naming.rights);
+  if (auto* const parent = std::get_if<room::ParentRights>(&message); parent && parent->rights.ok())
+    member_roles(io, *parent->rights);
 }
 
 bus::Body read_body(FieldReader& in, const bus::Address& to) {

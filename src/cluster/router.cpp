@@ -41,11 +41,19 @@ bool needs_claim(const bus::Message& message) {
   return std::holds_alternative<bus::Create>(message.body) || is_internal(message);
 }
 
+bool names_member(const Value& access) {
+  const Result<access::Rules> rules = access::Rules::parse(access);
+  return rules.ok() && rules->names_member();
+}
+
 /// Whether a hub that cannot read head format 16 would fail at the request, or at its result.
 bool needs_head_16(const bus::Body& body) {
   if (const auto* const create = std::get_if<bus::Create>(&body))
-    return bus::minimum_in(create->access) != nullptr;
-  return std::holds_alternative<bus::SetSchema>(body);
+    return bus::minimum_in(create->access) != nullptr || names_member(create->access);
+  if (const auto* const change = std::get_if<bus::SetAccess>(&body))
+    return names_member(change->access);
+  return std::holds_alternative<bus::SetSchema>(body) ||
+         std::holds_alternative<bus::SetMember>(body);
 }
 
 }  // namespace

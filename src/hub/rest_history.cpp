@@ -69,7 +69,7 @@ Result<void> unname_version(RestCall& call, const RestRequest& request) {
 }
 
 Result<void> revert_object(RestCall& call, const RestRequest& request) {
-  SYNCLINE_TRY_ASSIGN(fields, request.fields({"at"}));
+  SYNCLINE_TRY_ASSIGN(fields, request.fields({"at", "only"}));
   return send_history(call, request, "revert", std::move(fields), history_response);
 }
 

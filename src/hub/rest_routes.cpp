@@ -41,6 +41,12 @@ Result<T> field(const Value& fields, std::string_view name, T otherwise) {
   }
 }
 
+Result<std::string> name_in_path(const RestRequest& request) {
+  if (request.suffix.size() > 1) return request.suffix.substr(1);
+  return Error(Code::kMalformed,
+               "missing name in the path: expected OBJECT/" + request.action + "/NAME");
+}
+
 Response json_response(const Value& value) {
   return Response::json(200, encoding::write_json(value));
 }
@@ -243,6 +249,25 @@ Result<void> invite(RestCall& call, const RestRequest& request) {
                bus::Invite{.request = kRequest, .url = request.url, .identity = identity});
 }
 
+Result<void> set_member(RestCall& call, const RestRequest& request) {
+  SYNCLINE_TRY_ASSIGN(identity, name_in_path(request));
+  SYNCLINE_TRY_ASSIGN(fields, request.fields({"role"}));
+  if (fields.find("role") == nullptr)
+    return Error(Code::kMalformed,
+                 R"(missing field "role": give a name such as "editor", or null)");
+  return write(
+      call, request,
+      bus::SetMember{
+          .request = kRequest, .url = request.url, .identity = identity, .role = fields["role"]});
+}
+
+Result<void> remove_member(RestCall& call, const RestRequest& request) {
+  SYNCLINE_TRY_ASSIGN(identity, name_in_path(request));
+  return write(call, request,
+               bus::SetMember{
+                   .request = kRequest, .url = request.url, .identity = identity, .remove = true});
+}
+
 Result<void> kick(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(fields, request.fields({"identity", "reason"}));
   SYNCLINE_TRY_ASSIGN(identity, field<std::string>(fields, "identity", ""));
@@ -297,12 +322,6 @@ Result<void> decline(RestCall& call, const RestRequest& request) {
 }
 
 // ---- methods and events -------------------------------------------------------------------------
-
-Result<std::string> name_in_path(const RestRequest& request) {
-  if (request.suffix.size() > 1) return request.suffix.substr(1);
-  return Error(Code::kMalformed,
-               "missing name in the path: expected OBJECT/" + request.action + "/NAME");
-}
 
 Result<Value> optional_json(const RestRequest& request) {
   return request.http.body.empty() ? Result<Value>(Value()) : request.json();
@@ -378,6 +397,8 @@ constexpr std::array kRoutes = {
     Route{"DELETE", "history", RouteCost::kFree, unname_version},
     Route{"POST", "revert", RouteCost::kUpdate, revert_object, Conditions::kAll},
     Route{"POST", "invite", RouteCost::kFree, invite},
+    Route{"PUT", "members", RouteCost::kFree, set_member, Conditions::kAll},
+    Route{"DELETE", "members", RouteCost::kFree, remove_member, Conditions::kAll},
     Route{"POST", "kick", RouteCost::kFree, kick},
     Route{"POST", "transfer", RouteCost::kFree, transfer},
     Route{"POST", "accept", RouteCost::kFree, accept},

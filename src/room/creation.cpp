@@ -1,7 +1,5 @@
 #include "room/creation.hpp"
 
-#include <set>
-
 #include "access/blind_writes.hpp"
 #include "access/initial_content.hpp"
 #include "bus/address.hpp"
@@ -80,13 +78,11 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
   out.head.rules = std::move(rules);
   out.head.nonce = request.nonce;
   out.head.durable = request.durable;
-  std::set<std::string> seen;
   for (const std::string& text : request.invite) {
     SYNCLINE_TRY_ASSIGN(invited, bus::identity_url(text));
     if (access::is_anonymous(invited))
       return Error(Code::kMalformed, "anonymous sessions cannot be invited");
-    if (seen.insert(invited).second)
-      out.head.invited.push_back({invited, std::string(identity), true});
+    out.head.invited.set({invited, std::string(identity), true});
   }
   SYNCLINE_TRY(check_invited(out.head.invited, request.url, 0));
   if (initial)

@@ -73,7 +73,8 @@ RoomGate::Question RoomGate::question(const bus::Message& message) {
         else if constexpr (std::is_same_v<M, bus::Execute>)
           return {.action = Action::kExecute, .method = body.method};
         else if constexpr (std::is_same_v<M, bus::SetAccess> || std::is_same_v<M, bus::Kick> ||
-                           std::is_same_v<M, bus::Compact> || std::is_same_v<M, bus::SetSchema>)
+                           std::is_same_v<M, bus::Compact> || std::is_same_v<M, bus::SetSchema> ||
+                           std::is_same_v<M, bus::SetMember>)
           return {.action = Action::kAdminister};
         else
           return {.known = false};

@@ -171,16 +171,18 @@ Result<Value> check_access(const ObjectState& state, const access::Circumstances
   Value::Object groups;
   for (const auto& [group, is_member] : access::memberships(head.rules, subject, now))
     groups.emplace_back(group, is_member);
-  return Value::object({{"identity", subject.identity},
-                        {"grant", std::string(access::name(subject.grant))},
-                        {"owner", subject.acts_as_owner()},
-                        {"invited", subject.invited},
-                        {"memberships", std::move(groups)},
-                        {"node", path},
-                        {"exists", target.exists},
-                        {"creator", creator_of(target, state.authorship)},
-                        {"rules_below", rules_below},
-                        {"decisions", std::move(decisions)}});
+  return Value::object(
+      {{"identity", subject.identity},
+       {"grant", std::string(access::name(subject.grant))},
+       {"owner", subject.acts_as_owner()},
+       {"invited", subject.invited},
+       {"member_role", subject.member_role.empty() ? Value() : Value(subject.member_role)},
+       {"memberships", std::move(groups)},
+       {"node", path},
+       {"exists", target.exists},
+       {"creator", creator_of(target, state.authorship)},
+       {"rules_below", rules_below},
+       {"decisions", std::move(decisions)}});
 }
 
 }  // namespace syncline::room

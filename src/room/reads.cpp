@@ -33,8 +33,17 @@ Result<Value> hub_rules_for(const bus::Message& message, const RoomServices& roo
   return VisibleHubRules(room.state.head, message, room.gate.circumstances()).expand();
 }
 
-/// Describes the object as `identity` sees it.
-Value description_of(const RoomServices& room, const std::string& identity, Extent extent,
+/// Returns null unless the sender of `request` may administer the object.
+Value kicks_for(const bus::Message& request, const RoomServices& room) {
+  if (!room.gate.may(access::Action::kAdminister, request.identity, request.token.get())) return {};
+  Value::Array kicks;
+  for (const auto& [identity, reason] : room.state.head.all_kicked())
+    kicks.push_back(Value::object({{"identity", identity}, {"reason", reason}}));
+  return kicks;
+}
+
+/// Describes the object as the sender of `request` sees it.
+Value description_of(const RoomServices& room, const bus::Message& request, Extent extent,
                      bool has_history) {
   const Head& head = room.state.head;
   Value::Object clocks;
@@ -42,10 +51,15 @@ Value description_of(const RoomServices& room, const std::string& identity, Exte
   for (const auto& [client, clock] : state_vector.clocks())
     clocks.emplace_back(std::to_string(client), clock);
   Value::Array invited;
-  for (const Invited& one : head.all_invited()) invited.emplace_back(one.identity);
+  Value::Array members;
+  for (const Invited& one : head.all_invited()) {
+    invited.emplace_back(one.identity);
+    members.push_back(Value::object(
+        {{"identity", one.identity}, {"role", one.role.empty() ? Value() : Value(one.role)}}));
+  }
   Value::Array declined;
   for (const Declined& one : head.declined)
-    if (one.to == identity)
+    if (one.to == request.identity)
       declined.push_back(
           Value::object({{"by", one.by}, {"what", one.what}, {"reason", one.reason}}));
   const bool offered = head.is_on_offer(room.ports.clock.wall_ms());
@@ -61,6 +75,8 @@ Value description_of(const RoomServices& room, const std::string& identity, Exte
                              {"min_app_version", head.min_app_version},
                              {"created_ms", head.created_ms},
                              {"invited", std::move(invited)},
+                             {"members", std::move(members)},
+                             {"kicked", kicks_for(request, room)},
                              {"offered_to", offered ? Value(head.offered->to) : Value()},
                              {"declined", std::move(declined)},
                              {"subscribers", room.subscribers.size()},
@@ -139,7 +155,7 @@ void Reads::describe(const bus::Message& message, bool has_history, Files& files
         keep_whole_state();
         bus::ValueReply description{
             .request = bus::request_of(request.body),
-            .value = description_of(room_, request.identity, std::move(extent), has_history),
+            .value = description_of(room_, request, std::move(extent), has_history),
             .version = version_of(room_.state)};
         // The totals would reveal the files at hidden paths.
         if (sight_of(request)) return room_.send(request.from, std::move(description));

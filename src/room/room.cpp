@@ -22,6 +22,7 @@ bool needs_structs(const bus::Message& message) {
          std::holds_alternative<bus::SetSchema>(message.body) ||
          std::holds_alternative<bus::Compact>(message.body) ||
          std::holds_alternative<bus::Invite>(message.body) ||
+         std::holds_alternative<bus::SetMember>(message.body) ||
          std::holds_alternative<bus::Kick>(message.body) ||
          std::holds_alternative<bus::Transfer>(message.body);
 }
@@ -308,8 +309,9 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
 }
 
 void Room::accept_invitation(const std::string& identity) {
-  const auto invited = std::ranges::find(state_.head.invited, identity, &Invited::identity);
-  if (invited == state_.head.invited.end() || !std::exchange(invited->pending, false)) return;
+  const Invited* const invited = state_.head.invited.find(identity);
+  if (invited == nullptr || !invited->pending) return;
+  state_.head.invited.set({identity, invited->from, false, invited->role});
   services_.log_head(identity);
   announce({identity, bus::Invitation{.url = url()}, true});
 }

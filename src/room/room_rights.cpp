@@ -34,6 +34,7 @@ void Room::admit(const bus::Message& message) {
   const Result<void> listed =
       add_invited(state_.head, {message.identity, state_.head.owner, false});
   if (!listed.ok()) return services_.refuse(message, listed.error());
+  note_membership_change(state_.head, ports_.policy);
   services_.log_head(state_.head.owner);
   rights_changed(message);
   subscribe(message, std::get<bus::Subscribe>(message.body));

@@ -161,6 +161,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
 
   // Whom it is about, and who answers for it (syncer_talks.cpp).
   void invite(const std::string& url, const std::string& identity, Done<void> done);
+  void set_member(bus::SetMember request, Done<void> done);
+  /// Sends `describe` or `inspect`, once the object is at the host.
+  void query(bus::Body request, Done<Value> done);
   /// Ends an identity's subscriptions and keeps it out until it is invited again.
   void kick(const std::string& url, const std::string& identity, const std::string& reason,
             Done<void> done);

@@ -339,8 +339,7 @@ void Syncer::set_schema(bus::SetSchema request, Done<SetSchemaResult> done) {
   const std::string url = request.url;
   const auto on_answer = [this, url, done](const Result<Value>& answer) {
     if (!answer.ok() && answer.error().reason() == "unknown_message")
-      return done(
-          Error(Code::kMalformed, "unknown_message", "the hub cannot change schemas: upgrade it"));
+      return done(unsupported_by_hub("schema changes"));
     if (!answer.ok()) return done(answer.error());
     const Result<SetSchemaResult> result = bus::read_schema_reply(*answer);
     // The change is stored even if there is no copy, or it cannot catch up.
@@ -364,8 +363,7 @@ void Syncer::edit(const std::string& url, bus::Place place, std::vector<bus::Edi
   auto on_answer = [this, url, repeat, count = ops.size(),
                     done = std::move(done)](Result<Answer> answer) {
     if (!answer.ok() && answer.error().reason() == "unknown_message")
-      return done(Error(Code::kMalformed, "unknown_message",
-                        "the hub does not support conditional writes: upgrade it"));
+      return done(unsupported_by_hub("conditional writes"));
     if (!answer.ok()) return done(answer.error());
     Result<bus::Edited> edited = bus::read_edit_reply(std::move(answer->body), count);
     const Result<std::string> canonical = own_url(url, identity_);

@@ -12,6 +12,23 @@ void Syncer::invite(const std::string& url, const std::string& identity, Done<vo
   request_of_shared(bus::Invite{.url = url, .identity = identity}, Repeat::kYes, std::move(done));
 }
 
+void Syncer::set_member(bus::SetMember request, Done<void> done) {
+  // A repetition could undo a later change by another administrator.
+  request_of_shared(
+      std::move(request), Repeat::kNo, [done = std::move(done)](const Result<void>& set) {
+        done(!set.ok() && set.error().reason() == "unknown_message" ? unsupported_by_hub("roles")
+                                                                    : set);
+      });
+}
+
+void Syncer::query(bus::Body request, Done<Value> done) {
+  const std::string url = url_of(request);
+  once_shared(
+      url, [this, body = std::move(request), done = std::move(done)](const Result<void>& shared) {
+        shared.ok() ? request_value(body, Repeat::kYes, done) : done(shared.error());
+      });
+}
+
 void Syncer::kick(const std::string& url, const std::string& identity, const std::string& reason,
                   Done<void> done) {
   request_of_shared(bus::Kick{.url = url, .identity = identity, .reason = reason}, Repeat::kYes,

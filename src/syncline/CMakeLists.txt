@@ -13,6 +13,7 @@ syncline_layer(syncline SOURCES
   syncer.cpp
   syncer_async.cpp
   syncer_history.cpp
+  syncer_members.cpp
   syncer_talks.cpp
   undo_history.cpp)
 # In an object file of its own, a linker leaves it and the whole peer out of programs that use no peer.

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "base/iso_time.hpp"
+#include "syncline/converted.hpp"
 #include "syncline/syncer_impl.hpp"
 
 namespace syncline {
@@ -30,15 +31,6 @@ VersionList version_list_from(const Value& page) {
   VersionList list{page["first"].as<std::uint64_t>(), page["last"].as<std::uint64_t>()};
   for (const Value& entry : page["versions"].items()) list.versions.push_back(version_from(entry));
   return list;
-}
-
-/// `convert` reads the hub's answer, and throws Error if that has another shape.
-template <typename T>
-Result<T> converted(Result<Value> answer, T (*convert)(const Value&)) try {
-  if (!answer.ok()) return answer.error();
-  return convert(*answer);
-} catch (const Error& error) {
-  return Error(Code::kInternal, "unexpected answer from the hub: " + error.message());
 }
 
 template <typename T>
@@ -73,8 +65,15 @@ Pending<Value::Binary> Syncer::export_at(const std::string& url, const VersionId
 }
 
 Pending<RevertResult> Syncer::revert(const std::string& url, const VersionId& at) {
+  return revert(url, at, RevertOptions());
+}
+
+Pending<RevertResult> Syncer::revert(const std::string& url, const VersionId& at,
+                                     const RevertOptions& options) {
+  Value arguments = arguments_at(at);
+  if (options.only.paths) arguments.set("only", *options.only.paths);
   return request_history(
-      impl_, url, "revert", arguments_at(at), +[](const Value& result) {
+      impl_, url, "revert", arguments, +[](const Value& result) {
         return RevertResult{result["version"].as<std::uint64_t>(), result["changed"].boolean()};
       });
 }

@@ -45,7 +45,7 @@ void add_create(CommandLine& line) {
   sub.add_option("--data", to.data, "Initial content, a JSON object; - reads standard input [{}]")
       ->type_name("JSON");
   sub.add_option("--access", to.access,
-                 "owner (only the caller writes), open, private, or a rules file [owner]")
+                 "owner (only the caller writes), open, private, members, or a rules file [owner]")
       ->type_name("PRESET|FILE");
   sub.add_option("--invite", to.invite,
                  "Identity to invite, which may then read a private object; repeatable")
@@ -226,6 +226,9 @@ void add_revert(CommandLine& line) {
                                     "  syncline revert docs/plan --at 2026-03-01T09:30Z");
   add_object(sub, to.object);
   add_at(sub, to.at, "The version to restore")->required();
+  sub.add_option("--only", to.only, "Restore only this member; repeatable")
+      ->type_name("POINTER")
+      ->allow_extra_args(false);
   add_json(sub, to.json);
   add_caller(sub, to.caller);
 }
@@ -285,7 +288,8 @@ void add_import(CommandLine& line) {
   sub.add_flag("--typed", to.typed, "In JSON, let a \"$type\" member name the stored kind")
       ->excludes("--from");
   sub.add_option("--access", to.access,
-                 "Access of a new object: owner, open (as for Yjs rooms), private, or a rules file "
+                 "Access of a new object: owner, open (as for Yjs rooms), private, members, or a "
+                 "rules file "
                  "[owner; with --from, open]")
       ->type_name("PRESET|FILE");
   add_caller(sub, to.caller);

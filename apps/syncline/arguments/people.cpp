@@ -28,6 +28,18 @@ void add_invite(CommandLine& line) {
   add_caller(sub, to.caller);
 }
 
+void add_member(CommandLine& line) {
+  auto [sub, to] =
+      line.add<SetMember>("member", "Give an identity a role on an object, or remove it",
+                          "  syncline member comm://local/board hyperty://local/bob editor\n"
+                          "  syncline member comm://local/board hyperty://local/bob --remove");
+  add_object(sub, to.object);
+  add_identity(sub, to.identity, "The member")->required();
+  sub.add_option("ROLE", to.role, "editor, viewer, or a role that the rules name")->type_name("");
+  sub.add_flag("--remove", to.remove, "Remove the member, without a ban");
+  add_caller(sub, to.caller);
+}
+
 void add_kick(CommandLine& line) {
   auto [sub, to] =
       line.add<Kick>("kick", "Ban an identity from an object until it is invited again",
@@ -42,7 +54,7 @@ void add_access(CommandLine& line) {
   auto [sub, to] = line.add<Access>("access", "Replace an object's access rules",
                                     "  syncline access comm://local/board open");
   add_object(sub, to.object);
-  sub.add_option("PRESET|FILE", to.access, "owner, open, private, or a rules file")
+  sub.add_option("PRESET|FILE", to.access, "owner, open, private, members, or a rules file")
       ->type_name("")
       ->required();
   add_caller(sub, to.caller);
@@ -111,7 +123,7 @@ void add_policy(CommandLine& line) {
       "    --object comm://local/board --path /messages/m1 --exists\n"
       "  syncline policy check rules.json --identity hyperty://local/bob --action write \\\n"
       "    --object comm://local/board --config hub.json       use that hub's groups");
-  sub.add_option("RULES", to.rules, "Rules file, or owner, open or private")
+  sub.add_option("RULES", to.rules, "Rules file, or owner, open, private or members")
       ->type_name("")
       ->required();
   sub.add_option("--identity", to.identity, "Identity to test")->type_name("ID")->required();
@@ -123,6 +135,8 @@ void add_policy(CommandLine& line) {
   sub.add_option("--root", to.root, "Root that holds the path [data]")->type_name("NAME");
   sub.add_option("--owner", to.owner, "Owner of the object")->type_name("ID");
   sub.add_flag("--invited", to.invited, "Treat the identity as invited to the object");
+  sub.add_option("--member", to.member_role, "Treat the identity as a member with this role")
+      ->type_name("ROLE");
   sub.add_option("--creator", to.creator, "Identity that created the value at the path")
       ->type_name("ID");
   sub.add_option("--group", to.groups, "Group of the identity; repeatable")
@@ -150,6 +164,7 @@ void add_policy(CommandLine& line) {
 
 void add_people_commands(CommandLine& line) {
   add_invite(line);
+  add_member(line);
   add_kick(line);
   add_access(line);
   add_transfer(line);

@@ -31,6 +31,16 @@ Value result_of(const EditResult& edit) {
 Value result_of(const SetSchemaResult& set) {
   return {{"changed", set.changed}, {"epoch", set.epoch}, {"warnings", set.warnings}};
 }
+Value result_of(const ObjectMembers& all) {
+  Value::Array members;
+  for (const auto& [identity, role] : all.members)
+    members.push_back({{"identity", identity}, {"role", role ? Value(*role) : Value()}});
+  if (!all.kicked) return {{"members", members}, {"kicked", nullptr}};
+  Value::Array kicked;
+  for (const auto& [identity, reason] : *all.kicked)
+    kicked.push_back({{"identity", identity}, {"reason", reason}});
+  return {{"members", members}, {"kicked", kicked}};
+}
 Value result_of(const RevertResult& revert) {
   return {{"version", revert.version}, {"changed", revert.changed}};
 }
@@ -217,6 +227,17 @@ AnyPending history(const Call& c) {
   return c.syncer.history(c.url(), query);
 }
 
+AnyPending revert(const Call& c) {
+  RevertOptions options;
+  if (c.has("only")) options.only = c.texts("only");
+  return c.syncer.revert(c.url(), version_of(c), options);
+}
+
+AnyPending set_member(const Call& c) {
+  return c.syncer.set_member(c.url(), c.text("identity"),
+                             c.has("role") ? std::optional(c.text("role")) : std::nullopt);
+}
+
 AnyPending transfer(const Call& c) {
   return c.syncer.transfer(
       c.url(), c.optional_text("to"),
@@ -274,6 +295,10 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
       {"set_access",
        [](C c) { return c.syncer.set_access(c.url(), c.value("access"), c.count("if_epoch")); }},
       {"invite", [](C c) { return c.syncer.invite(c.url(), c.text("identity")); }},
+      {"set_member", set_member},
+      {"remove_member", [](C c) { return c.syncer.remove_member(c.url(), c.text("identity")); }},
+      {"members", [](C c) { return c.syncer.members(c.url()); }},
+      {"can", [](C c) { return c.syncer.can(c.url(), c.text("action"), c.text("path")); }},
       {"kick", [](C c) { return c.syncer.kick(c.url(), c.text("identity"), c.text("reason")); }},
       {"transfer", transfer},
       {"accept_offer", [](C c) { return c.syncer.accept(OfferNotice{c.url()}); }},
@@ -288,7 +313,7 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
       {"history", history},
       {"read_at", [](C c) { return c.syncer.read_at(c.url(), version_of(c), c.text("root")); }},
       {"export_at", [](C c) { return c.syncer.export_at(c.url(), version_of(c)); }},
-      {"revert", [](C c) { return c.syncer.revert(c.url(), version_of(c)); }},
+      {"revert", revert},
       {"name_version",
        [](C c) { return c.syncer.name_version(c.url(), version_of(c), c.text("name")); }},
       {"remove_version_name",

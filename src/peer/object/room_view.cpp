@@ -48,10 +48,10 @@ void RoomView::adopt(const room::Head& head) {
 void RoomView::update_head(const Membership& membership) {
   const std::string self = identity_of(context_.self());
   head_.rules = rules_for(membership.role_of(context_.self()), self, head_.owner);
-  head_.invited.clear();
+  head_.invited = {};
   for (const auto& [member, role] : membership.members())
     if (member != membership.founder())
-      head_.invited.push_back({identity_of(member), head_.owner, false});
+      head_.invited.set({identity_of(member), head_.owner, false});
   head_.kicked.clear();
   if (membership.is_former(context_.self()))
     head_.kicked.emplace(

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <tuple>
 
 #include "base/iso_time.hpp"
 #include "encoding/json.hpp"
@@ -39,6 +40,27 @@ Result<std::string> name_argument(const Value& value) {
                               " bytes that is neither a whole number nor a time");
 }
 
+Result<access::Selection> only_argument(const Value& value) {
+  SYNCLINE_TRY_ASSIGN(paths, access::parse_selection(value));
+  if (!paths) return access::Selection();
+  std::ranges::sort(*paths, {}, [](const access::SelectedPath& path) {
+    return std::tie(path.root, path.pattern.keys());
+  });
+  std::vector<access::SelectedPath> outermost;
+  const auto is_covered = [&outermost](const access::SelectedPath& path) {
+    if (outermost.empty() || outermost.back().root != path.root) return false;
+    const std::vector<std::string>& outer = outermost.back().pattern.keys();
+    return std::ranges::mismatch(outer, path.pattern.keys()).in1 == outer.end();
+  };
+  for (access::SelectedPath& path : *paths) {
+    if (path.root == "*" || path.pattern.has_wildcard() ||
+        path.pattern.fixed_steps() < path.pattern.keys().size())
+      return invalid_argument("only", value, "paths of map keys, without * and **");
+    if (!is_covered(path)) outermost.push_back(std::move(path));
+  }
+  return access::Selection(std::move(outermost));
+}
+
 Result<void> read_argument(const std::string& name, const Value& value, HistoryQuery& query) {
   if (name == "at") {
     SYNCLINE_TRY_ASSIGN(at, VersionRef::parse(value));
@@ -56,6 +78,9 @@ Result<void> read_argument(const std::string& name, const Value& value, HistoryQ
     if (name == "root") query.read.root = value.string();
     if (name == "kind") query.read.kind = value.string();
     if (name == "pointer") query.read.pointer = value.string();
+  } else if (name == "only" && query.op == HistoryQuery::Op::kRevert) {
+    SYNCLINE_TRY_ASSIGN(only, only_argument(value));
+    query.only = std::move(only);
   } else if (name == "files") {
     if (!value.is_array() || value.items().size() > kFilesSearched ||
         !std::ranges::all_of(value.items(), &Value::is_string))

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "access/sight.hpp"
 #include "bus/message.hpp"
 
 namespace syncline::room {
@@ -37,6 +38,8 @@ struct HistoryQuery {
   bool only_named = false;
   /// For kRead.
   bus::Read read = {};
+  /// For kRevert: paths without wildcards, none of which lies inside another.
+  access::Selection only = {};
   /// For kName; empty removes the name.
   std::string name = {};
   /// For kFiles: the IDs to look for.

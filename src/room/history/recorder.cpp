@@ -80,24 +80,26 @@ void HistoryRecorder::ask(const bus::Message& message, const bus::History& reque
   Result<HistoryQuery> query = HistoryQuery::parse(request);
   if (!query.ok()) return room_.refuse(message, query.error());
   const bool is_revert = query->op == HistoryQuery::Op::kRevert;
+  const access::Selection only = query->only;
   if (query->writes())
     if (const Result<void> allowed = room_.gate.judge_as_write(message, *room_.state.doc);
         !allowed.ok())
       return room_.refuse(message, allowed.error());
-  history().ask(*std::move(query), [this, message, is_revert](Result<History::Answer> result) {
-    const auto answer = std::make_shared<Result<History::Answer>>(std::move(result));
-    room_.jobs.when_free([this, message, is_revert, answer] {
-      if (!answer->ok()) return room_.refuse(message, answer->error());
-      // The rules may have changed while the query waited.
-      if (const Result<void> allowed = room_.gate.judge(message); !allowed.ok())
-        return room_.refuse(message, allowed.error());
-      if (is_revert)
-        return writes_.revert(message, (*answer)->target,
-                              [this](const Error& cause) { return history().damage(cause); });
-      room_.send(message.from, bus::ValueReply{.request = bus::request_of(message.body),
-                                               .value = std::move((*answer)->value)});
-    });
-  });
+  history().ask(
+      *std::move(query), [this, message, is_revert, only](Result<History::Answer> result) {
+        const auto answer = std::make_shared<Result<History::Answer>>(std::move(result));
+        room_.jobs.when_free([this, message, is_revert, only, answer] {
+          if (!answer->ok()) return room_.refuse(message, answer->error());
+          // The rules may have changed while the query waited.
+          if (const Result<void> allowed = room_.gate.judge(message); !allowed.ok())
+            return room_.refuse(message, allowed.error());
+          if (is_revert)
+            return writes_.revert(message, (*answer)->target, only,
+                                  [this](const Error& cause) { return history().damage(cause); });
+          room_.send(message.from, bus::ValueReply{.request = bus::request_of(message.body),
+                                                   .value = std::move((*answer)->value)});
+        });
+      });
 }
 
 void HistoryRecorder::abort() {

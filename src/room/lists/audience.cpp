@@ -48,7 +48,9 @@ std::vector<const access::Who*> possible_readers(const access::Rules& rules) {
 
 bool might_be(const access::Standing& standing, const access::Who& who) {
   return who.kind == WhoKind::kCreator || who.kind == WhoKind::kSelf || who.kind == WhoKind::kAt ||
-         who.kind == WhoKind::kSubscriber || standing.is(who, access::Action::kRead);
+         who.kind == WhoKind::kSubscriber ||
+         standing.is(who.kind == WhoKind::kMember ? access::Who{WhoKind::kInvited, {}} : who,
+                     access::Action::kRead);
 }
 
 bool has_timed_read_rule(const access::Rules& rules, const access::Standing& standing) {
@@ -70,7 +72,7 @@ Audience audience_of(const Head& head) {
     if (who->kind == WhoKind::kOwner)
       names.push_back(access::is_anonymous(head.owner) ? kCallersWithoutToken
                                                        : identity_name(head.owner));
-    else if (who->kind == WhoKind::kInvited)
+    else if (who->kind == WhoKind::kInvited || who->kind == WhoKind::kMember)
       has_invited = true;
     else if (who->kind == WhoKind::kGroup)
       names.push_back(group_name(who->text));

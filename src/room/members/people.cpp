@@ -4,8 +4,11 @@
 #include <optional>
 #include <utility>
 
+#include "access/decide.hpp"
+#include "access/policy.hpp"
 #include "access/warnings.hpp"
 #include "bus/address.hpp"
+#include "encoding/json.hpp"
 #include "room/creation.hpp"
 #include "room/tuning.hpp"
 
@@ -32,8 +35,14 @@ void withdraw_offer(Head& head, PeopleChange& change) {
     withdraw(change, offered->to, bus::Offer{.url = head.url});
 }
 
+/// Withdraws an offer from or to `identity`.
+void withdraw_offer_of(Head& head, PeopleChange& change, const std::string& identity) {
+  if (head.offered && (head.offered->to == identity || head.offered->from == identity))
+    withdraw_offer(head, change);
+}
+
 void withdraw_invitation(Head& head, PeopleChange& change, const std::string& identity) {
-  std::erase_if(head.invited, [&](const Invited& one) { return one.identity == identity; });
+  head.invited.erase(identity);
   withdraw(change, identity, bus::Invitation{.url = head.url});
 }
 
@@ -61,20 +70,7 @@ Result<PeopleChange> give_to(Head& head, const std::string& identity, bool leave
   return change;
 }
 
-}  // namespace
-
-Result<void> add_invited(Head& head, const Invited& invited) {
-  if (head.find_invited(invited.identity) == nullptr)
-    SYNCLINE_TRY(check_invited(head.all_invited(), head.url, 1));
-  head.leave_parent();
-  std::erase_if(head.invited, [&](const Invited& one) { return one.identity == invited.identity; });
-  head.invited.push_back(invited);
-  head.kicked.erase(invited.identity);
-  return {};
-}
-
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Invite& request) {
-  SYNCLINE_TRY_ASSIGN(identity, named_identity(request.identity, "be invited"));
+Result<PeopleChange> invite(Head& head, const Requester& by, const std::string& identity) {
   SYNCLINE_TRY(add_invited(head, {identity, by.identity, true}));
   // The rules may name the invited.
   PeopleChange change{.changed = true, .rights = ChangedRights::kBeforeReply};
@@ -83,7 +79,87 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::I
   return change;
 }
 
-Result<PeopleChange> change_people(Head& head, const Requester& /*by*/, const bus::Kick& request) {
+/// Returns an empty name for null. Only the preset has a closed set of roles: other rules need not
+/// name those that just read.
+Result<std::string> read_role(const Value& role, const Head& head, const access::Policy* policy) {
+  if (role.is_null()) return std::string();
+  if (!role.is_string())
+    return Error(Code::kMalformed,
+                 "invalid role " + encoding::write_json_short(role) + ": expected a name or null");
+  const std::string& name = role.string();
+  SYNCLINE_TRY(access::check_member_role(name));
+  if (head.rules != access::Rules::members() || name == "editor" || name == "viewer" ||
+      (policy != nullptr && policy->rules().names_member(name)))
+    return name;
+  return Error(Code::kMalformed,
+               "unknown role \"" + name +
+                   "\": the preset \"members\" has editor and viewer; set rules that name member:" +
+                   name + " first");
+}
+
+PeopleChange remove_member(Head& head, const std::string& identity) {
+  if (head.find_invited(identity) == nullptr) return {};
+  PeopleChange change{.rights = ChangedRights::kBeforeReply};
+  head.leave_parent();
+  withdraw_offer_of(head, change, identity);
+  withdraw_invitation(head, change, identity);
+  ++head.epoch;
+  return change;
+}
+
+}  // namespace
+
+Result<void> add_invited(Head& head, Invited invited) {
+  const Invited* const known = head.find_invited(invited.identity);
+  if (known == nullptr) SYNCLINE_TRY(check_invited(head.all_invited(), head.url, 1));
+  if (known != nullptr) invited.role = known->role;
+  head.leave_parent();
+  head.kicked.erase(invited.identity);
+  head.invited.erase(invited.identity);
+  head.invited.set(std::move(invited));
+  return {};
+}
+
+void note_membership_change(Head& head, const access::Policy* policy) {
+  if (head.rules.names_member() || (policy != nullptr && policy->rules().names_member()))
+    ++head.epoch;
+}
+
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Invite& request) {
+  SYNCLINE_TRY_ASSIGN(identity, named_identity(request.identity, "be invited"));
+  Result<PeopleChange> change = invite(head, by, identity);
+  if (change.ok()) note_membership_change(head, by.policy);
+  return change;
+}
+
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::SetMember& request) {
+  SYNCLINE_TRY_ASSIGN(identity, named_identity(request.identity, "be members"));
+  if (request.remove) return remove_member(head, identity);
+  SYNCLINE_TRY_ASSIGN(role, read_role(request.role, head, by.policy));
+  const Invited* const known = head.find_invited(identity);
+  if (known != nullptr && known->role == role) return PeopleChange();
+  // A member that could not subscribe learns of its new role only by an invitation.
+  const bool has_access =
+      known != nullptr &&
+      access::decide(head.rules, head.subject(identity, nullptr), access::Action::kSubscribe, {},
+                     head.circumstances(by.now_ms, by.policy))
+          .allow;
+  Result<PeopleChange> change =
+      has_access ? PeopleChange{.changed = true, .rights = ChangedRights::kBeforeReply}
+                 : invite(head, by, identity);
+  if (!change.ok()) return change;
+  head.leave_parent();
+  Invited member = *head.find_invited(identity);
+  member.role = std::move(role);
+  head.invited.set(std::move(member));
+  // Only its former role may have allowed the offer.
+  if (head.offered && head.offered->from == identity && identity != head.owner)
+    withdraw_offer(head, *change);
+  ++head.epoch;
+  return change;
+}
+
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Kick& request) {
   SYNCLINE_TRY_ASSIGN(
       identity, named_identity(request.identity, "be kicked: change the access rules instead"));
   if (identity == head.owner)
@@ -95,10 +171,10 @@ Result<PeopleChange> change_people(Head& head, const Requester& /*by*/, const bu
                                       std::to_string(kReasonBytes) + " bytes");
   PeopleChange change{.rights = ChangedRights::kBeforeReply};
   head.leave_parent();
-  if (head.offered && (head.offered->to == identity || head.offered->from == identity))
-    withdraw_offer(head, change);
+  withdraw_offer_of(head, change, identity);
   head.kicked.insert_or_assign(identity, request.reason);
   withdraw_invitation(head, change, identity);
+  note_membership_change(head, by.policy);
   return change;
 }
 
@@ -151,7 +227,10 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::D
   PeopleChange change;
   if (asked_by.empty()) return change;
   ownership ? withdraw_offer(head, change) : withdraw_invitation(head, change, by.identity);
-  if (!ownership) change.rights = ChangedRights::kBeforeReply;
+  if (!ownership) {
+    change.rights = ChangedRights::kBeforeReply;
+    note_membership_change(head, by.policy);
+  }
   if (head.declined.size() >= kDeclined)
     withdraw_decline(head, change, head.declined.front().what, head.declined.front().by);
   head.declined.push_back({asked_by, request.what, by.identity, request.reason});

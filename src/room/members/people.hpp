@@ -1,4 +1,4 @@
-// The requests that change who may use an object: invitations, kicks, ownership and rules.
+// The requests that change who may use an object: invitations, roles, kicks, ownership and rules.
 //
 // Each edits the head and returns what the room must do about it. An error leaves the head as it
 // was.
@@ -37,6 +37,7 @@ struct Requester {
 };
 
 Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Invite& request);
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::SetMember& request);
 Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Kick& request);
 Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Transfer& request);
 /// REQUIRES: the object is offered to `by`, or is theirs already.
@@ -45,7 +46,11 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::D
 Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Heard& request);
 Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::SetAccess& request);
 
-/// Adds an identity to the list of invited, and lifts its ban. Error: kTooLarge.
-Result<void> add_invited(Head& head, const Invited& invited);
+/// Adds an identity to the list of invited, and lifts its ban. It keeps the role that it has.
+/// Error: kTooLarge.
+Result<void> add_invited(Head& head, Invited invited);
+/// Call it when a member has come or gone. If the object or the hub uses roles, it raises the
+/// epoch, so that all subscribers are notified.
+void note_membership_change(Head& head, const access::Policy* policy);
 
 }  // namespace syncline::room

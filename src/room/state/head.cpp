@@ -34,7 +34,8 @@ constexpr std::uint64_t kFilesFormat = 14;
 /// Adds nothing. Only objects whose rules have `new` or `delete_file` have it. Older versions would
 /// take them for damaged, and let a `create` replace them.
 constexpr std::uint64_t kNewValueFormat = 15;
-/// Adds `min_app_version`. Only objects with one have it.
+/// Adds `min_app_version` and the roles of members. Only objects with either have it, and those
+/// whose rules name a role.
 constexpr std::uint64_t kApplicationFormat = 16;
 constexpr std::uint64_t kFormat = kApplicationFormat;
 
@@ -45,6 +46,8 @@ bool needs_new_value_format(const access::Rule& rule) {
 bool needs_partial_format(const access::Rule& rule) {
   return rule.reads_part() || rule.asks(access::Who::Kind::kSelf);
 }
+
+bool has_role(const Invited& member) { return !member.role.empty(); }
 
 /// Milliseconds since 1970 fit a varUint; clocks set before then are recorded as 1970.
 std::uint64_t from_ms(std::int64_t ms) { return ms < 0 ? 0 : static_cast<std::uint64_t>(ms); }
@@ -58,17 +61,6 @@ bool read_flag(Reader& reader) {
 
 }  // namespace
 
-Result<void> check_invited(const std::vector<Invited>& invited, const std::string& url,
-                           std::size_t more) {
-  std::size_t bytes = (invited.size() + more) * url.size();
-  for (const Invited& one : invited) bytes += one.identity.size() + one.from.size();
-  if (invited.size() + more <= kInvited && bytes <= kInvitedBytes) return {};
-  return Error(Code::kTooLarge, "an object can have at most " + std::to_string(kInvited) +
-                                    " invited identities, and the URLs in its invitations "
-                                    "(invitee, inviter and object) at most " +
-                                    std::to_string(kInvitedBytes) + " bytes in total");
-}
-
 access::Subject Head::subject(std::string_view identity, const access::Token* token) const {
   access::Subject out;
   out.identity = identity;
@@ -76,7 +68,10 @@ access::Subject Head::subject(std::string_view identity, const access::Token* to
   // name: nobody else could delete it.
   const bool unowned = token == nullptr && access::is_anonymous(owner);
   out.owner = !access::is_anonymous(identity) && (identity == owner || unowned);
-  out.invited = find_invited(identity) != nullptr;
+  if (const Invited* const member = find_invited(identity)) {
+    out.invited = true;
+    out.member_role = member->role;
+  }
   out.grant = access::role_on(token, url);
   if (token != nullptr) {
     out.groups = token->groups;
@@ -137,16 +132,17 @@ bool Head::buries(const std::string& create_nonce) const {
 
 std::shared_ptr<const Heritage> Head::for_subdocuments() const {
   if (heritage) return heritage;
-  Heritage out{owner, rules.for_subdocuments(), invited, kicked};
-  // Nobody is asked again for each of them.
-  for (Invited& one : out.invited) one.pending = false;
-  return std::make_shared<const Heritage>(std::move(out));
+  // A subdocument sends no invitations of its own.
+  std::vector<Invited> members = invited.entries();
+  for (Invited& one : members) one.pending = false;
+  return std::make_shared<const Heritage>(
+      Heritage{owner, rules.for_subdocuments(), InvitedList(std::move(members)), kicked});
 }
 
 void Head::inherit(std::shared_ptr<const Heritage> rights) {
   owner = rights->owner;
   rules = rights->rules;
-  invited.clear();
+  invited = {};
   kicked.clear();
   heritage = std::move(rights);
 }
@@ -157,11 +153,6 @@ void Head::leave_parent() {
     invited = rights->invited;
     kicked = rights->kicked;
   }
-}
-
-const Invited* Head::find_invited(std::string_view identity) const {
-  const auto found = std::ranges::find(all_invited(), identity, &Invited::identity);
-  return found == all_invited().end() ? nullptr : &*found;
 }
 
 const std::string* Head::find_kicked(const std::string& identity) const {
@@ -187,7 +178,8 @@ Bytes Head::encode() const {
   if (has_credits || rules.version() > 1) format = kCreditsFormat;
   if (has_files) format = kFilesFormat;
   if (std::ranges::any_of(rules.rules(), needs_new_value_format)) format = kNewValueFormat;
-  if (min_app_version > 0) format = kApplicationFormat;
+  if (min_app_version > 0 || rules.names_member() || std::ranges::any_of(invited, has_role))
+    format = kApplicationFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);
@@ -202,6 +194,7 @@ Bytes Head::encode() const {
     writer.var_string(one.identity);
     writer.var_string(one.from);
     writer.u8(one.pending ? 1 : 0);
+    if (format >= kApplicationFormat) writer.var_string(one.role);
   }
   writer.u8(durable ? 1 : 0);
   writer.var_uint(base_seq);
@@ -272,14 +265,17 @@ Result<Head> Head::decode(ByteView bytes) {
   head.created_ms = to_ms(reader.var_uint());
   head.schema = reader.any();
   head.nonce = reader.var_string();
+  std::vector<Invited> members;
   const std::uint64_t count = reader.var_uint();
   for (std::uint64_t i = 0; i < count && !reader.failed(); ++i) {
     Invited one;
     one.identity = reader.var_string();
     one.from = reader.var_string();
     one.pending = read_flag(reader);
-    head.invited.push_back(std::move(one));
+    if (format >= kApplicationFormat) one.role = reader.var_string();
+    members.push_back(std::move(one));
   }
+  head.invited = InvitedList(std::move(members));
   head.durable = read_flag(reader);
   head.base_seq = reader.var_uint();
   head.refused = crdt::IdSet::read_v1(reader);

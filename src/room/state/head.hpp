@@ -18,24 +18,11 @@
 #include "room/history/mark.hpp"
 #include "room/state/event_outbox.hpp"
 #include "room/state/holders.hpp"
+#include "room/state/invited.hpp"
 #include "room/state/templates.hpp"
 #include "syncline/value.hpp"
 
 namespace syncline::room {
-
-/// Someone on the object's list of invited.
-struct Invited {
-  std::string identity;
-  std::string from;
-  /// Has not subscribed since: hears of the invitation at every hello.
-  bool pending = true;
-
-  friend bool operator==(const Invited&, const Invited&) = default;
-};
-
-/// kTooLarge: with so many `more` the object at `url` would have more of them than it may.
-Result<void> check_invited(const std::vector<Invited>& invited, const std::string& url,
-                           std::size_t more);
 
 /// Ownership that waits for an answer.
 struct Offered {
@@ -72,7 +59,7 @@ struct Origin {
 struct Heritage {
   std::string owner;
   access::Rules rules;
-  std::vector<Invited> invited;
+  InvitedList invited;
   std::map<std::string, std::string> kicked;
 
   friend bool operator==(const Heritage&, const Heritage&) = default;
@@ -87,7 +74,7 @@ struct Head {
   /// Empty for objects that plain Yjs clients opened first.
   std::string owner;
   access::Rules rules;
-  /// Counts changes of rules, owner and schema.
+  /// Counts changes of rules, roles, owner and schema.
   std::uint64_t epoch = 1;
   /// Drawn at creation, and changed by each compaction (bus/incarnation.hpp). Positions of another
   /// incarnation mean nothing here.
@@ -98,7 +85,7 @@ struct Head {
   std::uint64_t min_app_version = 0;
   /// Of the request that created it.
   std::string nonce;
-  std::vector<Invited> invited;  ///< see find_invited
+  InvitedList invited;  ///< see find_invited
   std::optional<Offered> offered;
   std::vector<Declined> declined;
   /// Who was kicked out, and the reason given: no rule lets them do anything here until they are
@@ -162,12 +149,14 @@ struct Head {
   void inherit(std::shared_ptr<const Heritage> rights);
   /// Keeps the rights that it has as its own.
   void leave_parent();
-  const std::vector<Invited>& all_invited() const { return heritage ? heritage->invited : invited; }
+  const InvitedList& all_invited() const { return heritage ? heritage->invited : invited; }
   const std::map<std::string, std::string>& all_kicked() const {
     return heritage ? heritage->kicked : kicked;
   }
   /// Null: they are not on the list.
-  const Invited* find_invited(std::string_view identity) const;
+  const Invited* find_invited(std::string_view identity) const {
+    return all_invited().find(identity);
+  }
   /// The reason given; null: they were not kicked out.
   const std::string* find_kicked(const std::string& identity) const;
   /// Whether somebody was offered the object, and the offer still stands.

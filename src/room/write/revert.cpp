@@ -27,17 +27,40 @@ class PastAuthors final : public access::Authors {
   const access::Authors& then_;
 };
 
+Stored stored_at(const crdt::Doc& doc, const access::SelectedPath& path) {
+  Stored value = Stored::root(doc, path.root);
+  for (const std::string& key : path.pattern.keys()) value = value.member(key);
+  return value;
+}
+
+Result<void> assign_selected(crdt::Doc& doc, const crdt::Doc& past, const access::Selection& only) {
+  if (!only) return content::assign_roots(doc, past);
+  for (const access::SelectedPath& path : *only)
+    SYNCLINE_TRY(content::assign_part(doc, past, path.root, path.pattern.keys()));
+  return {};
+}
+
 /// Calls `visit` for the members and elements that two documents have in the same place: under one
 /// key, and at one index if the lists are equally long. It enters those for which that returns
-/// true.
-void each_counterpart(const crdt::Doc& past, const crdt::Doc& now,
+/// true. It begins at the paths `only`.
+void each_counterpart(const crdt::Doc& past, const crdt::Doc& now, const access::Selection& only,
                       FunctionRef<bool(crdt::ID past, crdt::ID now)> visit) {
   std::vector<std::pair<Stored, Stored>> open;
-  for (const auto& [name, kind] : past.roots())
-    open.emplace_back(Stored::root(past, name), Stored::root(now, name));
   const auto meet = [&](const Stored& old, const Stored& current) {
     if (current.exists() && visit(*old.item(), *current.item())) open.emplace_back(old, current);
   };
+  if (!only) {
+    for (const auto& [name, kind] : past.roots())
+      open.emplace_back(Stored::root(past, name), Stored::root(now, name));
+  } else {
+    for (const access::SelectedPath& path : *only) {
+      const Stored old = stored_at(past, path);
+      if (path.pattern.keys().empty())
+        open.emplace_back(old, stored_at(now, path));
+      else if (old.exists())
+        meet(old, stored_at(now, path));
+    }
+  }
   while (!open.empty()) {
     const auto [old, current] = std::move(open.back());
     open.pop_back();
@@ -57,7 +80,8 @@ struct Reverted {
 };
 
 /// Deletes `removed` first, so that the assignment cannot reuse those values.
-Result<Reverted> revert_copy(const crdt::Doc& doc, const crdt::Doc& past, crdt::ClientId client,
+Result<Reverted> revert_copy(const crdt::Doc& doc, const crdt::Doc& past,
+                             const access::Selection& only, crdt::ClientId client,
                              const crdt::IdSet& removed) {
   Reverted copy{std::make_unique<crdt::Doc>(crdt::DocOptions{.client = client, .cleanup = false})};
   copy.doc->load_own_state(doc.encode_state_as_update_v1());
@@ -67,7 +91,7 @@ Result<Reverted> revert_copy(const crdt::Doc& doc, const crdt::Doc& past, crdt::
   if (!removed.empty()) copy.doc->apply({.structs = {}, .deletes = removed});
   Result<void> assigned;
   copy.doc->transact(
-      [&](crdt::Transaction&) { assigned = content::assign_roots(*copy.doc, past); });
+      [&](crdt::Transaction&) { assigned = assign_selected(*copy.doc, past, only); });
   listening.reset();
   if (!assigned.ok()) return assigned.error();
   // Only the last of them has structs.
@@ -81,10 +105,10 @@ Result<Reverted> revert_copy(const crdt::Doc& doc, const crdt::Doc& past, crdt::
 
 /// Returns the values of the object that stand for another creator's value in `reverted`.
 std::vector<crdt::ID> misattributed(const crdt::Doc& reverted, const PastState& target,
-                                    const ObjectState& state) {
+                                    const access::Selection& only, const ObjectState& state) {
   const PastAuthors authors(state.authorship, target.authorship);
   std::vector<crdt::ID> found;
-  each_counterpart(*target.doc, reverted, [&](crdt::ID old, crdt::ID current) {
+  each_counterpart(*target.doc, reverted, only, [&](crdt::ID old, crdt::ID current) {
     const std::optional<crdt::UnitView> unit = crdt::unit_at(*state.doc, current);
     if (!unit) return false;
     const std::optional<std::string_view> creator = authors.author_of(old);
@@ -102,16 +126,17 @@ std::vector<crdt::ID> misattributed(const crdt::Doc& reverted, const PastState& 
 
 /// Reverts a copy in which each value that stays has the creator that it had in `target`. Only the
 /// assignment knows which values it pairs, so it is repeated without those that it paired wrongly.
-Result<Reverted> revert_by_creator(const PastState& target, crdt::ClientId client,
-                                   const ObjectState& state) {
+Result<Reverted> revert_by_creator(const PastState& target, const access::Selection& only,
+                                   crdt::ClientId client, const ObjectState& state) {
   const crdt::Doc& doc = *state.doc;
   crdt::IdSet removed;
   for (std::size_t round = 1;; ++round) {
-    SYNCLINE_TRY_ASSIGN(copy, revert_copy(doc, *target.doc, client, removed));
-    const std::vector<crdt::ID> wrong = misattributed(*copy.doc, target, state);
+    SYNCLINE_TRY_ASSIGN(copy, revert_copy(doc, *target.doc, only, client, removed));
+    const std::vector<crdt::ID> wrong = misattributed(*copy.doc, target, only, state);
     if (wrong.empty()) return std::move(copy);
     for (const crdt::ID value : wrong) {
-      if (round < kRevertRounds)
+      // The siblings of a member may lie outside the paths, and cannot take its place.
+      if (round < kRevertRounds || crdt::unit_at(doc, value)->key)
         removed.add(value.client, value.clock, 1);
       else if (!removed.contains(value))
         crdt::each_value(doc, crdt::unit_at(doc, value)->parent, [&](const crdt::UnitView& unit) {
@@ -129,14 +154,15 @@ bool asks_creators(const access::Rules& rules, const access::Policy* policy) {
          (policy != nullptr && std::ranges::any_of(policy->rules().rules(), asks));
 }
 
-Result<Write> write_of_revert(const PastState& target, crdt::ClientId client, const Writer& writer,
-                              const ObjectState& state, bool by_creator) {
+Result<Write> write_of_revert(const PastState& target, const access::Selection& only,
+                              crdt::ClientId client, const Writer& writer, const ObjectState& state,
+                              bool by_creator) {
   const crdt::Doc& doc = *state.doc;
   const PastAuthors authors(state.authorship, target.authorship);
   while (crdt::clock_of(doc, client) > 0 || doc.writes_under(client) || state.is_retired(client))
     ++client;
-  Result<Reverted> copy = by_creator ? revert_by_creator(target, client, state)
-                                     : revert_copy(doc, *target.doc, client, {});
+  Result<Reverted> copy = by_creator ? revert_by_creator(target, only, client, state)
+                                     : revert_copy(doc, *target.doc, only, client, {});
   if (!copy.ok()) return copy.error();
   crdt::Update& update = copy->update;
   if (update.empty()) return Write::unchanged();
@@ -145,7 +171,7 @@ Result<Write> write_of_revert(const PastState& target, crdt::ClientId client, co
       return Write{
           .judgement = {.outcome = Judgement::Outcome::kRefused, .refusal = std::move(refusal)}};
   std::vector<crdt::Move> restored;
-  each_counterpart(*target.doc, *copy->doc, [&](crdt::ID old, crdt::ID current) {
+  each_counterpart(*target.doc, *copy->doc, only, [&](crdt::ID old, crdt::ID current) {
     if (current.client == client) restored.push_back({old, current});
     return true;
   });

@@ -9,10 +9,11 @@ namespace syncline::room {
 /// Whether a rule of the object or of the hub names `creator`. `policy` may be null.
 bool asks_creators(const access::Rules& rules, const access::Policy* policy);
 
-/// Writes under `client` or the next unused ID. Applies the access rules, does not change the
-/// document, and is safe on a worker. If `by_creator`, no value is edited into that of another
-/// creator.
-Result<Write> write_of_revert(const PastState& target, crdt::ClientId client, const Writer& writer,
-                              const ObjectState& state, bool by_creator);
+/// Restores the paths `only`, as HistoryQuery has them. Writes under `client` or the next unused
+/// ID. Applies the access rules, does not change the document, and is safe on a worker. If
+/// `by_creator`, no value is edited into that of another creator.
+Result<Write> write_of_revert(const PastState& target, const access::Selection& only,
+                              crdt::ClientId client, const Writer& writer, const ObjectState& state,
+                              bool by_creator);
 
 }  // namespace syncline::room

@@ -348,7 +348,7 @@ void Writes::edit(const bus::Message& message, const bus::Edit& edit) {
 }
 
 void Writes::revert(const bus::Message& message, const PastVersion& target,
-                    std::function<Error(const Error&)> damaged) {
+                    const access::Selection& only, std::function<Error(const Error&)> damaged) {
   // The object may have changed while the version was read.
   Result<void> allowed = room_.life == Life::kOpen ? room_.gate.judge(message) : room_.ended();
   if (allowed.ok()) allowed = room_.gate.judge_as_write(message, *room_.state.doc);
@@ -359,13 +359,13 @@ void Writes::revert(const bus::Message& message, const PastVersion& target,
   // Always on a worker: the old version may be large even if the object is small now.
   run_request(
       true, message,
-      [this, target, is_unreadable, client = object::draw_client_id(room_.ports.random),
+      [this, target, only, is_unreadable, client = object::draw_client_id(room_.ports.random),
        by_creator = asks_creators(room_.state.head.rules, room_.ports.policy)](
           const bus::Message&, const Writer& writer) -> Result<Write> {
         const Result<PastState> past = target.rebuild();
         *is_unreadable = !past.ok();
         if (!past.ok()) return past.error();
-        return write_of_revert(*past, client, writer, room_.state, by_creator);
+        return write_of_revert(*past, only, client, writer, room_.state, by_creator);
       },
       [this, is_unreadable, damaged = std::move(damaged), seq = room_.state.seq](
           const bus::Message& request, const Result<Write>& write) {

@@ -43,7 +43,7 @@ class Writes {
   void update(const bus::Message& message, const bus::Update& update);
   void edit(const bus::Message& message, const bus::Edit& edit);
   /// `damaged` makes the reply from the reason why `target` cannot be read.
-  void revert(const bus::Message& message, const PastVersion& target,
+  void revert(const bus::Message& message, const PastVersion& target, const access::Selection& only,
               std::function<Error(const Error&)> damaged);
   /// Logs the head and the first state of a new object, then calls `done` with `message`.
   void create(const bus::Message& message, std::optional<crdt::Update> initial,

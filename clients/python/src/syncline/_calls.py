@@ -19,6 +19,7 @@ from ._records import (
     Event,
     History,
     Invitation,
+    Members,
     Offer,
     Parked,
     Presence,
@@ -26,13 +27,14 @@ from ._records import (
     SchemaChange,
     Version,
     history_of,
+    members_of,
     parked_of,
     time_of,
     version_of,
 )
 from ._requests import Request, request
 
-# "owner", "open", "private", or a rule set (docs/guides/access.md).
+# "owner", "open", "private", "members", or a rule set (docs/guides/access.md).
 Access = str | Mapping[str, Any]
 # A version's number or name, or a time at which it was the newest.
 VersionId = int | str | datetime
@@ -274,6 +276,32 @@ class Calls(Connection):
         return Request("invite", timeout, {"url": url, "identity": identity})
 
     @request
+    def set_member(
+        self, url: str, identity: str, role: str | None, *, timeout: float | None = None
+    ) -> Request[None]:
+        """Invites an identity with a role, or changes its role. Needs the right to administer."""
+        return Request("set_member", timeout, {"url": url, "identity": identity, "role": role})
+
+    @request
+    def remove_member(
+        self, url: str, identity: str, *, timeout: float | None = None
+    ) -> Request[None]:
+        """Takes away an identity's invitation and role. It neither bans nor lifts a ban."""
+        return Request("remove_member", timeout, {"url": url, "identity": identity})
+
+    @request
+    def members(self, url: str, *, timeout: float | None = None) -> Request[Members]:
+        """Returns the members with their roles, and the kicks."""
+        return Request("members", timeout, {"url": url}, members_of)
+
+    @request
+    def can(
+        self, url: str, action: str, path: str = "", *, timeout: float | None = None
+    ) -> Request[bool]:
+        """Asks the hub whether this identity may do `action`, such as "write", at `path`."""
+        return Request("can", timeout, {"url": url, "action": action, "path": path})
+
+    @request
     def kick(
         self, url: str, identity: str, reason: str = "", *, timeout: float | None = None
     ) -> Request[None]:
@@ -449,10 +477,19 @@ class Calls(Connection):
 
     @request
     def revert(
-        self, url: str, version: VersionId, *, timeout: float | None = None
+        self,
+        url: str,
+        version: VersionId,
+        *,
+        only: Sequence[str] | None = None,
+        timeout: float | None = None,
     ) -> Request[Reverted]:
-        """Restores the content of a version as a new change."""
-        return Request("revert", timeout, _at(url, version), lambda result: Reverted(**result))
+        """Restores the content of a version as a new change.
+
+        `only` lists the members to restore, such as "/text". A path has only map keys.
+        """
+        arguments = _at(url, version, only=only)
+        return Request("revert", timeout, arguments, lambda result: Reverted(**result))
 
     @request
     def name_version(

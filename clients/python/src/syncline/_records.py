@@ -193,6 +193,39 @@ class Edited:
 
 
 @dataclass(frozen=True, slots=True)
+class Member:
+    """An identity that an object has invited."""
+
+    identity: str
+    role: str | None
+
+
+@dataclass(frozen=True, slots=True)
+class Kick:
+    """An identity that an object has banned."""
+
+    identity: str
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
+class Members:
+    """The result of `Syncer.members`."""
+
+    members: list[Member]
+    # None without the right to administer.
+    kicked: list[Kick] | None
+
+
+def members_of(result: dict[str, Any]) -> Members:
+    kicked = result["kicked"]
+    return Members(
+        [Member(**one) for one in result["members"]],
+        None if kicked is None else [Kick(**one) for one in kicked],
+    )
+
+
+@dataclass(frozen=True, slots=True)
 class SchemaChange:
     """The outcome of `Syncer.set_schema`."""
 
