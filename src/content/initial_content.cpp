@@ -95,6 +95,12 @@ bool is_single_entry(const Doc& doc, ID container, const crdt::IdSet& initial) {
   return true;
 }
 
+bool meets_emptied_list(SharedType& ours, const crdt::IdSet& initial, SharedType& rival) {
+  if (ours.kind() != crdt::TypeKind::kArray) return false;
+  const std::vector<Counterpart> pairs = counterparts(ours, initial, rival);
+  return !pairs.empty() && std::ranges::all_of(pairs, &Counterpart::is_deleted);
+}
+
 std::optional<crdt::IdSet> unedited_units(const Doc& doc, ID value, const crdt::IdSet& initial) {
   crdt::IdSet units;
   units.add(value.client, value.clock, 1);

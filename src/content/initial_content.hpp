@@ -25,6 +25,10 @@ std::vector<Counterpart> counterparts(SharedType& ours, const crdt::IdSet& initi
 /// Whether the `initial` content of `container` is at most one element, character or plain member.
 bool is_single_entry(const Doc& doc, ID container, const crdt::IdSet& initial);
 
+/// Whether `ours` is a list, and all its counterparts are deleted. Nothing then shows that it is
+/// the same default, and not another batch for a queue.
+bool meets_emptied_list(SharedType& ours, const crdt::IdSet& initial, SharedType& rival);
+
 /// Returns the unit `value` and all units inside it, unless one of them is not `initial`.
 std::optional<crdt::IdSet> unedited_units(const Doc& doc, ID value, const crdt::IdSet& initial);
 

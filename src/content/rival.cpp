@@ -218,8 +218,10 @@ class Yielding {
 Yielded yield_to(SharedType& rival, const Doc& before, ID ours, const crdt::Tentative& marks,
                  const crdt::IdSet& initial, bool was_deleted) {
   const crdt::IdSet none;
-  const bool is_default = !was_deleted && crdt::live_type_at(before, ours) != nullptr &&
-                          !is_single_entry(before, ours, initial);
+  SharedType* const type = crdt::live_type_at(before, ours);
+  const bool is_default = !was_deleted && type != nullptr &&
+                          !is_single_entry(before, ours, initial) &&
+                          !meets_emptied_list(*type, initial, rival);
   Yielding yielding(before, marks, is_default ? initial : none, was_deleted);
   yielding.container(ours, rival);
   return std::move(yielding).take();

@@ -37,6 +37,15 @@ export function isSingleEntry(value: unknown): boolean {
   return !(value instanceof Y.AbstractType) || value._length <= 1;
 }
 
+/**
+ * Whether `ours` is a list, and all its counterparts are deleted. Nothing then shows that it is the
+ * same default, and not another batch for a queue.
+ */
+export function meetsEmptiedList(ours: unknown, rival: Sequence): boolean {
+  const pairs = ours instanceof Y.Array ? counterparts(ours, rival, Object.is) : [];
+  return pairs.length > 0 && pairs.every(({ deleted }) => deleted);
+}
+
 /** Up to `count` units that the first writer of `list` has appended one after the other. */
 function firstUnits(list: Sequence, count: number): FirstUnit[] {
   const units: FirstUnit[] = [];

@@ -8,7 +8,7 @@ import { plain } from "../../document/json.js";
 import { commonSubsequence, pairInOrder } from "../../document/sequence.js";
 import { updateOf } from "../../document/updates.js";
 import type { Struct, Units } from "../../document/updates.js";
-import { counterparts, isSingleEntry } from "./initial_content.js";
+import { counterparts, isSingleEntry, meetsEmptiedList } from "./initial_content.js";
 import type { Creation } from "./marks.js";
 import { memberOf, sameKind } from "./rivals.js";
 
@@ -42,7 +42,9 @@ export function mergeCreation(
     mergeContent(
       initial,
       rival,
-      wasDeleted || isSingleEntry(initial) ? { ...merge, drops: undefined } : merge,
+      wasDeleted || isSingleEntry(initial) || meetsEmptiedList(initial, rival)
+        ? { ...merge, drops: undefined }
+        : merge,
     );
   else
     mergeString(mark.was, (at) => Y.createID(client, clock + at), rival as unknown as Y.Text, give);
