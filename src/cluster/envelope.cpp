@@ -269,13 +269,24 @@ void member_roles(FieldReader& in, std::shared_ptr<const room::Heritage>& rights
       rights->owner, rights->rules, room::InvitedList(std::move(members)), rights->kicked});
 }
 
+void member_roles(FieldWriter& out, const std::shared_ptr<const room::Naming>& naming) {
+  if (naming) member_roles(out, naming->rights);
+}
+
+void member_roles(FieldReader& in, std::shared_ptr<const room::Naming>& naming) {
+  if (!naming) return;
+  room::Naming complete = *naming;
+  member_roles(in, complete.rights);
+  naming = std::make_shared<const room::Naming>(std::move(complete));
+}
+
 /// Calls `io` with the appendix of an internal message.
 template <typename Io, typename Message>
 void internal_appendix(Io& io, Message& message) {
   if (auto* const listed = std::get_if<room::VolatileListed>(&message)) io(listed->depends_on_time);
   if (auto* const changed = std::get_if<room::TopicChanged>(&message)) io(changed->head);
   if (auto* const named = std::get_if<room::SubdocumentsNamed>(&message))
-    member_roles(io, named->naming.rights);
+    member_roles(io, named->naming);
   if (auto* const parent = std::get_if<room::ParentRights>(&message); parent && parent->rights.ok())
     member_roles(io, *parent->rights);
 }
