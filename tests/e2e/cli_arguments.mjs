@@ -94,7 +94,7 @@ test("malformed pointers, roots, URLs, identities and hubs", async () => {
 });
 
 test("access is a preset or a file of rules", async () => {
-  await refused(["create", "comm://a/b", "--access", "secret"], /invalid access "secret": expected owner, open, private or a rules file/);
+  await refused(["create", "comm://a/b", "--access", "secret"], /invalid access "secret": expected owner, open, private, members or a rules file/);
   const rules = join(temporaryDirectory(), "rules.json");
   writeFileSync(rules, '{"rules": [}');
   await refused(["create", "comm://a/b", "--access", rules], /rules\.json: .*column/);

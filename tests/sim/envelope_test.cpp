@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "room/table/internal.hpp"
+
 namespace syncline::cluster {
 namespace {
 
@@ -12,6 +14,31 @@ TEST(Envelope, CarriesTheTentativeUnitsOfAnUpdate) {
   message.body = bus::Update{.update = share(Bytes{0, 0}), .tentative = share(Bytes(units))};
   const bus::Message received = decode_envelope(encode_envelope(message)).take_or_throw();
   EXPECT_EQ(*std::get<bus::Update>(received.body).tentative, units);
+}
+
+TEST(Envelope, CarriesTheAppVersionUnlessAnOlderHubSendsIt) {
+  for (const bus::Body& body : {bus::Body(bus::Subscribe{}), bus::Body(bus::Create{})}) {
+    Bytes bytes = encode_envelope({.body = body, .app_version = 7});
+    EXPECT_EQ(decode_envelope(bytes).value().app_version, 7U);
+    bytes.pop_back();
+    EXPECT_EQ(decode_envelope(bytes).value().app_version, 0U);
+  }
+}
+
+TEST(Envelope, CarriesTheRolesThatSubdocumentsInherit) {
+  room::Head head;
+  head.invited.set({"bob", "ann", true, "editor"});
+  head.invited.set({"amy", "ann"});
+  const auto rights = head.for_subdocuments();
+  const auto through = []<typename M>(const M& sent) {
+    const bus::Internal body{
+        std::make_shared<const bus::Internal::Content>(bus::Internal::Content{sent})};
+    const bus::Message received = decode_envelope(encode_envelope({.body = body})).take_or_throw();
+    return *room::internal_in<M>(received);
+  };
+  EXPECT_EQ(**through(room::ParentRights{{}, rights}).rights, *rights);
+  const auto naming = std::make_shared<const room::Naming>(room::Naming{{}, rights, {}});
+  EXPECT_EQ(*through(room::SubdocumentsNamed{{"sub"}, naming}).naming->rights, *rights);
 }
 
 TEST(Envelope, CarriesWhetherAnUpdateIsWhole) {

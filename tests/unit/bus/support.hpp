@@ -63,6 +63,15 @@ class Printer {
   static Value print(const EditOp& op) {
     return Value::object({{"op", op.op}, {"pointer", op.pointer}, {"value", print(op.value)}});
   }
+  static Value print(const FullOps<const std::vector<EditOp>>& full) {
+    Value::Array ops;
+    for (const EditOp& op : full.ops) {
+      ops.push_back(print(op));
+      ops.back().set("from", op.from);
+      if (op.base) ops.back().set("base", print(*op.base));
+    }
+    return ops;
+  }
   static Value print(const Entry& entry) {
     return Value::object({{"url", entry.url}, {"about", print(entry.about)}});
   }

@@ -55,11 +55,20 @@ struct Settings {
   std::vector<std::string> tags{"new"};
 };
 BOOST_DESCRIBE_STRUCT(Settings, (), (name, volume, tags))
+struct Mirror {
+  std::string name;
+  Side side = Side::right;
+  std::optional<Side> maybe = {};
+  std::vector<Side> all = {};
+};
+BOOST_DESCRIBE_STRUCT(Mirror, (), (name, side, maybe, all))
 
 }  // namespace members
 
 template <>
 inline constexpr bool kKeepsDefaults<members::Settings> = true;
+template <>
+inline constexpr bool kKeepsDefaults<members::Mirror> = true;
 
 template <>
 struct Mapping<members::Colour> {
@@ -83,6 +92,34 @@ const Robot kRobot{.timeout = 90s,
                    .pair = {{{1}, {2}}},
                    .spares = {{3}},
                    .colour = {"f00"}};
+
+TEST(UnknownEnumerators, ReadAsTheDefaultAndStayStored) {
+  const DataObject object = DataObject::local({{"name", "a"}, {"side", "top"}});
+  const View<Mirror> mirror = view<Mirror>(object);
+  EXPECT_EQ(mirror.get().side, Side::right);
+  EXPECT_EQ(mirror[&Mirror::side].get(), Side::right);
+  Draft<Mirror> draft = mirror.draft();
+  draft->name = "b";
+  draft.commit();
+  mirror.set({.name = "c"});
+  EXPECT_EQ(object["name"], "c");
+  EXPECT_EQ(object["side"], "top");
+
+  mirror[&Mirror::side] = Side::right;
+  EXPECT_EQ(object["side"], "right");
+  object["side"] = "top";
+  mirror.set({.name = "c", .side = Side::left});
+  EXPECT_EQ(object["side"], "left");
+}
+
+TEST(UnknownEnumerators, StillThrowWhereNoDefaultStandsForThem) {
+  for (const char* json : {R"({"maybe": "top"})", R"({"all": ["top"]})", R"({"side": 3})"}) {
+    const DataObject object = DataObject::local(Value::parse(json));
+    EXPECT_EQ(test::code_of([&] { view<Mirror>(object).get(); }), Code::kSchema) << json;
+  }
+  const DataObject object = DataObject::local(Value::parse(R"({"all": ["top"]})"));
+  EXPECT_EQ(test::code_of([&] { view<Mirror>(object)[&Mirror::all][0].get(); }), Code::kSchema);
+}
 
 TEST(Members, HaveTheDocumentedStoredForms) {
   const DataObject object = DataObject::local();

@@ -21,8 +21,8 @@ Head full_head() {
   head.created_ms = 1'700'000'000'123;
   head.schema = Value::object({{"type", "object"}});
   head.nonce = "n";
-  head.invited = {{"hyperty://x/bob", "hyperty://x/alice", true},
-                  {"hyperty://x/carol", "hyperty://x/alice", false}};
+  head.invited = InvitedList({{"hyperty://x/bob", "hyperty://x/alice", true},
+                              {"hyperty://x/carol", "hyperty://x/alice", false}});
   head.offered = {"hyperty://x/carol", "hyperty://example.org/alice", 1'700'000'000'456, true};
   head.declined = {{"hyperty://example.org/alice", "ownership", "hyperty://x/eve", "no time"}};
   head.kicked = {{"hyperty://x/dave", ""}, {"hyperty://x/eve", "be kind"}};
@@ -49,6 +49,30 @@ Bytes as_format(std::uint8_t format, const Head& head, std::size_t bytes) {
 TEST(Head, IsReadAsItIsWritten) {
   EXPECT_EQ(Head::decode(full_head().encode()).value(), full_head());
   EXPECT_EQ(Head::decode(Head().encode()).value(), Head());
+}
+
+TEST(Head, HasFormat16OnlyWithAMinimumVersionOrRoles) {
+  EXPECT_LT(full_head().encode()[0], 16);
+  std::vector<Head> heads(3, full_head());
+  heads[0].min_app_version = 2;
+  heads[1].invited.set({"hyperty://x/bob", "hyperty://x/alice", true, "editor"});
+  heads[2].rules = access::Rules::members();
+  for (const Head& head : heads) {
+    EXPECT_EQ(head.encode()[0], 16);
+    EXPECT_EQ(Head::decode(head.encode()).value(), head);
+  }
+}
+
+TEST(InvitedList, KeepsItsOrderAndFindsEachEntryAfterChanges) {
+  InvitedList list({{"d", "x"}, {"b", "x"}, {"e", "x"}});
+  list.set({"a", "x"});
+  list.erase("b");
+  list.erase("c");
+  list.set({"d", "x", false, "editor"});
+  EXPECT_EQ(list.entries(),
+            (std::vector<Invited>{{"d", "x", false, "editor"}, {"e", "x"}, {"a", "x"}}));
+  for (const Invited& one : list) EXPECT_EQ(list.find(one.identity), &one);
+  EXPECT_EQ(list.find("b"), nullptr);
 }
 
 TEST(Head, RefusesEveryTruncationAndBytesAfterIt) {
