@@ -151,7 +151,8 @@ export class Requests {
       waiting.sent = false;
       setTimeout(() => this.dispatch(id), RETRY_PAUSE);
     } else {
-      if (message.code !== 408 && message.code < 500) delete waiting.unknownOutcome;
+      if ((message.code !== 408 && message.code < 500) || message.reason === "upgrading")
+        delete waiting.unknownOutcome;
       if (message.reason === "kicked" && "url" in waiting.message) this.kicked(waiting.message.url);
       const text =
         message.reason === "unknown_message" && waiting.feature
