@@ -20,6 +20,7 @@ syncline_ledger(partial partial)
 syncline_ledger(recovery recovery)
 syncline_ledger(core core)
 syncline_ledger(defaults defaults)
+syncline_ledger(releases releases)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
 
 add_test(NAME ledger.peers

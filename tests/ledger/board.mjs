@@ -30,6 +30,8 @@ const plain = (layout) => ({ ...layout, kind: "plain" });
 const optional = (layout) => ({ ...layout, optional: true });
 /** The schema or the rules may reject a write that was valid in the writer's copy. */
 const guarded = (layout) => ({ ...layout, guarded: true });
+/** Only a release adds or removes it. */
+const versioned = (layout) => ({ ...layout, versioned: true });
 
 export const LAYOUT = map({
   title: field,
@@ -56,6 +58,9 @@ export const LAYOUT = map({
   seats: guarded(list(tag)),
   budget: guarded(field),
   archive,
+  price: versioned(guarded(field)),
+  cost: versioned(field),
+  draft: versioned(guarded(map({ label: field, tags: list(tag), notes: text }))),
 });
 
 /** Makes a record whose tokens all start with `name`. */

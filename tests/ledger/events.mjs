@@ -10,6 +10,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isWithin, kindOf, nodesOf, RULES } from "./board.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
 import { Fault } from "./model.mjs";
+import { someMigration } from "./releases.mjs";
 import { clock } from "./world/clock.mjs";
 
 const isClient = (writer) => writer.link;
@@ -27,9 +28,11 @@ async function lockBudget({ hub, ledger }, isLocked) {
 /** An undo is an edit, whose effects the ledger reads from the writer's copy. It may remove only the writer's own work. */
 async function undo(run, writer, direction) {
   const before = await run.read(writer);
-  await writer.undo(direction);
+  // C++ and Python refuse to undo an edit of a shape that a release has ended.
+  const isRefused = await writer.undo(direction).then(() => false, (error) => (run.releases && error.code === 422) || Promise.reject(error));
   await writer.settle();
   const after = await run.read(writer);
+  if (isRefused && !isDeepStrictEqual(before, after)) throw new Fault("half of a failed call", `${writer.name} changed its copy although the ${direction} failed`);
   const own = run.ledger.editsOf(writer.name);
   const overwritten = own.flatMap(({ overwrote }) => overwrote || []);
   const effects = effectsOf(before, after, { moved: own.flatMap(({ moved }) => moved ?? []), destroyed: overwritten });
@@ -217,6 +220,21 @@ export const EVENTS = {
       await restart(run, writer, { crash: true });
     },
   },
+
+  release: { needs: "releases", weight: 10, choose: someMigration, perform: ({ releases }, _writer, name) => releases.release(name) },
+  "release and require": {
+    needs: "minimum versions",
+    weight: 7,
+    choose: someMigration,
+    perform: ({ releases }, _writer, name) => releases.release(name, { isRequired: true }),
+  },
+  "release and kill the hub": {
+    needs: "kills",
+    weight: 7,
+    choose: (chance) => [someMigration(chance), chance.pick([0, 0.2, 0.5, 1, 2, 5])],
+    perform: ({ releases, setup }, _writer, [name, killAfterMs]) => releases.release(name, { killAfterMs, isRequired: setup.features.includes("minimum versions") }),
+  },
+  kill: { needs: "kills", isLocal: true, weight: 5, for: (writer) => writer.file, perform: (run, writer) => restart(run, writer, { crash: true }) },
 
   "restart hub": {
     needs: "hub restarts",

@@ -210,7 +210,7 @@ export class Ledger {
   /** Checks what holds for every copy at any time: it has all its members, and each token is in its place. */
   inspect(copy, whose) {
     for (const { layout, value, place } of nodesOf(copy)) {
-      if ((value ?? null) === null && !layout.optional) throw new Fault("missing member", `${whose} has no ${place}`);
+      if ((value ?? null) === null && !layout.optional && !layout.versioned) throw new Fault("missing member", `${whose} has no ${place}`);
       if (layout.length && value.length !== layout.length) throw new Fault("wrong length", `${whose} has ${place} = ${JSON.stringify(value)}`);
     }
     for (const { token, place } of tokensOf(copy)) {

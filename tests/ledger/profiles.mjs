@@ -5,7 +5,7 @@
 import { Chance } from "../property/support.mjs";
 import { LAYOUT } from "./board.mjs";
 
-const ALL_MEMBERS = Object.keys(LAYOUT.members).filter((name) => name !== "archive");
+const ALL_MEMBERS = Object.keys(LAYOUT.members).filter((name) => name !== "archive" && !LAYOUT.members[name].versioned);
 /** Every profile draws these, beside its JavaScript writers. */
 const WRITERS = { cat: ["cpp", 0.4], eve: ["cpp without a file", 0.35], pam: ["python", 0.4], rest: ["rest", 0.3] };
 const FEATURES = { presence: 0.9, "two places": 0.7, files: 0.2 };
@@ -41,6 +41,12 @@ export const PROFILES = {
     features: { "strict lists": 1, stalls: 1, defaults: 1, "only defaults": 1, offline: 0.5, restarts: 0.4 },
     members: ["extras", "index", "memo"],
   },
+  releases: {
+    steps: 60,
+    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.3], bob: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 0.6], pam: ["python", 0.6] },
+    features: { ...FEATURES, releases: 1, "minimum versions": 0.6, kills: 0.5, stalls: 0.7, offline: 0.8, reloads: 0.4, restarts: 0.4, undo: 0.2, compaction: 0.2, "hub restarts": 0.2, schema: 0.2, resuming: 0.3 },
+    members: ALL_MEMBERS,
+  },
 };
 
 /** The members on which a feature acts. */
@@ -56,6 +62,7 @@ export function setupOf(profile, seed, without = []) {
   const members = [
     ...Array.from({ length: chance.from(1, 3) }, () => chance.pick(profile.members)),
     ...features.filter((name) => name in MEMBERS_OF).map((name) => chance.pick(MEMBERS_OF[name])),
+    ...(features.includes("releases") ? ["price", "cost", "draft"] : []),
   ];
   return { seed, features, members, steps: profile.steps, writers: Object.fromEntries(writers.map(([name, [kind]]) => [name, kind])) };
 }

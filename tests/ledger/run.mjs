@@ -10,6 +10,7 @@ import { EVENTS } from "./events.mjs";
 import { Files } from "./files.mjs";
 import { Fault, Ledger, userOf } from "./model.mjs";
 import { auditPresence } from "./presence.mjs";
+import { Releases } from "./releases.mjs";
 import { describeStep } from "./script.mjs";
 import { Secrets } from "./secrets.mjs";
 import { clock } from "./world/clock.mjs";
@@ -36,6 +37,8 @@ export class Run {
   copies = new Map();
   writers = [];
   backupTime = 0;
+  /** Set in a run with releases. */
+  releases = null;
   #startedAt = performance.now();
 
   /** `setup` comes from profiles.mjs. `processOf(name, kind)` returns the process of a C++ or Python writer. */
@@ -68,6 +71,8 @@ export class Run {
     await this.hub.secrets?.start();
     Object.assign(this.ledger, { hasSecrets: Boolean(this.hub.secrets), hasSchema: features.includes("schema"), hasTabs: Object.values(writers).includes("second tab") });
     this.ledger.isStrict = features.includes("strict lists");
+    if (features.includes("releases")) this.releases = new Releases(this);
+    await this.releases?.release("the first shape");
     for (const [name, kind] of Object.entries(writers)) {
       const writer = Object.assign(this.#newWriter(name, kind), { strictLists: this.ledger.isStrict });
       this.writers.push(writer);
@@ -151,13 +156,14 @@ export class Run {
 
   push(writer, frames) {
     for (const edit of this.ledger.editsOf(writer.name)) edit.heldUntil ??= this.ledger.time;
-    return writer.link.push(frames);
+    return this.releases?.push(writer, frames) ?? writer.link.push(frames);
   }
 
   async pull(writer, frames) {
     for (const edit of this.ledger.editsOf(writer.name)) edit.catchesUp ??= edit.isOffline || edit.connection < writer.link.connections;
     const received = await writer.link.pull(frames);
     if (received) await writer.settle();
+    await this.releases?.upgradeIfEnded(writer);
     return received;
   }
 
@@ -196,6 +202,7 @@ export class Run {
     }
     this.ledger.audit(await this.hub.stored());
     await this.files.audit();
+    await this.releases?.audit();
     await this.hub.secrets?.audit(this.writers);
   }
 

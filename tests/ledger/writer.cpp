@@ -148,7 +148,8 @@ class Session {
                  .hub = request["hub"].string(),
                  .data = request["data"].string(),
                  .poll = true,
-                 .strict_lists = request["strict_lists"] == true}),
+                 .strict_lists = request["strict_lists"] == true,
+                 .app_version = request["app_version"].as<std::uint64_t>()}),
         opening_(syncer_.subscribe(syncline::room_url(request["room"].string()))),
         on_refused_(syncer_.on_refused([this](const std::string&, const syncline::Error& error) {
           notices_.emplace_back(error.message());
@@ -162,6 +163,7 @@ class Session {
     if (op == "notices") return std::exchange(notices_, {});
     if (op == "resume") return resume();
     if (op == "catch up") return catch_up();
+    if (op == "end reason") return end_reason();
     if (op == "read") return object_.get();
     if (op == "undo") return history_->undo();
     if (op == "redo") return history_->redo();
@@ -188,6 +190,11 @@ class Session {
     history_.emplace(object_);
     view_.emplace(syncline::view<Board>(object_));
     return true;
+  }
+
+  std::string end_reason() const {
+    const std::optional<syncline::Error> why = history_ ? object_.ended() : std::nullopt;
+    return why ? std::string(why->reason()) : "";
   }
 
   void write(const Value& request) {

@@ -31,10 +31,12 @@ class Session:
     """One life of the program, from "start" to "stop"."""
 
     def __init__(self, request):
-        options = {name: request[name] for name in ("hub", "identity", "data", "strict_lists")}
+        names = "hub", "identity", "data", "strict_lists", "app_version"
+        options = {name: request[name] for name in names}
         self.syncer = syncline.AsyncSyncer(**options)
         self.opening = asyncio.create_task(self.syncer.subscribe(request["room"]))
         self.catching_up = None
+        self.board = None
         self.cards = {}
         self.reported = set()
 
@@ -48,6 +50,8 @@ class Session:
                 return await self.resume()
             case "catch up":
                 return self.catch_up()
+            case "end reason":
+                return self.board and self.board.ended and self.board.ended.reason
             case "read":
                 return self.board.to_py()
             case "undo" | "redo":

@@ -20,6 +20,8 @@ export class JavaScriptWriter {
   idioms = IDIOMS;
   /** The paths that it subscribes to. */
   only = null;
+  appVersion = 0;
+  #endReason = "";
   #syncer;
   #storage;
   #window;
@@ -40,10 +42,12 @@ export class JavaScriptWriter {
     const WebSocket = socketClass(this.link, () => storage.isAlive);
     this.#window = new EventTarget();
     globalThis.addEventListener = this.#window.addEventListener.bind(this.#window);
-    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity, strictLists: this.strictLists });
+    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity, strictLists: this.strictLists, appVersion: this.appVersion });
     this.#flush = null;
+    this.#endReason = "";
     this.object = await this.#syncer.subscribe(this.hub.room, { only: this.only });
     this.object.on("refused", ({ edit }) => storage.isAlive && edit && this.#reports.push(edit));
+    this.object.on("ended", ({ reason }) => storage.isAlive && (this.#endReason = reason));
     this.#reports.push(...this.object.rejected);
     const others = (this.#others = new AwarenessWatcher(this.object.awareness));
     this.object.on("rebuilt", () => storage.isAlive && others.watch(this.object.awareness));
@@ -124,6 +128,10 @@ export class JavaScriptWriter {
     const newest = this.object.rejected.slice(-1);
     for (const edit of newest) await this.#syncer.resume(edit);
     return newest.flatMap(describe);
+  }
+
+  endReason() {
+    return this.#endReason;
   }
 
   takeReports() {

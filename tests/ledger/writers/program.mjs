@@ -16,7 +16,16 @@ export class WriterProcess {
   folder = temporaryDirectory();
   #waiting = [];
 
-  constructor([program, ...parameters]) {
+  constructor(command) {
+    this.command = command;
+    this.#spawn();
+    this.proxy = new WebSocketServer({ host: "127.0.0.1", port: 0 });
+    this.listening = once(this.proxy, "listening");
+  }
+
+  #spawn() {
+    const [program, ...parameters] = this.command;
+    this.ended = null;
     this.child = spawn(program, parameters, { stdio: ["pipe", "pipe", "inherit"] });
     this.child.stdin.on("error", () => {}); // "exit" reports it
     createInterface({ input: this.child.stdout }).on("line", (line) => this.#waiting.shift()(JSON.parse(line)));
@@ -24,8 +33,11 @@ export class WriterProcess {
       this.ended = { error: `${program} ended with ${signal ?? status}` };
       for (const answer of this.#waiting.splice(0)) answer(this.ended);
     });
-    this.proxy = new WebSocketServer({ host: "127.0.0.1", port: 0 });
-    this.listening = once(this.proxy, "listening");
+  }
+
+  async killAndRestart() {
+    if (this.child.kill("SIGKILL")) await once(this.child, "exit");
+    this.#spawn();
   }
 
   async call(op, parameters) {
@@ -48,6 +60,7 @@ function reportsIn(message) {
 }
 
 class ProgramWriter {
+  appVersion = 0;
   #process;
   #socket;
   #reports = [];
@@ -75,12 +88,13 @@ class ProgramWriter {
   async open() {
     await this.#process.listening;
     const hub = `ws://127.0.0.1:${this.#process.proxy.address().port}`;
-    await this.#process.call("start", { hub, identity: `hyperty://example.org/${this.name}`, data: this.file, room: this.hub.room, strict_lists: this.strictLists });
+    await this.#process.call("start", { hub, identity: `hyperty://example.org/${this.name}`, data: this.file, room: this.hub.room, strict_lists: this.strictLists, app_version: this.appVersion });
     while (!(await this.#process.call("is open"))) await sleep(1);
   }
 
   /** Stops the program. Its edits are in the data file, since `settle` saves them. */
-  async close() {
+  async close({ crash = false } = {}) {
+    if (crash) await this.#process.killAndRestart();
     await this.link.cut();
     await this.#process.call("stop");
   }
@@ -111,6 +125,10 @@ class ProgramWriter {
 
   async presence() {
     return { states: await this.call("presence") };
+  }
+
+  endReason() {
+    return this.call("end reason");
   }
 
   takeReports() {

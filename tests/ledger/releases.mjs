@@ -1,0 +1,124 @@
+// The feature "releases": the owner changes the schema and the content, and turns old programs away.
+//
+// Release N writes N to the member `release`, and its schema allows no other value there.
+import { isDeepStrictEqual } from "node:util";
+import { effectsOf } from "./effects.mjs";
+import { Fault } from "./model.mjs";
+import { turn } from "./world/clock.mjs";
+
+const set = (pointer, value) => ({ op: "set", pointer, value });
+const DRAFT = { label: "draft.label", tags: ["draft1", "draft2"], notes: "=" };
+
+/**
+ * Each takes the hub's content. It returns its `operations`, the `members` that they leave, and the
+ * schema's changed `properties`. It returns false if it does not apply.
+ */
+const MIGRATIONS = {
+  "the first shape": ({ draft }) => !draft && {
+    operations: [set("/price", "price0"), set("/draft", { ...DRAFT, notes: { $type: "text", text: DRAFT.notes } })],
+    members: { price: "price0", draft: DRAFT },
+    properties: { cost: false },
+  },
+  "only the number": () => ({}),
+  "replace the price": ({ price }) => price !== undefined && {
+    operations: [{ op: "move", from: "/price", pointer: "/lastPrice" }, set("/cost", "cost0")],
+    members: { price: undefined, lastPrice: price, cost: "cost0" },
+    properties: { price: false, cost: { type: "string" } },
+  },
+  // A schema sees no edit inside a removed container, so the old one stays.
+  "retire the draft": ({ draft, final }) => !final && {
+    operations: [{ op: "copy", from: "/draft", pointer: "/final" }],
+    members: { final: draft },
+    properties: { draft: { const: draft } },
+  },
+  "a misfit": () => ({ operations: [set("/title", "!misfit")], properties: { point: false }, status: 422 }),
+};
+
+export const someMigration = (chance) => chance.weighted([[3, "replace the price"], [3, "retire the draft"], [1, "only the number"], [1, "a misfit"]]);
+
+export class Releases {
+  /** The `{ schema, minimum, content }` after the last release. */
+  #released;
+
+  constructor(run) {
+    this.run = run;
+  }
+
+  /** `isRequired`: it raises the minimum version. With `killAfterMs`, the hub is killed during or soon after the request. */
+  async release(name, { isRequired = false, killAfterMs } = {}) {
+    const { hub, ledger } = this.run;
+    const before = await this.#state();
+    const { operations = [], members, properties, status: expected = 200 } = MIGRATIONS[name](before.content) || {};
+    const release = (before.content.release ?? 0) + 1;
+    const wanted = {
+      schema: { required: ["release"], properties: { ...before.schema?.properties, ...properties, release: { const: release } } },
+      minimum: isRequired ? release : before.minimum,
+      content: JSON.parse(JSON.stringify({ ...before.content, ...members, release })),
+    };
+    const body = { schema: wanted.schema, operations: [set("/release", release), ...operations], min_app_version: isRequired ? release : undefined };
+    const request = hub.request("PUT", "/schema", { body });
+    const answer = await (killAfterMs === undefined ? request : this.#killHub(request, killAfterMs));
+    if (answer && answer.status !== expected) throw new Fault("wrong release", `the hub answered ${answer.status} ${answer.bytes}`);
+
+    const after = (this.#released = await this.#state());
+    const allowed = [expected === 200 && wanted, answer?.status !== 200 && before];
+    if (!allowed.some((state) => isDeepStrictEqual(after, state))) throw new Fault("half a release", `the hub has ${JSON.stringify(after)}`);
+    ledger.synced("releaser");
+    // The removal of the price excuses no silent loss of a later write to it.
+    const effects = { ...effectsOf(before.content, after.content), destroyed: [] };
+    Object.assign(ledger.record("releaser", effects), { isByOwner: true, mayBeRejected: false });
+    ledger.synced("releaser");
+  }
+
+  /** Returns the answer to `request`, or null if the hub died first. */
+  async #killHub(request, afterMs) {
+    const answer = request.catch(() => null);
+    await turn();
+    for (const end = performance.now() + afterMs; performance.now() < end; ) await turn();
+    await this.run.hub.stop();
+    await this.run.hub.start();
+    return answer;
+  }
+
+  async #state() {
+    const { schema, min_app_version: minimum = 0 } = await this.run.hub.json("");
+    return { schema, minimum, content: (await this.run.hub.content()).value };
+  }
+
+  #isTooOld(writer) {
+    return writer.appVersion < this.#released.minimum;
+  }
+
+  /** As `Link.push`. The frames of a program that is too old must change nothing. */
+  async push(writer, frames) {
+    const before = this.#isTooOld(writer) && (await this.run.hub.content()).value;
+    const sent = await writer.link.push(frames);
+    if (before && !isDeepStrictEqual((await this.run.hub.content()).value, before)) throw new Fault("old program accepted", `${writer.name} has changed the content`);
+    return sent;
+  }
+
+  /** Starts the newest version of a program that has been turned away. */
+  async upgradeIfEnded(writer) {
+    const reason = await writer.endReason();
+    if (!reason) return;
+    if (reason !== "upgrade_required" || !this.#isTooOld(writer)) throw new Fault("wrongly ended", `${writer.name} got ${reason} in version ${writer.appVersion}`);
+    const { run } = this;
+    const hasStorage = Boolean(writer.file || writer.disk);
+    if (!hasStorage) for (const edit of run.ledger.editsOf(writer.name)) edit.mayBeLost ||= edit.delivered === Infinity;
+    await run.save(writer);
+    await writer.close();
+    run.copies.delete(writer);
+    writer.appVersion = this.#released.content.release;
+    await run.open(writer, { online: !hasStorage });
+  }
+
+  /** Checks that the last release still holds, once all writers are in sync. */
+  async audit() {
+    const old = this.run.writers.find((writer) => writer.link && this.#isTooOld(writer));
+    if (old) throw new Fault("old program accepted", `${old.name} is in sync`);
+    const fixedPart = ({ schema, minimum, content: { release, lastPrice, final, price, draft } }) =>
+      ({ schema, minimum, release, lastPrice, final, price: lastPrice && price, draft: final && draft });
+    const [now, released] = [await this.#state(), this.#released].map(fixedPart);
+    if (!isDeepStrictEqual(now, released)) throw new Fault("release undone", `the hub has ${JSON.stringify(now)}, not ${JSON.stringify(released)}`);
+  }
+}
