@@ -318,6 +318,31 @@ export const COLUMNS = [
     },
   },
   {
+    name: "offline beside a schema change",
+    async *play({ ann, bob }) {
+      // The new shape has a copy of the cards, and allows no change of the old ones.
+      const { cards } = await bob.content();
+      yield "disconnect";
+      await ann.note("before");
+      await ann.add(1);
+      await ann.note("after");
+      await bob.setSchema({ required: ["tasks"], properties: { cards: { const: cards } } }, [{ op: "copy", from: "/cards", pointer: "/tasks" }]);
+      yield "reconnect";
+      assert.deepEqual(await ann.content(), { cards, tasks: cards, log: ["before", "after"] });
+      await ann.hasReport("422 schema");
+      await bob.setSchema(null);
+      yield "sync";
+      await ann.resume();
+      yield "sync";
+      // This time her edit fits the new shape.
+      yield "disconnect";
+      await ann.add(2);
+      await bob.setSchema({ properties: { tasks: false } }, [{ op: "delete", pointer: "/tasks" }]);
+      yield "reconnect";
+      await bob.sees([1, 2]);
+    },
+  },
+  {
     name: "save and a kill",
     async *play({ ann, bob }) {
       yield "disconnect";

@@ -1,4 +1,5 @@
 // The cells that cannot hold. Each limit names its reason, and its `play` checks what the users get instead.
+import assert from "node:assert/strict";
 import { COLUMNS } from "./columns.mjs";
 
 const USE_ANOTHER_KIND = /OrderedList or a map/;
@@ -58,6 +59,17 @@ export const LIMITS = [
       yield "sync";
       await ann.sees([1, 2]);
       await ann.seesNotes("before");
+    },
+  },
+  {
+    cells: /^peers\/.*\/offline beside a schema change\//,
+    reason: "peers cannot change a schema; the call fails and changes nothing",
+    async *play({ ann, bob }) {
+      yield "disconnect";
+      await ann.add(1);
+      await assert.rejects(bob.setSchema({ properties: { cards: false } }, [{ op: "delete", pointer: "/cards" }]), { code: "400 unsupported" });
+      yield "reconnect";
+      await bob.sees([1]);
     },
   },
   {

@@ -94,6 +94,10 @@ export class User {
     return this.cell.setting.unlock(this.cell.url);
   }
 
+  setSchema(schema, operations = []) {
+    return this.#send({ op: "set schema", value: { schema, operations } });
+  }
+
   flush() {
     return this.cell.setting.flush(this.program, this.cell.url);
   }

@@ -45,6 +45,11 @@ export class Cell {
     this.carl = new User(hub, token("carl"));
   }
 
+  /** The fields of a change of schema that adds the item "new". It keeps the constraints of the column's schema. */
+  migration() {
+    return { schema: { ...this.schema, required: ["items"] }, operations: [{ op: "add", pointer: "/items/-", value: "new" }], min_app_version: 2 };
+  }
+
   /** Stores a file of Ann's, whose ID becomes `file`. */
   async addFile() {
     this.file = (await this.ann.http("POST", `${this.path}/files`, FILE)).file;
@@ -110,8 +115,8 @@ export class Cell {
 
   async #snapshot() {
     const [data, files, history, about] = await Promise.all(["/data", "/files", "/history", ""].map((part) => this.ann.http("GET", this.path + part)));
-    const { owner, access, invited, kicked, epoch } = about;
-    return { data, files, history, owner, access, invited, kicked, epoch };
+    const { owner, access, invited, kicked, epoch, schema, min_app_version: minimum } = about;
+    return { data, files, history, owner, access, invited, kicked, epoch, schema, minimum };
   }
 
   async #checkUnchanged(before) {

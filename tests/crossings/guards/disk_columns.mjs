@@ -44,7 +44,7 @@ function errorOnFullDisk(row) {
   // The row reports the close code 1013 as 429.
   if (row.protocol === "yjs") return "429 closed";
   // These routes report every failure of the hub that way, because repeating them may apply them twice.
-  if (/^PATCH |\/edit$/.test(row.name)) return "504 unknown_outcome";
+  if (/^PATCH |\/(edit|schema)$/.test(row.name)) return "504 unknown_outcome";
   const storesSnapshot = /compact|^PUT .*history|^history name/.test(row.name);
   return (uploads(row) || row.needs.includes("items") || storesSnapshot) && "500 storage";
 }

@@ -12,6 +12,7 @@ export const LIST_FILES = { needs: ["manage", "all paths"] };
 export const HISTORY = { needs: ["manage", "all paths"] };
 export const NAME = { needs: [...HISTORY.needs, "write"] };
 export const REVERT = { needs: [...HISTORY.needs, "items"], costs: ["updates"], leaves: ["old"], prepare: (cell) => cell.addVersion() };
+export const MIGRATE = { ...EDIT, needs: ["manage", "all paths", "items"] };
 export const ACCEPT = { ...MANAGE, prepare: (cell) => cell.offer() };
 export const EVENT = { needs: ["send"] };
 export const EXECUTE = { ...EVENT, prepare: (cell) => cell.serveMethod() };

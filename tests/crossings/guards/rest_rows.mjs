@@ -73,6 +73,7 @@ export const REST_ROWS = {
   ...route("GET", "/rules", is.READ),
   ...route("POST", "/check", is.READ, { path: "/secret" }),
   ...route("PUT", "/access", is.MANAGE, "private"),
+  ...route("PUT", "/schema", is.MIGRATE, (cell) => cell.migration()),
   ...route("POST", "/invite", is.MANAGE, { identity: identity("carl") }),
   ...route("POST", "/kick", is.MANAGE, { identity: identity("carl") }),
   ...route("POST", "/transfer", is.MANAGE, { to: identity("carl"), at_once: true }),

@@ -72,6 +72,10 @@ export const SYNC_ROWS = {
   edit: request("edit", is.EDIT, { ...ROOT, ops: [{ op: "set", pointer: "/items/-", value: "new" }] }),
   conditional_edit: request("conditional_edit", is.EDIT, { ...ROOT, ops: [{ op: "add", pointer: "/items/-", value: "new", from: "" }] }),
   set_access: request("set_access", is.MANAGE, { access: "private", if_epoch: 0 }),
+  set_schema: request("set_schema", is.MIGRATE, (cell) => {
+    const { operations, ...fields } = cell.migration();
+    return { ...fields, ops: operations.map((op) => ({ ...op, from: "" })), if_epoch: 0, dry_run: false, once: false };
+  }),
   invite: request("invite", is.MANAGE, { identity: identity("carl") }),
   kick: request("kick", is.MANAGE, { identity: identity("carl"), reason: "" }),
   transfer: request("transfer", is.MANAGE, { to: identity("carl"), at_once: true, leave: false, if_epoch: 0 }),

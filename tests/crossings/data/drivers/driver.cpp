@@ -181,6 +181,8 @@ class Session {
       keep(url, syncer_.subscribe(url).get());
     } else if (op == "set access") {
       syncer_.set_access(url, value).get();
+    } else if (op == "set schema") {
+      set_schema(url, value);
     } else if (op == "catch up") {
       syncer_.catch_up(url).get();
     } else if (op == "set token") {
@@ -208,6 +210,15 @@ class Session {
   void keep(const std::string& url, const DataObject& object) {
     const syncline::UndoHistory history(object, {.capture_timeout = std::chrono::hours(1)});
     copies_.emplace(url, Copy{object, history});
+  }
+
+  void set_schema(const std::string& url, const Value& change) {
+    syncline::SetSchemaOptions options;
+    for (const Value& step : change["operations"].items())
+      options.operations.push_back({.op = step["op"].string(),
+                                    .pointer = step["pointer"].string(),
+                                    .from = step.find("from") ? step["from"].string() : ""});
+    syncer_.set_schema(url, change["schema"], std::move(options)).get();
   }
 
   void forget(const std::string& url) {

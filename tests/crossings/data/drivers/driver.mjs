@@ -112,6 +112,7 @@ class Session {
       case "create": return this.#keep(url, await syncer.create(url, value.initial, { access: value.access }));
       case "subscribe": return this.#keep(url, await syncer.subscribe(url));
       case "set access": return syncer.setAccess(url, value);
+      case "set schema": return syncer.setSchema(url, value.schema, { operations: value.operations });
       case "undo": return history.undo();
       case "redo": return history.redo();
       case "catch up":

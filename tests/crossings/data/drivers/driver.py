@@ -142,6 +142,8 @@ class Session:
                 self.keep(url, self.syncer.subscribe(url))
             case "set access":
                 self.syncer.set_access(url, value)
+            case "set schema":
+                self.syncer.set_schema(url, value["schema"], operations=value["operations"])
             case "catch up":
                 self.syncer.catch_up(url)
             case "set token":
