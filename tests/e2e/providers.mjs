@@ -31,11 +31,11 @@ function closeWith(t, provider, doc) {
 }
 
 /** A y-websocket provider that ends with the test `t`. `closes` lists the close codes it got. */
-export function yWebsocket(t, url, room, { doc = new Y.Doc(), token, Provider = WebsocketProvider } = {}) {
+export function yWebsocket(t, url, room, { doc = new Y.Doc(), token, params = {}, Provider = WebsocketProvider } = {}) {
   const provider = new Provider(`${url}/y`, room, doc, {
     WebSocketPolyfill: WebSocket,
     disableBc: true,
-    params: token ? { token } : {},
+    params: token ? { ...params, token } : params,
   });
   provider.closes = [];
   provider.on("connection-close", (event) => event && provider.closes.push(event.code));
