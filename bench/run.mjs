@@ -39,6 +39,7 @@ const programs = {
   history: { file: 'history/run.ts', args: ({ rounds }) => ['--rounds', 3 * rounds] },
   partial: { file: 'partial/run.ts' },
   conditions: { file: 'conditions/run.ts' },
+  migration: { file: 'migration/run.ts', args: fewRounds },
   applications: { file: 'applications/run.ts' },
   writes: { file: 'writes/run.ts', args: ({ rounds, baseline }) => ['--rounds', rounds, '--baseline', baseline] },
   api: { file: 'api/run.ts' },
