@@ -55,6 +55,7 @@ printf 'ledger_partial node tests/ledger/ledger.mjs build/release/syncline parti
 printf 'ledger_recovery node tests/ledger/ledger.mjs build/release/syncline recovery build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_core node tests/ledger/ledger.mjs build/release/syncline core build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_releases node tests/ledger/ledger.mjs build/release/syncline releases build/dev/tests/ledger/ledger_writer\n' >>"$plan"
+printf 'ledger_defaults node tests/ledger/ledger.mjs build/release/syncline defaults build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"
 printf 'crossings_data node tests/crossings/data.mjs build/release/syncline --driver build/dev/tests/crossings/crossings_driver\n' >>"$plan"
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
