@@ -14,8 +14,9 @@ export type { FileReference, FileUrlOptions, StoredFile, TransferOptions, Upload
 export { LiveList } from "./client/live_list.js";
 export type { ListEntry, LiveListEvents, WatchListOptions } from "./client/live_list.js";
 export type { Description } from "./protocol/description.js";
+export type { Kick, Member, ObjectMembers } from "./protocol/members.js";
 export type { CreateOptions, Initial } from "./document/creation.js";
-export type { RevertResult, Version, VersionId, VersionList, VersionQuery } from "./protocol/versions.js";
+export type { RevertOptions, RevertResult, Version, VersionId, VersionList, VersionQuery } from "./protocol/versions.js";
 export { DataObject } from "./client/data_object.js";
 export type { Content } from "./client/data_object.js";
 export { Remote } from "./document/remote.js";

@@ -25,6 +25,8 @@ import { listKey, listSource, LOADING } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { ProvidedSyncer, syncerKey } from "./bindings/provided_syncer.js";
+import { canSource, membersSource, NO_MEMBERS } from "./bindings/rights.js";
+import type { MembersState } from "./bindings/rights.js";
 import { assessorOf, Selected, shallowEqual } from "./bindings/selected.js";
 import type { Verdict } from "./bindings/selected.js";
 import {
@@ -61,6 +63,7 @@ export type {
   AssignableSnapshot,
   FileUrlState,
   ListState,
+  MembersState,
   ObjectState,
   Peer,
   Snapshot,
@@ -124,6 +127,19 @@ export function useFileUrl(
     [fileUrlKey(object, file, options)],
     NO_FILE_URL,
   );
+}
+
+/** The object's members and kicks, as from `syncer.members`. It asks again at each `access` event. */
+export function useMembers(object: MaybeObject): MembersState {
+  return useSource(() => membersSource(object), [object], NO_MEMBERS);
+}
+
+/**
+ * Whether this user may do `action` at `path`, as from `syncer.can`. It asks again at each `access` event. Until the
+ * hub has answered, it is true only for a write, and only if `object.mayWrite` is not "none".
+ */
+export function useCan(object: MaybeObject, action: string, path = ""): boolean {
+  return useSource(() => canSource(object, action, path), [object, action, path], false);
 }
 
 /** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */

@@ -13,8 +13,11 @@ import { listKey, listSource } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
+import { canSource, membersSource } from "./bindings/rights.js";
+import type { MembersState } from "./bindings/rights.js";
 import {
   connectionSource,
+  copyKey,
   objectKey,
   objectSource,
   peersSource,
@@ -41,6 +44,7 @@ export type {
   AssignableSnapshot,
   FileUrlState,
   ListState,
+  MembersState,
   Peer,
   Snapshot,
   UndoState,
@@ -112,6 +116,27 @@ export function useFileUrl(
   return useSource(
     () => fileUrlKey(...given()),
     () => fileUrlSource(...given()),
+  );
+}
+
+/** The object's members and kicks, as from `syncer.members`. It asks again at each `access` event. */
+export function useMembers(object: MaybeGetter<MaybeObject>): Current<MembersState> {
+  return useSource(object, membersSource);
+}
+
+/**
+ * Whether this user may do `action` at `path`, as from `syncer.can`. It asks again at each `access` event. Until the
+ * hub has answered, it is true only for a write, and only if `object.mayWrite` is not "none".
+ */
+export function useCan(
+  object: MaybeGetter<MaybeObject>,
+  action: MaybeGetter<string>,
+  path?: MaybeGetter<string | undefined>,
+): Current<boolean> {
+  const given = () => [valueOf(object), valueOf(action), valueOf(path)] as const;
+  return useSource(
+    () => copyKey(...given()),
+    () => canSource(...given()),
   );
 }
 

@@ -2,7 +2,7 @@
 import type { SynclineError } from "../base/error.js";
 import type { FileReference, FileUrlOptions } from "../protocol/files.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
-import { constant } from "./sources.js";
+import { constant, copyKey } from "./sources.js";
 import type { MaybeObject, Source } from "./sources.js";
 
 export type MaybeFile = Pick<FileReference, "file"> | string | null | undefined;
@@ -20,17 +20,9 @@ export const NO_FILE_URL: FileUrlState = { url: undefined, error: null };
 /** A link is renewed after this share of its time. */
 const RENEW_AT = 0.8;
 
-const objectNumbers = new WeakMap<object, number>();
-let lastNumber = 0;
-
-/** Changes when `fileUrlSource` would link another file. An object that is opened again counts as another. */
+/** Changes when `fileUrlSource` would link another file. */
 export function fileUrlKey(object: MaybeObject, file: MaybeFile, options?: FileUrlOptions): string {
-  if (object && !objectNumbers.has(object)) objectNumbers.set(object, ++lastNumber);
-  return JSON.stringify([
-    object && objectNumbers.get(object),
-    typeof file === "string" ? file : file?.file,
-    options,
-  ]);
+  return copyKey(object, typeof file === "string" ? file : file?.file, options);
 }
 
 /** A subscription renews the link before it expires, and at each connection, since a restarted hub may have another secret. */

@@ -8,6 +8,7 @@ import type { Only } from "../protocol/selection.js";
 import type { DataObject } from "../client/data_object.js";
 import type { OpenOptions, Syncer } from "../client/syncer.js";
 import { afterGrace, isInUse } from "./grace.js";
+import { whenShared } from "./sharing.js";
 
 /** The result of `useObject`. Both fields are null while the object is opening. */
 export interface ObjectState<T extends object> {
@@ -49,6 +50,7 @@ export class Lease {
   private readonly leaving = new Map<string, { only: Only; cancel(): void }>();
   private retry: ReturnType<typeof setTimeout> | undefined;
   private unwatch = (): void => {};
+  private stopWaiting = (): void => {};
   private isDue = false;
   /** Whether a user was shown since this client's presence last ended. */
   private isPresent = false;
@@ -171,6 +173,7 @@ export class Lease {
     const creation = [...this.users].find((user) => user.creation && !user.state.object)?.creation;
     const request = (this.request = { only, creates: creation !== undefined });
     clearTimeout(this.retry);
+    this.stopWaiting();
     // What this call no longer selects goes before its answer comes.
     if (only) this.held = this.held?.filter((path) => only.includes(path)) ?? only;
     try {
@@ -195,6 +198,13 @@ export class Lease {
 
   private failed(error: SynclineError): void {
     this.request = null;
+    this.stopWaiting();
+    if (error.code === 403 && error.reason !== "upgrade_required")
+      this.stopWaiting = whenShared(
+        this.syncer,
+        this.url,
+        () => this.users.size > 0 && void this.open(),
+      );
     if (this.object?.ended) this.endGracePeriods();
     if (this.users.size === 0) this.settleSoon();
     for (const user of [...this.users]) {
@@ -214,6 +224,7 @@ export class Lease {
     leases.get(this.syncer)!.delete(this.url);
     this.request = null;
     clearTimeout(this.retry);
+    this.stopWaiting();
     this.unwatch();
     this.endGracePeriods();
   }

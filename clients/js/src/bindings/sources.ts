@@ -91,6 +91,15 @@ export function constant<T>(value: T): Source<T> {
   return { subscribe: () => () => {}, read: () => value };
 }
 
+const objectNumbers = new WeakMap<object, number>();
+let lastNumber = 0;
+
+/** Changes with `object` or `details`. An object that is opened again counts as another. */
+export function copyKey(object: MaybeObject, ...details: unknown[]): string {
+  if (object && !objectNumbers.has(object)) objectNumbers.set(object, ++lastNumber);
+  return JSON.stringify([object && objectNumbers.get(object), ...details]);
+}
+
 /** Changes when `objectSource` would open another object, or other paths of it. */
 export function objectKey(
   url: string | null | undefined,

@@ -155,7 +155,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   get mayWrite(): MayWrite {
     return this.replica.rights.metadata.mayWrite;
   }
-  /** Counts the changes of owner, access rules and schema. */
+  /** Counts the changes of owner, access rules, roles and schema. */
   get epoch(): number {
     return this.replica.rights.metadata.epoch;
   }
@@ -281,6 +281,11 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
    */
   handle(action: string, answerer: Answerer): () => void {
     return this.questions.handle(action, answerer);
+  }
+
+  /** @internal */
+  get hub(): Wire["hub"] {
+    return this.wire.hub;
   }
 
   /** @internal The number of the channel in use, or 0. */

@@ -11,6 +11,7 @@ import { Connection } from "../protocol/connection.js";
 import type { ConnectionState, WebSocketConstructor } from "../protocol/connection.js";
 import type { Description } from "../protocol/description.js";
 import { Files } from "../protocol/files.js";
+import type { ObjectMembers } from "../protocol/members.js";
 import { placeOf } from "../protocol/place.js";
 import type { ReadOptions } from "../protocol/place.js";
 import { after, atMost, isTransient, Requests } from "../protocol/requests.js";
@@ -18,7 +19,7 @@ import type { Request, RequestOptions } from "../protocol/requests.js";
 import { ANONYMOUS } from "../protocol/rules.js";
 import { selectionOf } from "../protocol/selection.js";
 import { versionArgument, versionFrom, versionListFrom } from "../protocol/versions.js";
-import type { RevertResult, Version, VersionId, VersionList, VersionQuery } from "../protocol/versions.js";
+import type { RevertOptions, RevertResult, Version, VersionId, VersionList, VersionQuery } from "../protocol/versions.js";
 import { creationOf, initialState } from "../document/creation.js";
 import type { CreateOptions, Initial } from "../document/creation.js";
 import { baseOf, stateOf } from "../document/incarnation.js";
@@ -297,7 +298,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /**
-   * Gives the object other access rules: "owner", "open", "private", or a rule set. `ifEpoch`: only
+   * Gives the object other access rules: "owner", "open", "private", "members", or a rule set. `ifEpoch`: only
    * while the object has that epoch; 0: whatever it has. Errors: 403, 400, 409 (`epoch`).
    */
   async setAccess(url: string, access: JsonInput, { ifEpoch = 0, ...rest } = {}): Promise<void> {
@@ -316,6 +317,33 @@ export class Syncer extends Emitter<SyncerEvents> {
   /** Lets an identity read a private object, and tells it. */
   async invite(url: string, identity: string): Promise<void> {
     await this.requests.send({ type: "invite", url, identity }, REPEATABLE);
+  }
+
+  /** Invites an identity with a role, or changes its role; null is none. It lifts a ban. Needs `administer`. Errors: 400, 403. */
+  async setMember(url: string, identity: string, role: string | null): Promise<void> {
+    await this.requests.send({ type: "set_member", url, identity, role, remove: false }, { feature: "roles" });
+  }
+
+  /** Withdraws an identity's role and invitation. It neither bans nor lifts a ban. Needs `administer`. */
+  async removeMember(url: string, identity: string): Promise<void> {
+    await this.requests.send({ type: "set_member", url, identity, role: null, remove: true }, { feature: "roles" });
+  }
+
+  /** The members with their roles, and the kicked identities. Errors: 403, 404; 400 "unknown_message" from an older hub. */
+  async members(url: string): Promise<ObjectMembers> {
+    const { members, kicked = null } = await this.describe(url);
+    if (!members) throw new SynclineError(400, "unknown_message", "the hub does not support roles: upgrade it");
+    return { members, kicked };
+  }
+
+  /** Asks the hub whether this identity may do `action`, such as "write", at `path`. False without the right to read. Errors: 400, 404. */
+  async can(url: string, action: string, path = ""): Promise<boolean> {
+    // The hub would answer for all actions.
+    if (!action) throw new SynclineError(400, "malformed", 'missing argument "action"');
+    return this.requests.send({ type: "inspect", url, op: "check", arguments: { action, path } }, REPEATABLE).then(
+      (answer) => (expect(answer, "value").value as { decisions: [{ allow: boolean }] }).decisions[0].allow,
+      (error: SynclineError) => error.code !== 403 && Promise.reject(error),
+    );
   }
 
   /** Ends an identity's subscriptions and keeps it out until it is invited again. */
@@ -390,9 +418,10 @@ export class Syncer extends Emitter<SyncerEvents> {
     return doc;
   }
 
-  /** Restores the content of a version as a new change by this identity. Errors: as `readAt`, and those of a write. */
-  async revert(url: string, at: VersionId): Promise<RevertResult> {
-    return (await this.askHistory(url, "revert", { at: versionArgument(at) })) as unknown as RevertResult;
+  /** Restores the content of a version as a new change by this identity. Errors: as `readAt`, and those of a write; 400 or 404 for a path of `only`. */
+  async revert(url: string, at: VersionId, { only, ...rest }: RevertOptions = {}): Promise<RevertResult> {
+    refuseUnknown(rest);
+    return (await this.askHistory(url, "revert", { at: versionArgument(at), only: only as Json })) as unknown as RevertResult;
   }
 
   /** Names a version, which exempts it from retention. Needs the right to write too. Errors: as `readAt`; 409 (`name_taken`). */
@@ -552,11 +581,12 @@ export class Syncer extends Emitter<SyncerEvents> {
         return link.features.includes("tentative");
       },
       ...writes,
+      hub: this,
       channels: new Map(),
       rejected: new RejectedEdits(this.store),
       files: new Files(requests, () => link.state, link.url, (listener) => this.on("state", ({ state }) => state === "connected" && listener())),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
-      changesRights: (url) => requests.isWaiting(url, "set_access", "transfer", "take_over"),
+      changesRights: (url) => requests.isWaiting(url, "set_access", "set_member", "transfer", "take_over"),
       send: (message) => link.send(message),
       edit: (url, ops) => this.edit(url, ops),
     };

@@ -21,7 +21,7 @@ export type Initial<T> = [T] extends [infer Given]
 
 /** The settings of a new object. */
 export interface CreateOptions {
-  /** "owner" (the default), "open", "private", or a rule set. */
+  /** "owner" (the default), "open", "private", "members", or a rule set. */
   access?: JsonInput;
   /** A JSON Schema that the object must always satisfy. The hub rejects other writes with 422. */
   schema?: JsonInput;

@@ -177,6 +177,7 @@ const layouts = {
   unwatch_list: [58, { list: uint }],
   file: [61, { url: string, op: string, file: string, offset: uint, size: uint, media_type: string, bytes }],
   set_schema: [64, { url: string, schema: any, ops: list(fullOp), min_app_version: any, if_epoch: uint, dry_run: flag, once: flag }],
+  set_member: [65, { url: string, identity: string, role: any, remove: flag }],
   // From the room.
   welcome: [32, { identity: string, session: string, limits: any, features: list(string) }],
   refused: [33, { code: uint, reason: string, message: string, rule: string }],

@@ -1,5 +1,6 @@
 // The result of Syncer.describe(), as the hub sends it.
 import type { Json } from "./codec.js";
+import type { Kick, Member } from "./members.js";
 
 /** An object's metadata and sizes. */
 export type Description = {
@@ -9,7 +10,7 @@ export type Description = {
   access: Json;
   /** The object that holds this subdocument, or null. */
   parent: string | null;
-  /** Counts the changes of owner, access rules and schema. */
+  /** Counts the changes of owner, access rules, roles and schema. */
   epoch: number;
   incarnation: string;
   /** The position of the latest change. */
@@ -21,6 +22,9 @@ export type Description = {
   min_app_version?: number;
   created_ms: number;
   invited: string[];
+  /** As from `Syncer.members`. Both are missing up to hub 0.5.0. */
+  members?: Member[];
+  kicked?: Kick[] | null;
   offered_to: string | null;
   declined: { by: string; what: string; reason: string }[];
   subscribers: number;

@@ -41,6 +41,11 @@ export interface RevertResult {
   changed: boolean;
 }
 
+export interface RevertOptions {
+  /** The paths to restore, as "/a/b", "ROOT:/a" or "ROOT:". They name map keys. By default the whole object. */
+  only?: readonly string[] | undefined;
+}
+
 type WireVersion = Omit<Version, "time"> & { time: string };
 
 export function versionArgument(at: VersionId): Json {

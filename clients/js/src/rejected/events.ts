@@ -27,7 +27,7 @@ export type DataObjectEvents = {
   pending: number;
   /** Everything local is acknowledged, and the copy is up to date. */
   synced: null;
-  /** Owner, access rules, schema or the own right to write changed. */
+  /** Owner, access rules, roles, schema or the own right to write changed. */
   access: null;
   /** Somebody told everybody else who is here. */
   event: { name: string; value: Json; by: string };

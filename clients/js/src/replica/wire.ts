@@ -2,6 +2,7 @@
 import type { Trace } from "../base/trace.js";
 import type { EditOp, Message } from "../protocol/codec.js";
 import type { Files } from "../protocol/files.js";
+import type { RightsQueries } from "../protocol/members.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
 import type { ConditionalEditResult } from "./edit.js";
 
@@ -26,6 +27,7 @@ export interface Wire {
   readonly channels: Map<number, { received(message: Message): void }>;
   readonly rejected: RejectedEdits;
   readonly files: Files;
+  readonly hub: RightsQueries;
   /** Null unless the program passed the `trace` option. */
   readonly trace: ((step: Omit<Trace, "at">) => void) | null;
   /** Whether a request to change the object's rules or owner is waiting for its answer. */

@@ -137,6 +137,7 @@ LAYOUT = {
     "file_part": (62, dict(bytes=data)),
     "set_schema": (64, dict(url=string, schema=any_value, ops=many(conditional_op), min_app_version=any_value, if_epoch=var_uint,
                             dry_run=flag, once=flag)),
+    "set_member": (65, dict(url=string, identity=string, role=any_value, remove=flag)),
 }
 
 ALICE = "hyperty://example.org/alice"
@@ -227,6 +228,8 @@ MESSAGES = [
     ("set schema with operations", dict(type="set_schema", request=15, url=BOARD, schema={"required": ["name"]},
                                         ops=[{"op": "set", "pointer": "/name", "value": "Plan B", "from": "", "base": "Plan"}],
                                         min_app_version=2, if_epoch=3, dry_run=False, once=True)),
+    ("set member", dict(type="set_member", request=16, url=BOARD, identity=ALICE, role="editor", remove=False)),
+    ("remove member", dict(type="set_member", request=17, url=BOARD, identity=ALICE, role=None, remove=True)),
 ]
 
 

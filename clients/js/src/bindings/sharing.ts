@@ -1,0 +1,37 @@
+// Waits until an object that the hub has denied is shared with this user.
+import { RETRY_PAUSE } from "../protocol/requests.js";
+import type { Syncer } from "../client/syncer.js";
+
+/** The most milliseconds between two checks. The pause doubles up to this. */
+const PAUSE_MAX = 30_000;
+
+/**
+ * Calls `shared` when `url` is worth opening again, until the returned function is called.
+ *
+ * No invitation announces new rules, a role in a parent document, or a share that another device has accepted, so
+ * it also asks the hub. Subscribing instead would show a stored copy each time, or send the owner a join request.
+ */
+export function whenShared(syncer: Syncer, url: string, shared: () => void): () => void {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let isOver = false;
+  const checkIn = (pause: number): void => {
+    clearTimeout(timer);
+    if (syncer.state !== "connected") return;
+    timer = setTimeout(async () => {
+      const isAllowed = await syncer.can(url, "subscribe").catch(() => false);
+      if (isOver) return;
+      if (isAllowed) shared();
+      else checkIn(Math.min(2 * pause || RETRY_PAUSE, PAUSE_MAX));
+    }, pause);
+  };
+  const ends = [
+    syncer.on("invitation", (invitation) => invitation.url === url && shared()),
+    syncer.on("state", () => checkIn(0)),
+  ];
+  checkIn(RETRY_PAUSE);
+  return () => {
+    isOver = true;
+    clearTimeout(timer);
+    for (const end of ends) end();
+  };
+}
