@@ -1,12 +1,8 @@
 // Schema changes and minimum application versions: JavaScript, REST and Yjs providers on a real hub.
 import assert from "node:assert/strict";
-import { execFileSync, spawnSync } from "node:child_process";
-import { symlinkSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { execFileSync } from "node:child_process";
 import test from "node:test";
-import { pathToFileURL } from "node:url";
 import { indexedDbStorage } from "@syncline/client";
-import { build } from "esbuild";
 import "fake-indexeddb/auto";
 import { WebSocket } from "ws";
 import { writeTemporary } from "./identity_provider.mjs";
@@ -14,7 +10,8 @@ import { rest, who } from "./inspector_support.mjs";
 import { NoNetwork, denying } from "./js_support.mjs";
 import { hocuspocus, slowLink, tokenIssuer, until, yWebsocket } from "./providers.mjs";
 import { React, hooks, mount } from "./react_support.mjs";
-import { startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
+import { releasedClient, skip } from "./released_client.mjs";
+import { startHub, syncer, unique } from "./support.mjs";
 
 const hub = await startHub({ more: ["--config", writeTemporary({ history: ["**"] })] });
 const owner = syncer(hub, "ann", { appVersion: Number.MAX_SAFE_INTEGER });
@@ -475,22 +472,6 @@ for (const [room, connect] of Object.entries(PROVIDERS)) {
     }
     assert.deepEqual(data(old).toJSON(), { title: "Plan" }, "the old program saw the new shape");
   });
-}
-
-const RELEASE = "d91775e";
-const skip =
-  spawnSync("git", ["cat-file", "-e", RELEASE]).status !== 0 && "it needs the git history";
-
-/** Builds the client of RELEASE, with this checkout's dependencies. */
-async function releasedClient() {
-  const folder = temporaryDirectory();
-  const input = execFileSync("git", ["archive", RELEASE, "clients/js"], { maxBuffer: Infinity });
-  execFileSync("tar", ["-x", "-C", folder], { input });
-  symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
-  const outfile = join(folder, "client.mjs");
-  const entryPoints = [join(folder, "clients/js/src/index.ts")];
-  await build({ entryPoints, outfile, bundle: true, format: "esm", packages: "external" });
-  return import(pathToFileURL(outfile));
 }
 
 test(

@@ -1,0 +1,24 @@
+// The JavaScript client of an earlier release.
+import { execFileSync, spawnSync } from "node:child_process";
+import { symlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { build } from "esbuild";
+import { temporaryDirectory } from "./support.mjs";
+
+const RELEASE = "d91775e";
+/** The option of a test that uses it. */
+export const skip =
+  spawnSync("git", ["cat-file", "-e", RELEASE]).status !== 0 && "it needs the git history";
+
+/** Builds the client of RELEASE, with this checkout's dependencies. */
+export async function releasedClient() {
+  const folder = temporaryDirectory();
+  const input = execFileSync("git", ["archive", RELEASE, "clients/js"], { maxBuffer: Infinity });
+  execFileSync("tar", ["-x", "-C", folder], { input });
+  symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
+  const outfile = join(folder, "client.mjs");
+  const entryPoints = [join(folder, "clients/js/src/index.ts")];
+  await build({ entryPoints, outfile, bundle: true, format: "esm", packages: "external" });
+  return import(pathToFileURL(outfile));
+}
