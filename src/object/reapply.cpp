@@ -53,9 +53,19 @@ std::size_t removable_length(const Change& splice, crdt::Text text, std::size_t 
   return text.slice(index, length) == splice.removed.string() ? length : 0;
 }
 
+/// Makes a plain string live, as its first edit does. An object that was created again may have
+/// one.
+Result<content::Found> text_at(const Path& path, content::Tree& tree) {
+  SYNCLINE_TRY_ASSIGN(found, tree.require(path));
+  if (const auto* const plain = std::get_if<Value>(&found.element);
+      plain != nullptr && plain->is_string())
+    SYNCLINE_TRY(tree.make_text(path));
+  return tree.require_text(path);
+}
+
 Result<void> reapply_to_rich_text(const Change& change, const Changes& edit, const Path& path,
                                   content::Tree& tree) {
-  SYNCLINE_TRY_ASSIGN(found, tree.require_text(path));
+  SYNCLINE_TRY_ASSIGN(found, text_at(path, tree));
   SYNCLINE_TRY_ASSIGN(place, place_in_text(change, edit, *found.type()));
   TextDelta delta{{.retain = place.index}};
   delta.insert(delta.end(), change.delta.begin(), change.delta.end());
@@ -160,7 +170,7 @@ Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& re
   moved.path = std::move(place.path);
   if (place.is_copy) SYNCLINE_TRY(check_text(moved, tree));
   if (change.context.find("after") != nullptr) {
-    SYNCLINE_TRY_ASSIGN(found, tree.require_text(moved.path));
+    SYNCLINE_TRY_ASSIGN(found, text_at(moved.path, tree));
     SYNCLINE_TRY_ASSIGN(now, place_in_text(change, records.edit(), *found.type()));
     moved.index = now.index;
     // Otherwise, remake() would remove the nearest equal characters.
