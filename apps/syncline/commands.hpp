@@ -156,6 +156,7 @@ struct Create {
   std::string data;
   std::string access;
   std::string schema;
+  std::string min_app_version = "0";
   std::vector<std::string> invite;
   bool no_typed = false;
   bool base64 = false;

@@ -15,6 +15,7 @@
 #include "adapters/os/system.hpp"
 #include "base/duration_text.hpp"
 #include "bus/address.hpp"
+#include "bus/app_version.hpp"
 #include "editors/document.hpp"
 #include "editors/format.hpp"
 #include "encoding/tagged_bytes.hpp"
@@ -178,6 +179,13 @@ Value schema_of(const std::string& path) {
     warn(path, compiled.warnings());
     return source;
   });
+}
+
+std::uint64_t min_app_version_of(const std::string& text) {
+  const std::uint64_t minimum = bus::parse_app_version(text);
+  if (std::to_string(minimum) == text) return minimum;
+  throw Usage{"invalid --min-app-version " + Value(text).to_json() +
+              ": expected an integer, such as 2"};
 }
 
 std::vector<std::string> identities_of(const std::vector<std::string>& texts) {

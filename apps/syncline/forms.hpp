@@ -71,6 +71,9 @@ adapters::KeySet keys_of(const std::string& path);
 /// The JSON Schema in a file; null for no file.
 Value schema_of(const std::string& path);
 
+/// The value of --min-app-version.
+std::uint64_t min_app_version_of(const std::string& text);
+
 /// The identities of --invite.
 std::vector<std::string> identities_of(const std::vector<std::string>& texts);
 

@@ -71,7 +71,8 @@ int run(const Create& arguments) {
   const CreateOptions options{.access = access_to_have(arguments.access),
                               .invite = identities_of(arguments.invite),
                               .schema = schema_of(arguments.schema),
-                              .typed_forms = !arguments.no_typed};
+                              .typed_forms = !arguments.no_typed,
+                              .min_app_version = min_app_version_of(arguments.min_app_version)};
   const bool on_peer = url.starts_with("peer://");
   if (is_kept(arguments.caller)) {
     create_kept(arguments.caller, url, data, options);

@@ -7,7 +7,6 @@
 #include <set>
 
 #include "bulk_run.hpp"
-#include "bus/app_version.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
 #include "forms.hpp"
@@ -79,13 +78,8 @@ bus::SetSchema migration_of(const SetSchema& arguments) {
     });
     warn(*arguments.operations, repeated);
   }
-  if (const auto& text = arguments.min_app_version) {
-    const std::uint64_t minimum = bus::parse_app_version(*text);
-    if (std::to_string(minimum) != *text)
-      throw Usage{"invalid --min-app-version " + Value(*text).to_json() +
-                  ": expected an integer, such as 2"};
-    request.min_app_version = minimum;
-  }
+  if (arguments.min_app_version)
+    request.min_app_version = min_app_version_of(*arguments.min_app_version);
   return request;
 }
 

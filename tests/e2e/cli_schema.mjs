@@ -95,6 +95,21 @@ test("null removes the schema, and only an explicit value changes the minimum ve
   assert.deepEqual(await states(), [untouched(MIGRATED.data)]);
 });
 
+test("raising the minimum of an object that has the schema warns that the operations are skipped", async () => {
+  const { words, states } = await createAll([{ title: "Plan" }]);
+  await ok(words(schemaFile));
+  const { status, stderr } = await run(words(...MIGRATION), hub.env);
+  assert.equal(status, 0, stderr);
+  assert.match(stderr, /warning: .*operations were skipped/);
+  assert.deepEqual(await states(), [{ ...MIGRATED, data: { title: "Plan" } }]);
+});
+
+test("create sets a minimum version", async () => {
+  const url = unique("board");
+  await ok(["create", url, "--min-app-version", "3"]);
+  assert.equal(JSON.parse(await ok(["info", url, "--json"])).min_app_version, 3);
+});
+
 test("a glob without a match is an error", async () => {
   await fails((await createAll([])).words(schemaFile), /no object .* matches/);
 });

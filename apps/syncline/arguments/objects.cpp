@@ -53,6 +53,8 @@ void add_create(CommandLine& line) {
       ->allow_extra_args(false);
   sub.add_option("--schema", to.schema, "JSON Schema that the object must always satisfy")
       ->type_name("FILE");
+  sub.add_option("--min-app-version", to.min_app_version, "Turn away programs of a lower version")
+      ->type_name("N");
   add_no_typed(sub, to.no_typed);
   add_base64(sub, to.base64);
   add_caller(sub, to.caller);

@@ -65,8 +65,7 @@ struct SchemaChanges::Plan {
   bus::Edit edit = {};
   bool is_dry_run = false;
   bool changes_head = false;
-
-  // Set by rehearse().
+  /// Set by rehearse().
   bool changes_content = false;
   std::vector<std::string> warnings = {};
 };
@@ -100,7 +99,14 @@ Result<SchemaChanges::Plan> SchemaChanges::plan_for(const bus::Message& message,
   }
   const bool has_schema = plan.schema == head.schema;
   plan.changes_head = !has_schema || plan.min_app_version != head.min_app_version;
-  if (!has_schema || !request.once) plan.edit.ops = request.ops;
+  if (!has_schema || !request.once) {
+    plan.edit.ops = request.ops;
+  } else if (plan.changes_head && !request.ops.empty()) {
+    // This is no repetition, so the operations may never have run.
+    plan.warnings.emplace_back(
+        "the operations were skipped, because the object has this schema already; if its content "
+        "still needs them, run them with `syncline edit`");
+  }
   SYNCLINE_TRY(authorize(message, plan));
   SYNCLINE_TRY(head.check_epoch(request.if_epoch));
   return plan;
