@@ -478,6 +478,10 @@ paths:
               required: [at]
               properties:
                 at: {$ref: "#/components/schemas/At"}
+                only:
+                  type: array
+                  description: The paths to restore, such as /text or ROOT:/text; everything by default
+                  items: {type: string}
             example: {at: 1}
       responses:
         "200":
@@ -613,6 +617,34 @@ paths:
           application/json:
             schema: {$ref: "#/components/schemas/Access"}
             example: private
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/objects/{object}/members/{identity}:
+    parameters:
+      - $ref: "#/components/parameters/object"
+      - {name: identity, in: path, required: true, schema: {type: string}, example: "hyperty://example.org/bob"}
+      - $ref: "#/components/parameters/ifMatch"
+    put:
+      operationId: setMember
+      summary: Invite an identity with a role, or change its role
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [role]
+              properties:
+                role: {$ref: "#/components/schemas/MemberRole"}
+            example: {role: editor}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: removeMember
+      summary: Remove a member, without a ban
       responses:
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
@@ -947,7 +979,8 @@ components:
             message: {type: string}
     Identity: {type: string, description: "hyperty://DOMAIN/NAME"}
     MinAppVersion: {type: integer, format: int64, minimum: 0, description: The lowest application version that may subscribe}
-    Preset: {type: string, enum: [owner, open, private]}
+    Preset: {type: string, enum: [owner, open, private, members]}
+    MemberRole: {type: [string, "null"], description: "A name such as editor or viewer, or null for none"}
     RuleSet:
       type: object
       description: See the access guide
@@ -1023,6 +1056,23 @@ components:
         min_app_version: {$ref: "#/components/schemas/MinAppVersion"}
         created_ms: {type: integer, format: int64}
         invited: {type: array, items: {$ref: "#/components/schemas/Identity"}}
+        members:
+          type: array
+          items:
+            type: object
+            required: [identity, role]
+            properties:
+              identity: {$ref: "#/components/schemas/Identity"}
+              role: {$ref: "#/components/schemas/MemberRole"}
+        kicked:
+          type: [array, "null"]
+          description: Null unless the caller may administer
+          items:
+            type: object
+            required: [identity, reason]
+            properties:
+              identity: {$ref: "#/components/schemas/Identity"}
+              reason: {type: string}
         offered_to: {type: [string, "null"]}
         declined:
           type: array
@@ -1080,6 +1130,7 @@ components:
         grant: {type: string, description: The role of the checked subject}
         owner: {type: boolean, description: Whether the subject is the owner}
         invited: {type: boolean, description: Whether the subject is invited}
+        member_role: {$ref: "#/components/schemas/MemberRole"}
         memberships:
           type: object
           description: For each group and role in the object's rules, whether the subject is in it
