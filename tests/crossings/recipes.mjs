@@ -29,7 +29,8 @@ const draft = { author: BOB, state: "draft", sum: 20 };
 /** Ann creates each object. A write is [user, path, value]; without a value, it is a removal. */
 const RECIPES = {
   chat: {
-    data: { messages: [{ id: "m1", author: BOB, text: "hi" }, { id: "m2", author: EVE, text: "ho" }], moderators: [MIA] },
+    data: { messages: [{ id: "m1", author: BOB, text: "hi" }, { id: "m2", author: EVE, text: "ho" }] },
+    members: { [MIA]: "moderator", [BOB]: "guest" },
     allowed: [
       ["bob", ["messages", 2], { id: "m3", author: BOB, text: "again" }],
       ["bob", ["messages", 0, "text"], "hello"],
@@ -47,7 +48,7 @@ const RECIPES = {
       ["bob", ["messages", 1, "text"], "forged"],
       ["bob", ["messages", 1]],
       ["mia", ["messages", 0, "text"], "forged"],
-      ["bob", ["moderators", 1], BOB],
+      ["bob", ["moderators"], [BOB]],
     ],
   },
   costs: {
@@ -159,8 +160,9 @@ let objects = 0;
 async function create(recipe, creator = users.ann) {
   const room = `${recipe}/${++objects}`;
   const url = `yjs://local/${room}`;
-  const { data } = RECIPES[recipe];
+  const { data, members = {} } = RECIPES[recipe];
   await creator.http("POST", "/api/v1/objects", { url, data, access: RULES[recipe] });
+  for (const [member, role] of Object.entries(members)) await creator.syncer.setMember(url, member, role);
   return { room, url, path: objectPath(url), data };
 }
 
