@@ -91,6 +91,14 @@ async function enter(scope, label, text) {
   await scope.getByLabel(label).press("Enter");
 }
 
+/** Adds a member in the share dialog, with the keyboard. The dialog stays open. */
+async function share(page, name, role) {
+  await button(page, "Share").and(page.locator(":enabled")).press("Enter");
+  await page.keyboard.type(name);
+  for (const key of ["Tab", role === "editor" ? "Home" : "End", "Tab", "Enter"]) await page.keyboard.press(key);
+  await says(page, `${name} now has the role ${role}.`);
+}
+
 async function append(page, text) {
   await page.getByLabel("Description").evaluate(({ editor }) => {
     editor.commands.setTextSelection(editor.state.doc.content.size);
@@ -99,14 +107,19 @@ async function append(page, text) {
   await page.keyboard.type(text);
 }
 
-test("the sidebar follows new and renamed boards, and the bot joins them", async () => {
+test("the sidebar follows new, renamed and shared boards, and the bot joins them", async () => {
   await both((page) => says(page, "Choose a board, or add one."));
   await enter(alice, "Add a board", "Garden");
   await alice.getByLabel("Board title").fill("Fence");
+  await lists(alice, "Fence 0/0 done");
+  await lists(bob);
+  await share(alice, "bob", "editor");
+  await alice.keyboard.press("Escape");
+  await button(alice, "Share").and(alice.locator(":focus")).waitFor();
   await lists(bob, "Fence 0/0 done");
   await bob.getByRole("link", { name: "Fence" }).click();
   await both((page) => shows(page, "To do: | Doing: | Done:"));
-  await becomes(() => alice.locator("header .avatar").allTextContents(), ["bob", "bot"]);
+  await becomes(() => alice.locator("header > .avatar").allTextContents(), ["bob", "bot"]);
 });
 
 test("cards that two users add at once get different numbers", async () => {
@@ -188,6 +201,10 @@ test("at 390 px everything fits, a swipe scrolls, and a finger drags cards and c
   await describes(phone, "<p>Use <strong>oak</strong> beams</p>");
   assert.deepEqual(await overflowing(), []);
   await button(phone, "Close").tap();
+  await button(phone, "Share").tap();
+  await button(phone, "Remove bob").waitFor();
+  assert.deepEqual(await overflowing(), []);
+  await button(phone, "Done").tap();
 
   const session = await phone.context().newCDPSession(phone);
   const touch = (type, ...touchPoints) => session.send("Input.dispatchTouchEvent", { type, touchPoints });
@@ -255,7 +272,7 @@ test("only a lead sets the goal, and an open editor survives the rejection", asy
   await enter(bob, "Set the goal", "Take it easy");
   await bob.getByRole("alert").getByText("only leads set the goal").waitFor();
   await says(bob, "Goal: Finish by May");
-  assert.equal(await hub.json(["get", `comm://example.org/boards/${new URL(bob.url()).hash.slice(1)}`, "/goal"]), "Finish by May");
+  assert.equal(await hub.json(["get", `comm://example.org/boards/${new URL(bob.url()).hash.slice(1)}`, "/goal", "--identity", "hyperty://example.org/alice"]), "Finish by May");
   await button(bob, "Dismiss").click();
 
   await append(bob, "!");
@@ -295,6 +312,7 @@ test("offline edits survive a reload, and merge with those of others", async () 
   await shows(bob, "To do: Saw | Doing: Paint | Done: Dig Sand");
   await lists(bob, "Fence 1/3 done");
   for (const text of ["Not synced yet", "The photo needs a connection", "#…"]) await says(bob, text);
+  await column(bob, "Done").getByLabel("Add a card").waitFor();
 
   await bob.setOnline(true);
   await both((page) => shows(page, "To do: Nail | Doing: Paint Saw | Done: Dig Sand"));
@@ -304,12 +322,79 @@ test("offline edits survive a reload, and merge with those of others", async () 
   await showsPhoto(bob);
 });
 
+test("a viewer's board is read-only, also offline, and follows each change of the role", async () => {
+  const layout = "To do: Nail | Doing: Paint Saw | Done: Dig Sand";
+  const isReadOnly = async () => {
+    await says(bob, "View only");
+    await button(bob, "Saw").click();
+    await describes(bob, "<p>Use <strong>oak</strong> beams!!</p>");
+    assert.equal(await bob.locator("main :is(:read-write, [type=file], li footer button:enabled)").count(), 0);
+    assert.equal(await bob.getByRole("button", { name: /Delete|Undo|Share/ }).count(), 0);
+    await button(bob, "Nail").press("Shift+ArrowRight");
+    await card(bob, "Nail").dragTo(column(bob, "Done"));
+    await shows(bob, layout);
+  };
+  await button(alice, "Share").click();
+  await alice.getByLabel("Role of bob").selectOption("Viewer");
+  await isReadOnly();
+  await showsPhoto(bob);
+  await button(bob, "People").click();
+  await becomes(() => bob.locator("dialog li > :not(.avatar)").allTextContents(), ["alice", "Owner", "bob (you)", "Viewer"]);
+  await bob.setOnline(false);
+  await callSyncer(bob, "save");
+  await bob.reload();
+  await isReadOnly();
+  await bob.setOnline(true);
+  await showsPhoto(bob);
+
+  await alice.getByLabel("Role of bob").selectOption("Editor");
+  await bob.locator("[contenteditable=true]").waitFor();
+  await append(bob, "?");
+  await describes(alice, "<p>Use <strong>oak</strong> beams!!?</p>");
+  await card(bob, "Nail").dragTo(card(bob, "Paint"));
+  await both((page) => shows(page, "To do: | Doing: Nail Paint Saw | Done: Dig Sand"));
+});
+
+test("a removed member loses the board, and the same page opens it when it is shared again", async () => {
+  await button(alice, "Remove bob").click();
+  await says(bob, "You have no access to this board.");
+  await lists(bob);
+  await enter(alice, "Name", "alice");
+  await says(alice.getByRole("alert"), "alice already owns this board.");
+  await enter(alice, "Name", "bob");
+  await button(alice, "Done").click();
+  await column(bob, "Done").getByLabel("Add a card").waitFor();
+  await lists(bob, "Fence 2/5 done");
+});
+
+test("a board of version 0.5 stays open to everyone, until its owner limits it", async () => {
+  await alice.evaluate(async () => {
+    const { BOARDS, syncer } = await import("/src/model.ts");
+    await syncer.create(`${BOARDS}0`, { title: "Pond", nodes: {}, numbers: {} }, { access: "open" });
+  });
+  await both((page) => page.getByRole("link", { name: "Pond 0/0 done" }).click());
+  await shows(bob, "");
+  await bob.getByLabel("Board title").fill("Lake");
+  await lists(alice, "Lake 0/0 done", "Fence 2/5 done");
+  await share(alice, "bob", "viewer");
+  await button(alice, "Limit to these people").click();
+  await says(bob, "View only");
+  await alice.getByText("Everyone can edit").waitFor({ state: "detached" });
+  await button(alice, "Done").click();
+  alice.once("dialog", (dialog) => dialog.accept());
+  await button(alice, "Delete board").click();
+  await says(bob, "This board was deleted.");
+});
+
 test("a board that was added offline reaches the others, and a deleted one leaves", async () => {
   await bob.setOnline(false);
   await says(bob, "Offline.");
   await enter(bob, "Add a board", "Shed");
   await shows(bob, "To do: | Doing: | Done:");
+  await column(bob, "Done").getByLabel("Add a card").waitFor();
   await bob.setOnline(true);
+  await share(bob, "alice", "viewer");
+  await button(bob, "Done").click();
   await alice.getByRole("link", { name: "Shed 0/0 done" }).click();
   bob.once("dialog", (dialog) => dialog.accept());
   await button(bob, "Delete board").click();

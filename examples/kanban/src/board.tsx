@@ -1,13 +1,14 @@
 // One board: its header, and its columns and cards, which dragging and the keyboard move.
 import { Tree } from "@syncline/client";
 import type { DataObject } from "@syncline/client";
-import { useInput, usePending, usePresence, useUndo, useValue, useWrite } from "@syncline/client/react";
+import { useCan, useInput, usePending, usePresence, useUndo, useValue, useWrite } from "@syncline/client/react";
 import { useEffect, useRef, useState } from "react";
 import type { KeyboardEvent } from "react";
 import { Details, Photo, Votes } from "./card";
 import { watchDrags } from "./drag";
 import { cardIn, dropNode, me, newCard, syncer, useOnline } from "./model";
 import type { Board, Visitor } from "./model";
+import { Share } from "./share";
 import { AddField, Avatar } from "./widgets";
 
 interface Props {
@@ -23,18 +24,21 @@ export function BoardView({ board, onError }: Props) {
   const [opened, setOpened] = useState<string | null>(null);
   const others = usePresence<Visitor>(board, { name: me, card: opened });
   const online = useOnline();
+  const canEdit = useCan(board, "write", "/nodes");
 
-  const handle = useKeyboardMoves(tree, (id, target) => write((view) => dropNode(view, id, target)));
+  const handle = useKeyboardMoves(tree, (id, target) => canEdit && write((view) => dropNode(view, id, target)));
   const columns = useRef<HTMLDivElement>(null);
-  useEffect(() => watchDrags(columns.current!, (id, target) => write((view) => dropNode(view, id, target))), [write]);
+  useEffect(() => {
+    if (canEdit) return watchDrags(columns.current!, (id, target) => write((view) => dropNode(view, id, target)));
+  }, [canEdit, write]);
 
   // The hub runs one update after another, so no two cards get the same number.
   const unnumbered = tree.children().flatMap((column) => tree.children(column)).find((id) => !numbers[id]);
   useEffect(() => {
-    if (!online || !unnumbered) return;
+    if (!online || !canEdit || !unnumbered) return;
     const draw = (all: Board["numbers"] = {}) => ({ [unnumbered]: Object.keys(all).length + 1, ...all });
     board.update("/numbers", draw).catch((error: Error) => syncer.state === "connected" && !board.ended && onError(error));
-  }, [board, online, unnumbered, onError]);
+  }, [board, online, canEdit, unnumbered, onError]);
 
   // The client has already undone an edit that the hub rejects.
   useEffect(() => board.on("refused", ({ error, edit }) => {
@@ -51,7 +55,7 @@ export function BoardView({ board, onError }: Props) {
         <footer>
           <small>#{numbers[id] ?? "…"}</small>
           {others.map((other) => other.state.card === id && <Avatar key={other.id} name={other.state.name} />)}
-          <Votes board={board} id={id} card={card} />
+          <Votes board={board} id={id} card={card} canEdit={canEdit} />
         </footer>
       </li>
     );
@@ -59,43 +63,45 @@ export function BoardView({ board, onError }: Props) {
 
   return (
     <>
-      <Header board={board} onError={onError} names={others.map(({ state }) => state.name)} />
-      <div className="columns" ref={columns}>
+      <Header board={board} canEdit={canEdit} onError={onError} names={others.map(({ state }) => state.name)} />
+      <div className={canEdit ? "columns editable" : "columns"} ref={columns}>
         {tree.children().map((column) => (
           <section key={column} aria-label={tree.at(column).title} data-node={column}>
-            <h2 tabIndex={0} {...handle(column)}>{tree.at(column).title} <small>{tree.children(column).length}</small></h2>
+            <h2 tabIndex={canEdit ? 0 : undefined} {...handle(column)}>{tree.at(column).title} <small>{tree.children(column).length}</small></h2>
             <ul>{tree.children(column).map(renderCard)}</ul>
-            <AddField label="Add a card" onEnter={(title) => write(({ nodes }) => new Tree(nodes).push(column, newCard(title)))} />
+            {canEdit && <AddField label="Add a card" onEnter={(title) => write(({ nodes }) => new Tree(nodes).push(column, newCard(title)))} />}
           </section>
         ))}
         {opened && tree.has(opened) && (
-          <Details key={opened} board={board} id={opened} card={cardIn(content, opened)} onError={onError} onClose={() => setOpened(null)} />
+          <Details key={opened} board={board} id={opened} card={cardIn(content, opened)} canEdit={canEdit} onError={onError} onClose={() => setOpened(null)} />
         )}
       </div>
-      <small className="hint">Hold and drag a card or a column, or focus it and press Shift with an arrow key.</small>
+      {canEdit && <small className="hint">Hold and drag a card or a column, or focus it and press Shift with an arrow key.</small>}
     </>
   );
 }
 
-function Header({ board, names, onError }: Props & { names: string[] }) {
+function Header({ board, names, canEdit, onError }: Props & { names: string[]; canEdit: boolean }) {
   const { title, goal } = useValue(board.value);
   const write = useWrite(board.value);
   const titleRef = useInput(board.value, "title", { onError });
   const { canUndo, canRedo, undo, redo } = useUndo(board);
+  const canDelete = useCan(board, "delete");
   const pending = usePending(board);
   const online = useOnline();
   const remove = () => confirm(`Delete "${title}" for everyone?`) && syncer.delete(board.url).catch(onError);
   return (
     <header>
-      <input className="title" aria-label="Board title" ref={titleRef} />
+      <input className="title" aria-label="Board title" readOnly={!canEdit} ref={titleRef} />
       {[...new Set(names)].sort().map((name) => <Avatar key={name} name={name} />)}
-      <small role="status">{pending > 0 ? "Not synced yet" : "Synced"}</small>
-      <button disabled={!canUndo} onClick={undo}>Undo</button>
-      <button disabled={!canRedo} onClick={redo}>Redo</button>
-      {board.owner === syncer.identity && <button disabled={!online} onClick={remove}>Delete board</button>}
+      <small role="status">{!canEdit ? "View only" : pending > 0 ? "Not synced yet" : "Synced"}</small>
+      {canEdit && <button disabled={!canUndo} onClick={undo}>Undo</button>}
+      {canEdit && <button disabled={!canRedo} onClick={redo}>Redo</button>}
+      {canDelete && <button disabled={!online} onClick={remove}>Delete board</button>}
+      <Share board={board} title={title} />
       <div className="goal">
         {goal && <span><b>Goal:</b> {goal}</span>}
-        <AddField label="Set the goal (leads only)" onEnter={(text) => write((view) => (view.goal = text))} />
+        {canEdit && <AddField label="Set the goal (leads only)" onEnter={(text) => write((view) => (view.goal = text))} />}
       </div>
     </header>
   );

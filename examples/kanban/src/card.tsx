@@ -16,16 +16,17 @@ interface CardProps {
   id: string;
   /** A snapshot. */
   card: Card;
+  canEdit: boolean;
 }
 
-export function Votes({ board, id, card }: CardProps) {
+export function Votes({ board, id, card, canEdit }: CardProps) {
   const write = useWrite(board.value);
   const votes = new SharedSet(card.votes);
   const toggle = () => write((view) => {
     const live = new SharedSet(cardIn(view, id).votes);
     if (!live.delete(me)) live.add(me);
   });
-  return <button aria-label={`Votes: ${votes.size}`} aria-pressed={votes.has(me)} title={votes.values().join(", ")} onClick={toggle}>▲ {votes.size}</button>;
+  return <button aria-label={`Votes: ${votes.size}`} aria-pressed={votes.has(me)} title={votes.values().join(", ")} disabled={!canEdit} onClick={toggle}>▲ {votes.size}</button>;
 }
 
 /** The board holds only a reference to the photo. The hub stores the file, and the browser caches its link. */
@@ -40,7 +41,7 @@ interface DetailsProps extends CardProps {
   onClose: () => void;
 }
 
-export function Details({ board, id, card, onError, onClose }: DetailsProps) {
+export function Details({ board, id, card, canEdit, onError, onClose }: DetailsProps) {
   const write = useWrite(board.value);
   const titleRef = useInput(card, "title", { onError });
   const online = useOnline();
@@ -51,11 +52,11 @@ export function Details({ board, id, card, onError, onClose }: DetailsProps) {
   };
   return (
     <aside aria-label="Card" onKeyDown={(event) => event.key === "Escape" && onClose()}>
-      <input autoFocus className="title" aria-label="Card title" ref={titleRef} />
-      <Description fragment={card.description} />
-      <label><small>Photo</small> <input type="file" accept="image/*" disabled={!online} onChange={upload} /></label>
+      <input autoFocus className="title" aria-label="Card title" readOnly={!canEdit} ref={titleRef} />
+      <Description fragment={card.description} editable={canEdit} />
+      {canEdit && <label><small>Photo</small> <input type="file" accept="image/*" disabled={!online} onChange={upload} /></label>}
       <footer>
-        <button onClick={() => write(({ nodes }) => new Tree(nodes).delete(id))}>Delete card</button>
+        {canEdit && <button onClick={() => write(({ nodes }) => new Tree(nodes).delete(id))}>Delete card</button>}
         <button onClick={onClose}>Close</button>
       </footer>
     </aside>
@@ -63,15 +64,16 @@ export function Details({ board, id, card, onError, onClose }: DetailsProps) {
 }
 
 /** A rejected edit replaces the Yjs document, and so `fragment`. The effect then binds a new editor. */
-function Description({ fragment }: { fragment: Y.XmlFragment }) {
+function Description({ fragment, editable }: { fragment: Y.XmlFragment; editable: boolean }) {
   const element = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const editor = new Editor({
       element: element.current,
+      editable,
       extensions: [StarterKit.configure({ undoRedo: false, trailingNode: false }), Collaboration.configure({ fragment })],
-      editorProps: { attributes: { role: "textbox", "aria-label": "Description" } },
+      editorProps: { attributes: { role: "textbox", "aria-label": "Description", "aria-readonly": String(!editable) } },
     });
     return () => editor.destroy();
-  }, [fragment]);
+  }, [fragment, editable]);
   return <div><small>Description</small><div ref={element} /></div>;
 }

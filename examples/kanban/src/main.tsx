@@ -7,6 +7,11 @@ import { BOARDS, createBoard, me, syncer, useOnline } from "./model";
 import type { Board } from "./model";
 import { AddField, Avatar } from "./widgets";
 
+const PROBLEMS: Record<number, string> = {
+  403: "You have no access to this board. It opens when its owner shares it with you.",
+  410: "This board was deleted.",
+};
+
 function onHashChange(changed: () => void) {
   addEventListener("hashchange", changed);
   return () => removeEventListener("hashchange", changed);
@@ -18,7 +23,7 @@ function App() {
   const [failure, setFailure] = useState<Error | null>(null);
   const online = useOnline();
   const waiting = online ? "Loading…" : "This board is not stored in this browser. It opens when the hub is reachable.";
-  const problem = error?.code === 410 ? "This board was deleted." : error?.message;
+  const problem = error && (PROBLEMS[error.code] ?? error.message);
   return (
     <>
       <Sidebar current={id} onError={setFailure} />

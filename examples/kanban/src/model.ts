@@ -1,6 +1,6 @@
 // The content of a board, and the page's connection to the hub.
 import { indexedDbStorage, liveText, Syncer, Tree } from "@syncline/client";
-import type { FileReference, OrderedEntries, SetElements } from "@syncline/client";
+import type { FileReference, JsonInput, OrderedEntries, SetElements } from "@syncline/client";
 import { useConnectionState } from "@syncline/client/react";
 import * as Y from "yjs";
 
@@ -36,9 +36,24 @@ export interface Visitor {
 export const BOARDS = "comm://example.org/boards/";
 export const me = new URLSearchParams(location.search).get("name") ?? "alice";
 
+const USERS = "hyperty://example.org/";
+export const identityOf = (name: string) => USERS + encodeURIComponent(name);
+export const nameOf = (identity: string) => decodeURIComponent(identity.replace(USERS, ""));
+
+/** Like the preset "members", with the bot. As a member, it could not be added to a board that is created offline. */
+export const ACCESS: JsonInput = {
+  version: 2,
+  rules: [
+    { effect: "allow", actions: ["read", "subscribe", "presence"], who: ["owner", "invited", identityOf("bot")] },
+    { effect: "allow", actions: ["write"], who: ["owner", "member:editor"] },
+    { effect: "allow", actions: ["administer", "delete", "transfer"], who: ["owner"] },
+    { effect: "allow", actions: ["write"], who: [identityOf("bot")], path: "/progress" },
+  ],
+};
+
 export const syncer = new Syncer({
   url: import.meta.env.VITE_HUB ?? "ws://127.0.0.1:4455",
-  identity: `hyperty://example.org/${encodeURIComponent(me)}`,
+  identity: identityOf(me),
   storage: indexedDbStorage("kanban"),
   strictLists: true,
 });
@@ -48,7 +63,7 @@ export const useOnline = () => useConnectionState(syncer) === "connected";
 /** Returns the new board's ID. IDs sort by age, and so does the list of boards. */
 export async function createBoard(title: string): Promise<string> {
   const id = Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
-  const board = await syncer.create<Board>(BOARDS + id, { title: liveText(title), nodes: {}, numbers: {} }, { access: "open" });
+  const board = await syncer.create<Board>(BOARDS + id, { title: liveText(title), nodes: {}, numbers: {} }, { access: ACCESS });
   const tree = new Tree(board.value.nodes);
   for (const title of ["To do", "Doing", "Done"]) tree.push(null, { title });
   return id;
