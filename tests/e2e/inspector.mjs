@@ -303,6 +303,43 @@ test("the hub-wide rules are listed for an admin and on a hub without tokens, bu
   await (await openAs(t, "alice", link)).sees("Listing them needs the grant admin");
 });
 
+test("members and kicks are listed, and only an administrator changes a role", async (t) => {
+  await alice.create("team", { title: "Plan" }, "members");
+  await alice.ok("PUT", "team", `members/${encodeURIComponent(who("bob"))}`, { role: "viewer" });
+  await alice.ok("POST", "team", "invite", { identity: who("carol") });
+  const link = { object: "team", tab: "access" };
+  const [owner, member] = [await openAs(t, "alice", link), await openAs(t, "bob", link)];
+  const hasRow = ({ page }, table, name) => page.getByRole("region", { name: table }).getByRole("row", { name }).waitFor();
+  await hasRow(owner, "Members", "example.org/carol no role");
+  await member.sees("is a member with the role viewer");
+  await alice.ok("POST", "team", "kick", { identity: who("eve"), reason: "<b>left</b> the team" });
+  await hasRow(owner, "Kicked", "example.org/eve <b>left</b> the team");
+
+  const change = owner.page.getByRole("button", { name: "Change role of example.org/bob" });
+  const submit = (role) => owner.dialog.getByRole("textbox", { name: "Role" }).fill(role).then(() => owner.press("Enter"));
+  await change.press("Enter");
+  await submit("editr");
+  await owner.sees('unknown role "editr"');
+  await submit("editor");
+  for (const view of [owner, member]) await hasRow(view, "Members", "example.org/bob editor");
+  await member.sees("is a member with the role editor");
+  await bob.ok("PUT", "team", "data/title", "Plan B");
+  assert.equal(await member.page.getByText(/Change role|example.org\/eve/).count(), 0);
+
+  await change.and(owner.page.locator(":focus")).press("Enter");
+  await submit("");
+  await hasRow(owner, "Members", "example.org/bob no role");
+});
+
+test("opening the tab Access shows a kick that the hub has not announced", async (t) => {
+  await alice.create("quiet", { title: "Plan" });
+  const view = await openAs(t, "alice", { object: "quiet" });
+  await view.row("title").waitFor();
+  await alice.ok("POST", "quiet", "kick", { identity: who("eve"), reason: "spam" });
+  await view.tab("Access");
+  await view.page.getByRole("row", { name: "example.org/eve spam" }).waitFor();
+});
+
 test("the history slider shows, names and restores versions", async (t) => {
   await alice.create("docs/plan", { title: "first" });
   await bob.ok("PUT", "docs/plan", "data/title", "second");

@@ -36,6 +36,7 @@ export class ObjectView {
   private readonly tabs = new Tabs("Object", this.labels, (tab) => {
     remember({ tab: tab === "data" ? "" : tab, at: "", who: "", root: "", path: "" });
     this.follow();
+    if (tab === "access") void this.describeAgain();
   });
   private lifetime = new AbortController();
   private panelLifetime = new AbortController();
@@ -121,9 +122,14 @@ export class ObjectView {
     // On failure the old facts stay; the subscription reports what went wrong.
     const fresh = about && (await this.hub.syncer.describe(about.url).catch(() => null));
     if (!about || !fresh || about !== this.about) return;
-    const { epoch } = about;
+    // Where no rule names a role, invitations and kicks keep the epoch.
+    const rights = (): string => JSON.stringify([about.epoch, about.invited, about.kicked]);
+    const before = rights();
     this.showFacts(Object.assign(about, { warnings: [] }, fresh));
-    if (about.epoch !== epoch && route().tab === "access") this.follow();
+    if (rights() === before || route().tab !== "access") return;
+    const focused = document.activeElement?.id;
+    this.follow();
+    if (focused) document.getElementById(focused)?.focus();
   }
 
   private fail(error: unknown): void {

@@ -1,4 +1,4 @@
-// The tab "Access": an object's rules and the hub's, and what they decide for an identity at a path.
+// The tab "Access": an object's members, its rules and the hub's, and what they decide for an identity at a path.
 import { SynclineError } from "@syncline/client";
 import { h } from "../../dom";
 import { remember, route } from "../route";
@@ -6,6 +6,7 @@ import { serialized } from "../schedule";
 import { clip, identityName, identityOf, messageOf } from "../text";
 import { field, table, textInput } from "../widgets/form";
 import { failure, loading } from "../widgets/notice";
+import { membersSection } from "./members";
 import type { Description, Panel, PanelContext } from "./panel";
 
 type List = string | string[];
@@ -30,6 +31,7 @@ interface Check {
   grant: string;
   owner: boolean;
   invited: boolean;
+  member_role?: string | null;
   memberships: Record<string, boolean>;
   node: string;
   exists: boolean;
@@ -105,7 +107,7 @@ function checkResult(check: Check, withTokens: boolean): HTMLElement {
   const node = check.node || "the root";
   const standing = [
     check.owner ? "counts as the owner" : "is not the owner",
-    check.invited && "is invited",
+    check.member_role ? `is a member with the role ${check.member_role}` : check.invited && "is invited",
     withTokens && (check.grant === "none" ? "has no grant here" : `has the grant ${check.grant}`),
     ...Object.entries(check.memberships).map(([name, isMember]) => `${isMember ? "is in" : "is not in"} ${name}`),
   ];
@@ -148,7 +150,7 @@ function checkForm({ hub, about, signal }: PanelContext): HTMLElement {
     h("option", { value: "" }, "default"),
     ...["reader", "writer", "owner", "admin"].map((role) => h("option", {}, role)),
   );
-  const [groups, roles] = [textInput("", "staff, interns"), textInput("", "editor")];
+  const [groups, roles] = [textInput("", "staff, interns"), textInput("", "auditor")];
   const result = h("div", {}, loading("Checking…"));
 
   const names = ({ value }: HTMLInputElement): string[] | undefined =>
@@ -208,25 +210,19 @@ function checkForm({ hub, about, signal }: PanelContext): HTMLElement {
   );
 }
 
-function details({ invited, schema }: Description): (HTMLElement | false)[] {
-  return [
-    invited.length > 0 && h("section", {}, h("h2", {}, "Invited"), h("p", {}, invited.map(identityName).join(", "))),
-    schema != null &&
-      h(
-        "section",
-        {},
-        h("h2", {}, "Schema"),
-        h("pre", { tabindex: 0 }, clip(JSON.stringify(schema, null, 2), 100_000)),
-      ),
-  ];
+function schemaSection({ schema }: Description): HTMLElement | false {
+  if (schema == null) return false;
+  const text = clip(JSON.stringify(schema, null, 2), 100_000);
+  return h("section", {}, h("h2", {}, "Schema"), h("pre", { tabindex: 0 }, text));
 }
 
 export const accessPanel: Panel = (context) =>
   h(
     "div",
     { class: "page" },
+    membersSection(context),
     rulesSection(context, "object", context.about.warnings),
     rulesSection(context, "hub"),
     checkForm(context),
-    ...details(context.about),
+    schemaSection(context.about),
   );

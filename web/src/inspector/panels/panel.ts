@@ -18,6 +18,10 @@ export interface Description {
   min_app_version?: number;
   created_ms: number;
   invited: string[];
+  /** Missing if an older hub of the cluster serves the object. */
+  members?: { identity: string; role: string | null }[];
+  /** Null without the right to administer. */
+  kicked?: { identity: string; reason: string }[] | null;
   bytes: number;
   /** Null if the caller may not know. */
   files?: number | null;
