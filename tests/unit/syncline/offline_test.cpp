@@ -63,6 +63,28 @@ TEST_F(OfflineFile, AHostNamesWhatItHostsAfterARestartToo) {
   EXPECT_EQ(again.objects().get(), std::vector<std::string>{kBoard});
 }
 
+TEST_F(OfflineFile, ResumesTypingInTheStringOfAnObjectThatWasCreatedAgain) {
+  HubProcess hub({.hub = {.listen = "127.0.0.1:0"}});
+  const Value initial = Value::object({{"text", "hello"}});
+  {
+    Syncer alice(options("ws://" + hub.address()));
+    alice.create(kBoard, initial).get()["text"].text().append(".");
+    alice.flush().get();
+  }
+  {
+    Syncer alice(options());
+    alice.subscribe(kBoard).get()["text"].text().append("!");
+  }
+  Syncer elsewhere(through(hub, kAlice));
+  elsewhere.remove(kBoard).get();
+  elsewhere.create(kBoard, initial).get();
+  Syncer alice(options("ws://" + hub.address()));
+  alice.flush().get();
+  const DataObject board = alice.subscribe(kBoard).get();
+  alice.resume(alice.parked().at(0)).get();
+  EXPECT_EQ(board["text"], "hello!");
+}
+
 // Folding the journal while writes went on lost hundreds of them, saved or not.
 TEST_F(OfflineFile, HasEveryWriteOfMany) {
   constexpr int kWrites = 2000;
