@@ -60,6 +60,10 @@ export class Cell {
     return this.ann.http("DELETE", `${this.path}/data/items/0`);
   }
 
+  setRole(member, role) {
+    return this.ann.http("PUT", `${this.path}/members/${encodeURIComponent(member)}`, { role });
+  }
+
   offer() {
     return this.ann.http("POST", `${this.path}/transfer`, { to: this.identity });
   }
@@ -115,8 +119,8 @@ export class Cell {
 
   async #snapshot() {
     const [data, files, history, about] = await Promise.all(["/data", "/files", "/history", ""].map((part) => this.ann.http("GET", this.path + part)));
-    const { owner, access, invited, kicked, epoch, schema, min_app_version: minimum } = about;
-    return { data, files, history, owner, access, invited, kicked, epoch, schema, minimum };
+    const { owner, access, invited, members, kicked, epoch, schema, min_app_version: minimum } = about;
+    return { data, files, history, owner, access, invited, members, kicked, epoch, schema, minimum };
   }
 
   async #checkUnchanged(before) {

@@ -2,7 +2,7 @@
 import { objectPath } from "../../e2e/rest_client.mjs";
 import { ALL_WRITE, allow, DELAYED, deny } from "./cell.mjs";
 import { DISK_COLUMNS } from "./disk_columns.mjs";
-import { LIMITS, token } from "./hub.mjs";
+import { identity as identityOf, LIMITS, token } from "./hub.mjs";
 
 const needs = (row, ...any) => any.some((need) => row.needs.includes(need));
 /** Whether the row needs some right to the cell's object. */
@@ -21,6 +21,17 @@ const rate = (quota, prepare) => ({
   expect: (row) => row.costs.includes(quota) && (row.waits ? DELAYED : `429 quota_${quota}`),
 });
 
+/** Bob has a role of the preset "members", which lacks the needs in `denied`. */
+const member = (role, denied) => ({
+  name: role,
+  async prepare(cell) {
+    await cell.setRole(cell.identity, role);
+    await cell.setRole(identityOf("carl"), "editor");
+    await cell.ann.http("PUT", `${cell.path}/access`, "members");
+  },
+  expect: (row) => onObject(row) && needs(row, ...denied) && "403",
+});
+
 export const COLUMNS = [
   { name: "no guard", expect: () => false },
   { name: "no token", token: () => "", hides: true, expect: () => "401" },
@@ -35,6 +46,8 @@ export const COLUMNS = [
     token: (name) => token(name, "reader"),
     expect: (row) => row.needs.some((need) => !["grant", "read", "all paths"].includes(need)) && "403",
   },
+  member("viewer", ["manage", "history", "write", "items"]),
+  member("editor", ["manage"]),
   {
     name: "kick",
     prepare: ({ ann, path, identity }) => ann.http("POST", `${path}/kick`, { identity }),

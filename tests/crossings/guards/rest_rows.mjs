@@ -13,7 +13,7 @@ const MERGE_PATCH = { "Content-Type": "application/merge-patch+json" };
 /** A route below the cell's object. `body` may be a function of the cell. */
 function route(method, template, kind, body, headers) {
   const run = (cell) => {
-    const values = { pointer: kind.pointer ?? "items", id: cell.file, version: 1, method: "ping", name: "ping" };
+    const values = { pointer: kind.pointer ?? "items", id: cell.file, version: 1, method: "ping", name: "ping", identity: encodeURIComponent(kind.member ?? cell.identity) };
     const path = cell.path + template.replace(/\{(\w+)\}/, (_, name) => values[name]);
     return cell.bob.http(method, path, typeof body === "function" ? body(cell) : body, headers);
   };
@@ -69,12 +69,19 @@ export const REST_ROWS = {
   ...route("PUT", "/history/{version}", is.NAME, { name: "draft" }),
   ...route("DELETE", "/history/{version}", { ...is.NAME, prepare: ({ ann, path }) => ann.http("PUT", `${path}/history/1`, { name: "draft" }) }),
   ...route("POST", "/revert", { ...is.REVERT, costs: ["updates", "bytes"] }, { at: 1 }),
+  [`POST ${OBJECTS}/{object}/revert, only`]: {
+    ...is.REVERT,
+    costs: ["updates", "bytes"],
+    run: ({ bob, path }) => bob.http("POST", `${path}/revert`, { at: 1, only: ["/items"] }),
+  },
   ...route("GET", "/subscribers", is.READ),
   ...route("GET", "/rules", is.READ),
   ...route("POST", "/check", is.READ, { path: "/secret" }),
   ...route("PUT", "/access", is.MANAGE, "private"),
   ...route("PUT", "/schema", is.MIGRATE, (cell) => cell.migration()),
   ...route("POST", "/invite", is.MANAGE, { identity: identity("carl") }),
+  ...route("PUT", "/members/{identity}", is.MANAGE, { role: "editor" }),
+  ...route("DELETE", "/members/{identity}", { ...is.REMOVE_MEMBER, member: identity("dora") }),
   ...route("POST", "/kick", is.MANAGE, { identity: identity("carl") }),
   ...route("POST", "/transfer", is.MANAGE, { to: identity("carl"), at_once: true }),
   // The route also accepts invitations, which a reader may do. The owner stays.

@@ -77,6 +77,8 @@ export const SYNC_ROWS = {
     return { ...fields, ops: operations.map((op) => ({ ...op, from: "" })), if_epoch: 0, dry_run: false, once: false };
   }),
   invite: request("invite", is.MANAGE, { identity: identity("carl") }),
+  set_member: request("set_member", is.MANAGE, (cell) => ({ identity: cell.identity, role: "editor", remove: false })),
+  "set_member, removing": request("set_member", is.REMOVE_MEMBER, { identity: identity("dora"), role: null, remove: true }),
   kick: request("kick", is.MANAGE, { identity: identity("carl"), reason: "" }),
   transfer: request("transfer", is.MANAGE, { to: identity("carl"), at_once: true, leave: false, if_epoch: 0 }),
   take_over: request("take_over", is.ACCEPT),
@@ -93,6 +95,7 @@ export const SYNC_ROWS = {
   ...withOp("history", "export", is.HISTORY, { at: 1 }),
   ...withOp("history", "name", is.NAME, { at: 1, name: "draft" }),
   ...withOp("history", "revert", is.REVERT, { at: 1 }),
+  "history revert, only": request("history", is.REVERT, { op: "revert", arguments: { at: 1, only: ["/items"] } }),
   ...withOp("history", "files", is.HISTORY, { files: ["0".repeat(32)] }),
   ...withOp("inspect", "subscribers", is.READ),
   ...withOp("inspect", "rules", is.READ),
