@@ -17,7 +17,7 @@ export const at = (name) => `yjs://local/${name}`;
 const NAMES = ["ann", "bob", "cat", "dan"];
 const BOARDS = ["a", "b"].flatMap((folder) => [1, 10, 2, 3, 4, 5].map((number) => at(`${folder}/${number}`)));
 const URLS = [...BOARDS, ...BOARDS.map((url) => `${url}-part`)].sort();
-const SUBJECTS = ["owner", "invited", "subscriber", "group:red", "group:blue", "role:red", ...NAMES.map(id)];
+const SUBJECTS = ["owner", "invited", "subscriber", "group:red", "group:blue", "role:red", "member:editor", "member:viewer", ...NAMES.map(id)];
 const WIDE_SUBJECTS = ["*", "anonymous", "hyperty://example.org/*n"];
 const GRANTED = ["**", at("a/*"), at("b/1"), at("b/1*"), at("*/2"), "**-part"];
 const GLOBS = { "**": /./, [at("a/*")]: /\/a\//, [at("*/1*")]: /\/1/ };
@@ -101,7 +101,7 @@ export class ListModel {
 
   #access() {
     const chance = this.#chance;
-    if (chance.chance(0.4)) return chance.pick(["private", "private", "private", "owner", "open"]);
+    if (chance.chance(0.4)) return chance.pick(["private", "private", "members", "owner", "open"]);
     const manage = { effect: "allow", actions: ["administer", "invite", "delete"], who: "*" };
     const rules = [manage, ...Array.from({ length: chance.from(1, 4) }, () => this.#rule())];
     return { version: 2, combine: chance.pick(["deny-overrides", "allow-overrides", "first-applicable"]), rules };
@@ -127,6 +127,8 @@ export class ListModel {
         [4, () => writer.setAccess(url, access)],
         [1, () => writer.setAccess(`${url}-part`, access)],
         [2, () => writer.invite(url, other)],
+        [3, () => writer.setMember(url, other, chance.pick(["editor", "viewer", null]))],
+        [1, () => writer.removeMember(url, other)],
         [1, () => writer.kick(url, other)],
         [1, () => writer.transfer(url, other, { atOnce: true })],
         [1, () => writer.delete(url)],

@@ -1,5 +1,5 @@
-// Random rules, stored kinds and ways to write: a room accepts what a model accepts, which decides
-// from the JSON before and after the edit.
+// Random rules, roles, stored kinds and ways to write: a room accepts what a model accepts, which
+// decides from the JSON before and after the edit.
 #include <random>
 #include <set>
 
@@ -37,6 +37,8 @@ struct RuleModel {
   Value after;
   /// The containers that are stored as plain values.
   std::set<Keys> plain;
+  /// Bob's role: empty for none, and nullopt unless he is a member.
+  std::optional<std::string> role;
   /// Whether only rules that deny changing a value, but not removing it, forbid anything.
   bool counts_only_change_denials = false;
 
@@ -148,6 +150,10 @@ struct RuleModel {
     return holds == (negated == nullptr);
   }
 
+  bool names_bob(const std::string& who) const {
+    return who == kBob || (role && (who == "invited" || who == "member:" + *role));
+  }
+
   bool applies(const Value& rule, const Keys& at, const std::string& action,
                const Marks& marks) const {
     const Value* const path = rule.find("path");
@@ -181,7 +187,7 @@ struct RuleModel {
     }
     const std::string& who = rule["who"].string();
     const Value* const named = who.starts_with("at:") ? read(who) : nullptr;
-    return who == kBob ||
+    return names_bob(who) ||
            (named != nullptr && (*named == kBob || (named->is_object() && named->find("#bob"))));
   }
 };
@@ -192,6 +198,7 @@ class RulesGame final : public RoomTest {
   explicit RulesGame(std::uint64_t seed) : dice_(seed) {}
 
   void TestBody() override {
+    has_members_ = pick(2) == 0;
     model_.rules = draw_rules();
     SCOPED_TRACE(model_.rules.to_json());
     create(model_.rules);
@@ -204,6 +211,12 @@ class RulesGame final : public RoomTest {
   std::size_t pick(std::size_t below) { return dice_() % below; }
   std::string one_of(const Keys& all) { return all[pick(all.size())]; }
 
+  /// Bob never has the hub's role "editor".
+  std::string draw_subject() {
+    if (!has_members_ || pick(4) == 0) return kBob;
+    return one_of({"member:editor", "member:editor", "member:viewer", "invited", "role:editor"});
+  }
+
   Value draw_rules() {
     const bool reads_data = pick(2) == 0;
     Value::Array rules{Value::parse(R"({"effect": "allow", "actions": "write", "who": "owner"})")};
@@ -213,13 +226,13 @@ class RulesGame final : public RoomTest {
       Value rule =
           Value::object({{"effect", one_of({"allow", "deny", "deny"})},
                          {"actions", one_of({"write", "write", "add", "change", "remove"})},
-                         {"who", kBob},
+                         {"who", draw_subject()},
                          {"path", member}});
       if (pick(5) == 0) {
         rule.set("path", one_of({"/map", "/list", "/mods", "/mods/*", "/*", "/*/*/ok"}));
         if (reads_data && pick(2) == 0) rule.set("who", "at:/mods");
       } else if (reads_data) {
-        rule.set("who", one_of({kBob, "at:/mods", "at:" + records + "/author"}));
+        rule.set("who", one_of({draw_subject(), "at:/mods", "at:" + records + "/author"}));
         if (pick(3) == 0) rule.set("when", Value::object({{"at:" + records + "/state", "draft"}}));
       }
       if (pick(5) == 0) rule.set("actions", Value::array({"add", one_of({"change", "remove"})}));
@@ -234,8 +247,9 @@ class RulesGame final : public RoomTest {
                                      {"who", kBob},
                                      {"path", "/list/*"}}));
     if (!only_replaces && pick(4) > 0)
-      rules.push_back(Value::object({{"effect", "allow"}, {"actions", "write"}, {"who", kBob}}));
-    for (const char* const action : {"read", "subscribe", "administer"})
+      rules.push_back(
+          Value::object({{"effect", "allow"}, {"actions", "write"}, {"who", draw_subject()}}));
+    for (const char* const action : {"read", "subscribe", "invite", "administer"})
       rules.push_back(Value::object({{"effect", "allow"}, {"actions", action}, {"who", "*"}}));
     return Value::object(
         {{"version", reads_data || pick(3) == 0 ? 2 : 1},
@@ -365,6 +379,36 @@ class RulesGame final : public RoomTest {
     bob.send(kBoard, std::move(edit));
   }
 
+  void manage(bus::Body request) {
+    alice_.inbox.clear();
+    alice_.send(kBoard, std::move(request));
+    run();
+    EXPECT_TRUE(alice_.has<bus::Done>()) << alice_.names();
+  }
+
+  void kick_and_invite_bob() {
+    manage(bus::Kick{.request = 1, .url = kBoard, .identity = kBob, .reason = ""});
+    manage(bus::Invite{.request = 1, .url = kBoard, .identity = kBob});
+    model_.role = "";
+  }
+
+  /// Invites or removes Bob or Carol, or sets the role of one of them.
+  void change_member() {
+    const std::string identity = one_of({kBob, kBob, kCarol});
+    bus::SetMember change{.request = 1, .url = kBoard, .identity = identity};
+    std::optional<std::string> role;
+    if (pick(5) == 0) {
+      role = model_.role.value_or("");
+      manage(bus::Invite{.request = 1, .url = kBoard, .identity = identity});
+    } else {
+      change.remove = pick(5) == 0;
+      if (!change.remove) role = one_of({"editor", "editor", "viewer", ""});
+      if (role && !role->empty()) change.role = Value(*role);
+      manage(std::move(change));
+    }
+    if (identity == kBob) model_.role = std::move(role);
+  }
+
   void play_edit() {
     model_.before = model_.after = draw_object();
     model_.plain.clear();
@@ -384,7 +428,9 @@ class RulesGame final : public RoomTest {
 
     const auto number = static_cast<std::uint64_t>(100 + ++count_);
     Session bob(bus_, "session:" + std::to_string(number), kBob, number);
+    if (has_members_ && pick(10) == 0) kick_and_invite_bob();
     subscribe(bob);
+    while (has_members_ && pick(2) == 0) change_member();
     send_edit(bob, way, at);
     run();
     const bool is_accepted = !bob.has<bus::Refused>() && !bob.has<bus::UpdateRefused>();
@@ -394,6 +440,7 @@ class RulesGame final : public RoomTest {
                  ::testing::PrintToString(at) + ", plain " +
                  ::testing::PrintToString(model_.plain) + "\nbefore " + model_.before.to_json() +
                  "\nafter " + model_.after.to_json());
+    SCOPED_TRACE("role " + model_.role.value_or("(no member)"));
     ASSERT_EQ(sorted(read(alice_)), real(is_accepted ? model_.after : model_.before, {}));
     const bool is_allowed = model_.allows(way == Way::kSet ? std::nullopt : whole);
     // In version 1, "set" replaces what it may not edit.
@@ -419,6 +466,7 @@ class RulesGame final : public RoomTest {
 
   std::mt19937_64 dice_;
   RuleModel model_;
+  bool has_members_ = false;
   int count_ = 0;
 };
 
