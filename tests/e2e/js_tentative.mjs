@@ -61,6 +61,7 @@ const RACES = {
   "an initial text": [{}, ({ data }) => data.set("note", new Y.Text("Title: a")), ({ data }) => data.set("note", new Y.Text("Title:")).insert(6, " b"), { note: "Title: a b" }],
   "a list that the second writer deletes again": [{}, ({ value }) => (value.tags = ["a"]), ({ data }) => (data.set("tags", Y.Array.from(["a"])), data.delete("tags")), { tags: ["a"] }],
   "a list that both delete and create again": [{ tags: ["old"] }, ...["a", "b"].map((tag) => ({ value }) => (delete value.tags, (value.tags ??= []).push(tag))), { tags: ["a", "b"] }],
+  "a queue that the first writer has emptied": [{}, ({ value }) => ((value.q = ["a", "b"]), value.q.splice(0)), ({ value }) => (value.q = ["c", "d"]), { q: ["c", "d"] }],
   "a missing list of one number": [{}, ({ value }) => (value.ids = [1]), ({ value }) => (value.ids = [2]), { ids: [1, 2] }],
   "missing lists of numbers with different lengths": [{}, ({ value }) => (value.ids = [1, 2]), ({ value }) => (value.ids = [3, 4, 5]), { ids: [1, 2, 3, 4, 5] }],
   "one cell of a few numbers": [{ cells: [0, 0, 0] }, ({ value }) => (value.cells = [1, 0, 0]), ({ value }) => (value.cells = [2, 0, 0]), { cells: [1, 0, 0] }],

@@ -251,8 +251,8 @@ export class Ledger {
     if (this.edits.some((edit) => edit.destroyed.includes(member) || (edit.created.includes(member) && !isDefault(edit)))) return;
     const entries = [...this.#entries.values()].filter(({ place }) => isWithin(place, member));
     const defaults = entries.filter(({ puts }) => puts.every(({ edit }) => isDefault(edit)));
-    // If none of them is left and more was added, the first default seems to have been longer.
-    if (entries.length > defaults.length && defaults.every(({ takes }) => takes.length > 0)) return;
+    // If none of them is left, a list may be a queue. If more was added too, any first default seems to have been longer.
+    if ((Array.isArray(DEFAULTS[member]) || entries.length > defaults.length) && defaults.every(({ takes }) => takes.length > 0)) return;
     for (const { token, place, takes, puts } of defaults) {
       // A deletion in the late default itself need not reach the first one.
       const isFirst = (own) => puts.every(({ edit }) => edit === own || own.delivered <= edit.heldUntil);

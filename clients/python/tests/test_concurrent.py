@@ -1,7 +1,7 @@
 """Each way of writing keeps another user's concurrent edits."""
 
 import pytest
-from support import raises
+from support import absent_hub, raises
 
 import syncline
 
@@ -110,6 +110,23 @@ def test_two_setdefaults_merge_and_their_views_stay_live(pair):
         merged = users.sync()
     assert sorted(merged["tags"]) == [0, 1, 2, 3]
     assert sorted(merged["votes"]) == ["0", "1", "2", "3"]
+
+
+def test_a_late_list_stays_if_the_first_one_was_emptied(bob, connect, url, tmp_path):
+    his, data = bob.create(url, access="open"), tmp_path / "ann.db"
+    with connect("ann", data=data) as ann:
+        ann.subscribe(url)
+    with absent_hub() as address, connect("ann", data=data, hub=address) as ann:
+        ann.subscribe(url)["q"] = ["c", "d"]
+    his["q"] = ["a", "b"]
+    his["q"].clear()
+    bob.flush()
+    with connect("ann", data=data) as ann:
+        ann.subscribe(url)
+        ann.flush()
+        assert ann.parked() == []
+    bob.catch_up(url)
+    assert his == {"q": ["c", "d"]}
 
 
 def test_two_replacements_of_an_element_leave_one(pair):
