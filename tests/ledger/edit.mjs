@@ -16,7 +16,7 @@ const SAME_TURN = 0.25;
 const [TWO_PLACES, RISKY] = [0.3, 0.7];
 
 /** Returns `container` with `value` at `path`, or without that member if `value` is undefined. */
-function withValue(container, [step, ...rest], value) {
+export function withValue(container, [step, ...rest], value) {
   const copy = Array.isArray(container) ? [...container] : { ...container };
   copy[step] = rest.length > 0 ? withValue(container[step], rest, value) : value;
   if (copy[step] === undefined) delete copy[step];
@@ -163,7 +163,7 @@ export async function performEdit(run, writer, step) {
   try {
     await writer.write(idiom, withOwnValues(edit), step);
   } catch (error) {
-    if (!isRefusal(error, idiom, halves)) throw new Fault("write failed", error.message);
+    if (!isRefusal(error, idiom, halves) && !(error.code === 403 && run.roles?.mayRefuse(writer))) throw new Fault("write failed", error.message);
     if (!idiom.fromCopy) await expectCopy(run, writer, before, "half of a failed call");
     return;
   }

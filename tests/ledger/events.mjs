@@ -7,7 +7,8 @@
 //   choose    draws its `argument`
 //   perform   makes it happen, and tells the ledger what that means for the promise
 import { isDeepStrictEqual } from "node:util";
-import { isWithin, kindOf, nodesOf, RULES } from "./board.mjs";
+import { isWithin, kindOf, nodesOf, RULES, storedAt } from "./board.mjs";
+import { withValue } from "./edit.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
 import { Fault } from "./model.mjs";
 import { someMigration } from "./releases.mjs";
@@ -86,13 +87,21 @@ function rewritesLetters(old, now) {
   return a.some((letter) => b.includes(letter));
 }
 
-async function revert({ hub, ledger }, _writer, fraction) {
+/** Draws one of the run's members, or a member of one. */
+function somePart(chance, { members }) {
+  const member = chance.pick(members);
+  return member === "point" ? [member, chance.pick(["x", "label"])] : [member];
+}
+
+/** With `path`, it restores only that part. */
+async function revert({ hub, ledger }, _writer, fraction, path = []) {
   const { last } = await hub.json("/history?limit=1");
   const at = 2 + Math.floor(fraction * (last - 1));
-  const [before, wanted] = [await hub.stored(), await hub.json(`/data?at=${at}`)];
-  await hub.ok("POST", "/revert", { body: { at } });
+  const [before, past] = [await hub.stored(), await hub.json(`/data?at=${at}`)];
+  await hub.ok("POST", "/revert", { body: { at, only: path.length > 0 ? [`/${path.join("/")}`] : undefined } });
   const after = await hub.stored();
   const [old, now] = [before.toJSON(), after.toJSON()];
+  const wanted = path.length > 0 ? withValue(old, path, storedAt(past, path)) : past;
   if (!isDeepStrictEqual(now, wanted)) throw new Fault("wrong revert", `the hub has ${JSON.stringify(now)}, not ${JSON.stringify(wanted)}`);
   const moved = movedBetween(old, now);
   // A plain string is one value, and so is each writer's part of a counter.
@@ -161,6 +170,12 @@ export const EVENTS = {
   redo: { needs: "undo", isLocal: true, weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
   "resume a rejected edit": { needs: "resuming", weight: 10, for: (writer) => writer.file || isTab(writer), perform: resume },
   revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
+  "revert a part": {
+    needs: "partial reverts",
+    weight: 12,
+    choose: (chance, setup) => [chance.below(100) / 100, somePart(chance, setup)],
+    perform: (run, writer, argument) => revert(run, writer, ...argument),
+  },
   compact: {
     needs: "compaction",
     weight: 8,
@@ -170,6 +185,8 @@ export const EVENTS = {
     },
   },
 
+  "become a viewer": { needs: "roles", isLocal: true, weight: 20, for: () => true, perform: ({ roles }, writer) => roles.set(writer, "viewer") },
+  "become an editor": { needs: "roles", isLocal: true, weight: 30, for: () => true, perform: ({ roles }, writer) => roles.set(writer, "editor") },
   "lock budget": { needs: "rules", weight: 8, perform: (run) => lockBudget(run, true) },
   "unlock budget": { needs: "rules", weight: 4, perform: (run) => lockBudget(run, false) },
 

@@ -47,6 +47,12 @@ export const PROFILES = {
     features: { ...FEATURES, releases: 1, "minimum versions": 0.6, kills: 0.5, stalls: 0.7, offline: 0.8, reloads: 0.4, restarts: 0.4, undo: 0.2, compaction: 0.2, "hub restarts": 0.2, schema: 0.2, resuming: 0.3 },
     members: ALL_MEMBERS,
   },
+  members: {
+    steps: 50,
+    writers: { ann: ["javascript", 0.8], bob: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 0.6], pam: ["python", 0.6] },
+    features: { ...FEATURES, roles: 1, "partial reverts": 0.7, stalls: 0.5, offline: 0.8, restarts: 0.4, compaction: 0.2, "hub restarts": 0.2 },
+    members: ALL_MEMBERS,
+  },
 };
 
 /** The members on which a feature acts. */

@@ -11,6 +11,7 @@ import { Files } from "./files.mjs";
 import { Fault, Ledger, userOf } from "./model.mjs";
 import { auditPresence } from "./presence.mjs";
 import { Releases } from "./releases.mjs";
+import { Roles } from "./roles.mjs";
 import { describeStep } from "./script.mjs";
 import { Secrets } from "./secrets.mjs";
 import { clock } from "./world/clock.mjs";
@@ -39,6 +40,8 @@ export class Run {
   backupTime = 0;
   /** Set in a run with releases. */
   releases = null;
+  /** Set in a run with roles. */
+  roles = null;
   #startedAt = performance.now();
 
   /** `setup` comes from profiles.mjs. `processOf(name, kind)` returns the process of a C++ or Python writer. */
@@ -73,6 +76,8 @@ export class Run {
     this.ledger.isStrict = features.includes("strict lists");
     if (features.includes("releases")) this.releases = new Releases(this);
     await this.releases?.release("the first shape");
+    if (features.includes("roles")) this.roles = new Roles(this);
+    await this.roles?.start();
     for (const [name, kind] of Object.entries(writers)) {
       const writer = Object.assign(this.#newWriter(name, kind), { strictLists: this.ledger.isStrict });
       this.writers.push(writer);
@@ -110,7 +115,7 @@ export class Run {
     const { for: applies, choose, isLocal } = EVENTS[event];
     const stalled = this.setup.features.includes("stalls") && !isLocal && this.writers[Math.floor(index / STALL_STEPS) % this.writers.length];
     const writer = applies && chance.pick(this.writers.filter((each) => each !== stalled && applies(each)));
-    return (writer || !applies) && { event, by: writer?.name, argument: choose?.(chance) };
+    return (writer || !applies) && { event, by: writer?.name, argument: choose?.(chance, this.setup) };
   }
 
   async #perform(step) {
@@ -156,7 +161,7 @@ export class Run {
 
   push(writer, frames) {
     for (const edit of this.ledger.editsOf(writer.name)) edit.heldUntil ??= this.ledger.time;
-    return this.releases?.push(writer, frames) ?? writer.link.push(frames);
+    return (this.releases ?? this.roles)?.push(writer, frames) ?? writer.link.push(frames);
   }
 
   async pull(writer, frames) {
