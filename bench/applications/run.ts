@@ -1,12 +1,13 @@
-// Measures what files and live lists cost a hub, and prints a table. README.md has the method.
+// Measures what files, live lists and members cost a hub, and prints a table. README.md has the method.
 import { parseOptions, SYNCLINE } from "../lib/options.js";
 import { targetTable } from "../lib/table.js";
 import { measureDeletions, measureFiles } from "./files.js";
 import { measureLists } from "./lists.js";
+import { measureMembers } from "./members.js";
 import { measureSidebar } from "./sidebar.js";
 import { measureThumbnails } from "./thumbnails.js";
 
-const given = parseOptions({ rounds: 3, jobs: "files,deletions,thumbnails,lists,sidebar", syncline: SYNCLINE });
+const given = parseOptions({ rounds: 3, jobs: "files,deletions,thumbnails,lists,sidebar,members", syncline: SYNCLINE });
 const report = targetTable();
 
 if (given.jobs.includes("files")) await measureFiles(given.syncline, given.rounds, report);
@@ -14,3 +15,4 @@ if (given.jobs.includes("thumbnails")) await measureThumbnails(given.syncline, r
 if (given.jobs.includes("deletions")) await measureDeletions(given.syncline, given.rounds, report);
 if (given.jobs.includes("lists")) await measureLists(given.syncline, given.rounds, report);
 if (given.jobs.includes("sidebar")) await measureSidebar(given.syncline, given.rounds, report);
+if (given.jobs.includes("members")) await measureMembers(given.syncline, given.rounds, report);
