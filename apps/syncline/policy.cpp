@@ -124,6 +124,8 @@ int run(const PolicyCheck& arguments) {
   subject.identity = identities_of({arguments.identity}).front();
   subject.owner =
       !arguments.owner.empty() && identities_of({arguments.owner}).front() == subject.identity;
+  if (!arguments.member_role.empty())
+    must_mean([&] { access::check_member_role(arguments.member_role).or_throw(); });
   subject.member_role = arguments.member_role;
   subject.invited = arguments.invited || !arguments.member_role.empty();
   const std::string object = object_url(arguments.object);
