@@ -68,12 +68,12 @@ TEST_F(OfflineFile, ResumesTypingInTheStringOfAnObjectThatWasCreatedAgain) {
   const Value initial = Value::object({{"text", "hello"}});
   {
     Syncer alice(options("ws://" + hub.address()));
-    alice.create(kBoard, initial).get()["text"].text().append(".");
+    alice.create(kBoard, initial).get()["text"].text().insert(5, ".");
     alice.flush().get();
   }
   {
     Syncer alice(options());
-    alice.subscribe(kBoard).get()["text"].text().append("!");
+    alice.subscribe(kBoard).get()["text"].text().insert(5, ".");
   }
   Syncer elsewhere(through(hub, kAlice));
   elsewhere.remove(kBoard).get();
