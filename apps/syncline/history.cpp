@@ -110,6 +110,9 @@ int run(const Log& arguments) {
 int run(const Revert& arguments) {
   const std::string url = object_url(arguments.object);
   check_at(arguments.at);
+  // An unset shell variable must not select everything.
+  if (std::ranges::count(arguments.only, std::string()) > 0)
+    throw Usage{"--only is empty: give a pointer, such as /title"};
   const std::string at = arguments.at.value_or("");
   ask_hub(arguments.caller, [&](Client& hub) {
     Value request = Value::object({{"at", at}});

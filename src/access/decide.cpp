@@ -35,8 +35,14 @@ bool Standing::may_hold(const Rule& rule) const {
 
 Standing::Match Standing::match(const Rule& rule, Action action) const {
   if (!may_hold(rule)) return Match::kNo;
+  // Where rules name roles, removing a member must also end its rights as a creator.
+  const auto is_outsider = [&] {
+    return action == Action::kChange && rule.effect == Effect::kAllow && !may_subscribe() &&
+           rules_.names_member();
+  };
   bool creator = false;
   for (const Who& who : rule.who) {
+    if (who.kind == Who::Kind::kCreator && is_outsider()) continue;
     if (who.kind == Who::Kind::kCreator || who.kind == Who::Kind::kAt) {
       creator = !is_anonymous(subject_.identity);
     } else if (is(who, action)) {

@@ -19,7 +19,7 @@ using crdt::SharedType;
 bool turns_on_the_room(const Rule& rule) {
   return (rule.when && (rule.when->depends_on_time() || rule.when->asks_schema())) ||
          rule.asks(Who::Kind::kInvited) || rule.asks(Who::Kind::kGroup) ||
-         rule.asks(Who::Kind::kRole) || rule.asks(Who::Kind::kMember);
+         rule.asks(Who::Kind::kRole);
 }
 
 Place place_of(SharedType& type) {
@@ -124,7 +124,7 @@ std::optional<Foresight> Foresight::of(const Value& rules, const std::string& id
 std::optional<Foresight> Foresight::with_values(const Value& rules, const std::string& identity,
                                                 bool owner) {
   const Result<Rules> parsed = Rules::parse(rules);
-  if (!parsed.ok() || !parsed->needs_paths()) return std::nullopt;
+  if (!parsed.ok() || !parsed->needs_paths() || parsed->names_member()) return std::nullopt;
   Subject subject;
   subject.identity = identity;
   subject.owner = owner && !is_anonymous(identity);

@@ -23,7 +23,7 @@ Result<Pattern> Pattern::parse(std::string_view text) {
     keys = parse_pointer(text);
   } catch (const Error&) {
     return wrong(
-        "is not a JSON pointer; start it with a slash, as in \"/messages/*\", and write ~ as ~0");
+        "is not a JSON pointer; start it with a slash, as in \"/messages\", and write ~ as ~0");
   }
   if (keys.size() > kPatternStepsMax)
     return wrong("has more than " + std::to_string(kPatternStepsMax) + " steps");

@@ -34,7 +34,7 @@ Result<void> check_supported(const bus::Body& body) {
   if (std::holds_alternative<bus::SetAccess>(body)) return unsupported_rules();
   if (std::holds_alternative<bus::SetSchema>(body)) return unsupported_schemas();
   if (std::holds_alternative<bus::SetMember>(body))
-    return unsupported("the roles of a hub", "use `syncline invite URL IDENTITY --role ROLE`");
+    return unsupported("the roles of a hub", "use `syncline invite --role` and `syncline kick`");
   if (std::holds_alternative<bus::Transfer>(body) || std::holds_alternative<bus::TakeOver>(body))
     return unsupported("transfers", "its URL names its owner; export it and import it elsewhere");
   if (const auto* compact = std::get_if<bus::Compact>(&body);

@@ -10,6 +10,7 @@
 #include "room/files/files.hpp"
 #include "room/inspection.hpp"
 #include "room/lists/list_entry.hpp"
+#include "room/members/people.hpp"
 #include "room/request_copy.hpp"
 #include "room/visible_hub_rules.hpp"
 #include "room/write/edits.hpp"
@@ -90,6 +91,7 @@ Value description_of(const RoomServices& room, const bus::Message& request, Exte
                              {"roots", std::move(extent.roots)}});
   access::Warnings warnings = access::warnings_of(head.rules, room.ports.policy);
   warnings.insert(warnings.end(), extent.data_warnings.begin(), extent.data_warnings.end());
+  if (const auto typo = unknown_role_warning(head, room.ports.policy)) warnings.push_back(*typo);
   if (!warnings.empty()) out.set("warnings", Value::Array(warnings.begin(), warnings.end()));
   return out;
 }

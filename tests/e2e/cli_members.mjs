@@ -41,6 +41,7 @@ test("member changes and removes a role", async () => {
 test("member names what is wrong with its arguments", async () => {
   const url = await share();
   await fails(ann("member", url, BOB, "edtor"), /"edtor".*editor and viewer/);
+  assert.match((await run(ann("revert", url, "--at", "1", "--only", ""), hub.env)).stderr, /--only is empty/);
   await fails(ann("member", url, BOB, "owner"), /transfer/);
   for (const more of [[], ["viewer", "--remove"]]) {
     const { status, stderr } = await run(ann("member", url, BOB, ...more), hub.env);

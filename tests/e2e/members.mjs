@@ -47,6 +47,26 @@ const set = (client, url, pointer, value) => client.edit(url, [{ op: "set", poin
 const rolesOf = async (url) => (await ann.members(url)).members.map(({ role }) => role);
 const mayWrite = (copy, expected) => until(() => copy.mayWrite === expected, `"${expected}"`);
 
+test("a removed member has no rights as a creator, and neither has a stranger", async () => {
+  const access = rules(allow(READ, "invited"), allow("add", "member:commenter", "/notes/*"), allow(["change", "remove"], "creator", "/notes/*"));
+  const { url } = await newDoc("commenter", access, { notes: {} });
+  const upload = async (identity) =>
+    (await fetch(`http://${hub.address}/api/v1/objects/${encodeURIComponent(url)}/files?identity=${identity}`, { method: "POST", body: "bytes" })).status;
+  await set(bob, url, "/notes/a", "first");
+  await set(bob, url, "/notes/a", "second");
+  assert.deepEqual([await upload(BOB), await upload(CAROL)], [201, 403]);
+  await ann.removeMember(url, BOB);
+  await assert.rejects(set(bob, url, "/notes/a", "third"), DENIED);
+  assert.equal(await upload(BOB), 403);
+});
+
+test("a role that the rules do not name gets a warning", async () => {
+  const { url } = await newDoc("viewer", BY_PATH);
+  assert.equal((await ann.describe(url)).warnings, undefined);
+  await ann.setMember(url, BOB, "comenter");
+  assert.match((await ann.describe(url)).warnings.join(), /member:comenter/);
+});
+
 test("members and kicks are listed, and removeMember lifts no ban", async () => {
   const { url } = await newDoc("editor");
   await ann.setMember(url, CAROL, "editor");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "access/decide.hpp"
@@ -79,6 +80,12 @@ Result<PeopleChange> invite(Head& head, const Requester& by, const std::string& 
   return change;
 }
 
+bool is_known_role(const std::string& role, const access::Rules& rules,
+                   const access::Policy* policy) {
+  return role == "viewer" || rules.names_member(role) ||
+         (policy != nullptr && policy->rules().names_member(role));
+}
+
 /// Returns an empty name for null. Only the preset has a closed set of roles: other rules need not
 /// name those that just read.
 Result<std::string> read_role(const Value& role, const Head& head, const access::Policy* policy) {
@@ -88,8 +95,7 @@ Result<std::string> read_role(const Value& role, const Head& head, const access:
                  "invalid role " + encoding::write_json_short(role) + ": expected a name or null");
   const std::string& name = role.string();
   SYNCLINE_TRY(access::check_member_role(name));
-  if (head.rules != access::Rules::members() || name == "editor" || name == "viewer" ||
-      (policy != nullptr && policy->rules().names_member(name)))
+  if (head.rules != access::Rules::members() || is_known_role(name, head.rules, policy))
     return name;
   return Error(Code::kMalformed,
                "unknown role \"" + name +
@@ -118,6 +124,15 @@ Result<void> add_invited(Head& head, Invited invited) {
   head.invited.erase(invited.identity);
   head.invited.set(std::move(invited));
   return {};
+}
+
+std::optional<std::string> unknown_role_warning(const Head& head, const access::Policy* policy) {
+  std::set<std::string_view> seen{""};
+  for (const Invited& member : head.all_invited())
+    if (seen.insert(member.role).second && !is_known_role(member.role, head.rules, policy))
+      return "no rule names member:" + member.role + ", the role of " + member.identity +
+             "; check the spelling";
+  return std::nullopt;
 }
 
 void note_membership_change(Head& head, const access::Policy* policy) {

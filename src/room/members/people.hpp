@@ -49,6 +49,8 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::S
 /// Adds an identity to the list of invited, and lifts its ban. It keeps the role that it has.
 /// Error: kTooLarge.
 Result<void> add_invited(Head& head, Invited invited);
+/// Names the first member whose role has no effect.
+std::optional<std::string> unknown_role_warning(const Head& head, const access::Policy* policy);
 /// Call it when a member has come or gone. If the object or the hub uses roles, it raises the
 /// epoch, so that all subscribers are notified.
 void note_membership_change(Head& head, const access::Policy* policy);
