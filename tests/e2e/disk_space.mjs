@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { copyFileSync, readFileSync, renameSync, statSync, truncateSync } from "node:fs";
+import { copyFileSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from "node:fs";
 import test from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { until } from "./providers.mjs";
@@ -203,6 +203,30 @@ test("a database with an unfinished drain is not backed up", async (t) => {
   renameSync(`${hub.data}/syncline.db-wal`, `${hub.data}/syncline.db-drain`);
   assert.match((await run(["backup", `${temporaryDirectory()}/copy.db`, "--data", hub.data])).stderr, /start the hub once/);
 });
+
+for (const how of ["copied over", "removed", "restored"]) {
+  test(`an unfinished drain is kept out of a database that was ${how}`, async (t) => {
+    const first = await hubOn(t, {});
+    const [database, backup] = [`${first.data}/syncline.db`, `${temporaryDirectory()}/copy.db`];
+    await succeeds(first, "POST", "", { url: "board", data: { note: "old" } });
+    assert.equal((await run(["backup", backup, "--data", first.data])).status, 0);
+    await succeeds(first, "PUT", "/board/data/note", noise(100_000));
+    await first.stop("SIGKILL");
+    renameSync(`${database}-wal`, `${database}-drain`);
+    const drain = readFileSync(`${database}-drain`);
+    if (how === "copied over") copyFileSync(backup, database);
+    if (how === "removed") rmSync(database);
+    if (how !== "restored") {
+      const { stderr } = await run(["hub", "--listen", "127.0.0.1:0", "--data", first.data]);
+      assert.match(stderr, /syncline\.db-drain belongs to another database than .*syncline\.db;/);
+      assert.ok(readFileSync(database).equals(how === "removed" ? Buffer.alloc(0) : readFileSync(backup)));
+    }
+    const { status, stderr } = await run(["restore", backup, "--data", first.data]);
+    assert.equal(status, 0, stderr);
+    assert.ok(readFileSync(`${database}.replaced-drain`).equals(drain));
+    assert.deepEqual((await succeeds(await hubOn(t, { data: first.data }), "GET", "/board/data")).json, { note: "old" });
+  });
+}
 
 test("a deleted file leaves no key and none of its bytes, and neither does an orphan", async (t) => {
   const first = await hubOn(t, {});

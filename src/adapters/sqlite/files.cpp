@@ -81,7 +81,7 @@ void make_private(const std::string& path) {
 
 std::string unused_name(const std::string& path) {
   const auto used = [](const std::string& name) {
-    return file_exists(name) || file_exists(name + "-wal");
+    return file_exists(name) || file_exists(name + "-wal") || file_exists(name + "-drain");
   };
   std::string name = path;
   for (int number = 2; used(name); ++number) name = path + "-" + std::to_string(number);

@@ -12,6 +12,7 @@
 #include "adapters/os/path.hpp"
 #include "adapters/sqlite/database.hpp"
 #include "adapters/sqlite/files.hpp"
+#include "adapters/sqlite/schema.hpp"
 #include "adapters/sqlite/tuning.hpp"
 #include "base/log.hpp"
 #include "storage/contents.hpp"
@@ -170,6 +171,10 @@ Result<void> finish_drain(const std::string& database) {
   const RawFile wal{drain_file_of(database)};
   const RawFile target{database};
   if (!file_exists(wal.path)) return {};
+  if (size_of_file(database) == 0 || is_backup(database))
+    return storage::storage_error("storage: " + wal.path + " belongs to another database than " +
+                                  database +
+                                  "; put that database back, or move the -drain file away");
   if (os::flush_directory(folder_of(database))) return wal.failure();
   SYNCLINE_TRY(clear_obsolete_frames(wal, size_of_file(database) / kDatabasePageBytes));
   for (std::int64_t left = wal.frames(); left > 0;) {

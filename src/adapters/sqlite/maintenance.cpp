@@ -11,7 +11,6 @@
 #include "adapters/os/system.hpp"
 #include "adapters/sqlite/file_lock.hpp"
 #include "adapters/sqlite/files.hpp"
-#include "adapters/sqlite/log_drain.hpp"
 #include "adapters/sqlite/repair.hpp"
 #include "adapters/sqlite/salvage.hpp"
 #include "adapters/sqlite/schema.hpp"
@@ -53,6 +52,15 @@ Result<std::vector<std::string>> check_structure(Database& database) {
   return problems;
 }
 
+Result<void> move_drain(const std::string& file, const std::string& previous) {
+  if (!file_exists(file + "-drain")) return {};
+  std::error_code failed;
+  fs::rename(os::to_path(file + "-drain"), os::to_path(previous + "-drain"), failed);
+  if (failed) return not_writable(previous + "-drain", failed.message());
+  sync_directory(folder_of(file));
+  return {};
+}
+
 /// Puts `replacement` at `file`, and the old database with its write-ahead log at `previous`. Some
 /// database has the name `file` at every moment.
 Result<void> swap_in(ScratchFile& replacement, const std::string& file,
@@ -73,7 +81,8 @@ Result<void> swap_in(ScratchFile& replacement, const std::string& file,
   fs::remove(os::to_path(file + "-shm"), ignored);
   sync_directory(folder_of(file));
   Result<void> moved = replacement.move_to(file);
-  if (moved.ok()) return moved;
+  // Last: after a crash, a hub rejects a backup with a drain, but would not miss the old one's.
+  if (moved.ok()) return move_drain(file, previous);
   if (has_log) fs::rename(os::to_path(previous + "-wal"), os::to_path(file + "-wal"), failed);
   if (!failed) fs::remove(os::to_path(previous), ignored);
   return moved;
@@ -146,7 +155,6 @@ Result<Replacement> restore_database(const std::string& backup, const std::strin
   SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
   const bool replaces = file_exists(file);
   if (replaces) SYNCLINE_TRY(lock.extend_to(file));
-  SYNCLINE_TRY(check_no_drain(file));
 
   SYNCLINE_TRY_ASSIGN(structure, check_structure(source));
   ScratchFile restored(file + ".tmp");
