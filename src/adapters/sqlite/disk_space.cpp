@@ -38,7 +38,11 @@ std::optional<storage::Space> volume_of(const std::string& file) {
 
 void remove_reserve_file(const std::string& database) {
   std::error_code ignored;
-  std::filesystem::remove(os::to_path(reserve_file_of(database)), ignored);
+  const std::filesystem::path reserve = os::to_path(reserve_file_of(database));
+  // XFS frees the space of a removed file in the background, but that of a truncated one at once.
+  if (!std::filesystem::is_symlink(reserve, ignored))
+    std::filesystem::resize_file(reserve, 0, ignored);
+  std::filesystem::remove(reserve, ignored);
 }
 
 void DiskSpace::measure() {

@@ -21,6 +21,18 @@ using storage::Record;
 using storage::Stored;
 using storage::Ticket;
 
+namespace {
+
+/// A full XFS has no space even for an empty lock file.
+Result<FileLock> lock_using_reserve(const std::string& database) {
+  Result<FileLock> lock = FileLock::acquire(database + ".lock");
+  if (lock.ok() || file_exists(database + ".lock")) return lock;
+  remove_reserve_file(database);
+  return FileLock::acquire(database + ".lock");
+}
+
+}  // namespace
+
 /// Everything behind the port. The order of the members is that of their construction: the lock is
 /// given back last, and the reader ends before the writer, whose connection then closes last and
 /// copies the write-ahead log back.
@@ -50,7 +62,7 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
                                                                 const Options& options) {
   // One lock for one file, whatever it is called here.
   const std::string file = followed(path);
-  SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
+  SYNCLINE_TRY_ASSIGN(lock, lock_using_reserve(file));
   auto threads = std::make_shared<Threads>(std::move(lock));
   threads->fails_by_key = options.fails_by_key;
   make_private(file);
