@@ -1,4 +1,5 @@
 #include "adapters/os/file.hpp"
+#include "adapters/os/mapped_file.hpp"
 #include "adapters/os/path.hpp"
 #include "adapters/os/windows.hpp"
 
@@ -145,5 +146,7 @@ std::error_code make_directory_private(const std::string& directory) {
 bool is_world_readable(const std::string& /*path*/) { return false; }
 
 void inherit_owner(const std::string& /*path*/, const std::string& /*model*/) {}
+
+void prepare_mapped_file(const std::string& /*path*/) {}
 
 }  // namespace syncline::adapters::os

@@ -1,13 +1,19 @@
 // Where Linux differs from macOS.
 #include <fcntl.h>
+#include <linux/fs.h>
+#include <linux/magic.h>
 #include <pthread.h>
 #include <sys/eventfd.h>
+#include <sys/ioctl.h>
 #include <sys/random.h>
+#include <sys/statfs.h>
 #include <unistd.h>
 
+#include <cstdint>
 #include <cstdlib>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/mapped_file.hpp"
 #include "adapters/os/posix.hpp"
 #include "adapters/os/system.hpp"
 
@@ -17,6 +23,19 @@ int flush_to_drive(int descriptor) { return ::fsync(descriptor); }
 
 // SQLite uses fcntl(), whose locks are independent of those of flock() here.
 bool can_lock_databases() { return true; }
+
+void prepare_mapped_file(const std::string& path) {
+  const std::string folder = path.substr(0, path.rfind('/') + 1) + ".";
+  struct statfs volume{};
+  if (::statfs(folder.c_str(), &volume) != 0 ||
+      static_cast<std::uint32_t>(volume.f_type) != BTRFS_SUPER_MAGIC)
+    return;
+  const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  if (descriptor < 0) return;
+  // The first call clears an inherited flag for compression, which excludes the second one.
+  for (int flags : {0, FS_NOCOW_FL}) ::ioctl(descriptor, FS_IOC_SETFLAGS, &flags);
+  ::close(descriptor);
+}
 
 bool open_event(int& readable, int& writable) {
   readable = writable = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);

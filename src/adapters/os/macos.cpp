@@ -8,6 +8,7 @@
 #include <cstdlib>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/mapped_file.hpp"
 #include "adapters/os/posix.hpp"
 #include "adapters/os/system.hpp"
 
@@ -49,5 +50,7 @@ std::optional<std::string> trusted_environment(const char* name) {
   if (value == nullptr) return std::nullopt;
   return value;
 }
+
+void prepare_mapped_file(const std::string& /*path*/) {}
 
 }  // namespace syncline::adapters::os

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/mapped_file.hpp"
 #include "adapters/os/path.hpp"
 #include "adapters/sqlite/crc32c.hpp"
 #include "adapters/sqlite/files.hpp"
@@ -126,6 +127,8 @@ Result<Database> open_for_writing(const std::string& path, const SchemaOptions& 
   auto opened = Database::open(path, Database::Mode::kReadWriteCreate, options.vfs);
   if (!opened.ok()) return not_writable(path, opened.error().message());
   Database& database = *opened;
+  // SQLite maps it at the first query, and gives an empty one the database's mode and owner.
+  if (options.vfs.empty()) os::prepare_mapped_file(path + "-shm");
   // Until the writer has started: the log may belong to another file (repair.cpp).
   database.keep_log_on_close(file_exists(path + "-wal"));
 
