@@ -1,4 +1,5 @@
 #include "adapters/os/file.hpp"
+#include "adapters/os/file_allocator.hpp"
 #include "adapters/os/mapped_file.hpp"
 #include "adapters/os/path.hpp"
 #include "adapters/os/windows.hpp"
@@ -148,5 +149,7 @@ bool is_world_readable(const std::string& /*path*/) { return false; }
 void inherit_owner(const std::string& /*path*/, const std::string& /*model*/) {}
 
 void prepare_mapped_file(const std::string& /*path*/) {}
+
+void FileAllocator::extend(const std::string& /*path*/, std::int64_t /*bytes*/) {}
 
 }  // namespace syncline::adapters::os

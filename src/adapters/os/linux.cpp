@@ -13,6 +13,7 @@
 #include <cstdlib>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/file_allocator.hpp"
 #include "adapters/os/mapped_file.hpp"
 #include "adapters/os/posix.hpp"
 #include "adapters/os/system.hpp"
@@ -61,6 +62,15 @@ std::optional<std::string> trusted_environment(const char* name) {
   const char* const value = ::secure_getenv(name);
   if (value == nullptr) return std::nullopt;
   return value;
+}
+
+void FileAllocator::extend(const std::string& path, std::int64_t bytes) {
+  if (!file_) file_.reset(std::fopen(path.c_str(), "r+e"));
+  if (!file_) return;
+  const int descriptor = ::fileno(file_.get());
+  const off_t size = ::lseek(descriptor, 0, SEEK_END);
+  // Written zeros would not do: btrfs needs new space to overwrite them.
+  if (size >= 0 && size < bytes) ::fallocate(descriptor, 0, size, bytes - size);
 }
 
 }  // namespace syncline::adapters::os

@@ -8,6 +8,7 @@
 #include <cstdlib>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/file_allocator.hpp"
 #include "adapters/os/mapped_file.hpp"
 #include "adapters/os/posix.hpp"
 #include "adapters/os/system.hpp"
@@ -52,5 +53,7 @@ std::optional<std::string> trusted_environment(const char* name) {
 }
 
 void prepare_mapped_file(const std::string& /*path*/) {}
+
+void FileAllocator::extend(const std::string& /*path*/, std::int64_t /*bytes*/) {}
 
 }  // namespace syncline::adapters::os

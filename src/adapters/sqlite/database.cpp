@@ -244,9 +244,15 @@ void Database::keep_log_on_close(bool keep) {
 
 Result<void> Database::checkpoint() {
   *wal_pages_ = 0;  // the next commit tells anew; until then there is nothing more to do
-  if (sqlite3_wal_checkpoint_v2(connection_->handle, nullptr, SQLITE_CHECKPOINT_PASSIVE, nullptr,
-                                nullptr) != SQLITE_OK)
+  int frames = 0;
+  int copied = 0;
+  if (sqlite3_wal_checkpoint_v2(connection_->handle, "main", SQLITE_CHECKPOINT_PASSIVE, &frames,
+                                &copied) != SQLITE_OK)
     return connection_->error();
+  if (copied == frames) return {};
+  // A reader holds the rest back. The disk may be full when it ends, so the space is taken now.
+  SYNCLINE_TRY_ASSIGN(pages, query_integer("PRAGMA page_count"));
+  if (in_place().ok()) connection_->allocator.extend(path(), pages * kDatabasePageBytes);
   return {};
 }
 

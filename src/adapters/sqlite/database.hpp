@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "adapters/os/file_allocator.hpp"
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 
@@ -35,6 +36,7 @@ struct Connection {
   std::string path;
   sqlite3* handle = nullptr;
   bool sync_failed = false;
+  os::FileAllocator allocator;
 };
 
 /// A prepared statement. bind() before step(), which also reports what was too large to be bound;
