@@ -4,6 +4,7 @@
 #   tools/setup.sh build|package|docs|test|test-all|check|sanitize|bench
 #   tools/setup.sh browsers       Firefox and WebKit, for one job of `make soak`
 #   tools/setup.sh generators     openapi-generator and what its Go and Python clients need, for another
+#   tools/setup.sh file-systems   the programs that format XFS, btrfs and ext4, for a third
 #   tools/setup.sh ports-TARGET   the system's part of one target of `make ports` (tools/ports/setup.sh)
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -109,6 +109,10 @@ target() {
       programs want firefox-esr
       want WebKitWebDriver webkit2gtk-driver program WebKitWebDriver
       want Xvfb xvfb program Xvfb ;;
+    file-systems)
+      want mkfs.xfs xfsprogs program mkfs.xfs
+      want mkfs.btrfs btrfs-progs program mkfs.btrfs
+      want mkfs.ext4 e2fsprogs program mkfs.ext4 ;;
     generators)
       python_development
       need 'Java 11 or later' default-jre-headless version 11 java
