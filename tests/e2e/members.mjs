@@ -51,7 +51,7 @@ test("a removed member has no rights as a creator, and neither has a stranger", 
   const access = rules(allow(READ, "invited"), allow("add", "member:commenter", "/notes/*"), allow(["change", "remove"], "creator", "/notes/*"));
   const { url } = await newDoc("commenter", access, { notes: {} });
   const upload = async (identity) =>
-    (await fetch(`http://127.0.0.1:${hub.port}/api/v1/objects/${encodeURIComponent(url)}/files?identity=${identity}`, { method: "POST", body: "bytes" })).status;
+    (await fetch(`${hub.url.replace(/^ws/, "http")}/api/v1/objects/${encodeURIComponent(url)}/files?identity=${identity}`, { method: "POST", body: "bytes" })).status;
   await set(bob, url, "/notes/a", "first");
   await set(bob, url, "/notes/a", "second");
   assert.deepEqual([await upload(BOB), await upload(CAROL)], [201, 403]);
