@@ -56,10 +56,9 @@ std::size_t removable_length(const Change& splice, crdt::Text text, std::size_t 
 /// Makes a plain string live, as its first edit does. An object that was created again may have
 /// one.
 Result<content::Found> text_at(const Path& path, content::Tree& tree) {
-  SYNCLINE_TRY_ASSIGN(found, tree.require(path));
-  if (const auto* const plain = std::get_if<Value>(&found.element);
-      plain != nullptr && plain->is_string())
-    SYNCLINE_TRY(tree.make_text(path));
+  const content::Found found = tree.find(path);
+  const auto* const plain = found.found() ? std::get_if<Value>(&found.element) : nullptr;
+  if (plain != nullptr && plain->is_string()) SYNCLINE_TRY(tree.make_text(path));
   return tree.require_text(path);
 }
 
