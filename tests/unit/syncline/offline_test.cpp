@@ -73,7 +73,7 @@ TEST_F(OfflineFile, ResumesTypingInTheStringOfAnObjectThatWasCreatedAgain) {
   }
   {
     Syncer alice(options());
-    alice.subscribe(kBoard).get()["text"].text().insert(5, ".");
+    alice.subscribe(kBoard).get()["text"].text().insert(6, "!");
   }
   Syncer elsewhere(through(hub, kAlice));
   elsewhere.remove(kBoard).get();
