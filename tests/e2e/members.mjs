@@ -114,6 +114,35 @@ test("an open copy follows each change by REST", async () => {
   assert.equal(await ann.read(url, "/title"), "Bob's");
 });
 
+for (const moment of ["online", "offline"]) {
+  test(`a member that is removed while ${moment} stores that it may not write`, async (t) => {
+    const { url } = await newDoc("editor");
+    let client, copy;
+    t.after(() => client.close());
+    const reload = async () => {
+      await client?.close();
+      client = offlineSyncer(hub, "bob", indexedDbStorage(url));
+      if (!copy) await client.goOnline();
+      copy = await client.subscribe(url);
+    };
+    await reload();
+    if (moment === "offline") await client.goOffline();
+    copy.value.title = "Bob's";
+    if (moment === "online") await copy.flush();
+    await ann.removeMember(url, BOB);
+    await client.goOnline().catch((error) => assert.equal(error.code, 403));
+    await until(() => copy.ended?.reason === "denied", "the end");
+    await reload();
+    assert.deepEqual([copy.mayWrite, copy.value.title], ["none", "Bob's"]);
+
+    await ann.setMember(url, BOB, "editor");
+    await client.goOnline();
+    assert.deepEqual([await ann.read(url, "/title"), copy.rejected], ["Bob's", []]);
+    await reload();
+    assert.equal(copy.mayWrite, "all");
+  });
+}
+
 test("a partial copy and a live list show what the role may read", async (t) => {
   const hidden = { ...allow("read", "member:viewer", "/note"), effect: "deny" };
   const { url } = await newDoc(

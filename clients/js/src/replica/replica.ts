@@ -258,6 +258,8 @@ export class Replica {
     if (isFinal || (!this.journal && (error.code === 403 || error.code === 404)))
       this.notices.add(error, [], this.recovery.abandon(this.doc));
     if (isFinal) this.journal?.erase();
+    else if (error.reason === "denied" && this.confirmed)
+      this.journal?.described({ ...this.rights.metadata, mayWrite: "none" }, this.incarnation);
     this.reportRefusals(({ edit }) => edit !== null);
   }
 
