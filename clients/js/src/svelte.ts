@@ -126,7 +126,8 @@ export function useMembers(object: MaybeGetter<MaybeObject>): Current<MembersSta
 
 /**
  * Whether this user may do `action` at `path`, as from `syncer.can`. It asks again at each `access` event. Until the
- * hub has answered, it is true only for a write, and only if `object.mayWrite` is not "none".
+ * hub has answered, it is true only for a write, and only if `object.mayWrite` is not "none". Under "paths", it
+ * becomes true without an answer only offline.
  */
 export function useCan(
   object: MaybeGetter<MaybeObject>,

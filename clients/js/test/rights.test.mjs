@@ -59,8 +59,10 @@ withFakes(
 
 withFakes("mayWrite stands in for a missing answer", async ({ object, asked, answer, change }) => {
   object.channel = 0;
+  object.hub.state = "disconnected";
   const { shown } = watch(canSource(object, "write", "/title"));
   assert.deepEqual([shown, asked], [[true], []]);
+  object.hub.state = "connected";
   change({ channel: 1 });
   await answer(false);
   change();
@@ -68,6 +70,26 @@ withFakes("mayWrite stands in for a missing answer", async ({ object, asked, ans
   change({ mayWrite: "all" });
   change({ mayWrite: "none" });
   assert.deepEqual(shown, [true, false, true, false]);
+});
+
+withFakes("online, path rules wait for the answer", async ({ object, answer, change }) => {
+  const [title, note] = ["/title", "/note"].map((path) => watch(canSource(object, "write", path)));
+  await answer(false);
+  await answer(true);
+  change({ mayWrite: "none" });
+  await answer(false);
+  await answer(false);
+  change({ mayWrite: "paths" });
+  assert.deepEqual([title.shown, note.shown], [[false], [false, true, false]]);
+});
+
+withFakes("path rules wait for one connection attempt only", ({ object, hub }) => {
+  object.channel = 0;
+  hub.state = "connecting";
+  const { shown } = watch(canSource(object, "write", "/title"));
+  for (const state of ["disconnected", "connecting", "disconnected", "connecting", "connected"])
+    Object.assign(hub, { state }).emit("state");
+  assert.deepEqual(shown, [false, true]);
 });
 
 withFakes(

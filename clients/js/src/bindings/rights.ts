@@ -49,17 +49,18 @@ export function canSource(object: MaybeObject, action: string, path = ""): Sourc
       return decision(false);
     },
   });
-  return {
-    subscribe,
-    read() {
-      if (object.ended) return false;
-      const last = read();
-      // The last answer is more exact than `mayWrite`, unless that has changed since.
-      if (WRITES.includes(action) && last?.mayWrite !== object.mayWrite)
-        return object.mayWrite !== "none";
-      return last?.allow ?? false;
-    },
+  let shown = false;
+  const current = (): boolean => {
+    if (object.ended) return false;
+    const { mayWrite, hub } = object;
+    const last = read();
+    // The last answer is more exact than `mayWrite`, unless that has changed since.
+    if (!WRITES.includes(action) || last?.mayWrite === mayWrite) return last?.allow ?? false;
+    // A control must not flash before the answer, or at each attempt to reconnect.
+    const expectsAnswer = hub.state === "connected" || hub.state === "connecting";
+    return mayWrite === "paths" && expectsAnswer ? shown : mayWrite !== "none";
   };
+  return { subscribe, read: () => (shown = current()) };
 }
 
 interface Query<T> {
@@ -119,6 +120,7 @@ class LiveAnswer<T> {
       // An object that was created offline reaches the hub without an `access` event.
       object.on("synced", () => void this.askIfDue()),
       object.on("ended", ended),
+      object.hub.on("state", () => this.show(this.value)),
     ];
     if (object.ended) ended(object.ended);
     void this.askIfDue();

@@ -1,4 +1,5 @@
 // The members of an object, and the questions about rights that only the hub can answer.
+import type { ConnectionState } from "./connection.js";
 
 export type Member = {
   identity: string;
@@ -18,6 +19,8 @@ export type ObjectMembers = {
 
 /** See the methods of `Syncer`. */
 export interface RightsQueries {
+  readonly state: ConnectionState;
+  on(name: "state", listener: () => void): () => void;
   members(url: string): Promise<ObjectMembers>;
   can(url: string, action: string, path?: string): Promise<boolean>;
 }
