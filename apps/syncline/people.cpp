@@ -22,8 +22,8 @@ int request(const Caller& caller,
 
 int invite_to_peer_object(const Invite& arguments, const std::string& url) {
   if (!url.starts_with("peer://"))
-    throw Usage{"--role and --ticket need a peer:// object; the rules of " + url +
-                " decide what an invited identity may do"};
+    throw Usage{"--role and --ticket need a peer:// object; on a hub, use: syncline member " + url +
+                " ID ROLE"};
   Value parameters = Value::object({{"url", url}, {"role", arguments.role}});
   if (!arguments.expires.empty())
     parameters.set("expires_in", seconds_of("--expires", arguments.expires));

@@ -38,6 +38,15 @@ test("member changes and removes a role", async () => {
   assert.match(await ok(ann("info", url)), /^kicked +none$/m);
 });
 
+test("invite with a role points to member", async () => {
+  const url = await share();
+  for (const role of ["editor", "writer"]) {
+    const { status, stderr } = await run(ann("invite", url, DAN, "--role", role), hub.env);
+    assert.equal(status, 2);
+    assert.match(stderr, /on a hub, use: syncline member/);
+  }
+});
+
 test("member names what is wrong with its arguments", async () => {
   const url = await share();
   await fails(ann("member", url, BOB, "edtor"), /"edtor".*editor and viewer/);

@@ -15,9 +15,14 @@ void add_invite(CommandLine& line) {
                                     "  syncline invite peer://self/board --ticket --role writer");
   add_object(sub, to.object);
   CLI::Option* const identity = add_identity(sub, to.identity, "Identity to invite");
+  const CLI::IsMember roles({"reader", "writer", "owner"});
+  const auto check_role = [roles](const std::string& role) {
+    const std::string fault = roles(role);
+    return fault.empty() ? fault : fault + "; on a hub, use: syncline member URL ID ROLE";
+  };
   sub.add_option("--role", to.role, "Role on a peer:// object [reader]")
       ->type_name("ROLE")
-      ->check(CLI::IsMember({"reader", "writer", "owner"}));
+      ->check(check_role, roles.get_description());
   CLI::Option* const ticket =
       sub.add_flag("--ticket", to.ticket, "Print a one-time ticket to a peer:// object instead")
           ->excludes(identity);
