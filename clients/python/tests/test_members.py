@@ -130,6 +130,13 @@ def test_one_invalid_path_restores_nothing(ann, edited):
     assert edited == before
 
 
+def test_a_hosting_syncer_says_that_history_needs_a_hub(connect, url):
+    host = connect("ann", hub="", listen="127.0.0.1:0")
+    host.create(url)
+    with raises(syncline.ConflictError, "no_history", "objects of a hub"):
+        host.revert(url, 1)
+
+
 def test_peers_refuse_the_roles_of_a_hub():
     with syncline.Syncer(peer=syncline.PeerOptions()) as peer:
         url = peer.create("peer://self/board").url

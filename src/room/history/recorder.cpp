@@ -72,11 +72,12 @@ void HistoryRecorder::store_snapshot(Bytes snapshot) {
 
 void HistoryRecorder::ask(const bus::Message& message, const bus::History& request) {
   if (!room_.log.recording())
-    return room_.refuse(message, Error(Code::kConflict, "no_history",
-                                       room_.url() + " has no history: " +
-                                           (room_.state.head.durable
-                                                ? "add it to \"history\" in the hub's configuration"
-                                                : "only durable objects of a hub can have one")));
+    return room_.refuse(message,
+                        Error(Code::kConflict, "no_history",
+                              room_.url() + " has no history: " +
+                                  (room_.state.head.durable && room_.ports.history != nullptr
+                                       ? "add it to \"history\" in the hub's configuration"
+                                       : "only durable objects of a hub can have one")));
   Result<HistoryQuery> query = HistoryQuery::parse(request);
   if (!query.ok()) return room_.refuse(message, query.error());
   const bool is_revert = query->op == HistoryQuery::Op::kRevert;
