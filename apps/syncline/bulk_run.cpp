@@ -38,7 +38,7 @@ int BulkRun::run() {
   }
   progress_.clear();
   if (stopped_ && finished_ == 0) throw Error(*stopped_);
-  print(summary());
+  show_summary(summary());
   if (stopped_)
     throw Error(stopped_->code(), stopped_->message() + "; repeat the command to resume");
   return failed_ == 0 ? kDone : kFailed;
@@ -98,6 +98,11 @@ void BulkRun::fail(std::size_t index, const Error& error) {
   ++failed_;
   progress_.clear();
   complain(failure(index) + ": " + error.message());
+}
+
+void BulkRun::show(const std::string& text) {
+  progress_.clear();
+  print(text);
 }
 
 void BulkRun::warn_of(const std::string& item, const std::vector<std::string>& warnings) {

@@ -42,10 +42,13 @@ class BulkRun {
   virtual std::string failure(std::size_t index) const = 0;
   /// The summary of the items that succeeded, such as "3 created, 1 merged".
   virtual std::string successes() const = 0;
+  virtual void show_summary(const std::string& line) { show(line); }
 
   /// Runs `request` on the syncer's executor. It must lead to one call of its Report.
   void send(std::size_t index, const std::function<void(sync::Syncer&, Report)>& request);
   void fail(std::size_t index, const Error& error);
+  /// Writes to standard output.
+  void show(const std::string& text);
   void warn_of(const std::string& item, const std::vector<std::string>& warnings);
   Client& hub() const { return hub_; }
 

@@ -30,8 +30,10 @@ void use_cluster(const adapters::NatsOptions& nats, server::HubProcessOptions& o
 std::string describe_cluster(const adapters::NatsOptions& nats);
 /// Copies the cluster to the new file `database`, and returns the damaged objects.
 std::vector<adapters::DamagedObject> read_cluster(const adapters::NatsOptions& nats,
-                                                  const std::string& database);
-int back_up_cluster(const adapters::NatsOptions& nats, const std::string& file);
+                                                  const std::string& database,
+                                                  const adapters::KeySelection& select = {});
+int back_up_cluster(const adapters::NatsOptions& nats, const std::string& file,
+                    const adapters::KeySelection& select);
 int restore_cluster(const adapters::NatsOptions& nats, const std::string& file);
 
 int run_cluster_demo();

@@ -35,15 +35,17 @@ std::string describe_cluster(const adapters::NatsOptions& nats) {
 }
 
 std::vector<adapters::DamagedObject> read_cluster(const adapters::NatsOptions& nats,
-                                                  const std::string& database) {
-  return server::copy_from_cluster(nats, database, progress_display());
+                                                  const std::string& database,
+                                                  const adapters::KeySelection& select) {
+  return server::copy_from_cluster(nats, database, progress_display(), select);
 }
 
-int back_up_cluster(const adapters::NatsOptions& nats, const std::string& file) {
+int back_up_cluster(const adapters::NatsOptions& nats, const std::string& file,
+                    const adapters::KeySelection& select) {
   // Beside the backup, because a temporary directory may be in memory.
   const TemporaryDirectory scratch(std::filesystem::absolute(file).parent_path());
   const std::string database = scratch.path() + "/syncline.db";
-  const std::vector<adapters::DamagedObject> damaged = read_cluster(nats, database);
+  const std::vector<adapters::DamagedObject> damaged = read_cluster(nats, database, select);
   for (const adapters::DamagedObject& object : damaged)
     print("damaged: " + object.url + ": " + object.problem + "\n");
   if (!damaged.empty() && std::filesystem::exists(file))

@@ -126,11 +126,24 @@ struct Backup {
   std::string file;
   std::string data;
   ClusterAccess cluster;
+  std::optional<std::string> only;
 };
 struct Restore {
   std::string file;
   std::string data;
   ClusterAccess cluster;
+  /// Sends the matching objects to the running hub of `caller`.
+  std::optional<std::string> only;
+  Caller caller;
+  bool replace = false;
+  bool dry_run = false;
+};
+struct EraseIdentity {
+  Caller caller;
+  std::string identity;
+  bool dry_run = false;
+  bool lift_kicks = false;
+  bool json = false;
 };
 /// Mints a token for hubs that have the key in `auth`.
 struct Token {
@@ -198,6 +211,7 @@ struct List {
   Caller caller;
   std::string glob;
   bool json = false;
+  bool usage = false;
   bool watch = false;
   std::vector<std::string> only;
   std::string after;
@@ -233,6 +247,7 @@ struct Compact {
   std::string object;
   /// "on" or "off"; empty compacts the object now.
   std::string automatic;
+  bool erase_history = false;
   bool json = false;
 };
 struct SetSchema {
@@ -422,6 +437,7 @@ int run(const BenchPeers& arguments);
 int run(const Check& arguments);
 int run(const Backup& arguments);
 int run(const Restore& arguments);
+int run(const EraseIdentity& arguments);
 int run(const Token& arguments);
 int run(const Demo& arguments);
 int run(const DemoPartner& arguments);
@@ -471,7 +487,7 @@ using Command =
                  Edit, Delete, Watch, List, Info, Compact, Export, Import, Invite, Kick, Transfer,
                  Accept, Decline, Access, Execute, Event, PolicyCheck, ParkedEdits, Engine,
                  BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory, Upload, Download,
-                 Files, SetSchema, SetMember>;
+                 Files, SetSchema, SetMember, EraseIdentity>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

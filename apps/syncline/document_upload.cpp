@@ -3,25 +3,14 @@
 #include <memory>
 
 #include "access/identity.hpp"
-#include "crdt/inspect.hpp"
-#include "crdt/pending_structs.hpp"
 #include "crdt/update.hpp"
 #include "object/live_object.hpp"
+#include "syncline/client.hpp"
 
 namespace syncline::command {
 namespace {
 
 using SharedUpload = std::shared_ptr<const DocumentUpload>;
-
-Result<bool> has_all_of(const crdt::Doc& doc, ByteView state) {
-  SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(state));
-  crdt::drop_pending(update, doc);
-  crdt::drop_known(update, doc);
-  return update.structs.empty() &&
-         crdt::all_parts(doc, update.deletes, [](const crdt::UnitView* unit, const crdt::IdRange&) {
-           return unit != nullptr && (unit->deleted || unit->is_gc());
-         });
-}
 
 /// Unsubscribing waits until the hub has acknowledged what was written.
 void finish_upload(sync::Syncer& syncer, const SharedUpload& upload,

@@ -26,11 +26,14 @@ std::optional<adapters::NatsOptions> cluster_to_maintain(const ClusterAccess& ar
 void warn_of_unused_data(const Hub&) { reject("--cluster"); }
 void use_cluster(const adapters::NatsOptions&, server::HubProcessOptions&) { reject("--cluster"); }
 std::string describe_cluster(const adapters::NatsOptions&) { reject("--cluster"); }
-std::vector<adapters::DamagedObject> read_cluster(const adapters::NatsOptions&,
-                                                  const std::string&) {
+std::vector<adapters::DamagedObject> read_cluster(const adapters::NatsOptions&, const std::string&,
+                                                  const adapters::KeySelection&) {
   reject("--cluster");
 }
-int back_up_cluster(const adapters::NatsOptions&, const std::string&) { reject("--cluster"); }
+int back_up_cluster(const adapters::NatsOptions&, const std::string&,
+                    const adapters::KeySelection&) {
+  reject("--cluster");
+}
 int restore_cluster(const adapters::NatsOptions&, const std::string&) { reject("--cluster"); }
 
 int run(const Demo&) { reject("syncline demo"); }

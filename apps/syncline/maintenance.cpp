@@ -13,9 +13,11 @@
 #include "adapters/sodium/sodium_crypto.hpp"
 #include "cluster.hpp"
 #include "commands.hpp"
+#include "partial_restore.hpp"
 #include "peer/gossip/receipt_log.hpp"
 #include "peer/object/entry_store.hpp"
 #include "peer/settings.hpp"
+#include "progress_bar.hpp"
 #include "room/files/file_check.hpp"
 #include "room/history/check.hpp"
 #include "room/state/object_state.hpp"
@@ -168,6 +170,36 @@ adapters::Findings check_cluster(const adapters::NatsOptions& nats) {
   return findings;
 }
 
+/// Verifies the selected objects, and notes what the restore has to send.
+RestorePlan plan_restore(const std::string& backup, const adapters::KeySelection& select) {
+  const StillWorking progress("verifying " + backup);
+  RestorePlan plan;
+  ObjectDecoder decoder;
+  const auto add = [&](const std::string& key, const storage::Stored& stored) -> Result<void> {
+    SYNCLINE_TRY(decoder.decode(key, stored));
+    plan.add(key, stored);
+    return {};
+  };
+  adapters::Findings findings = adapters::check_database(backup, add, select).take_or_throw();
+  if (!findings.problems.empty())
+    throw Error(
+        Code::kMalformed,
+        "the backup is damaged, so nothing was restored: run `syncline check " + backup + "`");
+  decoder.finish(findings);
+  for (const adapters::DamagedObject& object : findings.damaged)
+    plan.objects[object.url].damage = object.problem;
+  return plan;
+}
+
+int restore_objects(const Restore& arguments) {
+  if (arguments.cluster.data_named || arguments.cluster.named)
+    throw Usage{
+        "--only sends objects to a running hub: give --hub in place of --data or --cluster"};
+  const adapters::KeySelection select = select_objects(*arguments.only);
+  const std::string backup = adapters::find_database(arguments.file).take_or_throw();
+  return send_objects(arguments, backup, plan_restore(backup, select));
+}
+
 }  // namespace
 
 int run(const Check& arguments) {
@@ -192,10 +224,18 @@ int run(const Check& arguments) {
 }
 
 int run(const Backup& arguments) {
+  const adapters::KeySelection select = arguments.only ? select_objects(*arguments.only) : nullptr;
+  if (std::error_code failed;
+      select && std::filesystem::exists(adapters::os::to_path(arguments.file), failed))
+    throw Error(
+        Code::kConflict,
+        arguments.file + " exists, and a backup with --only replaces no file; choose another name");
   if (const auto nats = cluster_to_maintain(arguments.cluster))
-    return back_up_cluster(*nats, arguments.file);
+    return back_up_cluster(*nats, arguments.file, select);
   const std::string file = database_at(arguments.data);
-  const auto findings = adapters::back_up_database(file, arguments.file).take_or_throw();
+  std::optional<StillWorking> progress;
+  if (select) progress.emplace("writing " + arguments.file);
+  const auto findings = adapters::back_up_database(file, arguments.file, select).take_or_throw();
   print_findings(findings);
   print("backed up " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +
         arguments.file + "\n");
@@ -208,6 +248,7 @@ int run(const Backup& arguments) {
 }
 
 int run(const Restore& arguments) {
+  if (arguments.only) return restore_objects(arguments);
   if (const auto nats = cluster_to_maintain(arguments.cluster))
     return restore_cluster(*nats, arguments.file);
   const std::string backup = adapters::find_database(arguments.file).take_or_throw();

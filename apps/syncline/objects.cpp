@@ -4,6 +4,7 @@
 
 #include "adapters/os/terminal.hpp"
 #include "base/iso_time.hpp"
+#include "bulk_maintenance.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
 #include "encoding/json.hpp"
@@ -60,6 +61,17 @@ std::string people_lines(const Value& people, std::size_t indent) {
       lines += "  " + reason->to_json();
   }
   return lines.empty() ? "none" : lines;
+}
+
+Value describe_with_usage(Client& hub, const std::string& url) {
+  Value about = hub.describe(url);
+  try {
+    const Value usage = maintain(hub, {.url = url, .op = bus::maintenance_op::kUsage});
+    for (const auto& [name, value] : usage.members()) about.set(name, value);
+  } catch (const Error&) {
+    // Only administrators get it, and only from a hub that supports it.
+  }
+  return about;
 }
 
 }  // namespace
@@ -172,14 +184,23 @@ int run(const Delete& arguments) {
 
 int run(const List& arguments) {
   if (arguments.watch) return watch_list(arguments);
+  int status = kDone;
   ask_hub(arguments.caller, [&](Client& hub) {
-    const std::vector<bus::Entry> entries = hub.list(object_glob(arguments.glob));
+    std::vector<bus::Entry> entries = hub.list(object_glob(arguments.glob));
+    if (arguments.usage) status = add_usage(hub, entries);
+    if (status != kDone && entries.empty()) return;
     std::string lines;
     std::vector<std::vector<std::string>> rows{{"URL", "OWNER", "ACCESS"}};
+    if (arguments.usage) rows[0] = {"URL", "STORED", "HISTORY", "FILES", "CHANGED"};
     for (const bus::Entry& entry : entries) {
       lines += encoding::write_json(bus::listed(entry)) + "\n";
-      rows.push_back(
-          {entry.url, cell(entry.about.find("owner")), access_name(entry.about.find("access"))});
+      const Value& about = entry.about;
+      if (arguments.usage)
+        rows.push_back({entry.url, cell(about.find("stored_bytes")),
+                        cell(about.find("history_bytes")), cell(about.find("file_bytes")),
+                        date(about.find("changed_ms"))});
+      else
+        rows.push_back({entry.url, cell(about.find("owner")), access_name(about.find("access"))});
     }
     if (arguments.json)
       print(lines);
@@ -190,20 +211,20 @@ int run(const List& arguments) {
     else
       print(table(rows));
   });
-  return kDone;
+  return status;
 }
 
 int run(const Info& arguments) {
   const std::string url = object_url(arguments.object);
   ask_hub(arguments.caller, [&](Client& hub) {
-    const Value about = hub.describe(url);
+    const Value about = describe_with_usage(hub, url);
     if (arguments.json || !about.is_object()) return print(encoding::write_json(about) + "\n");
     std::size_t width = 0;
     for (const auto& [name, value] : about.members()) width = std::max(width, name.size());
     std::string out;
     for (const auto& [name, value] : about.members()) {
-      const bool when = name == "created_ms";
-      std::string title = when ? "created" : name;
+      const bool when = name.ends_with("_ms");
+      std::string title = when ? name.substr(0, name.rfind('_')) : name;
       std::replace(title.begin(), title.end(), '_', ' ');
       const std::string padding(width - title.size() + 2, ' ');
       const bool lists_people = name == "members" || name == "kicked";
@@ -227,10 +248,13 @@ int run(const Compact& arguments) {
       return hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
         syncer.set_auto_compact(url, automatic == "on", std::move(done));
       });
-    const Value sizes = hub.compact(url);
+    const Value sizes = arguments.erase_history
+                            ? maintain(hub, {.url = url, .op = bus::maintenance_op::kEraseHistory})
+                            : hub.compact(url);
     if (arguments.json) return print(encoding::write_json(sizes) + "\n");
     print("compacted " + url + " from " + cell(sizes.find("bytes_before")) + " to " +
-          cell(sizes.find("bytes_after")) + " bytes\n");
+          cell(sizes.find("bytes_after")) +
+          (arguments.erase_history ? " bytes, and erased its history\n" : " bytes\n"));
   });
   return kDone;
 }

@@ -12,6 +12,12 @@ std::string cell(const Value* value) {
   return value->is_string() ? value->string() : encoding::write_json(*value);
 }
 
+std::string joined(const Value& array) {
+  std::string text;
+  for (const Value& item : array.items()) text += (text.empty() ? "" : ", ") + cell(&item);
+  return text;
+}
+
 std::string table(const std::vector<std::vector<std::string>>& rows) {
   std::vector<std::size_t> widths(rows.front().size());
   for (const auto& row : rows)

@@ -149,7 +149,10 @@ int run(const Import& arguments) {
   const Bytes update = update_of(arguments.file, content, *format);
   ask_hub(arguments.caller,
           [&](Client& hub) {
-            hub.import(url, update, options);
+            if (!hub.import(url, update, options))
+              warn(url, {"the import has changed nothing: it only merges, and the object has seen "
+                         "all of this content. To bring deleted content back, use `syncline "
+                         "revert` or `syncline restore --only`"});
             print_hub_warnings(hub, url, options.access);
           },
           {.on_warning = [&url](const std::string& warning) { warn(url, {warning}); }});

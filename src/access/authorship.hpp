@@ -29,6 +29,10 @@ class Authorship final : public Authors {
 
   /// Gives recorded units another author.
   void reassign(const crdt::IdRange& units, std::string_view identity);
+  /// Returns whether `from` was an author. REQUIRES: `to` is none.
+  bool rename(const std::string& from, const std::string& to) {
+    return identities_.rename(from, to);
+  }
 
   /// Whether nothing was recorded but what one identity wrote. Who has no name is nobody.
   bool is_all_of(std::string_view identity) const {

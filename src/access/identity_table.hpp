@@ -21,6 +21,14 @@ class IdentityTable {
     if (added) names_.push_back(found->first);
     return found->second;
   }
+  /// Returns whether the table had `from`. REQUIRES: it lacks `to`.
+  bool rename(const std::string& from, const std::string& to) {
+    const auto found = numbers_.extract(from);
+    if (found.empty()) return false;
+    names_[found.mapped()] = to;
+    numbers_.emplace(to, found.mapped());
+    return true;
+  }
   /// REQUIRES: a number handed out.
   const std::string& name(Number number) const { return names_[number]; }
   std::size_t size() const { return names_.size(); }

@@ -179,6 +179,12 @@ SYNCLINE_LAYOUT(SetMember, 65, "set_member") {
   io("role", m.role);
   io("remove", m.remove);
 }
+SYNCLINE_LAYOUT(Maintain, 66, "maintain") {
+  io("url", m.url);
+  io("op", m.op);
+  io("arguments", m.arguments);
+  io("bytes", m.bytes);
+}
 
 SYNCLINE_LAYOUT(Flow, 0, "flow") {}
 SYNCLINE_LAYOUT(Internal, 0, "internal") {}

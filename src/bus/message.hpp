@@ -302,6 +302,15 @@ struct File {
   std::string type = {};
   SharedBytes bytes = nullptr;
 };
+/// Restores, erases or measures what is stored of an object. maintenance.hpp names the operations.
+/// Answered with a ValueReply.
+struct Maintain {
+  RequestId request = 0;
+  std::string url;
+  std::string op;
+  Value arguments = {};
+  SharedBytes bytes = nullptr;
+};
 /// Opens a live list, or replaces the one with this number. Answered with ListChanged.
 struct WatchList {
   RequestId request = 0;
@@ -530,7 +539,8 @@ using Bodies =
                  Refused, Created, Provisional, Subscribed, Current, Ack, UpdateRefused, Updated,
                  Changed, Invitation, Offer, Declined, Asked, ValueReply, Entries, Done, Lacks,
                  Unsubscribed, Deleted, Piece, Compact, IdMapRequest, History, Inspect, File,
-                 FilePart, WatchList, UnwatchList, ListChanged, ListEnded, SetSchema, SetMember>;
+                 FilePart, WatchList, UnwatchList, ListChanged, ListEnded, SetSchema, SetMember,
+                 Maintain>;
 
 /// What a message says. Copied, moved and destroyed in message.cpp alone: compiled in each file
 /// that touches a message, a variant of so many costs g++ 15 s every time.
@@ -581,6 +591,12 @@ struct Message {
 RequestId request_of(const Body& body);
 /// Does nothing to a body that has none.
 void set_request(Body& body, RequestId id);
+
+/// Whether a client may send the body in pieces.
+inline bool may_be_uploaded(const Body& body) {
+  return std::holds_alternative<Update>(body) || std::holds_alternative<Create>(body) ||
+         std::holds_alternative<Maintain>(body);
+}
 
 /// The object that a body names by its URL, and by its channel; null where it names none so.
 const std::string* url_in(const Body& body);

@@ -4,6 +4,7 @@
 
 #include "bus/address.hpp"
 #include "bus/files.hpp"
+#include "bus/maintenance.hpp"
 #include "room/table/internal.hpp"
 #include "storage/storage.hpp"
 
@@ -21,6 +22,7 @@ bool subscribes(const bus::Body& body) {
 }
 
 bool is_repeatable(const bus::Body& body) {
+  if (bus::is_maintenance(body, bus::maintenance_op::kUsage)) return true;
   if (const auto* const history = std::get_if<bus::History>(&body)) return history->op != "revert";
   if (const auto* const file = std::get_if<bus::File>(&body))
     return file->op == bus::file_op::kDescribe || file->op == bus::file_op::kRead ||

@@ -6,6 +6,7 @@
 
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
+#include "bus/maintenance.hpp"
 #include "cluster/envelope.hpp"
 #include "cluster/tuning.hpp"
 #include "room/files/file_store.hpp"
@@ -38,7 +39,8 @@ bool needs_subscription(const bus::Message& message) {
 bool needs_claim(const bus::Message& message) {
   const auto* const subscribe = std::get_if<bus::Subscribe>(&message.body);
   if (subscribe != nullptr) return subscribe->create_open;
-  return std::holds_alternative<bus::Create>(message.body) || is_internal(message);
+  return std::holds_alternative<bus::Create>(message.body) || is_internal(message) ||
+         bus::is_maintenance(message.body, bus::maintenance_op::kRestoreBegin);
 }
 
 bool names_member(const Value& access) {
@@ -53,7 +55,8 @@ bool needs_head_16(const bus::Body& body) {
   if (const auto* const change = std::get_if<bus::SetAccess>(&body))
     return names_member(change->access);
   return std::holds_alternative<bus::SetSchema>(body) ||
-         std::holds_alternative<bus::SetMember>(body);
+         std::holds_alternative<bus::SetMember>(body) ||
+         std::holds_alternative<bus::Maintain>(body);
 }
 
 }  // namespace

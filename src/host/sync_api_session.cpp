@@ -11,6 +11,7 @@
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
 #include "bus/codec.hpp"
+#include "bus/maintenance.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/lib0.hpp"
 #include "host/logins.hpp"
@@ -151,8 +152,8 @@ void SyncApiSession::take_piece(const bus::Piece& piece) {
   }
   Result<bus::Body> body = bus::decode(**frame);
   if (!body.ok()) return fail(body.error().message());
-  if (!std::holds_alternative<bus::Update>(*body) && !std::holds_alternative<bus::Create>(*body))
-    return fail("only update and create can be uploaded in pieces");
+  if (!bus::may_be_uploaded(*body))
+    return fail("only update, create and maintain can be uploaded in pieces");
   take(std::move(*body), (*frame)->size());
 }
 
@@ -363,6 +364,8 @@ void SyncApiSession::take_unsubscribe(const bus::Unsubscribe& unsubscribe) {
 }
 
 void SyncApiSession::ask_object(bus::Body body, Asked::Kind kind) {
+  if (bus::is_maintenance(body, bus::maintenance_op::kListAll))
+    return ask(std::string(bus::kRooms), kind, std::move(body));
   std::string& url = *bus::url_in(body);
   Result<std::string> canonical = bus::object_url(url);
   if (!canonical.ok()) return refuse(bus::request_of(body), canonical.error());
@@ -386,7 +389,7 @@ void SyncApiSession::ask(std::string to, Asked::Kind kind, bus::Body body) {
   const bool may_take_long =
       std::holds_alternative<bus::Create>(body) || std::holds_alternative<bus::Edit>(body) ||
       std::holds_alternative<bus::File>(body) || std::holds_alternative<bus::WatchList>(body) ||
-      std::holds_alternative<bus::SetSchema>(body);
+      std::holds_alternative<bus::SetSchema>(body) || std::holds_alternative<bus::Maintain>(body);
   asked_.emplace(request, Asked{.kind = kind, .url = to});
   if (may_take_long) report_progress(request, ports_.clock.now() + tuning::kProgressMost);
   if (auto* const file = std::get_if<bus::File>(&body)) return files_.send(std::move(*file));

@@ -9,6 +9,7 @@
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
 #include "bus/edit_operations.hpp"
+#include "bus/maintenance.hpp"
 #include "encoding/json.hpp"
 #include "hub/etag.hpp"
 #include "hub/responses.hpp"
@@ -61,11 +62,25 @@ Result<void> write(RestCall& call, const RestRequest& request, bus::Body message
   return {};
 }
 
+Result<void> maintain(RestCall& call, const RestRequest& request, const char* op,
+                      Value arguments = {}) {
+  call.send(
+      bus::Maintain{
+          .request = kRequest, .url = request.url, .op = op, .arguments = std::move(arguments)},
+      request.http.method == "POST" ? request.precondition : nullptr,
+      call.on<bus::ValueReply>(
+          [&call](const bus::ValueReply& reply) { call.answer(json_response(reply.value)); }));
+  return {};
+}
+
 // ---- objects ------------------------------------------------------------------------------------
 
 Result<void> list(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(glob, bus::named_glob(request.query("glob")));
   call.redirect(bus::Address(bus::kRooms));
+  if (request.query("all") == "true")
+    return maintain(call, request, bus::maintenance_op::kListAll,
+                    Value::object({{"glob", glob}, {"after", request.query("after")}}));
   call.send(
       bus::List{
           .request = kRequest, .glob = glob, .after = request.query("after"), .limit = kListPage},
@@ -155,7 +170,11 @@ Result<void> remove(RestCall& call, const RestRequest& request) {
 }
 
 Result<void> compact(RestCall& call, const RestRequest& request) {
-  SYNCLINE_TRY_ASSIGN(fields, request.fields({"auto"}));
+  SYNCLINE_TRY_ASSIGN(fields, request.fields({"auto", "erase_history"}));
+  SYNCLINE_TRY_ASSIGN(erases, field<bool>(fields, "erase_history", false));
+  if (erases && fields.find("auto") != nullptr)
+    return Error(Code::kMalformed, R"(give either "auto" or "erase_history")");
+  if (erases) return maintain(call, request, bus::maintenance_op::kEraseHistory);
   SYNCLINE_TRY_ASSIGN(automatic, field<bool>(fields, "auto", false));
   bus::Compact message{.request = kRequest, .url = request.url};
   if (fields.find("auto") != nullptr) {
@@ -167,6 +186,20 @@ Result<void> compact(RestCall& call, const RestRequest& request) {
               call.answer(json_response(reply.value));
             }));
   return {};
+}
+
+Result<void> usage(RestCall& call, const RestRequest& request) {
+  return maintain(call, request, bus::maintenance_op::kUsage);
+}
+
+Result<void> erase_identity(RestCall& call, const RestRequest& request) {
+  SYNCLINE_TRY_ASSIGN(fields, request.fields({"identity", "dry_run", "lift_kicks"}));
+  if (fields.find("identity") == nullptr)
+    return Error(Code::kMalformed, R"(missing field "identity")");
+  SYNCLINE_TRY(field<std::string>(fields, "identity", ""));
+  for (const char* const flag : {"dry_run", "lift_kicks"})
+    SYNCLINE_TRY(field<bool>(fields, flag, false));
+  return maintain(call, request, bus::maintenance_op::kEraseIdentity, std::move(fields));
 }
 
 Result<void> set_schema(RestCall& call, const RestRequest& request) {
@@ -385,6 +418,8 @@ constexpr std::array kRoutes = {
     Route{"PUT", "access", RouteCost::kFree, set_access, Conditions::kAll},
     Route{"PUT", "schema", RouteCost::kUpdate, set_schema, Conditions::kAll},
     Route{"POST", "compact", RouteCost::kFree, compact, Conditions::kAll},
+    Route{"GET", "usage", RouteCost::kFree, usage},
+    Route{"POST", "erase-identity", RouteCost::kFree, erase_identity},
     Route{"POST", "files", RouteCost::kUpload, upload_file},
     Route{"GET", "files", RouteCost::kFree, get_files},
     Route{"GET", "link", RouteCost::kFree, get_file_link},

@@ -33,6 +33,8 @@ Result<void> check_update_size(std::size_t bytes) {
 Result<void> check_supported(const bus::Body& body) {
   if (std::holds_alternative<bus::SetAccess>(body)) return unsupported_rules();
   if (std::holds_alternative<bus::SetSchema>(body)) return unsupported_schemas();
+  if (std::holds_alternative<bus::Maintain>(body))
+    return unsupported("maintenance", "each peer stores its own copy of the signed changes");
   if (std::holds_alternative<bus::SetMember>(body))
     return unsupported("the roles of a hub", "use `syncline invite --role` and `syncline kick`");
   if (std::holds_alternative<bus::Transfer>(body) || std::holds_alternative<bus::TakeOver>(body))

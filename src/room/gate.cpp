@@ -5,6 +5,7 @@
 
 #include "access/may_write.hpp"
 #include "bus/files.hpp"
+#include "bus/maintenance.hpp"
 
 namespace syncline::room {
 
@@ -36,7 +37,7 @@ RoomGate::Question RoomGate::file_question(const std::string& op) {
 RoomGate::Question RoomGate::question(const bus::Message& message) {
   using access::Action;
   return std::visit(
-      [](const auto& body) -> Question {
+      [&message](const auto& body) -> Question {
         using M = std::decay_t<decltype(body)>;
         // Leaving, declining, flow control and a new token need no right; creating what exists is
         // answered by the room with a conflict.
@@ -68,6 +69,8 @@ RoomGate::Question RoomGate::question(const bus::Message& message) {
           return {.action = Action::kHistory};
         else if constexpr (std::is_same_v<M, bus::File>)
           return file_question(body.op);
+        else if constexpr (std::is_same_v<M, bus::Maintain>)
+          return {.free = bus::is_for_operators(message.body), .action = Action::kAdminister};
         else if constexpr (std::is_same_v<M, bus::Delete>)
           return {.action = Action::kDelete};
         else if constexpr (std::is_same_v<M, bus::Execute>)

@@ -157,6 +157,8 @@ void Room::dispatch(const bus::Message& message) {
           history_.ask(message, body);
         else if constexpr (std::is_same_v<M, bus::File>)
           files_.receive(message);
+        else if constexpr (std::is_same_v<M, bus::Maintain>)
+          events_.on_maintenance(services_, message);
         else if constexpr (ChangesPeople<M>)
           finish_change(
               message,

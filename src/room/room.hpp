@@ -52,6 +52,8 @@ class RoomEvents {
                                const Namer& by) = 0;
   /// It has other rights, and so have its subdocuments.
   virtual void on_rights(const Room& room) = 0;
+  /// A bus::Maintain has passed the gate.
+  virtual void on_maintenance(const RoomServices& room, const bus::Message& message) = 0;
   /// The live lists that want to hear of changes. They outlive the room.
   virtual ListTopics& list_topics() = 0;
 };

@@ -58,12 +58,7 @@ void Room::start_compaction(std::string author, std::function<void(Value sizes)>
 }
 
 void Room::finish_compaction(Bytes snapshot, const std::string& author) {
-  Head& head = state_.head;
-  head.incarnation = std::string(bus::base_of(head.incarnation)) + "." +
-                     std::to_string(bus::compactions_of(head.incarnation) + 1) + "." +
-                     draw_incarnation(ports_.random).substr(0, 8);
-  head.refused = {};
-  head.kept.clear();
+  state_.head.reincarnate(ports_.random);
   jobs_.mark_read();
   writes_.recheck_growth();
   ++ports_.counters.compactions;

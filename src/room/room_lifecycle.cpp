@@ -93,6 +93,8 @@ void Room::remove(const bus::Message& message, const bus::Delete& request) {
   if (!log_.outputs().stored()) log_.outputs().push(message);
   life_ = Life::kDeleted;
   state_.head.deleted_ms = ports_.clock.wall_ms();
+  // An older hub may have added them.
+  if (!state_.doc->subdocs().empty()) state_.head.is_childless = false;
   state_.head.bury(state_.doc->state_vector(), state_.compactions.retired_runs());
   if (state_.stored) log_.record_event(EventKind::kDeleted, message.identity);
   services_.log_head(message.identity);

@@ -149,7 +149,9 @@ void Room::watch_the_clock() {
 // ---- subdocuments -------------------------------------------------------------------------------
 
 void Room::share_rights(const std::vector<std::string>& urls, const Namer& by) {
-  if (!state_.head.is_public() && !log_.replicated()) events_.on_subdocuments(*this, urls, by);
+  if (state_.head.is_public() || log_.replicated()) return;
+  if (std::exchange(state_.head.is_childless, false)) log_.mark_head_changed();
+  events_.on_subdocuments(*this, urls, by);
 }
 
 void Room::share_rights_with_all(const std::shared_ptr<const access::Token>& token) {
@@ -157,8 +159,9 @@ void Room::share_rights_with_all(const std::shared_ptr<const access::Token>& tok
   for (const crdt::Subdoc& one : state_.doc->subdocs()) {
     const auto author = state_.authorship.author_of(one.id);
     const auto url = room_of_subdocument(one.guid, this->url(), token.get());
-    if (url && named.insert(*url).second)
-      events_.on_subdocuments(*this, {*url}, {std::string(author.value_or("")), token});
+    if (!url || !named.insert(*url).second) continue;
+    if (std::exchange(state_.head.is_childless, false)) services_.log_head({});
+    events_.on_subdocuments(*this, {*url}, {std::string(author.value_or("")), token});
   }
 }
 

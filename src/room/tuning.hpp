@@ -211,6 +211,11 @@ inline constexpr std::size_t kBuriedClients = 2000;
 /// Past it: the oldest one's is taken for a new request.
 inline constexpr std::size_t kBuriedNonces = 16;
 
+/// A restore checks this often, and this many times, whether the erasure of the deleted files has
+/// ended. Past it: 503 "busy".
+inline constexpr Duration kErasurePoll = std::chrono::milliseconds(100);
+inline constexpr int kErasurePolls = 300;
+
 // ---- requests
 
 /// Operations of one edit. Past it: 413.

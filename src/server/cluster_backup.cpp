@@ -63,7 +63,8 @@ void require_readable(ClusterCopier& copier, const std::string& name) {
 
 std::vector<adapters::DamagedObject> copy_from_cluster(const adapters::NatsOptions& nats,
                                                        const std::string& database,
-                                                       const CopyProgress& progress) {
+                                                       const CopyProgress& progress,
+                                                       const adapters::KeySelection& select) {
   ClusterCopier copier(nats);
   require_readable(copier, nats.cluster_name);
   const auto target =
@@ -90,6 +91,7 @@ std::vector<adapters::DamagedObject> copy_from_cluster(const adapters::NatsOptio
   std::vector<storage::ListEntry> all;
   for (const CopyStep step : {CopyStep::kObjects, CopyStep::kAttachments, CopyStep::kFileRecords}) {
     if (step != CopyStep::kFileRecords) all = copier.list(std::numeric_limits<std::size_t>::max());
+    if (select) all = select(std::move(all));
     for (const storage::ListEntry& entry : all) {
       if (step_of(entry.object) != step) continue;
       progress(std::min(started++, all.size()), all.size());

@@ -80,9 +80,7 @@ bool Link::send(const bus::Body& body) {
   if (bytes <= bytes_max_) {
     connection_->send(share(std::move(message)));
   } else {
-    const bool uploads =
-        std::holds_alternative<bus::Update>(body) || std::holds_alternative<bus::Create>(body);
-    if (!uploads || bytes > upload_bytes_max_) return false;
+    if (!bus::may_be_uploaded(body) || bytes > upload_bytes_max_) return false;
     for (SharedBytes& piece : bus::cut_frame(share(std::move(message)), tuning::kUploadPieceBytes))
       connection_->send(std::move(piece));
   }

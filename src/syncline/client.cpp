@@ -4,6 +4,9 @@
 #include <utility>
 
 #include "access/claims.hpp"
+#include "crdt/inspect.hpp"
+#include "crdt/pending_structs.hpp"
+#include "object/live_object.hpp"
 #include "syncline/ask_identity.hpp"
 #include "syncline/create_request.hpp"
 #include "transport/connector.hpp"
@@ -158,6 +161,12 @@ Value Client::history(const std::string& url, const std::string& op, const Value
       .get(kAnyTime);
 }
 
+Value Client::query(bus::Body request) {
+  return ask<Value>(runtime_,
+                    [&](auto done) { syncer_->query(std::move(request), std::move(done)); })
+      .get(kAnyTime);
+}
+
 std::vector<bus::Entry> Client::list(const std::string& glob) {
   std::vector<bus::Entry> all;
   for (;;) {
@@ -181,13 +190,23 @@ Bytes Client::fetch(const std::string& url) {
       .get(kAnyTime);
 }
 
-void Client::import(const std::string& url, const Bytes& update, const CreateOptions& options) {
+Result<bool> has_all_of(const crdt::Doc& doc, ByteView state) {
+  SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(state));
+  crdt::drop_pending(update, doc);
+  crdt::drop_known(update, doc);
+  return update.structs.empty() &&
+         crdt::all_parts(doc, update.deletes, [](const crdt::UnitView* unit, const crdt::IdRange&) {
+           return unit != nullptr && (unit->deleted || unit->is_gc());
+         });
+}
+
+bool Client::import(const std::string& url, const Bytes& update, const CreateOptions& options) {
   std::optional<Error> why;
   try {
     created(url, [&](auto done) {
       syncer_->create_from(url, update, request_of(options), std::move(done));
     });
-    return;
+    return true;
   } catch (const Error& error) {
     why = error;
   }
@@ -195,12 +214,15 @@ void Client::import(const std::string& url, const Bytes& update, const CreateOpt
                               syncer_->subscribe_existing(url, *why, handle(std::move(done)));
                             }).get(kAnyTime);
   refused_->reset();
+  bool is_known = false;
   {
     const Executor::Guard guard = runtime_->executor().enter();
+    is_known = has_all_of(object.live()->doc(), update).take_or_throw();
     syncer_->import(url, update).or_throw();
   }
   flush();
   throw_refused();
+  return !is_known;
 }
 
 void Client::flush() {

@@ -23,6 +23,9 @@ struct ClientOptions {
   sync::SyncerHooks hooks = {};
 };
 
+/// Whether applying the update `state` would leave `doc` as it is. Error: kMalformed.
+Result<bool> has_all_of(const crdt::Doc& doc, ByteView state);
+
 /// Every call blocks until the hub answered, and throws the Error it failed with: kUnavailable
 /// where the hub cannot be reached, else as syncline::Syncer. Thread: any; one call at a time.
 class Client {
@@ -49,14 +52,17 @@ class Client {
   Value compact(const std::string& url);
   /// Sends a `history` request (docs/reference/protocol.md#history).
   Value history(const std::string& url, const std::string& op, const Value& arguments);
+  /// Sends a request that is safe to repeat, and returns the value of its reply.
+  Value query(bus::Body request);
   /// All objects that match, however many answers that takes.
   std::vector<bus::Entry> list(const std::string& glob);
   EditResult edit(const std::string& url, const bus::Place& place, std::vector<bus::EditOp> ops);
   /// The whole object as update v1.
   Bytes fetch(const std::string& url);
   /// Creates an object from a document (update v1), or merges it into the one that is there;
-  /// returns when it is stored. Throws what the room refused it with.
-  void import(const std::string& url, const Bytes& update, const CreateOptions& options = {});
+  /// returns when it is stored. Returns false if the object had all of it. Throws what the room
+  /// refused it with.
+  bool import(const std::string& url, const Bytes& update, const CreateOptions& options = {});
   /// Waits until what was written to subscribed objects is acknowledged.
   void flush();
 

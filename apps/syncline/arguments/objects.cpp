@@ -157,6 +157,8 @@ void add_list(CommandLine& line) {
       ->type_name("");
   CLI::Option* watch = sub.add_flag(
       "--watch", to.watch, "Print each entry, then each change, as a JSON line, until interrupted");
+  sub.add_flag("--usage", to.usage, "Add each object's bytes and last change; loads them in turn")
+      ->excludes(watch);
   sub.add_option("--only", to.only, "Path whose value each entry shows; repeatable")
       ->type_name("POINTER")
       ->allow_extra_args(false)
@@ -189,6 +191,9 @@ void add_compact(CommandLine& line) {
   sub.add_option("--auto", to.automatic,
                  "Instead, turn the hub's automatic compaction of this object on or off")
       ->type_name("on|off");
+  sub.add_flag("--erase-history", to.erase_history,
+               "Also erase all versions, named ones too; this cannot be undone")
+      ->excludes("--auto");
   add_json(sub, to.json);
   add_caller(sub, to.caller);
 }

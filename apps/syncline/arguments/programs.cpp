@@ -81,18 +81,43 @@ void add_check(CommandLine& line) {
 
 void add_backup(CommandLine& line) {
   auto [sub, to] = line.add<Backup>("backup", "Copy a hub's data to a file, also while it runs",
-                                    "  syncline backup backup.db --data /var/lib/syncline");
+                                    "  syncline backup backup.db --data /var/lib/syncline\n"
+                                    "  syncline backup acme.db --only 'acme/**'");
   sub.add_option("FILE", to.file, "The file to write; an earlier backup is replaced")->required();
+  sub.add_option("--only", to.only, "Copy only these objects and their subdocuments, to a new file")
+      ->type_name("GLOB");
   add_hub_data(sub, to.data, to.cluster);
   add_cluster(sub, to.cluster);
 }
 
 void add_restore(CommandLine& line) {
-  auto [sub, to] = line.add<Restore>("restore", "Replace a stopped hub's data with a backup",
-                                     "  syncline restore backup.db --data /var/lib/syncline");
+  auto [sub, to] = line.add<Restore>(
+      "restore", "Replace a stopped hub's data with a backup, or send objects to a running hub",
+      "  syncline restore backup.db --data /var/lib/syncline\n"
+      "  syncline restore backup.db --only acme/plan --replace");
   sub.add_option("FILE", to.file, "The backup")->required();
   add_hub_data(sub, to.data, to.cluster);
   add_cluster(sub, to.cluster);
+  CLI::Option* const only =
+      sub.add_option("--only", to.only,
+                     "Send these objects and their subdocuments to the running --hub")
+          ->type_name("GLOB");
+  sub.add_flag("--replace", to.replace, "Overwrite the content and rights of objects that exist");
+  sub.add_flag("--dry-run", to.dry_run, "Report what would change, and change nothing");
+  add_caller(sub, to.caller);
+  for (const char* const name : {"--replace", "--dry-run", "--hub", "--identity"})
+    sub.get_option(name)->needs(only);
+}
+
+void add_erase_identity(CommandLine& line) {
+  auto [sub, to] = line.add<EraseIdentity>(
+      "erase-identity", "Remove an identity from all that a hub has recorded, except content",
+      "  syncline erase-identity hyperty://example.org/eve --dry-run");
+  sub.add_option("ID", to.identity, "Identity to erase")->type_name("")->required();
+  sub.add_flag("--dry-run", to.dry_run, "Name the affected objects, and change nothing");
+  sub.add_flag("--lift-kicks", to.lift_kicks, "Also erase its kicks, which lifts its bans");
+  add_json(sub, to.json);
+  add_caller(sub, to.caller);
 }
 
 void add_token(CommandLine& line) {
@@ -241,6 +266,7 @@ void add_hub_commands(CommandLine& line) {
   add_check(line);
   add_backup(line);
   add_restore(line);
+  add_erase_identity(line);
   add_token(line);
   add_demo(line);
 }

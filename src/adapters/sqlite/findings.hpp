@@ -2,10 +2,20 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <vector>
 
+#include "storage/storage.hpp"
+
 namespace syncline::adapters {
+
+/// Gets all keys of a store with their heads, and returns those to read. A damaged head is empty.
+/// No function selects all.
+using KeySelection =
+    std::function<std::vector<storage::ListEntry>(std::vector<storage::ListEntry>)>;
+/// Returns the content of a key. Error: {kInternal, "damaged"}, also for a missing one.
+using KeyReader = std::function<Result<storage::Stored>(const std::string& key)>;
 
 struct DamagedObject {
   std::string url;

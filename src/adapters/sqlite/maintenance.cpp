@@ -98,12 +98,20 @@ Result<std::string> find_database(const std::string& path) {
                "cannot read " + file + ": " + (failed ? failed.message() : "not a regular file"));
 }
 
-Result<Findings> check_database(const std::string& file, const VerifyObject& verify) {
+Result<Findings> check_database(const std::string& file, const VerifyObject& verify,
+                                const KeySelection& select) {
   SYNCLINE_TRY_ASSIGN(database, open_for_inspection(file));
+  if (select) return salvage(database, verifying(verify), select);
   SYNCLINE_TRY_ASSIGN(structure, check_structure(database));
   SYNCLINE_TRY_ASSIGN(findings, salvage(database, verifying(verify)));
   findings.problems.insert(findings.problems.begin(), structure.begin(), structure.end());
   return std::move(findings);
+}
+
+Result<void> read_database(const std::string& file,
+                           const std::function<void(const KeyReader&)>& use) {
+  SYNCLINE_TRY_ASSIGN(database, open_for_inspection(file));
+  return salvage_keys(database, use);
 }
 
 std::size_t count_objects(const std::string& file) {
@@ -121,7 +129,8 @@ Result<Replacement> repair_database(const std::string& file) {
   return Replacement{std::move(repaired.findings), std::move(repaired.original)};
 }
 
-Result<Findings> back_up_database(const std::string& file, const std::string& backup) {
+Result<Findings> back_up_database(const std::string& file, const std::string& backup,
+                                  const KeySelection& select) {
   const std::string target = followed(backup);
   const bool replaces = file_exists(target);
   if (replaces && (same_file(file, target) || !is_backup(target)))
@@ -132,7 +141,7 @@ Result<Findings> back_up_database(const std::string& file, const std::string& ba
   make_private(copy.path());
   if (!file_exists(copy.path()))
     return not_writable(backup, "its directory is missing or read-only");
-  SYNCLINE_TRY_ASSIGN(findings, salvage_into(database, copy.path()));
+  SYNCLINE_TRY_ASSIGN(findings, salvage_into(database, copy.path(), {}, select));
   if (replaces && !findings.clean())
     return Error(Code::kConflict, "exists",
                  file + " is damaged, so the earlier backup " + backup +

@@ -17,8 +17,14 @@ using VerifyObject = std::function<Result<void>(const std::string& url, const st
 /// `syncline.db` in `path` if that is a directory, otherwise `path`. Error: kNotFound.
 Result<std::string> find_database(const std::string& path);
 
-/// Reads all of `file` and changes nothing. A hub may be using it.
-Result<Findings> check_database(const std::string& file, const VerifyObject& verify);
+/// Reads `file` and changes nothing. A hub may be using it. With `select`, it skips the other keys
+/// and the file's structure.
+Result<Findings> check_database(const std::string& file, const VerifyObject& verify,
+                                const KeySelection& select = {});
+
+/// Calls `use` with a reader for `file`, which one thread at a time may call until `use` returns.
+Result<void> read_database(const std::string& file,
+                           const std::function<void(const KeyReader&)>& use);
 
 /// Reads all of `file`, and returns how many objects it has; 0 if it is not readable.
 std::size_t count_objects(const std::string& file);
@@ -36,7 +42,8 @@ Result<Replacement> repair_database(const std::string& file);
 /// are marked as such in the backup. An existing file is replaced only if it is an earlier backup,
 /// no damage was found, and `file` has objects unless the backup has none either. Otherwise the
 /// error is {kConflict, "exists"}.
-Result<Findings> back_up_database(const std::string& file, const std::string& backup);
+Result<Findings> back_up_database(const std::string& file, const std::string& backup,
+                                  const KeySelection& select = {});
 
 /// Makes `backup` the database of the data directory, which is created if necessary, and keeps the
 /// previous one under another name. On error the directory's data is unchanged. Errors:

@@ -110,7 +110,7 @@ class Salvage {
  public:
   explicit Salvage(Database& database) : database_(database) {}
 
-  Result<Findings> run(const SalvageVisitor& visit) {
+  Result<void> prepare() {
     SYNCLINE_TRY(rows_.prepare(database_));
     SYNCLINE_TRY_ASSIGN(objects, read_urls(database_, "object"));
     findings_.urls_lost = !objects.complete;
@@ -123,13 +123,28 @@ class Salvage {
     SYNCLINE_TRY(find_updates());
 
     // An object that a damaged index hid may have been created again; the newer one counts.
-    std::unordered_map<std::string_view, std::int64_t> newest;
-    for (const auto& [id, urls] : objects.by_id)
-      for (const std::string& url : urls) newest[url] = id;
-    for (const auto& [id, urls] : objects.by_id) {
+    objects_ = std::move(objects);
+    for (const auto& [id, urls] : objects_.by_id)
+      for (const std::string& url : urls) newest_[url] = id;
+    return {};
+  }
+
+  /// REQUIRES: prepare().
+  Result<storage::Stored> read_key(const std::string& key) {
+    const auto found = newest_.find(key);
+    if (found == newest_.end()) return storage::damage_error(key + " is missing");
+    SYNCLINE_TRY_ASSIGN(object, read({found->second, key}));
+    if (!object.damage.problem.empty()) return storage::damage_error(object.damage.problem);
+    return std::move(object.stored);
+  }
+
+  Result<Findings> run(const SalvageVisitor& visit, const KeySelection& select) {
+    SYNCLINE_TRY(prepare());
+    if (select) keep_only(select);
+    for (const auto& [id, urls] : objects_.by_id) {
       std::optional<Salvaged> best;
       for (const std::string& url : urls) {
-        if (newest.at(url) != id || (best && best->damage.problem.empty())) continue;
+        if (newest_.at(url) != id || (best && best->damage.problem.empty())) continue;
         SYNCLINE_TRY_ASSIGN(object, read({id, url}));
         if (!best || object.damage.problem.empty()) best = std::move(object);
       }
@@ -144,6 +159,23 @@ class Salvage {
   }
 
  private:
+  void keep_only(const KeySelection& select) {
+    std::vector<storage::ListEntry> all;
+    for (const auto& [url, id] : newest_) {
+      Result<Bytes> head = read_head({id, url});
+      all.push_back({url, head.ok() ? *std::move(head) : Bytes()});
+    }
+    UrlTable kept;
+    for (const storage::ListEntry& entry : select(std::move(all)))
+      kept.by_id.insert(*objects_.by_id.find(newest_.at(entry.object)));
+    objects_ = std::move(kept);
+  }
+
+  Result<Bytes> read_head(ObjectKey key) {
+    const auto fresh = heads_.find(key.id);
+    return rows_.head(key, fresh == heads_.end() ? 0 : fresh->second);
+  }
+
   Result<void> find_heads() {
     SYNCLINE_TRY_ASSIGN(lost, scan_table(database_, "fresh_head", "object", [&](const auto& row) {
                           heads_[row.integer(1)] = row.integer(0);
@@ -189,8 +221,7 @@ class Salvage {
       const Result<bool> marked = rows_.snapshots().is_marked(key);
       object.damage.as_written = marked.ok() && *marked;
     }
-    const auto fresh = heads_.find(key.id);
-    Result<Bytes> head = rows_.head(key, fresh == heads_.end() ? 0 : fresh->second);
+    Result<Bytes> head = read_head(key);
     if (head.ok() && head->empty() && heads_lost_)
       head = storage::damage_error("the metadata is on a damaged page");
     if (!head.ok()) SYNCLINE_TRY(note(object, head.error(), "the metadata"));
@@ -248,6 +279,9 @@ class Salvage {
   Database& database_;
   Rows rows_;
   Rows::Authors authors_;
+  UrlTable objects_;
+  /// The object id of each URL.
+  std::unordered_map<std::string, std::int64_t> newest_;
   /// By object id: the newest row of `fresh_head`, and the readable rows of `log`.
   std::unordered_map<std::int64_t, std::int64_t> heads_;
   std::unordered_map<std::int64_t, std::vector<std::int64_t>> updates_;
@@ -305,23 +339,34 @@ class Importer {
 
 }  // namespace
 
-Result<Findings> salvage(Database& database, const SalvageVisitor& visit) {
+Result<Findings> salvage(Database& database, const SalvageVisitor& visit,
+                         const KeySelection& select) {
   SYNCLINE_TRY(database.execute("BEGIN"));
-  Result<Findings> findings = Salvage(database).run(visit);
+  Result<Findings> findings = Salvage(database).run(visit, select);
   static_cast<void>(database.execute("ROLLBACK"));
   return findings;
 }
 
+Result<void> salvage_keys(Database& database, const std::function<void(const KeyReader&)>& use) {
+  SYNCLINE_TRY(database.execute("BEGIN"));
+  Salvage pass(database);
+  Result<void> prepared = pass.prepare();
+  if (prepared.ok()) use([&pass](const std::string& key) { return pass.read_key(key); });
+  static_cast<void>(database.execute("ROLLBACK"));
+  return prepared;
+}
+
 Result<Findings> salvage_into(Database& source, const std::string& path,
-                              const SalvageVisitor& inspect) {
+                              const SalvageVisitor& inspect, const KeySelection& select) {
   SYNCLINE_TRY_ASSIGN(target, create_database(path));
   SYNCLINE_TRY_ASSIGN(identities, Names::open(target, "identity"));
   Importer importer(target, std::move(identities));
   SYNCLINE_TRY(importer.begin());
-  SYNCLINE_TRY_ASSIGN(findings, salvage(source, [&](Salvaged& object) -> Result<void> {
-                        if (inspect) SYNCLINE_TRY(inspect(object));
-                        return importer.add(object);
-                      }));
+  const auto copy = [&](Salvaged& object) -> Result<void> {
+    if (inspect) SYNCLINE_TRY(inspect(object));
+    return importer.add(object);
+  };
+  SYNCLINE_TRY_ASSIGN(findings, salvage(source, copy, select));
   SYNCLINE_TRY(importer.commit());
   return std::move(findings);
 }

@@ -76,6 +76,7 @@ void FileSweep::visit_next() {
 
 void FileSweep::visit(const Origin& object, const std::vector<std::string>& incomplete,
                       const Head& head) const {
+  if (head.restoring == object.incarnation) return;
   if (head.deleted_ms || head.origin() != object)
     return FileStore(ports_.storage, object).erase_all();
   // Only the room knows which uploads go on, and it aborts none of another session.

@@ -57,6 +57,21 @@ Result<std::optional<HistoryPart>> HistoryPart::decode(storage::Stored stored) {
   return std::optional(std::move(part));
 }
 
+std::vector<storage::Record> HistoryPart::records(const std::string& key) && {
+  const bool is_index = label.kind == HistoryLabel::Kind::kIndex;
+  std::vector<storage::Record> all{erasing_record(key)};
+  if (!is_index) all.push_back({.object = key, .seq = 1, .bytes = std::move(content)});
+  all.push_back(label_record(key, label, is_index ? &index : nullptr));
+  return all;
+}
+
+std::vector<storage::Record> erasing_records(const std::vector<storage::ListEntry>& parts) {
+  std::vector<storage::Record> records;
+  for (const storage::ListEntry& part : parts)
+    if (!part.head.empty()) records.push_back(erasing_record(part.object));
+  return records;
+}
+
 Error HistoryArchive::failure(const Error& cause) const {
   if (cause.reason() == storage::kClusterFault) return cause;
   const bool damaged = cause.code() == Code::kMalformed || cause.reason() == storage::kDamaged;
@@ -138,9 +153,7 @@ void HistoryArchive::erase(storage::Storage& storage, const Head& tombstone) {
                std::numeric_limits<std::size_t>::max(),
                [&storage, report](const Result<std::vector<storage::ListEntry>>& parts) {
                  if (!parts.ok()) return report(parts);
-                 std::vector<storage::Record> records;
-                 for (const storage::ListEntry& part : *parts)
-                   if (!part.head.empty()) records.push_back(erasing_record(part.object));
+                 std::vector<storage::Record> records = erasing_records(*parts);
                  if (!records.empty()) storage.append(std::move(records), report);
                });
 }

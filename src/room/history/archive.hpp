@@ -46,7 +46,12 @@ struct HistoryPart {
 
   /// Returns nullopt for an erased part. Errors: kMalformed, or kUnavailable for a newer format.
   static Result<std::optional<HistoryPart>> decode(storage::Stored stored);
+  /// Returns the records that make this part the only content of `key`.
+  std::vector<storage::Record> records(const std::string& key) &&;
 };
+
+/// Returns the records that erase the listed parts.
+std::vector<storage::Record> erasing_records(const std::vector<storage::ListEntry>& parts);
 
 /// Callbacks come in a later turn, unless the archive has been destroyed. Their errors may be shown
 /// to clients. Identity. Thread: the storage's executor.

@@ -105,6 +105,13 @@ void RecentChanges::count(HistoryChange::Kind kind, std::int64_t time_ms) {
     first_time_ms_ = time_ms;
 }
 
+void RecentChanges::Cut::mark_archived(HistoryMark& mark) const {
+  mark.versions = versions;
+  mark.seq = seq;
+  mark.time_ms = time_ms;
+  std::erase_if(mark.spans, [this](const HistoryMark::Span& span) { return span.until <= seq; });
+}
+
 RecentChanges::Cut RecentChanges::cut() {
   authors_ = {};
   return {.versions = last_,

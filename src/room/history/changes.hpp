@@ -47,6 +47,9 @@ class RecentChanges {
     std::size_t bytes = 0;
     /// The carried updates, which only a checkpoint at this cut preserves.
     std::size_t carried = 0;
+
+    /// Records in `mark` that the archive has the changes up to here.
+    void mark_archived(HistoryMark& mark) const;
   };
 
   /// Takes the records of `log` that `mark` covers.

@@ -16,9 +16,15 @@ void CompactionHistory::add(std::string from, const crdt::IdMap& ids) {
     bytes -= steps_.front().ids.size();
     steps_.erase(steps_.begin());
   }
-  crdt::IdSet::ByClient retired;
-  if (retired_runs().size() < kRetiredRuns) retired = retired_.ranges();
-  for (const auto& [client, clock] : ids.clocks().clocks()) retired[0].push_back({client, 1});
+  if (retired_runs().size() >= kRetiredRuns) retired_ = {};
+  retire(ids.clocks(), {});
+}
+
+void CompactionHistory::retire(const crdt::StateVector& clocks, const CompactionHistory& earlier) {
+  crdt::IdSet::ByClient retired = retired_.ranges();
+  for (const auto& [zero, ranges] : earlier.retired_.ranges())
+    for (const crdt::IdSet::Range& range : ranges) retired[0].push_back(range);
+  for (const auto& [client, clock] : clocks.clocks()) retired[0].push_back({client, 1});
   retired_ = crdt::IdSet::of(std::move(retired));
 }
 

@@ -17,6 +17,8 @@ class CompactionHistory {
   /// Records the compaction of the incarnation `from`, and drops the oldest ID maps past the
   /// limits.
   void add(std::string from, const crdt::IdMap& ids);
+  /// Retires the client IDs of another state of the object, with `clocks` and `earlier`.
+  void retire(const crdt::StateVector& clocks, const CompactionHistory& earlier);
 
   /// Whether `client` wrote in an earlier incarnation.
   bool is_retired(crdt::ClientId client) const { return retired_.contains({0, client}); }

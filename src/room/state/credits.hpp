@@ -19,6 +19,7 @@ class Credits {
           std::string_view writer);
 
   bool empty() const { return units_.empty(); }
+  bool names(std::string_view identity) const { return units_.contains(identity); }
   /// REQUIRES: `authorship` has recorded the update.
   void apply(access::Authorship& authorship) const;
 

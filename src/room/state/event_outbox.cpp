@@ -62,6 +62,10 @@ bool EventOutbox::remove(const std::string& id) {
   return true;
 }
 
+void EventOutbox::rename(const std::string& from, const std::string& to) {
+  for (OutboxEvent& event : events_) std::ranges::replace(event.authors, from, to);
+}
+
 void EventOutbox::extend_to(std::int64_t time_ms) {
   for (OutboxEvent& event : events_)
     if (event.open()) event.time_ms = std::max(event.time_ms, time_ms);

@@ -51,6 +51,7 @@ class EventOutbox {
            Random& random);
   bool seal_front(ReceiverId receiver, Random& random);
   bool remove(const std::string& id);
+  void rename(const std::string& from, const std::string& to);
   /// After a load: gives the open events the time of the log's newest update.
   void extend_to(std::int64_t time_ms);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "room/state/object_state.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -37,7 +38,13 @@ constexpr std::uint64_t kNewValueFormat = 15;
 /// Adds `min_app_version` and the roles of members. Only objects with either have it, and those
 /// whose rules name a role.
 constexpr std::uint64_t kApplicationFormat = 16;
-constexpr std::uint64_t kFormat = kApplicationFormat;
+/// Adds `restoring` and `restored`. Only objects with either have it.
+constexpr std::uint64_t kRestoreFormat = 17;
+constexpr std::uint64_t kFormat = kRestoreFormat;
+
+/// This entry of `buried` encodes `is_childless`. Every new object has that flag, so a format of
+/// its own would close them all to older versions.
+constexpr crdt::ClientId kChildlessMark = encoding::kMaxSafeInteger;
 
 bool needs_new_value_format(const access::Rule& rule) {
   return rule.tests_new() || rule.actions.contains(access::Action::kDeleteFile);
@@ -115,13 +122,37 @@ void Head::succeed(const Head& tombstone) {
 
 void Head::bury(const crdt::StateVector& clocks, const std::vector<crdt::ClientId>& retired) {
   const auto add = [this](crdt::ClientId client, crdt::Clock clock) {
-    if (buried.size() < kBuriedClients) buried.set(client, clock);
+    if (buried.size() < kBuriedClients && client != kChildlessMark) buried.set(client, clock);
   };
   // The IDs of hot keys are consecutive, and come last.
   for (const auto& [client, clock] : clocks.clocks())
     if (clocks.get(client - 1) == 0) add(client, clock);
   for (const crdt::ClientId client : retired) add(client, 1);
   for (const auto& [client, clock] : clocks.clocks()) add(client, clock);
+}
+
+Head Head::tombstone() const {
+  Head rest = *this;
+  rest.schema = {};
+  rest.min_app_version = 0;
+  rest.offered.reset();
+  rest.declined.clear();
+  rest.kept.clear();
+  rest.holders = {};
+  if (!is_childless) return rest;
+  rest.owner.clear();
+  rest.rules = access::Rules::closed();
+  rest.invited = {};
+  rest.kicked.clear();
+  return rest;
+}
+
+void Head::reincarnate(Random& random) {
+  incarnation = std::string(bus::base_of(incarnation)) + "." +
+                std::to_string(bus::compactions_of(incarnation) + 1) + "." +
+                draw_incarnation(random).substr(0, 8);
+  refused = {};
+  kept.clear();
 }
 
 bool Head::buries(const std::string& create_nonce) const {
@@ -180,6 +211,7 @@ Bytes Head::encode() const {
   if (std::ranges::any_of(rules.rules(), needs_new_value_format)) format = kNewValueFormat;
   if (min_app_version > 0 || rules.names_member() || std::ranges::any_of(invited, has_role))
     format = kApplicationFormat;
+  if (!restoring.empty() || !restored.empty()) format = kRestoreFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);
@@ -221,7 +253,9 @@ Bytes Head::encode() const {
     writer.var_string(one.by);
     writer.var_string(one.reason);
   }
-  writer.var_bytes(buried.encode());
+  crdt::StateVector marked = buried;
+  if (is_childless) marked.set(kChildlessMark, 1);
+  writer.var_bytes(marked.encode());
   writer.u8(parent ? 1 : 0);
   if (parent) {
     writer.var_string(parent->url);
@@ -242,6 +276,10 @@ Bytes Head::encode() const {
   if (format >= kCreditsFormat) writer.u8(has_credits ? 1 : 0);
   if (format >= kFilesFormat) writer.u8(has_files ? 1 : 0);
   if (format >= kApplicationFormat) writer.var_uint(min_app_version);
+  if (format >= kRestoreFormat) {
+    writer.var_string(restoring);
+    writer.var_string(restored);
+  }
   return writer.take();
 }
 
@@ -306,7 +344,9 @@ Result<Head> Head::decode(ByteView bytes) {
     const ByteView buried = reader.var_bytes();
     if (!reader.failed()) {
       SYNCLINE_TRY_ASSIGN(clocks, crdt::StateVector::decode(buried));
-      head.buried = std::move(clocks);
+      head.is_childless = clocks.get(kChildlessMark) > 0;
+      for (const auto& [client, clock] : clocks.clocks())
+        if (client != kChildlessMark) head.buried.set(client, clock);
     }
   }
   if (format > 4 && read_flag(reader)) {
@@ -330,6 +370,10 @@ Result<Head> Head::decode(ByteView bytes) {
   if (format >= kCreditsFormat) head.has_credits = read_flag(reader);
   if (format >= kFilesFormat) head.has_files = read_flag(reader);
   if (format >= kApplicationFormat) head.min_app_version = reader.var_uint();
+  if (format >= kRestoreFormat) {
+    head.restoring = reader.var_string();
+    head.restored = reader.var_string();
+  }
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
   if (reader.failed())
     return Error(Code::kMalformed,

@@ -126,6 +126,13 @@ struct Head {
   std::shared_ptr<const Heritage> heritage;
   /// Undelivered webhook events, including those of deleted objects at this URL.
   EventOutbox outbox;
+  /// It never gave its rights to a subdocument. Unknown, and so false, for objects of earlier
+  /// releases.
+  bool is_childless = false;
+  /// Of a tombstone: the incarnation whose files and history a restore is storing.
+  std::string restoring;
+  /// Names the backup's state and its result, if a restore has rewritten the object.
+  std::string restored;
 
   /// Whoever asks, as this object sees them. `token`: theirs, or null where there are no tokens.
   access::Subject subject(std::string_view identity, const access::Token* token) const;
@@ -142,6 +149,11 @@ struct Head {
   /// Remembers the writers of the object that is being deleted: those with `clocks`, and the
   /// `retired` ones from before its compactions.
   void bury(const crdt::StateVector& clocks, const std::vector<crdt::ClientId>& retired);
+  /// Returns what is stored once the object is deleted. It names identities only in undelivered
+  /// events, and in the rights that subdocuments may still need.
+  Head tombstone() const;
+  /// Starts the incarnation that follows a compaction.
+  void reincarnate(Random& random);
   bool is_compacted() const { return bus::compactions_of(incarnation) > 0; }
   Origin origin() const { return {url, std::string(bus::base_of(incarnation))}; }
   std::shared_ptr<const Heritage> for_subdocuments() const;

@@ -37,6 +37,16 @@ class Holders {
     return all_.emplace(client, identity).second;
   }
   std::size_t size() const { return all_.size(); }
+  /// Returns whether `from` held an ID.
+  bool rename(const std::string& from, const std::string& to) {
+    bool found = false;
+    for (auto& [client, identity] : all_) {
+      if (identity != from) continue;
+      identity = to;
+      found = true;
+    }
+    return found;
+  }
 
   /// The bytes of a holder record: a Yjs update without effect, whose delete set names `client` and
   /// has no ranges. The record's author is the holder.

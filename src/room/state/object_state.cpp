@@ -142,6 +142,11 @@ void ObjectState::go_back_to(std::unique_ptr<crdt::Doc> before) {
 }
 
 void ObjectState::compact(Random& random, std::size_t object_bytes) {
+  crdt::StateVector clocks = doc->state_vector();
+  compactions.add(head.incarnation, crdt::IdMap(std::move(clocks), rewrite(random, object_bytes)));
+}
+
+crdt::IdMap::Runs ObjectState::rewrite(Random& random, std::size_t object_bytes) {
   std::unique_ptr<crdt::Doc> copy = make_doc(random);
   access::Authorship authors;
   crdt::IdMap::Runs runs;
@@ -158,11 +163,11 @@ void ObjectState::compact(Random& random, std::size_t object_bytes) {
       to.clock += length;
     }
   });
-  compactions.add(head.incarnation, crdt::IdMap(doc->state_vector(), std::move(runs)));
   authorship = std::move(authors);
   head.holders = {};
   if (guard) guard->watch(*copy);
   doc = std::move(copy);
+  return runs;
 }
 
 bool ObjectState::is_retired(crdt::ClientId client, crdt::Clock end) const {
@@ -191,6 +196,8 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random) {
     state.snapshot_bytes = stored.snapshot.size();
   }
   if (!stored.tail.empty()) state.head.outbox.extend_to(stored.tail.back().time_ms);
+  for (const storage::Record& record : stored.tail)
+    if (record.seq > base && !note_in(record.bytes)) state.changed_ms = record.time_ms;
   state.just_loaded = true;
   state.seq = std::max(base, stored.upto);
   state.folded_upto = state.seq;
@@ -242,6 +249,32 @@ Bytes encode_snapshot(const ObjectState& state) {
   if (!state.compactions.empty()) state.compactions.write(writer);
   writer.var_bytes(state.doc->encode_stored_state());
   return writer.take();
+}
+
+Result<std::optional<Bytes>> rename_in_snapshot(ByteView snapshot, const std::string& from,
+                                                const std::string& to) {
+  if (snapshot.empty()) return std::optional<Bytes>();
+  encoding::Reader reader(snapshot);
+  const std::uint64_t format = reader.var_uint();
+  if (format > kSnapshotFormat) reader.fail("a snapshot has an unknown format");
+  access::Authorship authorship = access::Authorship::read(reader);
+  Holders holders = format > 2 ? Holders::read(reader) : Holders();
+  if (reader.failed()) return reader.error();
+  const bool was_author = authorship.rename(from, to);
+  if (!holders.rename(from, to) && !was_author) return std::optional<Bytes>();
+  encoding::Writer writer;
+  writer.var_uint(format);
+  authorship.write(writer);
+  if (format > 2) holders.write_all(writer);
+  writer.raw(snapshot.last(reader.remaining()));
+  return std::optional(writer.take());
+}
+
+storage::Record time_record(const ObjectState& state) {
+  return {.object = state.head.url,
+          .seq = state.seq,
+          .time_ms = state.changed_ms,
+          .bytes = Holders::record_for(0)};
 }
 
 Bytes snapshot_of_past(const PastState& past) {

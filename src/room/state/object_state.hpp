@@ -33,6 +33,8 @@ struct ObjectState {
   std::unique_ptr<RecentChanges> recent;
   /// Of the newest update.
   std::uint64_t seq = 0;
+  /// The time of the last edit; 0 if the log does not have it.
+  std::int64_t changed_ms = 0;
   /// The owner of the object that it has its rights from is not the one in its stored head.
   bool owner_changed = false;
   /// Nothing was written since it was loaded.
@@ -66,6 +68,8 @@ struct ObjectState {
   /// Replaces the document by a copy without tombstones, and updates the authorship, the holders
   /// and `compactions`. The caller then changes the incarnation.
   void compact(Random& random, std::size_t object_bytes);
+  /// The same, but it returns the new IDs and leaves `compactions` to the caller.
+  crdt::IdMap::Runs rewrite(Random& random, std::size_t object_bytes);
   /// Whether a copy that has `client`'s units below `end` has some that a compaction has replaced.
   bool is_retired(crdt::ClientId client, crdt::Clock end = 1) const;
 };
@@ -81,6 +85,14 @@ std::uint64_t last_seq(const storage::Stored& stored);
 
 /// The snapshot that a fold stores: authorship, holders of client ids, compactions, and document.
 Bytes encode_snapshot(const ObjectState& state);
+
+/// Returns `snapshot` with another name for one author and holder, or nullopt if it lacks `from`.
+/// Error: kMalformed.
+Result<std::optional<Bytes>> rename_in_snapshot(ByteView snapshot, const std::string& from,
+                                                const std::string& to);
+
+/// Returns a record without effect, which keeps `changed_ms` in a log that a fold has emptied.
+storage::Record time_record(const ObjectState& state);
 
 /// What a history keeps of one version.
 struct PastState {

@@ -41,6 +41,7 @@ void RoomLog::append_update(Bytes update, const std::string& author, MemberId fr
                             std::shared_ptr<const MaskedUpdates> masked) {
   state_.next_seq(ports_.random);
   ++state_.unfolded_updates;
+  state_.changed_ms = ports_.clock.wall_ms();
   const std::size_t bytes = update.size();
   std::vector<storage::Record> records;
   if (state_.head.durable) {
@@ -51,7 +52,7 @@ void RoomLog::append_update(Bytes update, const std::string& author, MemberId fr
                        .seq = state_.seq,
                        .kind = storage::RecordKind::kUpdate,
                        .author = author,
-                       .time_ms = ports_.clock.wall_ms(),
+                       .time_ms = state_.changed_ms,
                        .bytes = update});
     state_.unfolded_bytes += bytes;
     record_change(records, HistoryChange::Kind::kUpdate);
@@ -102,7 +103,7 @@ void RoomLog::append_compaction(Bytes snapshot, const std::string& author) {
                      .seq = state_.seq,
                      .kind = storage::RecordKind::kUpdate,
                      .author = author,
-                     .time_ms = ports_.clock.wall_ms(),
+                     .time_ms = state_.changed_ms,
                      .bytes = std::move(snapshot)});
   record_change(records, HistoryChange::Kind::kCompaction);
   records.push_back(head_record(author));
@@ -181,21 +182,18 @@ void RoomLog::stop_history() {
 }
 
 void RoomLog::commit_archive(const RecentChanges::Cut& cut) {
-  HistoryMark& mark = *state_.head.history;
-  mark.versions = cut.versions;
-  mark.seq = cut.seq;
-  mark.time_ms = cut.time_ms;
-  std::erase_if(mark.spans, [&](const HistoryMark::Span& span) { return span.until <= cut.seq; });
+  cut.mark_archived(*state_.head.history);
   append_head({});
 }
 
 storage::Record RoomLog::head_record(const std::string& author) const {
+  const bool is_stripped = state_.head.deleted_ms && !replicated_;
   return {.object = state_.head.url,
           .seq = state_.seq,
           .kind = storage::RecordKind::kHead,
           .author = author,
           .time_ms = ports_.clock.wall_ms(),
-          .bytes = state_.head.encode()};
+          .bytes = is_stripped ? state_.head.tombstone().encode() : state_.head.encode()};
 }
 
 void RoomLog::append(std::vector<storage::Record> records, std::size_t update_bytes) {
@@ -274,6 +272,7 @@ void RoomLog::store_snapshot(Bytes snapshot) {
   outputs_.push(ActionOutput{[this, bytes = std::move(snapshot)]() mutable {
     std::uint64_t keep_from = state_.tail.after();
     if (state_.head.history) keep_from = std::min(keep_from, state_.head.history->keep_from());
+    fold_.empties_log = keep_from >= fold_.upto;
     ports_.storage.fold(state_.head.url, fold_.upto, std::move(bytes), keep_from,
                         [weak = std::weak_ptr(alive_)](const Result<void>& result) {
                           if (const auto alive = weak.lock())
@@ -291,6 +290,9 @@ void RoomLog::finish_fold(const Result<void>& result) {
     state_.unfolded_updates -= fold_.updates;
     state_.head.holders.stored(fold_.holders);
     fold_again_at_ = 0;
+    if (fold_.empties_log && state_.seq == fold_.upto && state_.changed_ms > 0 && !failed_ &&
+        !state_.head.deleted_ms)
+      ports_.storage.append({time_record(state_)}, [](const auto&) {});
   } else {
     // No data is lost: the log only stays long.
     log::warning("room",

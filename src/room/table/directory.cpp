@@ -8,6 +8,8 @@
 #include "base/glob.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
+#include "bus/maintenance.hpp"
+#include "room/maintenance/maintenance.hpp"
 #include "room/tuning.hpp"
 #include "storage/attachment_keys.hpp"
 
@@ -19,6 +21,8 @@ Directory::Directory(Ports ports)
                                   [this](const bus::Message& message) { receive(message); })) {}
 
 Result<void> Directory::pass(const bus::Message& message) const {
+  if (bus::is_maintenance(message.body, bus::maintenance_op::kListAll))
+    return authorize_operator(ports_, message);
   // A list is authorized object by object.
   if (std::holds_alternative<bus::List>(message.body) ||
       std::holds_alternative<bus::Hello>(message.body) ||
@@ -33,6 +37,8 @@ Result<void> Directory::pass(const bus::Message& message) const {
 void Directory::receive(const bus::Message& message) {
   if (const auto* request = std::get_if<bus::List>(&message.body)) {
     list(message, *request);
+  } else if (std::holds_alternative<bus::Maintain>(message.body)) {
+    list_all(message);
   } else if (const auto* listed = internal_in<VolatileListed>(message)) {
     add_volatile(*listed);
   } else if (std::holds_alternative<bus::Hello>(message.body)) {
@@ -95,6 +101,24 @@ void Directory::list(const bus::Message& message, const bus::List& request) {
                                .after = request.after,
                                .identity = message.identity,
                                .token = message.token});
+}
+
+void Directory::list_all(const bus::Message& message) {
+  const Result<std::string> glob = list_glob(text_argument(message, "glob"));
+  if (!glob.ok()) return ports_.bus.refuse(message, glob.error());
+  const auto reply = [this, message](const Result<std::vector<storage::ListEntry>>& page) {
+    if (!page.ok()) return ports_.bus.refuse(message, page.error());
+    Value::Array objects;
+    for (const storage::ListEntry& entry : *page) {
+      if (storage::is_attachment_key(entry.object)) break;
+      const Result<Head> head = Head::decode(entry.head);
+      objects.push_back(
+          Value::object({{"url", entry.object}, {"deleted", head.ok() && head->deleted_ms}}));
+    }
+    send(message.from, bus::ValueReply{.request = bus::request_of(message.body),
+                                       .value = Value::object({{"objects", std::move(objects)}})});
+  };
+  ports_.storage.list(*glob, text_argument(message, "after"), kListEntries, scope_.bind(reply));
 }
 
 void Directory::add_volatile(const VolatileListed& listed) {

@@ -54,6 +54,8 @@ class Directory final : private bus::Gate {
   void receive(const bus::Message& message);
 
   void list(const bus::Message& message, const bus::List& request);
+  /// Lists the stored objects, also deleted ones, whatever their rules.
+  void list_all(const bus::Message& message);
   void add_volatile(const VolatileListed& listed);
   void read_stored(std::uint64_t id);
   void read_page(std::uint64_t id);

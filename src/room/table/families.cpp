@@ -19,7 +19,8 @@ Result<Families::Rights> stored_rights(const Result<std::vector<storage::ListEnt
     return Error(Code::kInternal, "storage",
                  "the access rules of the parent object " + parent.url +
                      " cannot be read: " + head.error().message());
-  return head->origin() == parent ? head->for_subdocuments() : Families::Rights();
+  const bool is_stripped = head->deleted_ms && head->is_childless;
+  return head->origin() == parent && !is_stripped ? head->for_subdocuments() : Families::Rights();
 }
 
 }  // namespace
@@ -117,16 +118,21 @@ void Families::answer_watch(const bus::Address& table, const Origin& parent) {
       }));
 }
 
+std::vector<std::pair<Origin, bus::Address>> Families::watchers_at(const std::string& url) const {
+  std::vector<std::pair<Origin, bus::Address>> found;
+  for (auto at = watchers_.lower_bound({url, {}}); at != watchers_.end() && at->first.url == url;
+       ++at)
+    for (const bus::Address& table : at->second) found.emplace_back(at->first, table);
+  return found;
+}
+
 void Families::publish(const Room& room) {
-  // Includes the watchers of deleted objects at this URL. Copied, because an answer may come at
-  // once.
-  std::vector<std::pair<Origin, std::set<bus::Address>>> watched;
-  for (auto at = watchers_.lower_bound({room.url(), {}});
-       at != watchers_.end() && at->first.url == room.url(); ++at)
-    watched.emplace_back(*at);
-  for (const auto& [parent, tables] : watched)
-    for (const bus::Address& table : tables)
-      send_internal(ports_.bus, table, ParentRights{parent, rights_in(room, parent)});
+  for (const auto& [parent, table] : watchers_at(room.url()))
+    send_internal(ports_.bus, table, ParentRights{parent, rights_in(room, parent)});
+}
+
+void Families::publish_stored(const std::string& url) {
+  for (const auto& [parent, table] : watchers_at(url)) answer_watch(table, parent);
 }
 
 }  // namespace syncline::room

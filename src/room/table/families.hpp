@@ -40,6 +40,8 @@ class Families {
   bool is_watched(const Origin& parent) const { return watchers_.contains(parent); }
   /// Sends the rights of `room` to the tables that watch it.
   void publish(const Room& room);
+  /// The same for an object that was changed without its room.
+  void publish_stored(const std::string& url);
   /// Handles WatchRights, UnwatchRights and ParentRights.
   void receive(const bus::Message& message);
 
@@ -55,6 +57,8 @@ class Families {
   bus::Address table_of(const Origin& parent) const {
     return table_address(ports_.bus.shard_of(parent.url));
   }
+  /// Includes the watchers of deleted objects. It is a copy, because an answer may come at once.
+  std::vector<std::pair<Origin, bus::Address>> watchers_at(const std::string& url) const;
   void update(const ParentRights& news);
   void forget_if_empty(const Origin& parent);
   void answer_watch(const bus::Address& table, const Origin& parent);

@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
+#include "bus/maintenance.hpp"
 #include "room/drawn_random.hpp"
 #include "room/gate.hpp"
 #include "room/history/archive.hpp"
@@ -18,6 +19,12 @@
 
 namespace syncline::room {
 namespace {
+
+/// Whether `message` is one of many that visit each object once.
+bool is_survey(const bus::Message& message) {
+  return asks_for_list_entry(message) ||
+         bus::is_maintenance(message.body, bus::maintenance_op::kUsage);
+}
 
 /// Thread: any.
 Result<Creation> validate_create(const bus::Message& message, std::size_t object_bytes,
@@ -91,6 +98,45 @@ void RoomTable::give_away(const std::string& url, std::function<void()> done) {
     detach(url);
     done();
   });
+}
+
+void RoomTable::lock(const std::string& url, const std::function<void(Result<void>)>& done) {
+  if (closing_) return done(Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
+  if (volatile_.contains(url))
+    return done(
+        Error(Code::kMalformed, "unsupported",
+              "the object at " + url + " is not durable, so it cannot be rewritten: delete it"));
+  if (loading_.contains(url)) {
+    // The load drops its tasks when it ends, with or without a room.
+    const auto again = std::make_shared<Handle>(
+        [&executor = ports_.executor, retry = scope_.bind([this, url, done] { lock(url, done); })] {
+          executor.post(retry);
+        });
+    return with_room(url, [again](Room&) {});
+  }
+  Loading& loading = loading_[url];
+  const auto found = rooms_.find(url);
+  if (found == rooms_.end()) return done({});
+  loading.closing = found->second.room;
+  detach(url);
+  // For this reason, all clients subscribe again at once.
+  loading.closing->close("moved", [this, &loading, done] {
+    ports_.executor.post(scope_.bind([&loading, done] {
+      loading.closing.reset();
+      done({});
+    }));
+  });
+}
+
+void RoomTable::unlock(const std::string& url) {
+  resume_requests(url);
+  list_topics_.notify(url);
+  families_.publish_stored(url);
+}
+
+void RoomTable::resume_requests(const std::string& url) {
+  const Loading& loading = loading_.at(url);
+  loading.waiting.empty() && loading.named.empty() ? void(loading_.erase(url)) : start_load(url);
 }
 
 // ---- the directory and the other tables --------------------------------------------------------
@@ -174,6 +220,7 @@ void RoomTable::resolve(bus::Message message) {
         message,
         Error(Code::kMalformed, "the URL " + url + " is not in canonical form; use " + *canonical));
   if (const Result<void> sees = seen(message); !sees.ok()) return refuse(message, sees.error());
+  if (bus::is_for_operators(message.body)) return maintenance_.receive(message);
   const bool first = !loading_.contains(url);
   Waiting& waiting = loading_[url].waiting;
   if (waiting.size() >= kWaitingMessages)
@@ -215,6 +262,11 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
     return load_damaged(url,
                         Error(Code::kMalformed, "the stored metadata is that of " + head->url));
   if (!head.ok() || !head->deleted_ms) return decode(url, std::move(**stored));
+  if (!head->restoring.empty()) {
+    const Waiting waiting = std::move(loading_.extract(url).mapped().waiting);
+    for (const bus::Message& message : waiting) maintenance_.receive_while_restoring(message);
+    return;
+  }
   if (validate_large_create(url, *stored)) return;
   answer_missing(url, std::move(loading_.extract(url).mapped()), last_seq(**stored), &*head);
 }
@@ -285,7 +337,7 @@ void RoomTable::finish_load(const std::string& url, ObjectState state) {
   Loading loading = std::move(loading_.extract(url).mapped());
   const std::shared_ptr<Room> room = attach(std::move(state));
   rooms_.at(url).is_only_listed = loading.named.empty() && !loading.waiting.empty() &&
-                                  std::ranges::all_of(loading.waiting, asks_for_list_entry);
+                                  std::ranges::all_of(loading.waiting, is_survey);
   if (ports_.recorder != nullptr) ports_.recorder->adopt(url, room->head().outbox);
   for (const auto& named : loading.named) join_family(*room, *named);
   on_idle(*room);  // The gate may let none of them in, and then the room takes no turn.
@@ -353,6 +405,7 @@ Head RoomTable::new_head(Head head, const std::string& url, std::uint64_t base_s
   head.incarnation = draw_incarnation(ports_.random);
   head.created_ms = ports_.clock.wall_ms();
   head.base_seq = base_seq;
+  head.is_childless = ports_.replicator == nullptr;
   return head;
 }
 
@@ -362,13 +415,12 @@ std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
   Loaded& loaded = rooms_[room->url()];
   loaded.room = room;
   if (!room->head().durable) volatile_.insert(room->url());
-  loaded.attached = ports_.bus.attach(room->url(), room->gate(),
-                                      [&loaded, weak = std::weak_ptr(room)](bus::Message message) {
-                                        if (!asks_for_list_entry(message))
-                                          loaded.is_only_listed = false;
-                                        if (const auto alive = weak.lock())
-                                          alive->receive(std::move(message));
-                                      });
+  loaded.attached = ports_.bus.attach(
+      room->url(), room->gate(), [this, &loaded, weak = std::weak_ptr(room)](bus::Message message) {
+        if (bus::is_for_operators(message.body)) return maintenance_.receive(message);
+        if (!is_survey(message)) loaded.is_only_listed = false;
+        if (const auto alive = weak.lock()) alive->receive(std::move(message));
+      });
   families_.join(*room);
   // They may have heard of rights that could not be stored.
   on_rights(*room);

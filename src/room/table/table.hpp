@@ -13,6 +13,7 @@
 
 #include "base/callback_scope.hpp"
 #include "room/creation.hpp"
+#include "room/maintenance/maintenance.hpp"
 #include "room/room.hpp"
 #include "room/table/families.hpp"
 #include "room/table/internal.hpp"
@@ -21,7 +22,7 @@ namespace syncline::room {
 
 /// The resolver of its bus, and the receiver at table_address(); one per thread. Identity. Thread:
 /// the executor.
-class RoomTable final : private RoomEvents {
+class RoomTable final : private RoomEvents, private ObjectLocks {
  public:
   explicit RoomTable(Ports ports);
   /// Forgets everything at once; what is not durable yet is lost (close() first).
@@ -90,6 +91,8 @@ class RoomTable final : private RoomEvents {
     std::vector<std::function<void(Room&)>> tasks;
     /// Of close(), which waits for subdocuments that were named before.
     std::shared_ptr<void> barrier;
+    /// The room that lock() waits for.
+    std::shared_ptr<Room> closing;
     /// Set by abandon().
     bool outdated = false;
     /// A large create request among `waiting`, and the result of validating it on a worker.
@@ -109,6 +112,15 @@ class RoomTable final : private RoomEvents {
   void on_subdocuments(const Room& room, const std::vector<std::string>& urls,
                        const Namer& by) override;
   void on_rights(const Room& room) override;
+  void on_maintenance(const RoomServices& room, const bus::Message& message) override {
+    maintenance_.receive(room, message);
+  }
+
+  // ObjectLocks
+  void lock(const std::string& url, const std::function<void(Result<void>)>& done) override;
+  void unlock(const std::string& url) override;
+  /// Loads the object for the requests that have waited while its stored form was changed.
+  void resume_requests(const std::string& url);
 
   // Loading.
   void resolve(bus::Message message);
@@ -180,6 +192,7 @@ class RoomTable final : private RoomEvents {
   std::set<std::string> volatile_;
   std::map<std::string, Loading> loading_;
   Families families_;
+  Maintenance maintenance_{ports_, *this};
   bool closing_ = false;
   /// When a log that fails is worth a line again.
   Duration tell_failure_at_{};

@@ -105,7 +105,7 @@ void RoomTable::discard(const Head& tombstone, std::optional<bus::Message> reque
                          .kind = storage::RecordKind::kReset,
                          .author = {},
                          .time_ms = ports_.clock.wall_ms(),
-                         .bytes = tombstone.encode()};
+                         .bytes = tombstone.tombstone().encode()};
   ports_.storage.append(
       {std::move(record)}, scope_.bind([this, tombstone, request = std::move(request)](
                                            const Result<storage::Ticket>& stored) {

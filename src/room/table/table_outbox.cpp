@@ -35,9 +35,7 @@ void RoomTable::edit_stored_outbox(const std::string& url, const OutboxEdit& edi
   loading_.try_emplace(url);
   const std::function<void(const Result<void>&)> finish =
       scope_.bind([this, url, done](const Result<void>& result) {
-        const Loading& loading = loading_.at(url);
-        loading.waiting.empty() && loading.named.empty() ? void(loading_.erase(url))
-                                                         : start_load(url);
+        resume_requests(url);
         done(result);
       });
   ports_.storage.load(

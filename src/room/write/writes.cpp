@@ -95,6 +95,20 @@ void renew_verdict(Member& member, const RoomServices& room) {
     member.verdict = room.gate.write_verdict(member.identity, member.token.get());
 }
 
+/// Whether a Yjs client's first state would delete content that a restore has brought back. Only a
+/// copy that holds nothing but templates gets this far, since those keep their IDs.
+bool undoes_restore(const crdt::Update& update, const crdt::StateVector& theirs,
+                    const ObjectState& state) {
+  const auto is_newer = [&state](const auto& of) {
+    return !state.compactions.is_retired(of.first) && crdt::clock_of(*state.doc, of.first) > 0;
+  };
+  return !state.head.restored.empty() && std::ranges::none_of(theirs.clocks(), is_newer) &&
+         !crdt::all_parts(*state.doc, update.deletes,
+                          [](const crdt::UnitView* unit, const crdt::IdRange&) {
+                            return unit == nullptr || unit->deleted || unit->is_gc();
+                          });
+}
+
 }  // namespace
 
 Writes::Writes(const RoomServices& room, const PresenceRelay& presence,
@@ -531,6 +545,8 @@ Result<Write> Writes::integrate(const Member& member, const bus::Update& update,
   SYNCLINE_TRY_ASSIGN(decoded, crdt::decode_update_v1(bytes));
   // This leaves a lazily loaded document unread.
   if (decoded.empty() && state.head.refused.empty()) return Write::unchanged();
+  if (update.relayed && member.arrived_with && undoes_restore(decoded, *member.arrived_with, state))
+    return Write::rejected(outdated_copy(room_.url(), Code::kGone));
   Write write =
       judge_update(member, update.relayed, std::move(decoded), update.tentative, update.whole);
   check_update(write, member, update.relayed, random);

@@ -138,6 +138,7 @@ LAYOUT = {
     "set_schema": (64, dict(url=string, schema=any_value, ops=many(conditional_op), min_app_version=any_value, if_epoch=var_uint,
                             dry_run=flag, once=flag)),
     "set_member": (65, dict(url=string, identity=string, role=any_value, remove=flag)),
+    "maintain": (66, dict(url=string, op=string, arguments=any_value, bytes=data)),
 }
 
 ALICE = "hyperty://example.org/alice"
@@ -230,6 +231,7 @@ MESSAGES = [
                                         min_app_version=2, if_epoch=3, dry_run=False, once=True)),
     ("set member", dict(type="set_member", request=16, url=BOARD, identity=ALICE, role="editor", remove=False)),
     ("remove member", dict(type="set_member", request=17, url=BOARD, identity=ALICE, role=None, remove=True)),
+    ("maintain", dict(type="maintain", request=18, url=BOARD, op="restore_put", arguments={"key": "k"}, bytes=HI)),
 ]
 
 

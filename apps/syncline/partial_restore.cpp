@@ -1,0 +1,250 @@
+#include "partial_restore.hpp"
+
+#include <algorithm>
+#include <deque>
+#include <set>
+
+#include "adapters/sqlite/maintenance.hpp"
+#include "base/glob.hpp"
+#include "bulk_maintenance.hpp"
+#include "connection.hpp"
+#include "forms.hpp"
+#include "room/files/file_store.hpp"
+#include "room/maintenance/stored_codec.hpp"
+#include "room/state/object_state.hpp"
+#include "storage/attachment_keys.hpp"
+#include "table.hpp"
+
+namespace syncline::command {
+namespace {
+
+namespace op = bus::maintenance_op;
+
+/// Of the keys that are on their way. A larger one goes alone.
+constexpr std::size_t kRestoreBytesAtOnce = std::size_t{16} << 20;
+
+/// REQUIRES: storage::is_attachment_key(key).
+std::string incarnation_in(const std::string& key) {
+  if (storage::is_file_key(key)) return room::FileKey::parse(key).incarnation;
+  const std::size_t start = key.find('/') + 1;
+  return key.substr(start, key.find('/', start) - start);
+}
+
+/// Sends the requests for one object, one after another. Thread: the syncer's executor.
+class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
+ public:
+  struct Source {
+    const std::string& url;
+    const RestorePlan::Object& object;
+    const RestorePlan::Attachments& attachments;
+    const adapters::KeyReader& read;
+    const Restore& arguments;
+  };
+
+  /// `done` gets the reply to `begin` once the object is restored.
+  ObjectSender(sync::Syncer& syncer, const Source& source, sync::Done<Value> done)
+      : syncer_(syncer), source_(source), done_(std::move(done)) {}
+
+  void begin() { ask(op::kRestoreBegin, options(), source_.object.outline, &ObjectSender::begun); }
+
+ private:
+  Value options() const {
+    Value::Array files;
+    for (const auto& [id, parts] : source_.attachments.files) files.emplace_back(id);
+    return Value::object({{"replace", source_.arguments.replace},
+                          {"dry_run", source_.arguments.dry_run},
+                          {"files", std::move(files)}});
+  }
+
+  void ask(const char* name, Value arguments, const Result<storage::Stored>& stored,
+           void (ObjectSender::*next)(const Value&)) {
+    if (!stored.ok()) return done_(stored.error());
+    syncer_.query(bus::Maintain{.url = source_.url,
+                                .op = name,
+                                .arguments = std::move(arguments),
+                                .bytes = share(room::encode_stored(*stored))},
+                  [weak = weak_from_this(), next](const Result<Value>& reply) {
+                    if (const auto self = weak.lock())
+                      reply.ok() ? (*self.*next)(*reply) : self->done_(reply);
+                  });
+  }
+
+  void begun(const Value& reply) {
+    if (source_.arguments.dry_run || reply["outcome"] == Value("unchanged")) return done_(reply);
+    report_ = reply;
+    const RestorePlan::Attachments& attachments = source_.attachments;
+    if (reply["history"] == Value(true))
+      keys_.assign(attachments.history.begin(), attachments.history.end());
+    for (const Value& id : reply["files"].items()) {
+      const room::FileKey file{source_.object.incarnation, id.string()};
+      for (std::uint64_t part = 0; part < attachments.files.at(file.file); ++part)
+        keys_.push_back(file.part(part));
+      keys_.push_back(file.record());
+    }
+    send_next({});
+  }
+
+  void send_next(const Value&) {
+    if (keys_.empty())
+      return ask(op::kRestoreCommit, options(), source_.read(source_.url),
+                 &ObjectSender::committed);
+    const std::string key = std::move(keys_.front());
+    keys_.pop_front();
+    ask(op::kRestorePut, Value::object({{"key", key}}), source_.read(key),
+        &ObjectSender::send_next);
+  }
+
+  void committed(const Value&) { done_(report_); }
+
+  sync::Syncer& syncer_;
+  const Source source_;
+  const sync::Done<Value> done_;
+  Value report_;
+  std::deque<std::string> keys_;
+};
+
+class BulkRestore final : public BulkRun {
+ public:
+  /// The arguments must outlive the run.
+  BulkRestore(Client& client, const RestorePlan& plan, const adapters::KeyReader& read,
+              const Restore& arguments)
+      : BulkRun(client, plan.objects.size(), "object"),
+        plan_(plan),
+        read_(read),
+        arguments_(arguments) {
+    for (const auto& [url, object] : plan.objects) urls_.push_back(url);
+    // A subdocument looks up its rights when it is loaded.
+    std::ranges::stable_partition(
+        urls_, [&plan](const std::string& url) { return !plan.objects.at(url).has_parent; });
+  }
+  ~BulkRestore() override {
+    const Executor::Guard guard = hub().runtime()->enter();
+    senders_.clear();
+  }
+
+ private:
+  bool start(std::size_t index) override {
+    const RestorePlan::Object& object = plan_.objects.at(urls_[index]);
+    if (!object.damage.empty()) {
+      fail(index, {Code::kMalformed, "it is damaged in the backup: " + object.damage});
+      return true;
+    }
+    const RestorePlan::Attachments& attachments = plan_.attachments.at(object.incarnation);
+    const std::size_t bytes = std::max(object.bytes, attachments.largest_bytes);
+    if (!senders_.empty()) {
+      const bool is_parent_open = !plan_.objects.at(urls_[senders_.begin()->first]).has_parent;
+      if (open_bytes_ + bytes > kRestoreBytesAtOnce || (object.has_parent && is_parent_open))
+        return false;
+    }
+    open_bytes_ += bytes;
+    send(index, [&](sync::Syncer& syncer, const Report& report) {
+      const auto done = [this, index, bytes, report](const Result<Value>& reply) {
+        report([this, index, bytes, reply] { return finish(index, bytes, reply); });
+      };
+      const ObjectSender::Source source{urls_[index], object, attachments, read_, arguments_};
+      senders_[index] = std::make_shared<ObjectSender>(syncer, source, done);
+      senders_[index]->begin();
+    });
+    return true;
+  }
+
+  Result<void> finish(std::size_t index, std::size_t bytes, const Result<Value>& reply) {
+    open_bytes_ -= bytes;
+    senders_.erase(index);
+    if (!reply.ok()) return reply.error();
+    const std::string& outcome = (*reply)["outcome"].string();
+    outcomes_.insert(outcome);
+    const std::string changed = joined((*reply)["changed"]);
+    if (outcome == "replaced" || (arguments_.dry_run && outcome == "created"))
+      show(urls_[index] + ":" + tense() + outcome +
+           (changed.empty() ? "" : ", with the backup's " + changed) + "\n");
+    return {};
+  }
+
+  std::string failure(std::size_t index) const override { return "cannot restore " + urls_[index]; }
+
+  std::string successes() const override {
+    const auto count = [this](const char* outcome) {
+      return std::to_string(outcomes_.count(outcome));
+    };
+    return count("created") + tense() + "created, " + count("replaced") + tense() + "replaced, " +
+           count("unchanged") + " unchanged";
+  }
+
+  const char* tense() const { return arguments_.dry_run ? " would be " : " "; }
+
+  const RestorePlan& plan_;
+  const adapters::KeyReader& read_;
+  const Restore& arguments_;
+  std::vector<std::string> urls_;
+  std::map<std::size_t, std::shared_ptr<ObjectSender>> senders_;
+  std::size_t open_bytes_ = 0;
+  std::multiset<std::string> outcomes_;
+};
+
+}  // namespace
+
+adapters::KeySelection select_objects(const std::string& pattern) {
+  // An unset shell variable must not select every object.
+  if (pattern.empty()) throw Usage{"--only is empty: name the objects, or give '**' for all"};
+  return [glob = object_glob(pattern)](std::vector<storage::ListEntry> keys) {
+    std::set<std::string> incarnations;
+    std::erase_if(keys, [&](const storage::ListEntry& key) {
+      if (storage::is_attachment_key(key.object)) return false;
+      if (key.object.find("://") == std::string::npos)
+        throw Error(Code::kConflict, "--only needs the data of a hub, not of a client or peer");
+      const bool matches = glob_match(glob, key.object);
+      const Result<room::Head> head = room::Head::decode(key.head);
+      if (!head.ok()) return !matches;
+      if (head->deleted_ms || !(matches || (head->parent && glob_match(glob, head->parent->url))))
+        return true;
+      incarnations.insert(head->origin().incarnation);
+      return false;
+    });
+    std::erase_if(keys, [&](const storage::ListEntry& key) {
+      return storage::is_attachment_key(key.object) &&
+             !incarnations.contains(incarnation_in(key.object));
+    });
+    if (keys.empty()) throw Error(Code::kNotFound, "no stored object matches " + glob);
+    return keys;
+  };
+}
+
+void RestorePlan::add(const std::string& key, const storage::Stored& stored) {
+  std::size_t bytes = stored.snapshot.size();
+  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
+  if (!storage::is_attachment_key(key)) {
+    const room::Head head = room::Head::decode(stored.head).value();
+    objects[key] = {.outline = {.head = stored.head,
+                                .snapshot = {},
+                                .upto = room::last_seq(stored),
+                                .tail = {}},
+                    .incarnation = head.origin().incarnation,
+                    .has_parent = head.parent.has_value(),
+                    .bytes = bytes,
+                    .damage = {}};
+    attachments.try_emplace(head.origin().incarnation);
+    return;
+  }
+  if (stored.head.empty()) return;
+  Attachments& of_object = attachments[incarnation_in(key)];
+  of_object.largest_bytes = std::max(of_object.largest_bytes, bytes);
+  if (storage::is_history_key(key)) of_object.history.push_back(key);
+  if (!storage::is_file_record_key(key)) return;
+  if (const auto file = room::FileRecord::decode(stored.head).value(); file->complete)
+    of_object.files[room::FileKey::parse(key).file] = file->parts();
+}
+
+int send_objects(const Restore& arguments, const std::string& backup, const RestorePlan& plan) {
+  int status = kDone;
+  ask_hub(arguments.caller, [&](Client& hub) {
+    // It fails once if the caller or the hub cannot restore, and not for each object.
+    list_stored(hub, plan.objects.begin()->first);
+    adapters::read_database(backup, [&](const adapters::KeyReader& read) {
+      status = BulkRestore(hub, plan, read, arguments).run();
+    }).or_throw();
+  });
+  return status;
+}
+
+}  // namespace syncline::command

@@ -1,0 +1,64 @@
+// Maintenance: authorizes an operator's requests, and runs those for one object in turn.
+//
+// They work on the stored form of an object, with its room closed while they change it. See
+// docs/internals/decisions/0130-maintenance-on-the-stored-form.md.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "base/callback_scope.hpp"
+#include "room/services.hpp"
+
+namespace syncline::room {
+
+class MaintenanceTask;
+
+/// Gives one holder at a time the sole use of an object's stored form.
+class ObjectLocks {
+ public:
+  /// Closes the object's room, and makes its requests wait. May call `done` at once.
+  virtual void lock(const std::string& url, const std::function<void(Result<void>)>& done) = 0;
+  /// Resumes the requests, and notifies lists and subdocuments.
+  virtual void unlock(const std::string& url) = 0;
+
+ protected:
+  ~ObjectLocks() = default;
+};
+
+/// Fails on a peer, and for a token without the grant `**=admin`.
+Result<void> authorize_operator(const Ports& ports, const bus::Message& message);
+
+/// Returns an argument of a bus::Maintain; null if it is missing.
+Value argument(const bus::Message& message, std::string_view name);
+/// Returns "" unless it is a string.
+std::string text_argument(const bus::Message& message, std::string_view name);
+
+/// Part of a RoomTable. Identity. Thread: the executor of its ports.
+class Maintenance {
+ public:
+  /// The arguments must outlive it.
+  Maintenance(const Ports& ports, ObjectLocks& locks) : ports_(ports), locks_(locks) {}
+
+  /// REQUIRES: bus::is_for_operators().
+  void receive(const bus::Message& message);
+  /// Takes another bus::Maintain, whose sender may administer the object.
+  void receive(const RoomServices& room, const bus::Message& message);
+  /// Rejects any request to an unfinished restore, except an operator's deletion.
+  void receive_while_restoring(const bus::Message& message);
+
+ private:
+  void enqueue(const bus::Message& message, std::shared_ptr<MaintenanceTask> task);
+  void start_next(const std::string& url);
+
+  const Ports& ports_;
+  ObjectLocks& locks_;
+  /// By URL. The first task of each is running.
+  std::map<std::string, std::deque<std::shared_ptr<MaintenanceTask>>> tasks_;
+  CallbackScope scope_;
+};
+
+}  // namespace syncline::room
