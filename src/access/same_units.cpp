@@ -61,15 +61,34 @@ bool same(const Slice& a, const Slice& b, std::uint64_t count) {
          a.of.type == b.of.type && left.values == right.values;
 }
 
+/// Whether `doc` has an item before `end` that `structs` has collected and `deletes` lacks. A copy
+/// with these structs would skip that item as known.
+bool hides_item(const crdt::Doc& doc, const std::vector<Struct>& structs,
+                const crdt::IdSet& deletes, Clock end) {
+  for (const Struct& ours : structs) {
+    if (ours.kind != StructKind::kGC) continue;
+    const Clock until = std::min(ours.id.clock + ours.length, end);
+    if (ours.id.clock >= until) continue;
+    for (const Struct& theirs : crdt::structs_of(doc, ours.id, until)) {
+      if (!theirs.is_item()) continue;
+      const std::uint64_t length = std::min<std::uint64_t>(theirs.length, until - theirs.id.clock);
+      const auto deleted = deletes.intersection({theirs.id.client, theirs.id.clock, length});
+      if (deleted.empty() || deleted.front().length < length) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 std::optional<std::string> others_units(const crdt::Doc& doc, Clock known, const Authors& authors,
                                         const std::vector<Struct>& structs,
-                                        std::string_view writer) {
+                                        const crdt::IdSet& deletes, std::string_view writer) {
   if (structs.empty()) return std::nullopt;
   const Clock end = std::min(structs.back().id.clock + structs.back().length, known);
   std::optional<std::string> other = another_author(authors, structs.front().id, end, writer);
-  if (other && same_until(doc, structs, end) == end) return std::nullopt;
+  if (other && same_until(doc, structs, end) == end && !hides_item(doc, structs, deletes, end))
+    return std::nullopt;
   return other;
 }
 

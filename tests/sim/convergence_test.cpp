@@ -58,6 +58,11 @@ TEST(Simulation, RemovalsThatARestoredHubDoesNotTakeBackAreReported) {
   Scenario(1062574479, {}).run();
 }
 
+// Another writer takes the ID at which a rebuilt copy has a collected unit.
+TEST(Simulation, ACollectedUnitHidesNoItemOfAnotherWriter) {
+  Scenario(103844884, {.disorderly = true}).run();
+}
+
 // A room was never unloaded: a session that had ended was refused a subscription, and kept the one
 // from before. Found by this seed.
 TEST(Simulation, ASessionThatEndedLeavesARoomThatRefusesItsLastRequest) {

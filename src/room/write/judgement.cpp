@@ -355,7 +355,8 @@ std::optional<Judgement> UpdateChecks::check_client_ids() {
   for (const auto& [client, structs] : update_.structs) {
     const crdt::Clock known = crdt::clock_of(doc_, client);
     if (own && !resends_masked(structs, doc_, authors_, writer_)) {
-      auto other = access::others_units(doc_, known, authors_, structs, writer_.identity);
+      auto other =
+          access::others_units(doc_, known, authors_, structs, update_.deletes, writer_.identity);
       if (other) {
         Judgement out = taken_client_id(client, writer_.identity);
         // Whoever may write nothing decides nothing.

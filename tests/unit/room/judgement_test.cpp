@@ -221,6 +221,36 @@ TEST_F(JudgementTest, WhatSomebodyElseMadeUnderAnIdIsNotTakenForItsOwnersWork) {
       << "whoever may only read decides nothing";
 }
 
+/// A rebuild leaves such a struct in place of a container that has merged with its rival.
+crdt::Update collected_unit(crdt::ID id) {
+  crdt::Update update;
+  update.structs[id.client] = {crdt::Struct{.id = id, .length = 1, .kind = crdt::StructKind::kGC}};
+  return update;
+}
+
+TEST_F(JudgementTest, ACollectedUnitDiffersFromAnotherWritersItem) {
+  take(judged(one_.set("a", "bob's"), kBob, true), kBob);
+  const Judgement judgement = judged(collected_unit({1, 0}), kAlice);
+  ASSERT_EQ(judgement.outcome, Outcome::kRefused) << "her copy would never get the item";
+  EXPECT_EQ(judgement.refusal->reason, "client_id_taken");
+
+  take(judged(one_.set("a", "later"), kBob, true), kBob);
+  EXPECT_EQ(judged(collected_unit({1, 0}), kAlice).outcome, Outcome::kRefused)
+      << "her copy would collect the tombstone's successor";
+}
+
+TEST_F(JudgementTest, AnAuthorMayDeleteAndCollectARelayedItem) {
+  take(judged(one_.set("a", 1), kBob, true), kBob);
+  crdt::Update update = collected_unit({1, 0});
+  update.deletes.add(1, 0, 1);
+  EXPECT_EQ(judged(update, kAlice).outcome, Outcome::kTaken);
+}
+
+TEST_F(JudgementTest, AnAuthorMayResendARelayedCollectedUnit) {
+  take(judged(collected_unit({1, 0}), kBob, true), kBob);
+  EXPECT_NE(judged(collected_unit({1, 0}), kAlice).outcome, Outcome::kRefused);
+}
+
 TEST_F(JudgementTest, WhatSomebodyElseRelayedIsKnownWhenItsAuthorBringsIt) {
   std::vector<crdt::Update> updates;
   crdt::Text text(*one_.doc.root("text", crdt::TypeKind::kText).value());
