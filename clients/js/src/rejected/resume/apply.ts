@@ -32,7 +32,7 @@ export function applyPatch(patch: Patch, doc: Y.Doc): void {
     if (node.isWithdrawn && target.isMissing) return;
     for (const edit of node.members ?? []) editMember(edit, target);
     for (const splice of node.splices ?? []) editList(splice, target, halves);
-    for (const edit of node.text ?? []) editText(edit, target);
+    for (const edit of node.text ?? []) editText(edit, node.text!, target);
     for (const lookup of node.removals ?? []) {
       if (!lookup) throw ambiguous(`an element of ${target.pointer}`);
       const element = target.findElement(lookup);
@@ -143,14 +143,24 @@ function nearest<T>(values: T[], index: number, matches: (value: T) => boolean):
   return -1;
 }
 
-function editText(edit: TextEdit, target: Target): void {
+/** Whether `edit` inserts at the end of its text, and does not replace the last characters. */
+const appends = (edit: TextEdit, all: TextEdit[]): boolean =>
+  "inserted" in edit && !edit.right && isAlone(edit, all);
+
+/** A removal has the same index as the edit directly behind it. */
+const isAlone = (edit: TextEdit, all: TextEdit[]): boolean =>
+  all.every((other) => other === edit || other.index !== edit.index);
+
+/** `all` are the edits of this text. src/object/text_place.cpp has the rules for a text with other IDs. */
+function editText(edit: TextEdit, all: TextEdit[], target: Target): void {
   const text = target.require() as Y.Text;
   if ("inserted" in edit) {
     const { left, right } = edit;
     const anchored =
       !left || target.isCopy
         ? undefined
-        : (indexAt(text, left, "behind") ?? (right ? indexAt(text, right, "before") : text.length));
+        : (indexAt(text, left, "behind") ??
+          (appends(edit, all) ? text.length : right && indexAt(text, right, "before")));
     const runs = edit.inserted.map(({ insert, attributes }) => ({
       insert: fromTyped(insert, target.pointer),
       attributes: { ...attributes },
@@ -162,8 +172,19 @@ function editText(edit: TextEdit, target: Target): void {
   const change = (at: number, length: number): void =>
     formats ? text.format(at, length, formats) : text.delete(at, length);
   if (indexAt(text, id, "before") === undefined) {
-    if (!units(text).startsWith(old, index)) throw textChanged(target.pointer);
-    return change(index, old.length);
+    const now = units(text);
+    if (now.startsWith(old, index)) return change(index, old.length);
+    // Only a whole removal is searched for, and no insertion may depend on its index.
+    if (
+      formats ||
+      !isAlone(edit, all) ||
+      all.some((other) => "inserted" in other && !appends(other, all))
+    )
+      throw textChanged(target.pointer);
+    const found = now.indexOf(old);
+    if (found < 0) return;
+    if (text._hasFormatting || found !== now.lastIndexOf(old)) throw textChanged(target.pointer);
+    return change(found, old.length);
   }
   // Others may have typed between these characters.
   const [client, clock] = id;
