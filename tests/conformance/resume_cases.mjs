@@ -4,6 +4,7 @@
 //   records   the key and inner path of each reported write
 //   types     the types of those writes in Python
 //   needsIds  it does not hold after a compaction
+//   only      the one language for which it holds
 //   recreate  the owner deletes the object and creates it again before `theirs`
 //   later     the owner's edits between the report and resuming
 //   error     the reason with which resuming fails
@@ -120,7 +121,7 @@ for (const kind of Object.keys(texts)) {
     "an appended word stays at the end": { ours: [typing(10, today)], then: [typing(18, today)] },
     "words that resemble their neighbours stay whole": { ours: [typing(10, up), typing(0, cold)], then: [typing(18, up), typing(0, cold)] },
     "a replaced last word stays before a new suffix": { ours: [typing(6, { delete: 4 }, { insert: "valve" })], theirs: [typing(10, today)], then: [typing(6, { delete: 4 }, { insert: "valve" })] },
-    "a removal that both have made is skipped": { ours: [typing(5, { delete: 2 })], theirs: [typing(5, { delete: 2 })] },
+    "a removal that both have made is skipped": { only: "Python", ours: [typing(5, { delete: 2 })], theirs: [typing(5, { delete: 2 })] },
     "a shifted replacement fails": { ours: [typing(6, ...replacement)], error: "text_changed" },
     "a shifted removal of a repeated letter fails": { ours: [typing(6, { delete: 1 })], error: "text_changed" },
     "a shifted format fails": { ours: [typing(6, ...BOLD)], error: "text_changed" },

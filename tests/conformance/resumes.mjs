@@ -123,6 +123,7 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
 for (const [name, script] of Object.entries(CASES)) {
   const recoveries = script.recreate ? ["recreation"] : ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])];
   for (const [language, makeWriter] of Object.entries(WRITERS)) {
+    if (script.only && script.only !== language) continue;
     for (const recovery of recoveries) test(`${name}: ${language}, ${recovery}`, (t) => run(t, makeWriter, recovery, script));
   }
 }

@@ -182,8 +182,8 @@ function editText(edit: TextEdit, all: TextEdit[], target: Target): void {
     )
       throw textChanged(target.pointer);
     const found = now.indexOf(old);
-    if (found < 0) return;
-    if (text._hasFormatting || found !== now.lastIndexOf(old)) throw textChanged(target.pointer);
+    if (found < 0 || text._hasFormatting || found !== now.lastIndexOf(old))
+      throw textChanged(target.pointer);
     return change(found, old.length);
   }
   // Others may have typed between these characters.
