@@ -266,7 +266,7 @@ Result<std::optional<Bytes>> rename_in_snapshot(ByteView snapshot, const std::st
   writer.var_uint(format);
   authorship.write(writer);
   if (format > 2) holders.write_all(writer);
-  writer.raw(snapshot.last(reader.remaining()));
+  writer.raw(snapshot.subspan(reader.position()));
   return std::optional(writer.take());
 }
 
