@@ -1,0 +1,144 @@
+// Restores and erasures, with a crash after each of their commits.
+#include "bus/maintenance.hpp"
+
+#include "history_support.hpp"
+#include "room/maintenance/stored_codec.hpp"
+
+namespace syncline::room::testing {
+namespace {
+
+namespace maintenance_op = bus::maintenance_op;
+
+class MaintenanceTest : public HistoryFixture {
+ protected:
+  /// Leaves a snapshot, an archived and named version 1, and version 2 in the log.
+  MaintenanceTest() {
+    create("open");
+    subscribe(bob_);
+    bob_.set("title", "secret");
+    run();
+    name(1, "first");
+    compact();
+    put("title", "Plan");
+  }
+
+  /// Returns the reply, and adds the disk's state after each commit to `crashes_`.
+  Value maintain(const char* op, Value arguments = {}, const storage::Stored& stored = {}) {
+    storage_.hold();
+    admin_.send(kBoard,
+                bus::Maintain{3, kBoard, op, std::move(arguments), share(encode_stored(stored))});
+    for (int commits = 0; commits < 100 && admin_.inbox.empty(); ++commits) {
+      run();
+      crashes_.push_back(storage_.contents());
+      storage_.release_now();
+    }
+    storage_.release();
+    run();
+    return admin_.take_one<bus::ValueReply>().value;
+  }
+
+  void restore(const storage::Contents& backup) {
+    const Value options = Value::parse(R"({"replace": true, "files": []})");
+    const storage::Stored object = *backup.load(kBoard);
+    if (maintain(maintenance_op::kRestoreBegin, options, object)["history"] == Value(true))
+      for (const storage::ListEntry& part : backup.list("~**", {}, 100))
+        maintain(maintenance_op::kRestorePut, Value::object({{"key", part.object}}),
+                 *backup.load(part.object));
+    maintain(maintenance_op::kRestoreCommit, options, object);
+  }
+
+  void restart_on(const storage::Contents& disk) {
+    storage_.restore(disk);
+    restart();
+  }
+
+  /// Runs `job`, and repeats it on each state that a crash during that run could leave.
+  void with_crashes(const std::function<void()>& job) {
+    crashes_.clear();
+    job();
+    for (const storage::Contents& disk : std::exchange(crashes_, {})) {
+      restart_on(disk);
+      job();
+    }
+  }
+
+  bool stores(std::string_view text) const {
+    return std::ranges::any_of(storage_.contents().list("", {}, 100), [&](const auto& key) {
+      return text_of(encode_stored(*storage_.stored(key.object))).find(text) !=
+             std::string_view::npos;
+    });
+  }
+
+  void remove_board() {
+    admin_.send(kBoard, bus::Delete{4, kBoard});
+    run();
+    admin_.take_one<bus::Done>();
+  }
+
+  std::vector<storage::Contents> crashes_;
+};
+
+TEST_F(MaintenanceTest, ARepeatedRestoreFinishesOnEveryKindOfTarget) {
+  const storage::Contents backup = storage_.contents();
+  put("title", "Mistake");
+  const storage::Contents live = storage_.contents();
+  remove_board();
+  const storage::Contents deleted = storage_.contents();
+  create();
+  const storage::Contents other = storage_.contents();
+  const std::vector<std::pair<storage::Contents, std::uint64_t>> targets{
+      {{}, 2}, {live, 4}, {deleted, 3}, {other, 3}};
+  for (const auto& target : targets) {
+    restart_on(target.first);
+    with_crashes([&] {
+      restore(backup);
+      EXPECT_EQ(read(admin_, "/title"), "Plan");
+      EXPECT_EQ(read_at("first")["title"], "secret");
+      EXPECT_EQ(last_version(), target.second);
+    });
+  }
+}
+
+TEST_F(MaintenanceTest, ARepeatedErasureOfAnIdentityKeepsAllVersions) {
+  ASSERT_TRUE(stores(kBob));
+  with_crashes([&] {
+    EXPECT_EQ(read(admin_, "/title"), "Plan");
+    maintain(maintenance_op::kEraseIdentity, Value::object({{"identity", kBob}}));
+    EXPECT_FALSE(stores(kBob));
+    put("title", "Later");
+    EXPECT_EQ(read_at(1)["title"], "secret");
+    EXPECT_EQ(read_at(2)["title"], "Plan");
+    EXPECT_EQ(read_at(3)["title"], "Later");
+  });
+}
+
+TEST_F(MaintenanceTest, ARepeatedErasureOfTheHistoryLeavesOneVersion) {
+  ASSERT_TRUE(stores("secret"));
+  with_crashes([&] {
+    maintain(maintenance_op::kEraseHistory);
+    EXPECT_FALSE(stores("secret"));
+    EXPECT_EQ(list()["versions"].items().size(), 1U);
+    EXPECT_EQ(read_at(last_version())["title"], "Plan");
+  });
+}
+
+TEST_F(MaintenanceTest, TheTombstoneOfAnEarlierReleasesObjectKeepsOnlyItsRights) {
+  const storage::Contents disk = storage_.contents();
+  for (const bool is_childless : {true, false}) {
+    Head head = Head::decode(disk.load(kBoard)->head).value();
+    head.is_childless = is_childless;
+    head.holders.add(77, kBob);
+    restart_on(disk);
+    storage_.append(
+        {{.object = kBoard, .kind = storage::RecordKind::kHead, .bytes = head.encode()}},
+        [](const auto&) {});
+    remove_board();
+    EXPECT_FALSE(stores(kBob));
+    EXPECT_EQ(stores(kAlice), !is_childless);
+    maintain(maintenance_op::kEraseIdentity, Value::object({{"identity", kAlice}}));
+    EXPECT_FALSE(stores(kAlice));
+  }
+}
+
+}  // namespace
+}  // namespace syncline::room::testing
