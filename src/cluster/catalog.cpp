@@ -87,17 +87,35 @@ void Catalog::apply_erasures(std::uint64_t position) {
       clear();
       return read_index();
     }
-    for (const std::string& record : erased->records) {
-      const std::string parts = std::string(storage::kFilePartPrefix) +
-                                record.substr(storage::kFileRecordPrefix.size()) + '/';
-      heads_.erase(record);
-      heads_.erase(heads_.lower_bound(parts), heads_.lower_bound(parts + '~'));
-    }
-    position_ = position;
-    erasures_position_ = erased->position;
-    finish_update({});
+    const auto keys = std::make_shared<std::vector<std::string>>(erased->records);
+    for (const std::string& record : erased->records)
+      keys->push_back(std::string(storage::kFilePartPrefix) +
+                      record.substr(storage::kFileRecordPrefix.size()) + '/');
+    remove_erased(keys, [this, position, journal_position = erased->position] {
+      position_ = position;
+      erasures_position_ = journal_position;
+      finish_update({});
+    });
   };
   read_erasures(streams_, erasures_position_, scope_.bind(on_erasures));
+}
+
+void Catalog::remove_erased(const std::shared_ptr<std::vector<std::string>>& keys,
+                            const std::function<void()>& done) {
+  while (!keys->empty()) {
+    const std::string key = std::move(keys->back());
+    keys->pop_back();
+    const auto first = heads_.lower_bound(key);
+    const auto end = key.ends_with('/') ? heads_.lower_bound(key + '~') : heads_.upper_bound(key);
+    if (first == end) continue;
+    const auto on_newest = [=, this](const Result<std::optional<StreamEntry>>& newest) {
+      if (!newest.ok()) return finish_update(newest.error());
+      if (!*newest) heads_.erase(first, end);
+      remove_erased(keys, done);
+    };
+    return streams_.last(streams_.topics_of(first->first).log, scope_.bind(on_newest));
+  }
+  done();
 }
 
 void Catalog::resolve(const std::vector<StreamEntry>& entries, Done<Entries> done) {

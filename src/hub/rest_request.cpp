@@ -15,9 +15,9 @@ namespace syncline::hub {
 namespace {
 
 constexpr std::string_view kObjectsSegment = "objects";
-constexpr std::array<std::string_view, 18> kQueryParameters = {
-    "identity", "token", "glob",  "after",  "root",  "as",    "access", "format", "at",
-    "before",   "limit", "named", "editor", "typed", "bytes", "name",   "link",   "scope"};
+constexpr std::array<std::string_view, 19> kQueryParameters = {
+    "identity", "token", "glob",   "after", "root",  "as",   "access", "format", "at", "before",
+    "limit",    "named", "editor", "typed", "bytes", "name", "link",   "scope",  "all"};
 
 /// An upper bound on the number of values in a JSON text.
 std::size_t count_json_values(std::string_view json) {

@@ -78,7 +78,10 @@ Result<void> maintain(RestCall& call, const RestRequest& request, const char* op
 Result<void> list(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(glob, bus::named_glob(request.query("glob")));
   call.redirect(bus::Address(bus::kRooms));
-  if (request.query("all") == "true")
+  const std::string all = request.query("all", "false");
+  if (all != "true" && all != "false")
+    return Error(Code::kMalformed, "invalid ?all= " + quote(all) + ": expected true or false");
+  if (all == "true")
     return maintain(call, request, bus::maintenance_op::kListAll,
                     Value::object({{"glob", glob}, {"after", request.query("after")}}));
   call.send(

@@ -194,7 +194,8 @@ class IdentityErasure final : public MaintenanceTask {
     return append({head_record(head_, seq)}, [this, seq] {
       replace_notices(before_, head_);
       return fold(seq, std::move(folded_.snapshot), seq, [this] {
-        if (folded_.state.changed_ms == 0) return visit_files();
+        if (folded_.state.changed_ms == 0 || folded_.state.seq == head_.base_seq)
+          return visit_files();
         return append({time_record(folded_.state)}, [this] { return visit_files(); });
       });
     });

@@ -10,7 +10,7 @@ class UsageReport final : public MaintenanceTask {
   UsageReport(const TaskContext& context, const ObjectState& state)
       : MaintenanceTask(context),
         head_(state.head),
-        changed_ms_(state.seq == head_.base_seq ? head_.created_ms : state.changed_ms),
+        changed_ms_(state.changed_ms),
         stored_bytes_(
             state.stored ? head_.encode().size() + state.snapshot_bytes + state.unfolded_bytes : 0),
         history_bytes_(state.recent ? state.recent->bytes().size() : 0) {}

@@ -177,6 +177,7 @@ bool ObjectState::is_retired(crdt::ClientId client, crdt::Clock end) const {
 ObjectState make_state(Head head, Random& random) {
   ObjectState state;
   state.seq = head.base_seq;
+  state.changed_ms = head.created_ms;
   state.folded_upto = head.base_seq;
   state.tail = Tail(head.base_seq);
   state.head = std::move(head);
@@ -196,6 +197,7 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random) {
     state.snapshot_bytes = stored.snapshot.size();
   }
   if (!stored.tail.empty()) state.head.outbox.extend_to(stored.tail.back().time_ms);
+  if (stored.upto > base) state.changed_ms = 0;
   for (const storage::Record& record : stored.tail)
     if (record.seq > base && !note_in(record.bytes)) state.changed_ms = record.time_ms;
   state.just_loaded = true;

@@ -4,3 +4,4 @@ syncline_test(unit_room LABEL unit
           schema_test.cpp secrets_test.cpp subdocuments_test.cpp table_test.cpp tail_test.cpp writers_test.cpp growth_test.cpp compaction_test.cpp hidden_test.cpp rules_model_test.cpp
           history_model_test.cpp history_test.cpp lists_test.cpp maintenance_test.cpp
   LINK syncline::room syncline::simulation)
+syncline_fuzz_replay(stored_key LABEL unit LINK syncline::room)

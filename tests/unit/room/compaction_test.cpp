@@ -60,7 +60,9 @@ TEST_F(CompactionTest, ShrinksTheObjectAndItsStorageAndEndsSubscriptions) {
   EXPECT_LT(number(sizes, "bytes_after"), 50);
   EXPECT_EQ(alice_.take_one<bus::Unsubscribed>().reason, "compacted");
   EXPECT_EQ(counters_.compactions, 1U);
-  EXPECT_TRUE(storage_.stored(kBoard)->tail.empty());
+  // Only the time of the last edit is left.
+  ASSERT_EQ(storage_.stored(kBoard)->tail.size(), 1U);
+  EXPECT_EQ(storage_.stored(kBoard)->tail[0].bytes, Holders::record_for(0));
   EXPECT_LT(storage_.stored(kBoard)->snapshot.size(), 300U);
   restart();
   EXPECT_EQ(read(admin_), churned_);

@@ -11,13 +11,13 @@ namespace maintenance_op = bus::maintenance_op;
 
 class MaintenanceTest : public HistoryFixture {
  protected:
-  /// Leaves a snapshot, an archived and named version 1, and version 2 in the log.
+  /// Leaves a snapshot, an archived and named version 2, and version 3 in the log.
   MaintenanceTest() {
     create("open");
     subscribe(bob_);
     bob_.set("title", "secret");
     run();
-    name(1, "first");
+    name(2, "first");
     compact();
     put("title", "Plan");
   }
@@ -87,7 +87,7 @@ TEST_F(MaintenanceTest, ARepeatedRestoreFinishesOnEveryKindOfTarget) {
   create();
   const storage::Contents other = storage_.contents();
   const std::vector<std::pair<storage::Contents, std::uint64_t>> targets{
-      {{}, 2}, {live, 4}, {deleted, 3}, {other, 3}};
+      {{}, 3}, {live, 5}, {deleted, 4}, {other, 4}};
   for (const auto& target : targets) {
     restart_on(target.first);
     with_crashes([&] {
@@ -106,9 +106,9 @@ TEST_F(MaintenanceTest, ARepeatedErasureOfAnIdentityKeepsAllVersions) {
     maintain(maintenance_op::kEraseIdentity, Value::object({{"identity", kBob}}));
     EXPECT_FALSE(stores(kBob));
     put("title", "Later");
-    EXPECT_EQ(read_at(1)["title"], "secret");
-    EXPECT_EQ(read_at(2)["title"], "Plan");
-    EXPECT_EQ(read_at(3)["title"], "Later");
+    EXPECT_EQ(read_at(2)["title"], "secret");
+    EXPECT_EQ(read_at(3)["title"], "Plan");
+    EXPECT_EQ(read_at(4)["title"], "Later");
   });
 }
 

@@ -489,8 +489,9 @@ TEST_F(RoomTest, NoTypeOfMessagePassesUnaskedButThoseThatNeedNoRight) {
     (ask(std::variant_alternative_t<I, bus::Bodies>{}), ...);
   }(std::make_index_sequence<std::variant_size_v<bus::Bodies>>());
   // The room itself decides about a subscription, since it may ask the owner.
+  // Maintenance checks the grant of an operator itself.
   EXPECT_EQ(passed, (std::set<std::string_view>{"create", "decline", "flow", "heard", "hello",
-                                                "subscribe", "unsubscribe"}));
+                                                "maintain", "subscribe", "unsubscribe"}));
 }
 
 // Who was faster than the first edit of an editor stopped it for good: its id is in everybody's
