@@ -154,6 +154,9 @@ void SyncApiSession::take_piece(const bus::Piece& piece) {
   if (!body.ok()) return fail(body.error().message());
   if (!bus::may_be_uploaded(*body))
     return fail("only update, create and maintain can be uploaded in pieces");
+  // The upload has used up some of the client's timeout.
+  if (const auto* const request = std::get_if<bus::Maintain>(&*body))
+    send(bus::Provisional{.request = request->request});
   take(std::move(*body), (*frame)->size());
 }
 
