@@ -286,6 +286,8 @@ class AttachmentRestore final : public MaintenanceTask {
                        .check_space(stored_.tail.empty() ? 0 : stored_.tail.back().bytes.size()));
       return store();
     }
+    // An open room would not learn of the file.
+    if (!is_locked()) return lock([this] { return start(); });
     SYNCLINE_TRY_ASSIGN(file, FileRecord::decode(stored_.head));
     // A FileSweep takes parts without a record for orphans.
     const std::string first = FileKey::parse(key_).part(0);

@@ -32,6 +32,7 @@ struct Lineage {
   crdt::StateVector clocks;
   CompactionHistory compactions = {};
   std::uint64_t seq = 0;
+  crdt::IdSet deleted = {};
 };
 
 Lineage lineage_of(const ObjectState& state) {
@@ -42,7 +43,29 @@ Result<Lineage> read_lineage(const storage::Stored& stored, Random& random) {
   SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
   if (head.deleted_ms) return Lineage{head, head.buried};
   SYNCLINE_TRY_ASSIGN(state, load_state(stored, random));
-  return lineage_of(state);
+  Lineage live = lineage_of(state);
+  live.deleted =
+      crdt::decode_update_v1(state.doc->encode_state_as_update_v1(live.clocks)).value().deletes;
+  return live;
+}
+
+/// A client may repeat a deletion whose acknowledgement it missed. That must not reach the revived
+/// units.
+crdt::IdMap::Runs without_units(const crdt::IdMap::Runs& runs, const crdt::IdSet& deleted) {
+  crdt::IdMap::Runs rest;
+  for (const auto& [client, of_client] : runs) {
+    for (const crdt::IdMap::Run& run : of_client) {
+      auto gaps = deleted.intersection({client, run.clock, run.length});
+      gaps.push_back({run.end(), 0});
+      for (crdt::Clock from = run.clock; const auto& gap : gaps) {
+        if (gap.clock > from)
+          rest[client].push_back(
+              {from, gap.clock - from, {run.to.client, run.to.clock + from - run.clock}});
+        from = gap.clock + gap.length;
+      }
+    }
+  }
+  return rest;
 }
 
 }  // namespace
@@ -71,7 +94,7 @@ Result<Rewritten> rolled_back(const storage::Stored& current, const storage::Sto
   Head& head = state.head;
   const bool is_same = now.head.origin() == head.origin();
   if (is_same && !now.head.templates.empty()) head.templates = now.head.templates;
-  crdt::IdMap::Runs runs = state.rewrite(random, options.object_bytes);
+  const crdt::IdMap::Runs runs = state.rewrite(random, options.object_bytes);
 
   if (is_same && now.head.incarnation != head.incarnation &&
       bus::compactions_of(now.head.incarnation) >= bus::compactions_of(head.incarnation)) {
@@ -82,7 +105,8 @@ Result<Rewritten> rolled_back(const storage::Stored& current, const storage::Sto
     state.compactions.retire(then.clocks, then.compactions);
   } else {
     then.clocks.merge(now.clocks);
-    state.compactions.add(head.incarnation, crdt::IdMap(then.clocks, std::move(runs)));
+    state.compactions.add(head.incarnation,
+                          crdt::IdMap(then.clocks, without_units(runs, now.deleted)));
     state.compactions.retire({}, now.compactions);
   }
 
