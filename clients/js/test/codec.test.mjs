@@ -10,7 +10,8 @@ import { hasRefused, isOfAnother, mark, markRefused, stateOf, unmarked } from ".
 import { emptied, idsOf, pieces, without } from "../dist/document/updates.js";
 
 const golden = new URL("../../../tests/unit/bus/golden/messages.json", import.meta.url);
-const vectors = JSON.parse(readFileSync(golden, "utf8"));
+// Only the command sends `maintain`.
+const vectors = JSON.parse(readFileSync(golden, "utf8")).filter(({ message }) => message.type !== "maintain");
 
 const bytes = (hex) => new Uint8Array(Buffer.from(hex, "hex"));
 const fromGolden = (value) => {
