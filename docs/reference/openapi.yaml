@@ -20,6 +20,10 @@ paths:
       parameters:
         - {name: glob, in: query, schema: {type: string}, example: "comm://example.org/**"}
         - {name: after, in: query, description: The previous page's last URL, schema: {type: string}}
+        - name: all
+          in: query
+          description: Every stored object, deleted ones too, with only `url` and `deleted`. Needs the grant `**=admin`.
+          schema: {type: boolean}
       responses:
         "200":
           description: The objects that the caller may see
@@ -385,6 +389,7 @@ paths:
               type: object
               properties:
                 auto: {type: boolean}
+                erase_history: {type: boolean, description: Also erase all versions. Needs the right to delete.}
             example: {}
       responses:
         "200":
@@ -398,6 +403,63 @@ paths:
                   bytes_before: {type: integer, format: int64}
                   bytes_after: {type: integer, format: int64}
         "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/objects/{object}/usage:
+    parameters:
+      - $ref: "#/components/parameters/object"
+    get:
+      operationId: getUsage
+      summary: Measure the object, for its administrators
+      responses:
+        "200":
+          description: Its bytes and its last change
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [stored_bytes, history_bytes, file_bytes, changed_ms]
+                properties:
+                  stored_bytes: {type: integer, format: int64}
+                  history_bytes: {type: integer, format: int64}
+                  file_bytes: {type: integer, format: int64}
+                  changed_ms:
+                    type: [integer, "null"]
+                    format: int64
+                    description: The time of the last edit; null if an earlier release did not keep it
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/objects/{object}/erase-identity:
+    parameters:
+      - $ref: "#/components/parameters/object"
+    post:
+      operationId: eraseIdentity
+      summary: Erase an identity from the hub's records of the object, but not from its content
+      description: Needs the grant `**=admin`. It also works on a deleted object.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [identity]
+              properties:
+                identity: {$ref: "#/components/schemas/Identity"}
+                dry_run: {type: boolean, default: false}
+                lift_kicks: {type: boolean, default: false}
+            example: {identity: "hyperty://example.org/eve"}
+      responses:
+        "200":
+          description: Whether the records have changed, and where the identity remains
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [url, changed, remains]
+                properties:
+                  url: {type: string}
+                  changed: {type: boolean}
+                  remains: {type: array, items: {type: string, enum: [owner, rules, kick]}}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/objects/{object}/history:
@@ -1024,6 +1086,7 @@ components:
         access: {$ref: "#/components/schemas/Access"}
         durable: {type: boolean}
         created_ms: {type: integer, format: int64}
+        deleted: {type: boolean, description: Only with `all`}
     FileReference:
       type: object
       required: [file, size, type]

@@ -343,6 +343,44 @@ export const COLUMNS = [
     },
   },
   {
+    name: "offline beside a restore",
+    async *play({ ann, bob }) {
+      await bob.add(1);
+      yield "sync";
+      yield "back up";
+      await bob.add(2);
+      await ann.note("sent");
+      yield "sync";
+      yield "disconnect";
+      await ann.add(3);
+      await ann.note("unsent");
+      yield "restore";
+      yield "reconnect";
+      await bob.sees([1, 3]);
+      await bob.seesNotes("unsent");
+    },
+  },
+  {
+    name: "offline beside a restore that removes the card",
+    async *play({ ann, bob }) {
+      const before = await bob.content();
+      yield "back up";
+      await bob.paste();
+      yield "sync";
+      yield "disconnect";
+      await ann.inCopy.add(1);
+      yield "restore";
+      yield "reconnect";
+      assert.deepEqual(await ann.content(), before);
+      await ann.hasReport("409 compacted");
+      await bob.paste();
+      yield "sync";
+      await ann.resume();
+      yield "sync";
+      await bob.inCopy.sees([1]);
+    },
+  },
+  {
     name: "save and a kill",
     async *play({ ann, bob }) {
       yield "disconnect";

@@ -73,6 +73,46 @@ export const LIMITS = [
     },
   },
   {
+    cells: /^(hub|host)\/.*\/offline beside a restore\/.*position$/,
+    reason: "an unsent replacement of a list element stands beside the element that a restore has brought back",
+    async *play({ ann, bob }) {
+      await bob.add(1);
+      yield "sync";
+      yield "back up";
+      await bob.add(2);
+      yield "sync";
+      yield "disconnect";
+      await ann.add(3);
+      yield "restore";
+      yield "reconnect";
+      assert.match(JSON.stringify(await bob.content()), /"work":\[(1,3|3,1),50,60\]/);
+    },
+  },
+  {
+    cells: /^(hub|host)\/.*\/offline beside a restore\/.*Counter$/,
+    reason: "a user's share of a counter is one value, so an unsent change also brings back her changes that a restore has undone",
+    async *play(cell) {
+      const { ann, bob } = cell;
+      yield* COLUMNS.find(({ name }) => name === "offline beside a restore").play(cell);
+      yield "back up";
+      await ann.add(4);
+      yield "sync";
+      yield "disconnect";
+      await ann.add(5);
+      yield "restore";
+      yield "reconnect";
+      await bob.sees([1, 3, 4, 5]);
+    },
+  },
+  {
+    cells: /^peers\/.*\/offline beside a restore/,
+    reason: "peers cannot back up or restore single objects; the command fails",
+    async *play({ setting }) {
+      await assert.rejects((setting.attempt ??= setting.backUp()), /needs the data of a hub/);
+      yield "sync";
+    },
+  },
+  {
     cells: /^peers\/.*\/first use by two users\/.*\/missing (map|records)$/,
     reason: "of two plain maps or lists that peers create under one key, one wins whole; the other peer lists what it lost",
     async *play({ ann, bob }) {

@@ -40,6 +40,8 @@ const EVENTS = {
     await setting.reconnect();
     await sync(setting, cells);
   },
+  "back up": (setting) => setting.backUp(),
+  "restore": (setting) => setting.restore(),
   "kill Ann": (setting, cells) => kill(setting, cells, setting.ann),
   "kill Bob": (setting, cells) => kill(setting, cells, setting.bob),
 };

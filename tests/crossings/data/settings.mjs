@@ -1,8 +1,9 @@
 // Where the objects live: on a hub, in a hosting syncer, or on two peers. A setting lasts for one column.
 import assert from "node:assert/strict";
-import { join } from "node:path";
+import { rmSync } from "node:fs";
+import { basename, join } from "node:path";
 import { eventually } from "../../e2e/peer_support.mjs";
-import { startHub, temporaryDirectory } from "../../e2e/support.mjs";
+import { run, startHub, temporaryDirectory } from "../../e2e/support.mjs";
 import { Cable } from "./cable.mjs";
 import { Program } from "./program.mjs";
 
@@ -20,6 +21,8 @@ class OnHub {
   locksOnlyCards = true;
   cable = new Cable();
   #folder = temporaryDirectory();
+  #backup = join(this.#folder, "backup.db");
+  #tenant = `comm://example.org/${basename(this.#folder)}`;
 
   constructor(ann, bob, hub) {
     Object.assign(this, { ann, bob, hub });
@@ -48,7 +51,7 @@ class OnHub {
 
   /** Has Bob create an object that Ann may write. Returns its URL. */
   async create(name, initial) {
-    const url = `comm://example.org/${name}`;
+    const url = `${this.#tenant}/${name}`;
     await this.bob.call("create", { url, value: { initial, access: "open" } });
     await this.flush(this.bob, url);
     return url;
@@ -90,6 +93,25 @@ class OnHub {
     return this.bob.call("set access", { url, value: "open" });
   }
 
+  /** Where Bob's objects are stored. */
+  get data() {
+    return this.hub.data;
+  }
+
+  backUp() {
+    rmSync(this.#backup, { force: true });
+    return this.#operate("backup", "--data", this.data);
+  }
+
+  restore() {
+    return this.#operate("restore", "--replace", "--hub", `ws://127.0.0.1:${this.cable.target}`);
+  }
+
+  async #operate(name, ...options) {
+    const { status, stderr } = await run([name, this.#backup, "--only", `${this.#tenant}/*`, ...options]);
+    assert.equal(status, 0, stderr);
+  }
+
   /** Returns "CODE REASON" for each rejected edit. */
   reports(program, url) {
     return program.call("reports", { url });
@@ -115,6 +137,10 @@ class OnHub {
 class OnHost extends OnHub {
   #host = null;
 
+  get data() {
+    return this.dataOf(this.#host ?? this.bob);
+  }
+
   async start(program) {
     if (program === this.bob && !program.isOnlyClient) return this.#startHost(program);
     if (program === this.bob && !this.#host) await this.#startHost((this.#host = new Program("Host", "cpp")));
@@ -138,6 +164,10 @@ class OnPeers extends OnHub {
   #processes = new Map();
   #identities = new Map();
   #bobsAddress;
+
+  get data() {
+    return this.#processes.get(this.bob)?.data ?? this.dataOf(this.bob);
+  }
 
   async start(program) {
     const peer = program === this.bob ? { gossip: "127.0.0.1:0", connect: [] } : { connect: [this.#bobsAddress] };

@@ -41,7 +41,7 @@ export class Cell {
     /** For the rows that create an object. */
     this.newUrl = `${this.url}-new`;
     this.ann = new User(hub, token("ann"));
-    this.bob = new User(hub, column.token ? column.token(name) : token(name));
+    this.bob = new User(hub, column.token ? column.token(name) : token(name, row.needs?.includes("operator") ? "admin" : "writer"));
     this.carl = new User(hub, token("carl"));
   }
 
@@ -104,7 +104,7 @@ export class Cell {
     await this.#attempt(row.instead?.[column.name] ?? (error || ALLOWED));
     if (column.hides) assert.ok(!this.bob.received.includes(SECRET), "Bob has received the secret");
     if (before) return this.#checkUnchanged(before);
-    if (row.needs.includes("items")) {
+    if (row.needs.includes("items") || row.leaves) {
       const written = row.needs.includes("create") ? objectPath(this.newUrl) : path;
       assert.deepEqual(await ann.http("GET", `${written}/data/items`), row.leaves ?? ["old", "new"]);
     }

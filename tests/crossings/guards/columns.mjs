@@ -6,7 +6,7 @@ import { identity as identityOf, LIMITS, token } from "./hub.mjs";
 
 const needs = (row, ...any) => any.some((need) => row.needs.includes(need));
 /** Whether the row needs some right to the cell's object. */
-const onObject = (row) => row.needs.length > 0 && !needs(row, "create", "grant");
+const onObject = (row) => row.needs.length > 0 && !needs(row, "create", "grant", "operator");
 const writes = (row) => onObject(row) && needs(row, "items", "write");
 
 /** Has Bob write `values` to an object other than the cell's. */
@@ -46,6 +46,8 @@ export const COLUMNS = [
     token: (name) => token(name, "reader"),
     expect: (row) => row.needs.some((need) => !["grant", "read", "all paths"].includes(need)) && "403",
   },
+  { name: "writer's token", token, expect: (row) => needs(row, "operator") && "403" },
+  { name: "token of a tenant's admin", token: (name) => token(name, "admin", "yjs://local/**"), expect: (row) => needs(row, "operator") && "403" },
   member("viewer", ["manage", "history", "write", "items"]),
   member("editor", ["manage"]),
   {

@@ -38,7 +38,7 @@ const ON_VOLUME = {
   atOnce: 1,
   before: ({ ann, url }) => ann.http("POST", "/api/v1/objects", { url: `${url}-filler` }),
 };
-const uploads = (row) => /^(POST .*\/files|file (begin|write))/.test(row.name);
+const uploads = (row) => /^(POST .*\/files|file (begin|write)|maintain restore_put)/.test(row.name);
 
 function errorOnFullDisk(row) {
   // The row reports the close code 1013 as 429.
@@ -46,7 +46,7 @@ function errorOnFullDisk(row) {
   // These routes report every failure of the hub that way, because repeating them may apply them twice.
   if (/^PATCH |\/(edit|schema)$/.test(row.name)) return "504 unknown_outcome";
   const storesSnapshot = /compact|^PUT .*history|^history name/.test(row.name);
-  return (uploads(row) || row.needs.includes("items") || storesSnapshot) && "500 storage";
+  return (uploads(row) || row.needs.includes("items") || storesSnapshot || row.rewrites) && "500 storage";
 }
 
 export const DISK_COLUMNS = [

@@ -16,6 +16,11 @@ export const NAME = { needs: [...HISTORY.needs, "write"] };
 export const REVERT = { needs: [...HISTORY.needs, "items"], costs: ["updates"], leaves: ["old"], prepare: (cell) => cell.addVersion() };
 export const REMOVE_MEMBER = { ...MANAGE, prepare: (cell) => cell.setRole(identity("dora"), "editor") };
 export const MIGRATE = { ...EDIT, needs: ["manage", "all paths", "items"] };
+export const USAGE = { needs: ["manage", "all paths"] };
+export const ERASE_HISTORY = { ...MANAGE, rewrites: true, prepare: (cell) => cell.addVersion() };
+export const REWRITE = { needs: ["operator"], rewrites: true };
+// It names no object that could be missing for this token.
+export const LIST_ALL = { needs: ["operator"], instead: { "token for other objects": "403" } };
 export const ACCEPT = { needs: ["offer"], prepare: (cell) => cell.offer() };
 export const EVENT = { needs: ["send"] };
 export const EXECUTE = { ...EVENT, prepare: (cell) => cell.serveMethod() };

@@ -21,6 +21,7 @@ const types = new Set([...all(protocol, /^ ?\d+ [→↔] (\w+)/gm), ...all(read(
 
 const ops = {
   file: all(read("src/bus/files.hpp"), /const char\* k\w+ = "(\w+)"/g),
+  maintain: all(read("src/bus/maintenance.hpp"), /const char\* k\w+ = "(\w+)"/g),
   history: all(/kOps\{[^}]*/.exec(read("src/room/history/query.cpp"))[0], /"(\w+)"/g),
   inspect: all(read("src/room/inspection.cpp"), /request\.op [=!]= "(\w+)"/g),
 };

@@ -24,6 +24,7 @@ const open = (path, instead) => ({ [`GET ${path}`]: { needs: ["nothing"], instea
 
 export const REST_ROWS = {
   [`GET ${OBJECTS}`]: { run: ({ bob, url }) => bob.http("GET", `${OBJECTS}?glob=${url}`) },
+  [`GET ${OBJECTS}, all`]: { ...is.LIST_ALL, run: ({ bob, url }) => bob.http("GET", `${OBJECTS}?all=true&glob=${url}`) },
   [`POST ${OBJECTS}`]: { ...is.CREATE, run: ({ bob, newUrl, schema }) => bob.http("POST", OBJECTS, { url: newUrl, schema, data: { items: ["new"] } }) },
   [`POST ${OBJECTS}/{object}/update, creating`]: {
     ...is.CREATE,
@@ -65,6 +66,9 @@ export const REST_ROWS = {
   },
   ...route("DELETE", "/files/{id}", is.DELETE_FILE),
   ...route("POST", "/compact", is.MANAGE),
+  [`POST ${OBJECTS}/{object}/compact, erasing`]: { ...is.ERASE_HISTORY, run: ({ bob, path }) => bob.http("POST", `${path}/compact`, { erase_history: true }) },
+  ...route("GET", "/usage", is.USAGE),
+  ...route("POST", "/erase-identity", is.REWRITE, { identity: identity("ann") }),
   ...route("GET", "/history", is.HISTORY),
   ...route("PUT", "/history/{version}", is.NAME, { name: "draft" }),
   ...route("DELETE", "/history/{version}", { ...is.NAME, prepare: ({ ann, path }) => ann.http("PUT", `${path}/history/1`, { name: "draft" }) }),

@@ -1,8 +1,11 @@
 // The messages that a client of the sync protocol sends, as "TYPE" or "TYPE OP".
+import { join } from "node:path";
 import * as encoding from "lib0/encoding";
 import { encode } from "../../../clients/js/dist/protocol/codec.js";
+import { interrupt } from "../../e2e/operators/maintain.mjs";
+import { Running, temporaryDirectory } from "../../e2e/support.mjs";
 import { FILE, firstState, NO_BYTES } from "./cell.mjs";
-import { identity } from "./hub.mjs";
+import { identity, token } from "./hub.mjs";
 import * as is from "./kinds.mjs";
 
 const fieldsOf = (fields, cell) => (typeof fields === "function" ? fields(cell) : fields);
@@ -43,6 +46,23 @@ async function beginUpload(cell) {
 
 /** The JavaScript codec lacks `timed_execute`, which is type 30. */
 const withDeadline = (frame) => Buffer.concat([Uint8Array.of(30), frame.subarray(1), encoding.encode((out) => encoding.writeVarUint(out, Date.now() + 600_000))]);
+
+/** An operator's command restores a deleted item and file as far as `op`. Bob sends that message in its place. */
+const restore = (op, kind) => ({
+  [`maintain ${op}`]: {
+    ...kind,
+    async prepare(cell) {
+      const { ann, hub, path, url } = cell;
+      const backup = join(temporaryDirectory(), "backup.db");
+      await cell.addFile();
+      await new Running(["backup", backup, "--only", url, "--data", hub.data], {}, undefined, hub.volume?.options.through).exited;
+      await cell.addVersion();
+      await ann.http("DELETE", `${path}/files/${cell.file}`);
+      cell.held = await interrupt(hub, token("ann", "admin"), ["restore", backup, "--only", url, "--replace"], (message) => message.op === op);
+    },
+    run: ({ bob, held }) => bob.call("maintain", held),
+  },
+});
 
 const SUBSCRIBE = { since: null, state_vector: NO_BYTES, live: true };
 const ROOT = { root: "data", kind: "map" };
@@ -101,6 +121,13 @@ export const SYNC_ROWS = {
   ...withOp("inspect", "rules", is.READ),
   ...withOp("inspect", "check", is.READ, { path: "/secret" }),
   ...withOp("inspect", "entry", is.READ, ["/secret"]),
+  ...withOp("maintain", "usage", is.USAGE),
+  ...withOp("maintain", "erase_history", is.ERASE_HISTORY),
+  ...withOp("maintain", "list_all", is.LIST_ALL),
+  ...withOp("maintain", "erase_identity", is.REWRITE, { identity: identity("ann") }),
+  ...restore("restore_begin", { needs: ["operator"] }),
+  ...restore("restore_put", is.REWRITE),
+  ...restore("restore_commit", { ...is.REWRITE, leaves: ["old"] }),
   ...file("begin", { needs: ["write"] }),
   "file begin, with content": request("file", is.UPLOAD, (cell) => fileFields(cell, "begin", { size: FILE.length, bytes: FILE })),
   ...file("write", { ...is.UPLOAD, prepare: beginUpload }, { bytes: FILE }),

@@ -4,6 +4,7 @@ import { request } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { WebSocket } from "ws";
 import { decode, encode } from "../../../clients/js/dist/protocol/codec.js";
+import { encodeMaintain } from "../../e2e/operators/maintain.mjs";
 
 /** An error that the hub has sent. */
 export class Rejection extends Error {
@@ -46,7 +47,7 @@ class Session {
   /** Sends a request. `reframe` may change its bytes. */
   call(type, fields, reframe = (frame) => frame) {
     const id = ++this.#requests;
-    this.#socket.send(reframe(encode({ type, request: id, ...fields })));
+    this.#socket.send(reframe((type === "maintain" ? encodeMaintain : encode)({ type, request: id, ...fields })));
     return this.next((message) => message.request === id);
   }
 }
