@@ -40,6 +40,7 @@ const programs = {
   partial: { file: 'partial/run.ts' },
   conditions: { file: 'conditions/run.ts' },
   migration: { file: 'migration/run.ts', args: fewRounds },
+  operators: { file: 'operators/run.ts', args: fewRounds },
   applications: { file: 'applications/run.ts' },
   writes: { file: 'writes/run.ts', args: ({ rounds, baseline }) => ['--rounds', rounds, '--baseline', baseline] },
   api: { file: 'api/run.ts' },

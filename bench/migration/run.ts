@@ -3,27 +3,23 @@
 // Each object has 50 records. The migration validates all of them, renames a member and adds one.
 // Each round has a new hub, on which both commands first handle 200 other objects. The figures are
 // medians. CPU time is that of the hub and the command together.
-import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as Y from "yjs";
+import { type Seconds, timeCommand } from "../lib/command_time.js";
 import { type HubProcess, withFolder, withHub } from "../lib/hub_process.js";
-import { cpuMicrosecondsOf } from "../lib/measure.js";
 import { median } from "../lib/median.mjs";
 import { parseOptions, SYNCLINE } from "../lib/options.js";
-import { outputOf } from "../lib/process.js";
 import { targetTable } from "../lib/table.js";
 
 const [WARM_UP, SMALL, LARGE] = [200, 1000, 10_000];
 const RECORDS = 50;
-const TICKS_PER_SECOND = 100;
 
 const closed = (properties: object): object => ({ type: "object", properties, required: Object.keys(properties), additionalProperties: false });
 const CARD = closed({ id: { type: "integer" }, text: { type: "string" }, done: { type: "boolean" } });
 const SCHEMA = closed({ title: { type: "string" }, archived: { type: "boolean" }, cards: { type: "array", items: CARD } });
 const OPERATIONS = [{ op: "move", from: "/name", pointer: "/title" }, { op: "set", pointer: "/archived", value: false }];
 
-type Seconds = Record<"elapsed" | "CPU", number>;
 type Round = Record<"importing" | "migrating", Seconds>;
 
 const given = parseOptions({ rounds: 3, syncline: SYNCLINE });
@@ -42,24 +38,11 @@ function writeInput(folder: string): void {
   }
 }
 
-/** The CPU time of the hub, and of the commands that have ended. */
-function cpuSeconds(hub: HubProcess): number {
-  const [user, system] = readFileSync("/proc/self/stat", "utf8").split(") ")[1].split(" ").slice(13, 15).map(Number);
-  return (user + system) / TICKS_PER_SECOND + cpuMicrosecondsOf(hub.pid) / 1e6;
-}
-
-async function measure(hub: HubProcess, words: string[], summary: string): Promise<Seconds> {
-  const [cpu, start] = [cpuSeconds(hub), performance.now()];
-  const output = await outputOf([given.syncline, ...words, "--hub", hub.url]);
-  assert.ok(output.includes(summary), output);
-  return { elapsed: (performance.now() - start) / 1000, CPU: cpuSeconds(hub) - cpu };
-}
-
 async function importAndMigrate(hub: HubProcess, folder: string, count: number): Promise<Round> {
   const files = [join(folder, "schema.json"), "--operations", join(folder, "operations.json")];
   return {
-    importing: await measure(hub, ["import", "--from", "directory", join(folder, `${count}`)], `${count} created`),
-    migrating: await measure(hub, ["schema", `yjs://local/${count}-*`, ...files], `${count} migrated`),
+    importing: await timeCommand(hub, [given.syncline, "import", "--from", "directory", join(folder, `${count}`)], `${count} created`),
+    migrating: await timeCommand(hub, [given.syncline, "schema", `yjs://local/${count}-*`, ...files], `${count} migrated`),
   };
 }
 
