@@ -57,6 +57,7 @@ printf 'ledger_core node tests/ledger/ledger.mjs build/release/syncline core bui
 printf 'ledger_releases node tests/ledger/ledger.mjs build/release/syncline releases build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_defaults node tests/ledger/ledger.mjs build/release/syncline defaults build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_members node tests/ledger/ledger.mjs build/release/syncline members build/dev/tests/ledger/ledger_writer\n' >>"$plan"
+printf 'ledger_restores node tests/ledger/ledger.mjs build/release/syncline restores build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"
 printf 'crossings_data node tests/crossings/data.mjs build/release/syncline --driver build/dev/tests/crossings/crossings_driver\n' >>"$plan"
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
@@ -80,6 +81,7 @@ printf 'generated_clients node tests/e2e/generated_clients.mjs build/release/syn
 printf 'upgrade node tests/upgrade/cluster.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
 printf 'upgrade_peers node tests/upgrade/peers.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
 printf 'upgrade_schemas node tests/upgrade/schemas.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
+printf 'upgrade_operators node tests/upgrade/operators.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
 printf 'upgrade_members node tests/upgrade/members.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
 printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Partial*\n' $((minutes * 500)) >>"$plan"

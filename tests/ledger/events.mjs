@@ -1,7 +1,7 @@
 // The events between edits.
 //
 //   weight    how often it is drawn; an edit has the weight 100
-//   needs     the feature of a profile that it needs
+//   needs     the feature or features of a profile that it needs
 //   for       selects the writers that it can happen to; without it, it concerns no single writer
 //   isLocal   it can also happen to a writer whose connection is stalled
 //   choose    draws its `argument`
@@ -246,12 +246,29 @@ export const EVENTS = {
     perform: ({ releases }, _writer, name) => releases.release(name, { isRequired: true }),
   },
   "release and kill the hub": {
-    needs: "kills",
+    needs: ["releases", "kills"],
     weight: 7,
     choose: (chance) => [someMigration(chance), chance.pick([0, 0.2, 0.5, 1, 2, 5])],
     perform: ({ releases, setup }, _writer, [name, killAfterMs]) => releases.release(name, { killAfterMs, isRequired: setup.features.includes("minimum versions") }),
   },
   kill: { needs: "kills", isLocal: true, weight: 5, for: (writer) => writer.file, perform: (run, writer) => restart(run, writer, { crash: true }) },
+
+  "back up the object": { needs: "object restores", weight: 10, perform: ({ restores }) => restores.backUp() },
+  "restore the object": { needs: "object restores", weight: 10, perform: ({ restores }) => restores.restore() },
+  "restore and kill the hub": {
+    needs: ["object restores", "kills"],
+    weight: 4,
+    choose: (chance) => chance.pick([5, 10, 15, 20, 40]),
+    perform: ({ restores }, _writer, killAfterMs) => restores.restore(killAfterMs),
+  },
+  "erase the history": { needs: "erasure", weight: 5, perform: ({ restores }) => restores.erase("/compact", { erase_history: true }) },
+  "erase the identity": {
+    needs: "erasure",
+    isLocal: true,
+    weight: 6,
+    for: () => true,
+    perform: ({ restores }, { name }) => restores.erase("/erase-identity", { identity: `hyperty://example.org/${name}` }),
+  },
 
   "restart hub": {
     needs: "hub restarts",

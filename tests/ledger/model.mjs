@@ -62,6 +62,8 @@ export class Ledger {
   hasTabs = false;
   /** The writers have strict lists. No move excuses anything, and fewer removals do. */
   isStrict = false;
+  /** The object is restored into the running hub. */
+  hasRestores = false;
   /** The hub has forgotten what was deleted. */
   wasCompacted = false;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
@@ -236,6 +238,8 @@ export class Ledger {
       if (count > most) throw new Fault(most === 0 ? "removal lost" : "duplicated", `${whose} has ${count} of ${token} at ${place}`);
       const untold = count > 0 && this.#untoldRemover(entry);
       if (untold) throw new Fault("removal lost", `${whose} has ${token} at ${place} again after a move, and ${untold} got no report`);
+      const dropped = this.hasRestores && count > 0 && entry.puts.length === 1 && entry.takes.find(({ edit, all }) => all && !edit.mayBeLost && !this.#wasTold(edit.writer, place));
+      if (dropped) throw new Fault("removal lost", `${whose} has ${token} at ${place}, and ${dropped.edit.writer} got no report`);
       if (count === 0 && this.#isRequired(entry, present)) {
         throw new Fault(this.#reported.has(token) ? "wrongly rejected" : "lost", `${whose} has no ${token} at ${place}`);
       }
@@ -333,7 +337,11 @@ export class Ledger {
     const removesUnknown = (edit) => !edit.isOffline && plain.some((record) => record === place || edit.destroyed.includes(record));
     const isExcused = (edit) => edit.mayBeLost || edit.mayBeRejected || edit.isStock || edit.isByOwner || removesUnknown(edit);
     const removers = takes.filter(({ edit, all }) => all && !has(edit.puts, token) && !isExcused(edit)).map(({ edit }) => edit.writer);
-    return removers.find((writer) => !this.#told.has(`${userOf(writer)} ${place.split("/")[0]}`));
+    return removers.find((writer) => !this.#wasTold(writer, place));
+  }
+
+  #wasTold(writer, place) {
+    return this.#told.has(`${userOf(writer)} ${place.split("/")[0]}`);
   }
 
   #isRequired(entry, present) {

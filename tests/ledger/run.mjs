@@ -11,6 +11,7 @@ import { Files } from "./files.mjs";
 import { Fault, Ledger, userOf } from "./model.mjs";
 import { auditPresence } from "./presence.mjs";
 import { Releases } from "./releases.mjs";
+import { Restores } from "./restores.mjs";
 import { Roles } from "./roles.mjs";
 import { describeStep } from "./script.mjs";
 import { Secrets } from "./secrets.mjs";
@@ -42,6 +43,8 @@ export class Run {
   releases = null;
   /** Set in a run with roles. */
   roles = null;
+  /** Set in a run that restores its object. */
+  restores = null;
   #startedAt = performance.now();
 
   /** `setup` comes from profiles.mjs. `processOf(name, kind)` returns the process of a C++ or Python writer. */
@@ -78,6 +81,8 @@ export class Run {
     await this.releases?.release("the first shape");
     if (features.includes("roles")) this.roles = new Roles(this);
     await this.roles?.start();
+    if (features.includes("object restores")) this.restores = new Restores(this);
+    await this.restores?.backUp();
     for (const [name, kind] of Object.entries(writers)) {
       const writer = Object.assign(this.#newWriter(name, kind), { strictLists: this.ledger.isStrict });
       this.writers.push(writer);
@@ -104,7 +109,7 @@ export class Run {
   /** Each step has its own random numbers, so that a race with another winner changes few later steps. */
   async #chooseStep(index) {
     const chance = new Chance(this.setup.seed * 1000 + index);
-    const events = Object.entries(EVENTS).filter(([, { needs }]) => !needs || this.setup.features.includes(needs));
+    const events = Object.entries(EVENTS).filter(([, { needs = [] }]) => [needs].flat().every((feature) => this.setup.features.includes(feature)));
     const last = this.script.at(-1);
     const event = !last?.keepsTurn && chance.weighted([[100, null], ...events.map(([name, { weight }]) => [weight, name])]);
     if (!event) {

@@ -1,10 +1,11 @@
 // The real hub, and requests to the object of the current run.
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:http";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import * as Y from "yjs";
-import { run, startHub, temporaryDirectory } from "../../e2e/support.mjs";
+import { run, Running, startHub, temporaryDirectory } from "../../e2e/support.mjs";
 import { withoutSecrets } from "../secrets.mjs";
 
 const OWNER = "hyperty://owners.example.org/olga";
@@ -50,8 +51,30 @@ export class Hub {
     await this.start();
   }
 
-  async #command(name) {
-    const { status, stderr } = await run([name, join(this.#folder, "backup.db"), "--data", this.#data]);
+  backUpObject() {
+    rmSync(join(this.#folder, "backup.db"), { force: true });
+    return this.#command("backup", ["--data", this.#data, "--only", this.room]);
+  }
+
+  async restoreObject() {
+    await this.#command("restore", this.#restoreOptions());
+    this.touch();
+  }
+
+  /** Kills the hub and the command `ms` into a restore of the object, and starts the hub again. */
+  async interruptRestore(ms) {
+    const command = new Running(["restore", join(this.#folder, "backup.db"), ...this.#restoreOptions()]);
+    await sleep(ms);
+    await Promise.all([this.stop(), command.stop("SIGKILL")]);
+    await this.start();
+  }
+
+  #restoreOptions() {
+    return ["--hub", this.url, "--only", this.room, "--replace"];
+  }
+
+  async #command(name, options = ["--data", this.#data]) {
+    const { status, stderr } = await run([name, join(this.#folder, "backup.db"), ...options]);
     assert.equal(status, 0, stderr);
   }
 
