@@ -288,6 +288,8 @@ export class Ledger {
     const done = puts.find((entry) => entry.puts[0].edit === edit && isThere(entry)) ?? takes.find(wasRemoved);
     const undone = puts.find((entry) => isGone(entry, edit) && !isCarried(entry, { edit })) ?? takes.find((entry) => !has(edit.puts, entry.token) && isThere(entry));
     if (!done || !undone) return;
+    const spansRestore = this.hasRestores && this.editsOf("operator").some(({ time }) => edit.basis < time && time < edit.delivered);
+    if (spansRestore && this.#wasTold(edit.writer, undone.place)) return;
     const describe = ({ token, place }) => `${present.has(token) ? "" : "no "}${token} at ${place}`;
     throw new Fault("half an edit", `${whose} has ${describe(done)}, but ${describe(undone)}`);
   }
