@@ -118,6 +118,16 @@ export const RESTORE_TESTS = {
     await expectRestored(site, { ...saved.state, versions });
   },
 
+  async "a repeat shows a file that an interrupted restore has stored"(site) {
+    await site.create("board");
+    const { file } = await site.ann("POST", "board/files", Buffer.from(IN_FILE));
+    const saved = { state: await site.stateOf("board"), backup: await site.backUp() };
+    await site.ann("DELETE", `board/files/${file}`);
+    await interruptAt(site, saved, isCommit);
+    await site.replace(saved.backup);
+    assert.deepEqual(await site.stateOf("board"), saved.state);
+  },
+
   async "only an operator deletes a placeholder, which erases its files"(site) {
     const saved = await furnish(site);
     await site.ann("DELETE", "board");
