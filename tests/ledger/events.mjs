@@ -267,7 +267,7 @@ export const EVENTS = {
     isLocal: true,
     weight: 6,
     for: () => true,
-    perform: ({ restores }, { name }) => restores.erase("/erase-identity", { identity: `hyperty://example.org/${name}` }),
+    perform: ({ restores }, { name }) => restores.eraseIdentity(name),
   },
 
   "restart hub": {

@@ -64,6 +64,8 @@ export class Ledger {
   isStrict = false;
   /** The object is restored into the running hub. */
   hasRestores = false;
+  /** The writers whose identity was erased. An alias now holds their client IDs. */
+  erased = new Set();
   /** The hub has forgotten what was deleted. */
   wasCompacted = false;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
@@ -135,7 +137,7 @@ export class Ledger {
     );
     const goesWithMove = this.hasHub && !this.isStrict && (isBehindMove || (isCompound && moves(effects)));
     const mayBeRejected =
-      goesWithMove || invalid || meetsSecrets || isInRejectable || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
+      goesWithMove || this.erased.has(writer) || invalid || meetsSecrets || isInRejectable || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
     const edit = { ...effects, writer, basis, replaces, isUndo, turn, isStock, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
     const wholeTurn = turn && this.hasTabs ? [edit, ...this.edits.filter((other) => other.turn === turn)] : [];
     const archives = ({ puts, takes }) => takes.length > 0 && puts.some(({ place }) => isWithin(place, "archive"));

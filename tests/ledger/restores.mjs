@@ -36,6 +36,12 @@ export class Restores {
     ledger.restoredAt = ++ledger.time;
   }
 
+  eraseIdentity(name) {
+    this.ledger.erased.add(name);
+    for (const edit of this.ledger.editsOf(name)) edit.mayBeRejected ||= edit.delivered === Infinity;
+    return this.erase("/erase-identity", { identity: `hyperty://example.org/${name}` });
+  }
+
   async erase(route, body) {
     const before = await this.#content();
     await this.hub.ok("POST", route, { body });
