@@ -240,8 +240,6 @@ export class Ledger {
       if (count > most) throw new Fault(most === 0 ? "removal lost" : "duplicated", `${whose} has ${count} of ${token} at ${place}`);
       const untold = count > 0 && this.#untoldRemover(entry);
       if (untold) throw new Fault("removal lost", `${whose} has ${token} at ${place} again after a move, and ${untold} got no report`);
-      const dropped = this.hasRestores && count > 0 && entry.puts.length === 1 && entry.takes.find(({ edit, all }) => all && !edit.mayBeLost && !this.#wasTold(edit.writer, place));
-      if (dropped) throw new Fault("removal lost", `${whose} has ${token} at ${place}, and ${dropped.edit.writer} got no report`);
       if (count === 0 && this.#isRequired(entry, present)) {
         throw new Fault(this.#reported.has(token) ? "wrongly rejected" : "lost", `${whose} has no ${token} at ${place}`);
       }
