@@ -32,7 +32,7 @@ BulkRun::BulkRun(Client& hub, std::size_t total, const std::string& noun)
 
 int BulkRun::run() {
   while ((!waiting_.empty() && !stopped_) || running_ > 0) {
-    progress_.show(finished_);
+    progress_.show(finished_, progress_detail());
     while (!waiting_.empty() && !stopped_ && start_next()) waiting_.pop_front();
     if (running_ > 0) collect();
   }

@@ -42,6 +42,8 @@ class BulkRun {
   virtual std::string failure(std::size_t index) const = 0;
   /// The summary of the items that succeeded, such as "3 created, 1 merged".
   virtual std::string successes() const = 0;
+  /// Follows the count of finished items.
+  virtual std::string progress_detail() const { return {}; }
   virtual void show_summary(const std::string& line) { show(line); }
 
   /// Runs `request` on the syncer's executor. It must lead to one call of its Report.

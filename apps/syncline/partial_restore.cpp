@@ -1,6 +1,7 @@
 #include "partial_restore.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
 #include <set>
 
@@ -39,6 +40,7 @@ class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
     const RestorePlan::Attachments& attachments;
     const adapters::KeyReader& read;
     const Restore& arguments;
+    std::atomic<std::uint64_t>& sent_bytes;
   };
 
   /// `done` gets the reply to `begin` once the object is restored.
@@ -59,10 +61,12 @@ class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
   void ask(const char* name, Value arguments, const Result<storage::Stored>& stored,
            void (ObjectSender::*next)(const Value&)) {
     if (!stored.ok()) return done_(stored.error());
+    SharedBytes bytes = share(room::encode_stored(*stored));
+    source_.sent_bytes += bytes->size();
     syncer_.query(bus::Maintain{.url = source_.url,
                                 .op = name,
                                 .arguments = std::move(arguments),
-                                .bytes = share(room::encode_stored(*stored))},
+                                .bytes = std::move(bytes)},
                   [weak = weak_from_this(), next](const Result<Value>& reply) {
                     if (const auto self = weak.lock())
                       reply.ok() ? (*self.*next)(*reply) : self->done_(reply);
@@ -141,7 +145,8 @@ class BulkRestore final : public BulkRun {
       const auto done = [this, index, bytes, report](const Result<Value>& reply) {
         report([this, index, bytes, reply] { return finish(index, bytes, reply); });
       };
-      const ObjectSender::Source source{urls_[index], object, attachments, read_, arguments_};
+      const ObjectSender::Source source{urls_[index], object,     attachments,
+                                        read_,        arguments_, sent_bytes_};
       senders_[index] = std::make_shared<ObjectSender>(syncer, source, done);
       senders_[index]->begin();
     });
@@ -157,7 +162,10 @@ class BulkRestore final : public BulkRun {
     const std::string changed = joined((*reply)["changed"]);
     if (outcome == "replaced" || (arguments_.dry_run && outcome == "created"))
       show(urls_[index] + ":" + tense() + outcome +
-           (changed.empty() ? "" : ", with the backup's " + changed) + "\n");
+           (changed.empty() ? "" : ", with the backup's " + changed) +
+           ((*reply)["deletes"] == Value(true)
+                ? "; this deletes another object, with its files and history\n"
+                : "\n"));
     return {};
   }
 
@@ -171,6 +179,10 @@ class BulkRestore final : public BulkRun {
            count("unchanged") + " unchanged";
   }
 
+  std::string progress_detail() const override {
+    return ", " + std::to_string(sent_bytes_ >> 20) + " MiB sent";
+  }
+
   const char* tense() const { return arguments_.dry_run ? " would be " : " "; }
 
   const RestorePlan& plan_;
@@ -179,6 +191,7 @@ class BulkRestore final : public BulkRun {
   std::vector<std::string> urls_;
   std::map<std::size_t, std::shared_ptr<ObjectSender>> senders_;
   std::size_t open_bytes_ = 0;
+  std::atomic<std::uint64_t> sent_bytes_ = 0;
   std::multiset<std::string> outcomes_;
 };
 

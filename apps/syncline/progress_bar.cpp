@@ -25,7 +25,7 @@ std::size_t stderr_columns() {
 ProgressBar::ProgressBar(std::size_t total, std::string unit)
     : total_(total), unit_(std::move(unit)), redraws_(adapters::os::takes_escapes(2)) {}
 
-void ProgressBar::show(std::size_t done) {
+void ProgressBar::show(std::size_t done, const std::string& detail) {
   constexpr std::size_t kCells = 24;
   const Clock::time_point now = Clock::now();
   if (total_ == 0) return;
@@ -33,12 +33,12 @@ void ProgressBar::show(std::size_t done) {
   if (!redraws_) {
     if (now - drawn_ < kLineEvery) return;
     drawn_ = now;
-    return note(std::to_string(done) + " of " + std::to_string(total_) + " " + unit_);
+    return note(std::to_string(done) + " of " + std::to_string(total_) + " " + unit_ + detail);
   }
   if (visible_ && now - drawn_ < std::chrono::milliseconds(100)) return;
   const std::size_t filled = kCells * done / total_;
   std::string line = "[" + std::string(filled, '#') + std::string(kCells - filled, '-') + "] " +
-                     std::to_string(done) + "/" + std::to_string(total_) + " " + unit_;
+                     std::to_string(done) + "/" + std::to_string(total_) + " " + unit_ + detail;
   const auto elapsed_ms = static_cast<std::size_t>((now - start_) / std::chrono::milliseconds(1));
   if (done > 0 && elapsed_ms >= 1000) {
     const std::size_t seconds = elapsed_ms * (total_ - done) / done / 1000 + 1;

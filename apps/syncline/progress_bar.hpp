@@ -17,7 +17,7 @@ class ProgressBar {
   ProgressBar& operator=(const ProgressBar&) = delete;
 
   /// Redraws at most ten times a second.
-  void show(std::size_t done);
+  void show(std::size_t done, const std::string& detail = {});
   /// Call it before writing anything else to the terminal.
   void clear();
 

@@ -145,6 +145,7 @@ class ObjectRestore final : public MaintenanceTask {
         {{"outcome", outcome},
          {"changed",
           present_head_.deleted_ms ? Value::Array() : changed_settings(present_head_, head_)},
+         {"deletes", !present_head_.deleted_ms && !is_live()},
          {"files", missing_},
          {"history", !is_live()}}));
   }

@@ -167,7 +167,7 @@ export const RESTORE_TESTS = {
     await site.user("eve")("POST", "board/files", Buffer.from("of the successor"));
     const ended = (await site.connect("eve").subscribe("board")).once("ended");
     await site.fails(["restore", saved.backup, "--only", "board"], 1, /--replace/);
-    assert.match(await site.replace(saved.backup), /board: replaced, with the backup's owner/);
+    assert.match(await site.replace(saved.backup), /board: replaced, with the backup's owner.*deletes another object/);
     await within(ended, "end of the successor's copy");
     await until(async () => (await site.stores(["of the successor"])).length === 0, "the erasure");
     await expectRestored(site, saved.state);
