@@ -61,6 +61,20 @@ bool is_null_in_json(const Value& value) {
          (value.is_number() && !std::isfinite(value.number()));
 }
 
+/// Whether `stored` has the digits of each BigInt in `given`, at the same place.
+bool has_bigints_of(const Value& stored, const Value& given) {
+  if (given.kind() == Value::Kind::kBigInt) return stored.to_json() == given.to_json();
+  if (given.is_array() && stored.is_array())
+    return std::ranges::equal(stored.items(), given.items(), has_bigints_of);
+  if (!given.is_object() || !stored.is_object()) return true;
+  std::map<std::string_view, const Value*> members;
+  for (const auto& [name, member] : stored.members()) members[name] = &member;
+  return std::ranges::all_of(given.members(), [&](const Value::Member& member) {
+    const auto found = members.find(member.first);
+    return found == members.end() || has_bigints_of(*found->second, member.second);
+  });
+}
+
 void join_adjacent_texts(std::vector<ContentNode>& children) {
   const auto both_texts = [](const ContentNode& a, const ContentNode& b) {
     return a.is(TypeKind::kXmlText) && b.is(TypeKind::kXmlText);
@@ -149,8 +163,9 @@ bool values_alike(const Value& a, const Value& b, Likeness likeness) {
   if (a == b || likeness == Likeness::kExact) return a == b;
   if (a.is_undefined() || b.is_undefined())
     return likeness == Likeness::kEditorTree && is_null_in_json(a) && is_null_in_json(b);
-  const bool is_bigint = a.kind() == Value::Kind::kBigInt && b.kind() == Value::Kind::kBigInt;
-  return !is_bigint && as_json(a) == as_json(b);
+  // `a` is stored and `b` is given. A reader may have rounded a stored BigInt, but a given one is
+  // exact.
+  return as_json(a) == as_json(b) && has_bigints_of(a, b);
 }
 
 void prepare_comparison(ContentNode& node, Likeness likeness) {

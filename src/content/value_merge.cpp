@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::size_t kGone = static_cast<std::size_t>(-1);
 
+/// A BigInt of `a` may be rounded in `b`.
 bool is_same(const Value* a, const Value* b) {
   return a != nullptr && b != nullptr ? values_alike(*a, *b, Likeness::kJson) : a == b;
 }
@@ -71,8 +72,8 @@ class JsonMerge {
     const auto copy = [](const Value* value) {
       return value != nullptr ? std::optional(*value) : std::nullopt;
     };
-    if (is_same(base, ours) || is_same(ours, theirs)) return copy(theirs);
-    if (is_same(base, theirs)) return copy(ours);
+    if (is_same(base, ours) || is_same(theirs, ours)) return copy(theirs);
+    if (is_same(theirs, base)) return copy(ours);
     if (base == nullptr || ours == nullptr || theirs == nullptr || base->kind() != ours->kind() ||
         base->kind() != theirs->kind())
       return conflict();
@@ -129,7 +130,7 @@ class JsonMerge {
       const bool are_other_records =
           base[from].is_object() && (ours.has_replaced(from) || theirs.has_replaced(from));
       if (are_other_records && !is_same(&base[from], ours.find(from)) &&
-          !is_same(&base[from], theirs.find(from)) && !is_same(ours.find(from), theirs.find(from)))
+          !is_same(theirs.find(from), &base[from]) && !is_same(theirs.find(from), ours.find(from)))
         return conflict();
       SYNCLINE_TRY_ASSIGN(one, merge(&base[from], ours.find(from), theirs.find(from),
                                      at < elements.size() ? type_in(elements[at]) : nullptr));

@@ -148,7 +148,7 @@ class JsonReader {
       std::string name = string();
       if (warnings_max_ > 0) note_key(name, key_at, depth);
       if (depth == 1 && !rounded_member_.empty())
-        large_ = name == rounded_member_ ? LargeNumbers::kMalformed : LargeNumbers::kExact;
+        large_ = name == rounded_member_ ? LargeNumbers::kMalformed : LargeNumbers::kBigInt;
       skip_space();
       if (!failed() && !take(':')) return unexpected("expected ':'");
       if (failed()) return nullptr;
@@ -416,7 +416,7 @@ Result<Value> parse_json(std::string_view text, LargeNumbers large, int depth_ma
 }
 
 Result<Value> parse_json_exact_except(std::string_view text, std::string_view member) {
-  return JsonReader(text, LargeNumbers::kExact, kMaxDepth).read_rounding(member);
+  return JsonReader(text, LargeNumbers::kBigInt, kMaxDepth).read_rounding(member);
 }
 
 std::vector<std::string> repeated_key_warnings(std::string_view bytes, std::string_view member,

@@ -30,7 +30,7 @@ Result<std::string> decode_text(std::string_view bytes);
 Result<Value> parse_json_input(std::string_view bytes,
                                LargeNumbers large = LargeNumbers::kMalformed);
 
-/// parse_json with LargeNumbers::kExact, except that large integers are rounded inside `member` of
+/// parse_json with LargeNumbers::kBigInt, except that large integers are rounded inside `member` of
 /// the top-level object.
 Result<Value> parse_json_exact_except(std::string_view text, std::string_view member);
 

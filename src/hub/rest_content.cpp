@@ -35,7 +35,7 @@ Result<Value> document_text(const RestRequest& request, editors::Format format) 
   if (media == Media::kJson) {
     Result<Value> json = request.json();
     if (json.ok() ? json->is_string() : is_rejected_json(request, json.error())) return json;
-    if (json.ok() && !json->is_number() && !json->is_bool())
+    if (json.ok() && !json->is_number() && !json->is_bool() && json->kind() != Value::Kind::kBigInt)
       return Error(Code::kMalformed,
                    "invalid request body: expected the " + std::string(editors::name_of(format)) +
                        " as a JSON string, found " + encoding::write_json_short(*json));

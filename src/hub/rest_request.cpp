@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bus/address.hpp"
+#include "content/typed_form.hpp"
 #include "encoding/tagged_bytes.hpp"
 #include "encoding/text_input.hpp"
 #include "hub/etag.hpp"
@@ -18,6 +19,18 @@ constexpr std::string_view kObjectsSegment = "objects";
 constexpr std::array<std::string_view, 19> kQueryParameters = {
     "identity", "token", "glob",   "after", "root",  "as",   "access", "format", "at", "before",
     "limit",    "named", "editor", "typed", "bytes", "name", "link",   "scope",  "all"};
+
+/// Whether a BigInt is among the formats or embeds of a typed text. Yjs stores those as JSON text.
+bool has_bigint_in_delta(const Value& value, bool in_delta = false) {
+  if (value.is_array())
+    return std::ranges::any_of(
+        value.items(), [&](const Value& item) { return has_bigint_in_delta(item, in_delta); });
+  if (!value.is_object()) return in_delta && value.kind() == Value::Kind::kBigInt;
+  return std::ranges::any_of(value.members(), [&](const Value::Member& member) {
+    return has_bigint_in_delta(
+        member.second, in_delta || (member.first == "delta" && content::is_typed_form(value)));
+  });
+}
 
 /// An upper bound on the number of values in a JSON text.
 std::size_t count_json_values(std::string_view json) {
@@ -100,6 +113,10 @@ Result<Value> RestRequest::json(std::string_view rounded) const {
   Result<Value> value = encoding::parse_json_exact_except(text, rounded);
   if (!value.ok())
     return Error(Code::kMalformed, "invalid JSON in the request body: " + value.error().message());
+  if (has_bigint_in_delta(*value))
+    return Error(
+        Code::kMalformed,
+        "an integer in a text's delta is too large to be kept exactly; write it as a string");
   if (tags_bytes) SYNCLINE_TRY(encoding::untag_bytes(*value));
   return value;
 }

@@ -24,7 +24,7 @@ struct RestRequest {
   static Result<RestRequest> parse(transport::Request http);
 
   std::string query(std::string_view name, std::string otherwise = {}) const;
-  /// The body, in UTF-8 or UTF-16. Integers beyond 2^53 are an error, except in the top-level
+  /// The body, in UTF-8 or UTF-16. Integers of 64 bits stay exact, except in the top-level
   /// member `rounded`. Errors: kMalformed, kTooLarge.
   Result<Value> json(std::string_view rounded = {}) const;
   /// The text of a value in the response.

@@ -115,6 +115,61 @@ test("an integer that would be rounded is refused", async () => {
   assert.match(made.body.error.message, /write it as a string/);
 });
 
+test("a 64-bit integer is written and compared exactly", async (t) => {
+  const url = unique();
+  async function send(method, where, body, type = "json") {
+    const target = new URL(`http://127.0.0.1:${hub.port}${where}`);
+    target.searchParams.set("identity", "hyperty://example.org/alice");
+    const response = await fetch(target, { method, body, headers: { "Content-Type": `application/${type}` } });
+    return { status: response.status, text: await response.text() };
+  }
+  const post = path(url, "/data/post");
+  const record = (id) => `{"id":${id}}`;
+  const edit = (op) => send("POST", path(url, "/edit"), `{"ops":[{"pointer":"/post",${op}}]}`);
+  const assertStored = async (id, what) => assert.equal((await send("GET", post)).text.trim(), record(id), what);
+  // All IDs of this test round to this double.
+  const rounded = 1152921504606847000n;
+  const [id, next] = [rounded + 1n, rounded + 2n];
+  assert.equal((await send("POST", "/api/v1/objects", `{"url":"${url}","data":{"post":${record(id)}}}`)).status, 201);
+  await assertStored(id);
+
+  const writes = {
+    put: (value) => send("PUT", post, record(value)),
+    member: (value) => send("PUT", `${post}/id`, `${value}`),
+    replace: (value) => send("PUT", `${post}?as=replace`, record(value)),
+    merge: (value) => send("PATCH", post, record(value), "merge-patch+json"),
+    patch: (value) => send("PATCH", post, `[{"op":"replace","path":"/id","value":${value}}]`, "json-patch+json"),
+    base: (value) => edit(`"op":"set","base":${record(value - 1n)},"value":${record(value)}`),
+    schema: (value) => send("PUT", path(url, "/schema"), `{"schema":{},"operations":[{"op":"set","pointer":"/post/id","value":${value}}]}`),
+  };
+  for (const [name, write] of Object.entries(writes)) {
+    for (const value of [0n, rounded]) await writes.put(value);
+    for (const value of [id, next]) await assertStored(value, `${name}: ${(await write(value)).text}`);
+  }
+  assert.equal((await edit(`"op":"test","value":${record(next)}`)).status, 200);
+  assert.equal((await edit(`"op":"test","value":${record(id)}`)).status, 409);
+  assert.equal((await edit(`"op":"set","base":${record(id)},"value":${record(7)}`)).status, 409);
+
+  await t.test("a program that rounds it can still test and replace it", async () => {
+    assert.equal((await edit(`"op":"test","value":${record(rounded)}`)).status, 200);
+    await edit(`"op":"set","base":${record(rounded)},"value":${record(7)}`);
+    await assertStored(7);
+  });
+  await t.test("a place that cannot hold it rejects it", async () => {
+    assert.equal((await send("PUT", path(url, "/data/list"), `[${id}]`)).status, 422);
+    assert.equal((await send("PUT", path(url, "/data?root=quill&as=delta"), `[{"insert":"a","attributes":${record(id)}}]`)).status, 422);
+    const note = path(url, "/data/note");
+    const text = (run) => `{"$type":"text","delta":[${run}]}`;
+    for (const run of [`{"insert":"a","attributes":${record(id)}}`, `{"insert":${record(id)}}`]) {
+      assert.equal((await send("PUT", note, text(run))).status, 400);
+      assert.equal((await edit(`"op":"set","value":[${text(run)}]`)).status, 400);
+    }
+    assert.equal((await send("PUT", note, text(`{"insert":"a","attributes":${record(1)}}`))).status, 204);
+    assert.ok((await send("PUT", `${note}/delta/0/attributes/id`, `${id}`)).status >= 400);
+    assert.equal((await edit(`"op":"increment","value":${id}`)).status, 400);
+  });
+});
+
 test("with tokens: who has none, who may read, who may write", async (t) => {
   const directory = temporaryDirectory();
   const auth = join(directory, "key.json");

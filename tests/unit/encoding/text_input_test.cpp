@@ -69,8 +69,10 @@ TEST(TextInput, QuotesTheUnexpectedToken) {
 }
 
 TEST(TextInput, RoundsLargeIntegersInOneMemberOnly) {
-  EXPECT_TRUE(parse_json_exact_except(R"({"a": [9007199254740993], "b": 1})", "a").ok());
-  EXPECT_FALSE(parse_json_exact_except(R"({"a": 1, "b": {"a": 9007199254740993}})", "a").ok());
+  const char* const text = R"({"a": [9007199254740993], "b": {"a": 9007199254740993}})";
+  EXPECT_EQ(parse_json_exact_except(text, "a").value().to_json(),
+            R"({"a":[9007199254740992],"b":{"a":9007199254740993}})");
+  EXPECT_FALSE(parse_json_exact_except(R"({"a": 1, "b": {"a": 9223372036854775809}})", "a").ok());
 }
 
 TEST(TextInput, WarnsOfRepeatedKeys) {
