@@ -39,6 +39,7 @@ const programs = {
   history: { file: 'history/run.ts', args: ({ rounds }) => ['--rounds', 3 * rounds] },
   partial: { file: 'partial/run.ts' },
   conditions: { file: 'conditions/run.ts' },
+  object_memory: { file: 'object_memory/run.ts', args: fewRounds },
   migration: { file: 'migration/run.ts', args: fewRounds },
   operators: { file: 'operators/run.ts', args: fewRounds },
   applications: { file: 'applications/run.ts' },

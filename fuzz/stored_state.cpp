@@ -50,6 +50,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const Bytes bytes(data, data + size);
   check(bytes);
   check(seal_stored_state(bytes));
-  check(write_stored_state({}, {{.root = "t", .length = 3, .text = "abc"}}, bytes));
+  check(seal_stored_state(write_stored_content({}, {{.root = "t", .length = 3, .text = "abc"}},
+                                               {Bytes(bytes.begin(), bytes.end())})));
   return 0;
 }

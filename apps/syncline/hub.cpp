@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "adapters/curl/curl_client.hpp"
+#include "adapters/os/memory_limit.hpp"
 #include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "base/log.hpp"
@@ -98,6 +99,7 @@ int serve(const Hub& arguments) {
     warn_of_unused_data(arguments);
     use_cluster(*nats, options);
   }
+  adapters::os::return_large_blocks();
   raise_file_limit(settings.limits.connections, options.threads);
   server::log_certificate(settings);
   const auto hub =

@@ -65,6 +65,8 @@ syncline_layer(crdt SOURCES
   succession.cpp
   copy.cpp
   unchanged.cpp
+  footprint.cpp
+  shrinking_update.cpp
   LINK SynclineDependency::lz4 SynclineDependency::zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.

@@ -112,6 +112,17 @@ Result<Applied> Engine::apply(ByteView bytes, UpdateFormat format, Origin&& orig
   return apply(std::move(update), std::move(origin), relay);
 }
 
+bool Engine::load_shrinking(const StoredState& stored) {
+  if (stored.update_bytes() < ShrinkingUpdate::kBytesMin) return false;
+  Loader loader(*this);
+  {
+    ShrinkingUpdate update(stored);
+    if (const Result<bool> whole = loader.read(update); !whole.ok() || !*whole) return false;
+  }
+  apply_remote({}, Relay::kNo, [&](RunningTransaction& transaction) { loader.link(transaction); });
+  return true;
+}
+
 std::size_t Engine::bytes() const {
   return store.bytes() + (types_.size() - gone_types_->free.size()) * sizeof(TypeState);
 }

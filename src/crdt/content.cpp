@@ -167,7 +167,7 @@ void StructStore::split_content(Item& left, Item& right, std::uint64_t offset) {
 void StructStore::split_pair(Item& left, Item& right, std::uint64_t offset, std::size_t cut) {
   constexpr std::size_t kPairBytes = 4;
   Client& client = clients_[left.client()];
-  TextArena& arena = client.text;
+  encoding::TextArena& arena = client.text;
   const std::size_t begin = left.content();
   const std::size_t after = left.bytes() - cut - kPairBytes;
   const std::uint64_t rest = left.length() - offset;

@@ -179,6 +179,7 @@ class Doc {
 
  private:
   friend Engine& engine_of(Doc& doc);
+  friend struct Footprint;
   // The two ends of a transaction (Engine::reopen), so that its body stays part of the caller.
   Transaction* reopen();
   void close();

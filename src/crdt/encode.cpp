@@ -23,6 +23,17 @@ void sort_by_descending_client(std::vector<std::pair<ClientId, Entry>>& entries)
     std::sort(entries.begin(), entries.end(), before);
 }
 
+template <typename Encoder>
+void write_values(Encoder& out, const encoding::PackedValues& values, std::size_t first,
+                  std::size_t count) {
+  out.length(count);
+  const ByteView bytes = values.written(first, count);
+  if (bytes.empty()) return values.write(out.rest(), first, count);
+  if (out.gathered == nullptr || bytes.size() < GatheredUpdate::kBorrowedBytesMin)
+    return out.rest().raw(bytes);
+  out.gathered->borrowed.push_back({out.rest().size(), bytes});
+}
+
 }  // namespace
 
 template <typename Encoder>
@@ -38,10 +49,8 @@ void Engine::write_content(Encoder& out, const Item& item, std::uint64_t offset)
       return;
     }
     case StructKind::kAny:
-      out.length(item.length() - offset);
-      store.client(item.client())
-          .values.write(out.rest(), item.content() + offset, item.length() - offset);
-      return;
+      return write_values(out, store.client(item.client()).values, item.content() + offset,
+                          item.length() - offset);
     case StructKind::kJson:
       out.length(item.length() - offset);
       store.each_value(item, offset, [&](const Value& json) { out.string(json.string()); });
@@ -177,8 +186,9 @@ DeleteSet Engine::delete_set() const {
 }
 
 template <typename Encoder>
-Bytes Engine::encode_state_in(const StateVector& since) const {
+Bytes Engine::encode_state_in(const StateVector& since, GatheredUpdate* gathered) const {
   Encoder out;
+  if (!has_pending()) out.gathered = gathered;
   std::vector<std::pair<ClientIndex, Clock>> wanted;
   std::size_t structs = 0;
   std::size_t text_bytes = 0;
@@ -190,8 +200,11 @@ Bytes Engine::encode_state_in(const StateVector& since) const {
     if (known > 0) continue;
     structs += of.structs.count_from(of.structs.first());
     text_bytes += of.text.size();
+    if (Encoder::kFormat == UpdateFormat::kV1 && gathered == nullptr)
+      text_bytes += of.values.bytes() - of.values_wasted;
   }
-  out.expect(structs, text_bytes);
+  // The margin is for names: a buffer that is a few bytes short would be copied and doubled.
+  out.expect(structs, text_bytes + text_bytes / 16);
   out.rest().var_uint(wanted.size());
   for (const auto& [index, known] : wanted) write_client(out, index, known);
   DeleteSet deletes = delete_set();
@@ -248,6 +261,13 @@ Update Engine::extract(const Snapshot& snapshot) {
   auto update = wire::read_by_client(out.finish(), UpdateFormat::kV2, wire::Bounds::kOwn);
   SYNCLINE_CHECK(update.ok(), "what the engine writes can be read");
   return *std::move(update);
+}
+
+GatheredUpdate Engine::gather_state(UpdateFormat format) const {
+  GatheredUpdate update;
+  update.own = format == UpdateFormat::kV2 ? encode_state_in<wire::UpdateEncoderV2>({}, &update)
+                                           : encode_state_in<wire::UpdateEncoderV1>({}, &update);
+  return update;
 }
 
 Bytes Engine::encode_state(const StateVector& since, UpdateFormat format) const {

@@ -99,6 +99,7 @@ class Engine {
   KeyIndex find_key(std::string_view key) const { return keys_.find(key); }
   /// Valid until the next intern_key().
   std::string_view key_text(KeyIndex key) const { return keys_[key]; }
+  std::size_t key_bytes() const { return keys_.bytes(); }
   TypeState& make_type(TypeKind kind, std::string name);
 
   // transact.cpp
@@ -236,6 +237,8 @@ class Engine {
 
   // encode.cpp
   Bytes encode_state(const StateVector& since, UpdateFormat format) const;
+  /// The whole state.
+  GatheredUpdate gather_state(UpdateFormat format) const;
   Bytes encode_transaction(const RunningTransaction& transaction, UpdateFormat format) const;
   /// The same in format 1 of one that changed runs in place and nothing else.
   void encode_in_place(const RunningTransaction& transaction, Bytes& update) const;
@@ -392,6 +395,8 @@ class Engine {
   };
   class Integration;
   class Loader;
+  /// Loads `stored` and frees its update on the way. False: nothing was done.
+  bool load_shrinking(const StoredState& stored);
 
   // transact.cpp
   /// One that is used again is local until its body says otherwise: nobody is told of its
@@ -521,7 +526,7 @@ class Engine {
 
   // encode.cpp
   template <typename Encoder>
-  Bytes encode_state_in(const StateVector& since) const;
+  Bytes encode_state_in(const StateVector& since, GatheredUpdate* gathered = nullptr) const;
   template <typename Encoder>
   Bytes encode_transaction_in(const RunningTransaction& transaction) const;
   template <typename Encoder>

@@ -31,6 +31,7 @@ class KeyTable {
     for (std::uint32_t before = many_ ? 0 : name; before > 0; --before) reader.var_bytes();
     return text_of(reader.var_bytes());
   }
+  std::size_t bytes() const { return names_.size(); }
   /// kNone where it was never met.
   std::uint32_t find(std::string_view text) const {
     const KeyText key(text);

@@ -15,7 +15,9 @@ namespace syncline::crdt {
 
 Result<bool> Engine::Loader::read(ByteView update, UpdateFormat format, wire::Bounds bounds) {
   const auto read_as = [&]<typename Decoder>() {
-    return wire::UpdateReader<Decoder, Loader>(update, bounds, *this).read();
+    wire::UpdateReader<Decoder, Loader> reader(update, bounds, *this);
+    if (shrinking_ != nullptr) shrinking_->attach(reader.rest());
+    return reader.read();
   };
   Result<void> done = format == UpdateFormat::kV1
                           ? read_as.template operator()<wire::UpdateDecoderV1>()
@@ -73,6 +75,8 @@ void Engine::Loader::take(const StructView& from) {
   item.set_ids({section.client, from.id.clock}, origin, right_origin);
   section.end = from.id.clock + from.length;
   store_.set_content(item, from);
+  // The names that are used below lie in the columns, which stay.
+  if (shrinking_ != nullptr) shrinking_->release();
   if (!from.is_item()) {
     item.deleted = true;
     if (from.kind == StructKind::kSkip) usual_ = false;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "crdt/engine.hpp"
+#include "crdt/shrinking_update.hpp"
 
 namespace syncline::crdt {
 
@@ -35,6 +36,10 @@ class Engine::Loader {
 
   /// True: link() is next. False, or an error (that of decoding): it is not to be called.
   Result<bool> read(ByteView update, UpdateFormat format, wire::Bounds bounds);
+  Result<bool> read(ShrinkingUpdate& update) {
+    shrinking_ = &update;
+    return read(update.start(), UpdateFormat::kV2, wire::Bounds::kOwn);
+  }
   void link(RunningTransaction& transaction);
 
  private:
@@ -111,6 +116,7 @@ class Engine::Loader {
   StructStore& store_;
   bool usual_ = true;
   bool linking_ = false;
+  ShrinkingUpdate* shrinking_ = nullptr;
   /// By descending client once all is read.
   std::vector<Section> sections_;
   std::vector<Parent> parents_;

@@ -21,7 +21,10 @@ Bytes Engine::encode_stored() const {
   // Whoever was opened first: the bytes are the same.
   std::sort(roots.begin(), roots.end(),
             [](const RootText& a, const RootText& b) { return a.root < b.root; });
-  return write_stored_state(store.state_vector(), roots, encode_state({}, UpdateFormat::kV2));
+  const Bytes content =
+      write_stored_content(store.state_vector(), roots, gather_state(UpdateFormat::kV2));
+  texts.clear();
+  return seal_stored_state(content);
 }
 
 Bytes Engine::encode_asleep_v1() const {
@@ -54,11 +57,13 @@ void Engine::wake() {
   for (const TypeIndex index : roots_) {
     kinds.push_back(std::exchange(type(index).type_kind, TypeKind::kUntyped));
   }
-  const Result<Bytes> update = stored->update();
-  // What came in many updates may be past what one may hold.
-  SYNCLINE_CHECK(
-      update.ok() && apply(*update, UpdateFormat::kV2, {}, Relay::kNo, wire::Bounds::kOwn).ok(),
-      "a stored document whose checksums are right is one that was written here");
+  if (!load_shrinking(*stored)) {
+    const Result<Bytes> update = stored->update();
+    // What came in many updates may be past what one may hold.
+    SYNCLINE_CHECK(
+        update.ok() && apply(*update, UpdateFormat::kV2, {}, Relay::kNo, wire::Bounds::kOwn).ok(),
+        "a stored document whose checksums are right is one that was written here");
+  }
   for (std::size_t i = 0; i < kinds.size(); ++i) {
     if (kinds[i] != TypeKind::kUntyped) type(roots_[i]).open(kinds[i]);
   }

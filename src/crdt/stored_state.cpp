@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 #include "base/check.hpp"
 
@@ -19,21 +20,39 @@ constexpr std::uint8_t kFormat = 1;
 constexpr std::uint64_t kLz4Most = 255;
 constexpr std::uint64_t kZstdMost = ZSTD_BLOCKSIZE_MAX / 4;
 
+/// The output grows in steps, so that its unused pages are never touched.
+constexpr std::size_t kOutputStep = std::size_t{1} << 20;
+
 Error damaged(const char* what) {
   return {Code::kMalformed, std::string("a stored document is damaged: ") + what};
 }
 
 /// Text that repeats itself in the dictionary is what the update is full of.
-Bytes compress(ByteView update, ByteView dictionary) {
+void compress(const GatheredUpdate& update, ByteView dictionary, encoding::Writer& out) {
   const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(),
                                                                      &ZSTD_freeCCtx);
   ZSTD_CCtx_refPrefix(context.get(), dictionary.data(), dictionary.size());
-  Bytes out(ZSTD_compressBound(update.size()));
-  const std::size_t size =
-      ZSTD_compress2(context.get(), out.data(), out.size(), update.data(), update.size());
-  SYNCLINE_CHECK(ZSTD_isError(size) == 0, "memory suffices to compress");
-  out.resize(size);
-  return out;
+  ZSTD_CCtx_setPledgedSrcSize(context.get(), update.size());
+  const std::size_t end = out.size() + ZSTD_compressBound(update.size());
+  const auto write = [&](ByteView bytes, ZSTD_EndDirective mode) {
+    ZSTD_inBuffer input{bytes.data(), bytes.size(), 0};
+    for (bool is_done = false; !is_done;) {
+      const std::size_t room = std::min(kOutputStep, end - out.size());
+      std::uint8_t* const at = out.room(room);
+      ZSTD_outBuffer output{at, room, 0};
+      const std::size_t left = ZSTD_compressStream2(context.get(), &output, &input, mode);
+      SYNCLINE_CHECK(ZSTD_isError(left) == 0 && room > 0, "memory suffices to compress");
+      out.end_at(at + output.pos);
+      is_done = mode == ZSTD_e_end ? left == 0 : input.pos == input.size;
+    }
+  };
+  const ByteView own = update.own;
+  std::size_t written = 0;
+  for (const auto& [offset, bytes] : update.borrowed) {
+    write(own.first(offset).subspan(std::exchange(written, offset)), ZSTD_e_continue);
+    write(bytes, ZSTD_e_continue);
+  }
+  write(own.subspan(written), ZSTD_e_end);
 }
 
 Result<Bytes> open_frame(ByteView frame) {
@@ -76,21 +95,24 @@ Bytes seal_stored_state(ByteView content) {
   return out;
 }
 
-Bytes write_stored_state(const StateVector& state, const std::vector<RootText>& texts,
-                         ByteView update) {
+Bytes write_stored_content(const StateVector& state, const std::vector<RootText>& texts,
+                           const GatheredUpdate& update) {
   encoding::Writer content;
   content.var_bytes(state.encode());
   content.var_uint(texts.size());
-  std::string all;
+  std::size_t text_bytes = 0;
   for (const RootText& one : texts) {
     content.var_bytes(view_of(one.root));
     content.var_uint(one.length);
     content.var_uint(one.text.size());
-    all += one.text;
+    text_bytes += one.text.size();
   }
-  content.raw(view_of(all));
-  content.raw(compress(update, view_of(all)));
-  return seal_stored_state(content.bytes());
+  const std::size_t texts_at = content.size();
+  // The buffer must not move, because it holds the dictionary.
+  content.reserve(texts_at + text_bytes + ZSTD_compressBound(update.size()));
+  for (const RootText& one : texts) content.raw(view_of(one.text));
+  compress(update, content.bytes().subspan(texts_at), content);
+  return content.take();
 }
 
 Result<StoredState> StoredState::read(ByteView bytes) {
@@ -142,15 +164,17 @@ Result<Bytes> StoredState::update() const {
   const std::uint64_t size = update_bytes();
   // Also where it is ZSTD_CONTENTSIZE_UNKNOWN or _ERROR.
   if (size > update_.size() * kZstdMost) return damaged("its update cannot be read");
+  Bytes update(size);
+  if (!inflate(update)) return damaged("its update cannot be read");
+  return update;
+}
+
+bool StoredState::inflate(std::span<std::uint8_t> out) const {
   const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(),
                                                                      &ZSTD_freeDCtx);
   ZSTD_DCtx_refPrefix(context.get(), texts_.data(), texts_.size());
-  Bytes update(size);
-  if (ZSTD_decompressDCtx(context.get(), update.data(), update.size(), update_.data(),
-                          update_.size()) != size) {
-    return damaged("its update cannot be read");
-  }
-  return update;
+  return ZSTD_decompressDCtx(context.get(), out.data(), out.size(), update_.data(),
+                             update_.size()) == out.size();
 }
 
 }  // namespace syncline::crdt

@@ -18,6 +18,7 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
+#include "crdt/gathered_update.hpp"
 #include "crdt/id.hpp"
 
 namespace syncline::crdt {
@@ -30,9 +31,9 @@ struct RootText {
   std::string_view text;
 };
 
-/// `update`: the whole state in format 2.
-Bytes write_stored_state(const StateVector& state, const std::vector<RootText>& texts,
-                         ByteView update);
+/// Returns the content for seal_stored_state(). `update`: the whole state in format 2.
+Bytes write_stored_content(const StateVector& state, const std::vector<RootText>& texts,
+                           const GatheredUpdate& update);
 
 /// A stored state, read as far as its texts. Movable; holds no view of what it was read from.
 class StoredState {
@@ -45,10 +46,14 @@ class StoredState {
   /// Empty for roots that are not there or have no list.
   RootText text(std::string_view root) const;
   /// The update that was stored. An error only where the bytes, checksums and all, are not from
-  /// write_stored_state().
+  /// write_stored_content().
   Result<Bytes> update() const;
   /// Its size, without decompressing it.
   std::uint64_t update_bytes() const;
+  /// Writes update() to `out`. False unless that has exactly its size.
+  bool inflate(std::span<std::uint8_t> out) const;
+  /// The size of all texts.
+  std::size_t text_bytes() const { return texts_.size(); }
 
  private:
   Result<void> read_content();
@@ -61,8 +66,7 @@ class StoredState {
   ByteView update_;
 };
 
-/// The bytes of a stored state whose frame holds `content`, whatever that is: for the fuzzer, which
-/// would not guess checksums.
+/// The bytes of a stored state whose frame holds `content`.
 Bytes seal_stored_state(ByteView content);
 
 }  // namespace syncline::crdt

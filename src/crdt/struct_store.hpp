@@ -18,10 +18,10 @@
 #include "base/seldom.hpp"
 #include "crdt/hash_index.hpp"
 #include "crdt/item.hpp"
-#include "crdt/text_arena.hpp"
 #include "crdt/tuning.hpp"
 #include "encoding/lib0.hpp"
 #include "encoding/packed_values.hpp"
+#include "encoding/text_arena.hpp"
 #include "encoding/utf16.hpp"
 
 namespace syncline::crdt {
@@ -189,7 +189,7 @@ struct Client {
   encoding::WrittenUint written_id;
   Clock end = 0;
   StructList structs;
-  TextArena text;
+  encoding::TextArena text;
   /// Whether its slices lie in the order of their clocks: none was moved to its end.
   bool text_in_order = true;
   encoding::PackedValues values;
@@ -207,7 +207,8 @@ struct Client {
  private:
   /// Whether so much of an arena is unused that it is worth rewriting, which visits every struct.
   bool wastes(std::size_t wasted, std::size_t bytes) const {
-    return wasted > bytes / 2 && wasted > tuning::kWastePerStruct * structs.room();
+    return wasted > bytes / (wasted > tuning::kLargeWaste ? 8 : 2) &&
+           wasted > tuning::kWastePerStruct * structs.room();
   }
 };
 

@@ -84,4 +84,7 @@ inline constexpr std::size_t kRetainWalkedMax = 64;
 /// Types of one document that have a memo, which may outlive its type. Past it: all are dropped.
 inline constexpr std::size_t kMemosMax = 64;
 
+/// From this many wasted bytes on, an arena is rewritten when they are an eighth of it, not half.
+inline constexpr std::size_t kLargeWaste = std::size_t{8} << 20;
+
 }  // namespace syncline::crdt::tuning

@@ -126,7 +126,7 @@ class Typing {
     TypeState* text = nullptr;
     /// Of the owner, while it types. It moves when clients come, which they do by updates alone
     /// then.
-    TextArena* arena = nullptr;
+    encoding::TextArena* arena = nullptr;
     Run run;
     ClientIndex owner = kNone;
     Next next = Next::kNothing;

@@ -50,6 +50,8 @@ Bytes UpdateEncoderV2::finish() {
   parent_infos_.finish(out);
   type_kinds_.finish(out);
   lengths_.finish(out);
+  if (gathered != nullptr)
+    for (GatheredUpdate::Borrowed& one : gathered->borrowed) one.offset += out.size();
   out.raw(rest_.bytes());
   return out.take();
 }

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "crdt/gathered_update.hpp"
 #include "crdt/update.hpp"
 #include "crdt/wire.hpp"
 #include "encoding/columns.hpp"
@@ -33,6 +34,9 @@ struct Run {
 class UpdateEncoderV1 {
  public:
   static constexpr UpdateFormat kFormat = UpdateFormat::kV1;
+
+  /// If set, it gets large values in place of rest().
+  GatheredUpdate* gathered = nullptr;
 
   /// What comes in written order: here everything. Counts and clocks go here in both formats.
   encoding::Writer& rest() { return rest_; }
@@ -108,6 +112,9 @@ class UpdateEncoderV1 {
 class UpdateEncoderV2 {
  public:
   static constexpr UpdateFormat kFormat = UpdateFormat::kV2;
+
+  /// If set, it gets large values in place of rest().
+  GatheredUpdate* gathered = nullptr;
 
   encoding::Writer& rest() { return rest_; }
   void client(ClientId id) { clients_.write(id); }

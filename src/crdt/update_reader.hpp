@@ -59,6 +59,8 @@ class UpdateReader {
   UpdateReader(ByteView bytes, Bounds bounds, Taker& taker)
       : in_(bytes), taker_(taker), limit_(decoded_bytes_max(bytes, bounds)) {}
 
+  encoding::Reader& rest() { return reader_; }
+
   Result<void> read() {
     for (std::uint64_t left = reader_.var_uint(); left > 0 && going(); --left) read_section();
     const std::uint64_t deleting = going() ? reader_.var_uint() : 0;

@@ -42,7 +42,8 @@ template <typename Decoder, typename Encoder>
 Result<Bytes> transcode(ByteView update, wire::Bounds bounds,
                         wire::KeyBit key_bit = wire::KeyBit::kLose) {
   wire::SectionWriter<Encoder> out(key_bit);
-  out.reserve(2 * update.size());
+  constexpr std::size_t kMarginMax = std::size_t{16} << 20;
+  out.reserve(update.size() + std::min(update.size(), kMarginMax));
   const auto write = [&out](const StructView& item) { out.write(item); };
   SYNCLINE_TRY_ASSIGN(deletes, stream_structs<Decoder>(update, bounds, write));
   return out.finish(deletes);

@@ -12,6 +12,8 @@ namespace {
 constexpr std::size_t kMarkEvery = 128;
 /// A value this close behind the last one found is reached without looking for a mark.
 constexpr std::size_t kPassedWithoutSearch = 1;
+/// The buffer of a larger value is freed.
+constexpr std::size_t kScratchKept = 256;
 
 }  // namespace
 
@@ -38,7 +40,11 @@ void PackedValues::mark() {
 
 void PackedValues::push_back(const Value& value) {
   mark();
-  if (!packed_.any_as_it_is(value)) has_halves_ = true;
+  Writer& scratch = scratch_.make();
+  scratch.truncate(0);
+  if (!scratch.any_as_it_is(value)) has_halves_ = true;
+  packed_.append(text_of(scratch.bytes()));
+  if (scratch.size() > kScratchKept) scratch_.reset();
   ++size_;
 }
 
@@ -47,7 +53,7 @@ void PackedValues::append_encoded(ByteView values, std::size_t count) {
     const std::size_t begin = reader.position();
     if (count > 1) reader.skip_any();
     mark();
-    packed_.raw(count > 1 ? reader.since(begin) : values.subspan(begin));
+    packed_.append(text_of(count > 1 ? reader.since(begin) : values.subspan(begin)));
   }
 }
 
@@ -78,8 +84,13 @@ Value PackedValues::operator[](std::size_t index) const {
 
 void PackedValues::write(Writer& out, std::size_t first, std::size_t count) const {
   if (has_halves_) return each(first, count, [&](const Value& value) { out.any(value); });
+  out.raw(written(first, count));
+}
+
+ByteView PackedValues::written(std::size_t first, std::size_t count) const {
+  if (has_halves_) return {};
   const std::size_t begin = offset_of(first);
-  out.raw(view().subspan(begin, offset_of(first + count) - begin));
+  return view().subspan(begin, offset_of(first + count) - begin);
 }
 
 }  // namespace syncline::encoding

@@ -10,6 +10,7 @@
 
 #include "base/seldom.hpp"
 #include "encoding/lib0.hpp"
+#include "encoding/text_arena.hpp"
 
 namespace syncline::encoding {
 
@@ -43,19 +44,23 @@ class PackedValues {
   }
   /// Appends some of them to what others will read, as Writer::any() would.
   void write(Writer& out, std::size_t first, std::size_t count) const;
+  /// The bytes that write() would append, until the next change. Empty if they need conversion.
+  ByteView written(std::size_t first, std::size_t count) const;
 
  private:
   struct Mark {
     std::size_t index = 0;
     std::size_t offset = 0;
   };
-  ByteView view() const { return packed_.bytes(); }
+  ByteView view() const { return view_of(packed_.view()); }
   /// Adds a mark for the next value if one is due.
   void mark();
   /// Where a value begins; for size(), where the last one ends.
   std::size_t offset_of(std::size_t index) const;
 
-  Writer packed_;
+  TextArena packed_;
+  /// Where push_back() encodes a value.
+  Seldom<Writer> scratch_;
   std::size_t size_ = 0;
   Seldom<std::vector<Mark>> marks_;
   /// Where the last search ended: the next one is mostly for the same value, or one behind it.

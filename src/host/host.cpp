@@ -57,7 +57,8 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
               .backlog = backlog_,
               .workers = options.workers,
               .replicator = options.replicator,
-              .recorder = &webhooks_->dispatcher()}),
+              .recorder = &webhooks_->dispatcher(),
+              .memory = options.memory}),
       ports_{.executor = executor,
              .clock = clock,
              .bus = bus_,
@@ -81,8 +82,10 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
   live_lists_.emplace(rooms_.ports());
   file_census_.emplace(rooms_.ports());
   file_sweep_.emplace(rooms_.ports());
-  ports_.uploads.frame_bytes_max = std::max(tuning::kUploadPerObjectByte * options.object_bytes,
-                                            transport::tuning::kMessageBytesMax);
+  // A frame is held several times before a room can reject it.
+  ports_.uploads.frame_bytes_max = std::max(
+      room::object_limit(tuning::kUploadPerObjectByte * options.object_bytes, options.memory),
+      transport::tuning::kMessageBytesMax);
 }
 
 Host::~Host() = default;

@@ -65,6 +65,8 @@ struct HostOptions {
   room::Replicator* replicator = nullptr;
   /// Shared by the hosts of all threads; null: none.
   Quotas* quotas = nullptr;
+  /// Shared too; null: memory is not limited.
+  room::MemoryBudget* memory = nullptr;
 };
 
 /// What one host is doing and has done.

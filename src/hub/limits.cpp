@@ -13,7 +13,7 @@ struct Field {
   void (*set)(Limits& limits, std::uint64_t value);
 };
 
-constexpr std::array<Field, 8> kFields{{
+constexpr std::array<Field, 9> kFields{{
     {"connections", 1'000'000,
      [](Limits& limits, std::uint64_t value) {
        limits.connections = static_cast<std::size_t>(value);
@@ -32,6 +32,8 @@ constexpr std::array<Field, 8> kFields{{
      }},
     {"conversion_bytes", std::uint64_t{1} << 40,
      [](Limits& limits, std::uint64_t value) { limits.conversion_bytes = value; }},
+    {"memory_bytes", std::uint64_t{1} << 50,
+     [](Limits& limits, std::uint64_t value) { limits.memory_bytes = value; }},
     {"file_bytes", std::uint64_t{1} << 40,
      [](Limits& limits, std::uint64_t value) { limits.files.file_bytes = value; }},
     {"object_file_bytes", std::uint64_t{1} << 50,

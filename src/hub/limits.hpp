@@ -20,6 +20,8 @@ struct Limits {
   Duration stalled = host::tuning::kStalledTimeout;
   std::size_t object_bytes = room::kObjectBytesMost;
   std::uint64_t conversion_bytes = room::kConversionBytes;
+  /// 0: what the system allows the process.
+  std::uint64_t memory_bytes = 0;
   room::FileLimits files;
 
   /// `{"connections": 20000, "yjs_message_bytes": 104857600, "handshake_seconds": 10,

@@ -14,4 +14,5 @@ syncline_layer(room SOURCES
   lists/list_entry.cpp lists/list_notices.cpp lists/list_page.cpp lists/list_topics.cpp lists/live_lists.cpp
   files/space_wait.cpp visible_hub_rules.cpp write/schema_changes.cpp state/invited.cpp
   maintenance/history_erasure.cpp maintenance/identity_erasure.cpp maintenance/maintenance.cpp maintenance/restore.cpp
-  maintenance/rewrite.cpp maintenance/stored_codec.cpp maintenance/task.cpp maintenance/usage.cpp)
+  maintenance/rewrite.cpp maintenance/stored_codec.cpp maintenance/task.cpp maintenance/usage.cpp
+  memory/budget.cpp memory/share.cpp table/table_memory.cpp)

@@ -41,8 +41,19 @@ Handle JobQueue::after(Duration delay, std::function<void()> task) {
 
 void JobQueue::start(std::function<void()> job, std::function<void()> done) {
   SYNCLINE_CHECK(!running(), "a room runs one job at a time");
+  std::optional<Handle> work = state_.memory->begin_work();
+  if (!work) {
+    job_ = ports_.executor.after(kMemoryRetry,
+                                 [this, job = std::move(job), done = std::move(done)]() mutable {
+                                   const Handle timer = std::exchange(job_, {});
+                                   start(std::move(job), std::move(done));
+                                 });
+    return;
+  }
+  work_ = *std::move(work);
   job_ = run_job(ports_.workers, ports_.executor, std::move(job),
                  [this, done = turns_.bind_turn(std::move(done))] {
+                   work_.reset();
                    job_.reset();
                    done();
                  });

@@ -82,6 +82,8 @@ class JobQueue {
   std::uint64_t unread_units_ = 0;
   bool large_ = false;
   Fifo<Deferred> deferred_;
+  /// The memory that the running job may take.
+  Handle work_;
   Handle job_;
 };
 

@@ -17,6 +17,7 @@ namespace syncline::room {
 
 class EventRecorder;
 class HistorySettings;
+class MemoryBudget;
 class Replicator;
 
 /// What rooms are built on. All outlive them.
@@ -46,6 +47,8 @@ struct Ports {
   Replicator* replicator = nullptr;
   /// Null if there are no webhooks.
   EventRecorder* recorder = nullptr;
+  /// Null if memory is not limited.
+  MemoryBudget* memory = nullptr;
 };
 
 }  // namespace syncline::room

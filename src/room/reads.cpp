@@ -148,13 +148,14 @@ void Reads::describe(const bus::Message& message, bool has_history, Files& files
       room_.jobs.is_large(), message,
       [this, sight = sight_of(message), rules = room_.state.head.rules](const bus::Message&) {
         if (sight) return visible_extent(room_.state, *sight);
-        return Extent{.bytes = whole_state()->size(),
+        return Extent{.bytes = encoded_.is_current(room_.state)
+                                   ? encoded_.size()
+                                   : crdt::encoded_size(*room_.state.doc),
                       .content_bytes = crdt::usage_of(*room_.state.doc).content_bytes,
                       .roots = describe_roots(*room_.state.doc),
                       .data_warnings = access::data_warnings_of(rules, *room_.state.doc)};
       },
       [this, has_history, &files](const bus::Message& request, Extent extent) {
-        keep_whole_state();
         bus::ValueReply description{
             .request = bus::request_of(request.body),
             .value = description_of(room_, request, std::move(extent), has_history),

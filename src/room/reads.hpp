@@ -43,6 +43,7 @@ class Reads {
   void keep_whole_state();
   /// Safe on a worker.
   void drop_whole_state() { encoded_ = {}; }
+  std::size_t kept_bytes() const { return encoded_.size(); }
 
  private:
   void reply(const bus::Message& request, Result<Value> value, std::string version = {}) const;

@@ -39,11 +39,11 @@ void Room::start_compaction(std::string author, std::function<void(Value sizes)>
   jobs_.run(
       jobs_.is_large(),
       [this, random = DrawnRandom(ports_.random.next())]() mutable {
-        Compacted out{.bytes_before = reads_.whole_state()->size(), .snapshot = {}};
+        Compacted out{.bytes_before = crdt::encoded_size(*state_.doc), .snapshot = {}};
         reads_.drop_whole_state();
         state_.compact(random, ports_.object_bytes);
         writes_.reset_capacity();
-        out.bytes_after = state_.doc->encode_state_as_update_v1().size();
+        out.bytes_after = crdt::encoded_size(*state_.doc);
         if (state_.head.durable) out.snapshot = encode_snapshot(state_);
         return out;
       },

@@ -44,6 +44,7 @@ void Room::finish_turn() {
     more = !outbox.empty() || (!jobs_.running() && !jobs_.free());
     for (bus::Message& message : outbox) ports_.bus.send(std::move(message));
   }
+  if (!jobs_.running()) state_.memory->settle(state_, reads_.kept_bytes());
   if (idle()) events_.on_idle(*this);
 }
 
@@ -234,6 +235,8 @@ void Room::fold(std::function<void()> done) {
 }
 
 void Room::start_fold() {
+  if (state_.memory->is_dominant()) reads_.drop_whole_state();
+  state_.memory->settle(state_, reads_.kept_bytes());
   log_.begin_fold();
   jobs_.run(
       jobs_.is_large(), [this] { return encode_snapshot(state_); },

@@ -348,4 +348,18 @@ inline constexpr int kSpaceRoundsWithoutGrowth = 12;
 /// it, a list that still has a wrong pair is rewritten whole.
 inline constexpr std::size_t kRevertRounds = 4;
 
+// ---- memory
+
+/// Kept free for the program, connections and requests, but at most a quarter of the limit. Loads
+/// may use half of it, and small objects three quarters. Past that: 503 "memory".
+inline constexpr std::uint64_t kMemoryReserveBytes = std::uint64_t{128} << 20;
+/// A document below this size is small. The limit is read again after as much growth.
+inline constexpr std::uint64_t kSmallObjectBytes = std::uint64_t{1} << 20;
+/// What a room takes without content, and the least growth after which it is measured again.
+inline constexpr std::uint64_t kRoomBytes = 4096;
+/// An update is held about this many times on its way from the connection to the disk.
+inline constexpr std::uint64_t kUpdateCopies = 6;
+/// How often a job that waits for memory asks again.
+inline constexpr Duration kMemoryRetry = std::chrono::milliseconds(10);
+
 }  // namespace syncline::room

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "adapters/openssl/hmac.hpp"
+#include "adapters/os/memory_limit.hpp"
 #include "adapters/sqlite/sqlite_storage.hpp"
 #include "host/authorizer.hpp"
 #include "host/webhooks.hpp"
@@ -24,10 +25,23 @@ std::function<Handle()> make_lock() {
   };
 }
 
+/// The default needs 1.5 GiB. Another value is the operator's choice.
+std::uint64_t conversion_limit(const hub::Limits& limits, const room::MemoryBudget& memory) {
+  if (limits.conversion_bytes != room::kConversionBytes) return limits.conversion_bytes;
+  return std::min(room::kConversionBytes, memory.limit() / 3);
+}
+
 }  // namespace
 
 HubProcess::HubProcess(HubProcessOptions options)
-    : quotas_(make_lock()), threads_(options.threads), keys_(options.http_client) {
+    : memory_(
+          [bytes = options.hub.limits.memory_bytes] {
+            return bytes != 0 ? bytes : adapters::os::memory_limit();
+          },
+          make_lock()),
+      quotas_(make_lock()),
+      threads_(options.threads),
+      keys_(options.http_client) {
   SYNCLINE_CHECK(options.threads == 1 || (options.threads > 1 && (options.data || options.cluster)),
                  "only a store on disk serves several threads");
   try {
@@ -56,11 +70,16 @@ void HubProcess::open_data(const std::string& directory, bool is_peer) {
     Executor& executor = first().executor();
     const Executor::Guard guard = executor.enter();
     // A peer relies on the order of appends across keys.
-    auto storage = adapters::SqliteStorage::open_directory(directory, executor,
-                                                           {.repairs = true,
-                                                            .paces_commits = true,
-                                                            .keeps_reserve = true,
-                                                            .fails_by_key = !is_peer})
+    auto storage = adapters::SqliteStorage::open_directory(
+                       directory, executor,
+                       {.repairs = true,
+                        .paces_commits = true,
+                        .keeps_reserve = true,
+                        .fails_by_key = !is_peer,
+                        .check_snapshot =
+                            [this, is_peer](std::uint64_t bytes) {
+                              return is_peer ? Result<void>() : memory_.check_read(bytes);
+                            }})
                        .take_or_throw();
     for (std::size_t i = 1; i < threads_.size(); ++i)
       threads_[i].storage = storage->share_with(threads_[i].runtime.executor());
@@ -115,14 +134,15 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .handshake = options.hub.limits.handshake,
                           .stalled = options.hub.limits.stalled,
                           .object_bytes = options.hub.limits.object_bytes,
-                          .conversion_bytes = options.hub.limits.conversion_bytes,
+                          .conversion_bytes = conversion_limit(options.hub.limits, memory_),
                           .files = options.hub.limits.files,
                           .cluster = thread.cluster.get(),
                           .workers = &workers_,
                           .group = group,
                           .shard = shard,
                           .replicator = peer_ ? &peer_->replicator() : nullptr,
-                          .quotas = &quotas_});
+                          .quotas = &quotas_,
+                          .memory = peer_ ? nullptr : &memory_});
     if (shard == 0 && !options.cluster)
       default_link_secret_ = host::draw_link_secret(thread.runtime.random());
     if (options.http_client) thread.http_client = options.http_client(executor);

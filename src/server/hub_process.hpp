@@ -86,6 +86,7 @@ class HubProcess {
   void open(const HubProcessOptions& options);
   void tear_down();
 
+  room::MemoryBudget memory_;
   host::Quotas quotas_;
   std::deque<Thread> threads_;
   HubKeys keys_;

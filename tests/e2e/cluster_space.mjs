@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { deleteWhatCannotBeLoaded } from "./memory_support.mjs";
 import { NatsServer, ready, RECOVERY, startMember } from "./nats.mjs";
 import { until } from "./providers.mjs";
 import { isReady, noise, overfill, request, reuseSpace, succeeds } from "./space_support.mjs";
@@ -70,4 +71,15 @@ test("deleting works on full storage, and the next owner lists no deleted file",
   await first.stop();
   await eventually(async () => (await request(second, "GET", "/album")).status === 200, "the takeover");
   assert.deepEqual((await succeeds(second, "GET", "/album/files")).json.files, []);
+});
+
+test("only its owner deletes an object that is too large to load", async (t) => {
+  const server = await new NatsServer().start();
+  t.after(() => server.kill());
+  await deleteWhatCannotBeLoaded(async (more) => {
+    const hub = await startMember(server.url, { more });
+    t.after(() => hub.stop("SIGKILL"));
+    await ready(hub);
+    return hub;
+  });
 });

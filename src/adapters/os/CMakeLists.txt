@@ -6,6 +6,6 @@ else()
   find_package(Threads REQUIRED)
   syncline_layer(adapters_os
     SOURCES event_posix.cpp file_posix.cpp system_posix.cpp terminal_posix.cpp thread_posix.cpp
-            $<IF:$<PLATFORM_ID:Darwin>,macos,linux>.cpp
+            memory_limit_posix.cpp $<IF:$<PLATFORM_ID:Darwin>,macos,linux>.cpp
     LINK Threads::Threads)
 endif()

@@ -1,3 +1,4 @@
+#include "adapters/os/memory_limit.hpp"
 #include "adapters/os/system.hpp"
 #include "adapters/os/windows.hpp"
 
@@ -111,5 +112,9 @@ std::vector<Bytes> stored_authorities() {
   ::CertCloseStore(store, 0);
   return found;
 }
+
+std::uint64_t memory_limit() { return kNoMemoryLimit; }
+
+void return_large_blocks() {}
 
 }  // namespace syncline::adapters::os

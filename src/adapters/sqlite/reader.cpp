@@ -34,8 +34,9 @@ class Reader::Transaction {
 };
 
 Result<std::unique_ptr<Reader>> Reader::start(Database database, Fresh& fresh, Progress& progress,
-                                              Writer& writer) {
+                                              Writer& writer, CheckSnapshot check_snapshot) {
   std::unique_ptr<Reader> reader(new Reader(std::move(database), fresh, progress, writer));
+  reader->check_snapshot_ = std::move(check_snapshot);
   SYNCLINE_TRY(reader->prepare());
   reader->thread_ = std::thread([self = reader.get()] { self->run(); });
   return reader;
@@ -50,6 +51,7 @@ Result<void> Reader::prepare() {
   SYNCLINE_TRY(rows_.prepare(database_));
   return database_.prepare(
       {{statements_.object, "SELECT id FROM object WHERE url = ?1"},
+       {statements_.snapshot_bytes, "SELECT length(bytes) FROM snapshot WHERE object = ?1"},
        {statements_.objects, "SELECT url, id FROM object WHERE url >= ?1 ORDER BY url"}});
 }
 
@@ -111,6 +113,13 @@ Result<std::optional<Stored>> Reader::load(const std::string& object) {
   const Fresh::Object fresh = found == fresh_.objects.end() ? Fresh::Object{} : found->second;
   begin.unlock();
 
+  if (check_snapshot_) {
+    Statement& size = statements_.snapshot_bytes;
+    const StatementScope size_scope(size);
+    // load_parts() reports what is wrong with the row.
+    if (const Result<bool> row = size.bind(1, id).step(); row.ok() && *row)
+      SYNCLINE_TRY(check_snapshot_(static_cast<std::uint64_t>(size.integer(0))));
+  }
   Result<Stored> stored = load_parts({id, object}, fresh);
   if (!stored.ok()) return explained(object, stored.error());
   return std::optional(*std::move(stored));

@@ -23,9 +23,12 @@ namespace syncline::adapters {
 /// destructor run on the storage's executor.
 class Reader {
  public:
+  /// See SqliteStorage::Options.
+  using CheckSnapshot = std::function<Result<void>(std::uint64_t bytes)>;
+
   /// `writer` repairs the file when a read meets a damaged page; it must outlive the reader.
   static Result<std::unique_ptr<Reader>> start(Database database, Fresh& fresh, Progress& progress,
-                                               Writer& writer);
+                                               Writer& writer, CheckSnapshot check_snapshot);
   /// Ends the thread. What it has not answered stays so: the callbacks are gone.
   ~Reader();
 
@@ -33,7 +36,7 @@ class Reader {
 
  private:
   struct Statements {
-    Statement object, objects;
+    Statement object, objects, snapshot_bytes;
   };
   class Transaction;
 
@@ -62,6 +65,7 @@ class Reader {
   Fresh& fresh_;
   Progress& progress_;
   Writer& writer_;
+  CheckSnapshot check_snapshot_;
   Statements statements_;
   Rows rows_;
   CallQueue<ReadCall> calls_;

@@ -103,7 +103,7 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
   threads->writer = *std::move(writer);
   SYNCLINE_TRY_ASSIGN(reading, open_for_reading(file, schema));
   SYNCLINE_TRY_ASSIGN(reader, Reader::start(std::move(reading), threads->fresh, threads->progress,
-                                            *threads->writer));
+                                            *threads->writer, options.check_snapshot));
   threads->reader = std::move(reader);
   return std::unique_ptr<SqliteStorage>(new SqliteStorage(std::move(threads), executor));
 }

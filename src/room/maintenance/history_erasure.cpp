@@ -26,7 +26,8 @@ class HistoryErasure final : public MaintenanceTask {
     SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
     if (head.deleted_ms || head.origin() != object_)
       return Error(Code::kGone, url() + " was deleted");
-    const RewriteOptions options{message().identity, ports().clock.wall_ms(), ports().object_bytes};
+    const RewriteOptions options{message().identity, ports().clock.wall_ms(), ports().object_bytes,
+                                 ports().memory};
     return compute<Rewritten>(
         [stored = std::move(stored), options](Random& random) {
           return without_history(stored, options, random);

@@ -115,8 +115,9 @@ struct Folded {
   Bytes snapshot = {};
 };
 
-Result<Folded> fold_with_alias(const storage::Stored& stored, const Alias& alias, Random& random) {
-  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random));
+Result<Folded> fold_with_alias(const storage::Stored& stored, const Alias& alias, Random& random,
+                               MemoryBudget* memory) {
+  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, memory));
   state.authorship.rename(alias.from, alias.to);
   state.head.holders.rename(alias.from, alias.to);
   Bytes snapshot = encode_snapshot(state);
@@ -167,12 +168,14 @@ class IdentityErasure final : public MaintenanceTask {
       folded_.state.seq = last_seq(stored_);
       return replace_log();
     }
-    return compute<Folded>([stored = std::move(stored_), alias = alias_](
-                               Random& random) { return fold_with_alias(stored, alias, random); },
-                           [this](Folded folded) {
-                             folded_ = std::move(folded);
-                             return archive_log();
-                           });
+    return compute<Folded>(
+        [stored = std::move(stored_), alias = alias_, memory = ports().memory](Random& random) {
+          return fold_with_alias(stored, alias, random, memory);
+        },
+        [this](Folded folded) {
+          folded_ = std::move(folded);
+          return archive_log();
+        });
   }
 
   /// Moves the versions in the log to the archive, where they can be rewritten.

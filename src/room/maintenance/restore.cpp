@@ -175,8 +175,9 @@ class ObjectRestore final : public MaintenanceTask {
   }
 
   Step delete_other() {
-    const auto bury = [stored = std::move(present_)](Random& random) -> Result<Head> {
-      SYNCLINE_TRY_ASSIGN(state, load_state(stored, random));
+    const auto bury = [stored = std::move(present_),
+                       memory = ports().memory](Random& random) -> Result<Head> {
+      SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, memory));
       state.head.bury(state.doc->state_vector(), state.compactions.retired_runs());
       return std::move(state.head);
     };
@@ -214,7 +215,8 @@ class ObjectRestore final : public MaintenanceTask {
     // This hub knows of no later state, so the clients may resend what the backup lacks.
     if (present_head_.incarnation.empty()) return store_copy();
     if (!is_live()) log_ = copied_log();
-    const RewriteOptions options{message().identity, ports().clock.wall_ms(), ports().object_bytes};
+    const RewriteOptions options{message().identity, ports().clock.wall_ms(), ports().object_bytes,
+                                 ports().memory};
     return compute<Rewritten>(
         [present = std::move(present_), backup = std::move(backup_), options](Random& random) {
           return rolled_back(present, backup, options, random);

@@ -39,10 +39,10 @@ Lineage lineage_of(const ObjectState& state) {
   return {state.head, state.doc->state_vector(), state.compactions, state.seq};
 }
 
-Result<Lineage> read_lineage(const storage::Stored& stored, Random& random) {
+Result<Lineage> read_lineage(const storage::Stored& stored, Random& random, MemoryBudget* memory) {
   SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
   if (head.deleted_ms) return Lineage{head, head.buried};
-  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random));
+  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, memory));
   Lineage live = lineage_of(state);
   live.deleted =
       crdt::decode_update_v1(state.doc->encode_state_as_update_v1(live.clocks)).value().deletes;
@@ -72,8 +72,8 @@ crdt::IdMap::Runs without_units(const crdt::IdMap::Runs& runs, const crdt::IdSet
 
 Result<Rewritten> without_history(const storage::Stored& stored, const RewriteOptions& options,
                                   Random& random) {
-  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random));
-  const std::size_t bytes_before = state.doc->encode_state_as_update_v1().size();
+  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, options.memory));
+  const std::size_t bytes_before = crdt::encoded_size(*state.doc);
   state.compact(random, options.object_bytes);
   if (std::optional<HistoryMark>& mark = state.head.history) {
     const bool records = mark->recording();
@@ -82,14 +82,14 @@ Result<Rewritten> without_history(const storage::Stored& stored, const RewriteOp
   }
   Rewritten out = next_incarnation(state, options, random);
   out.bytes_before = bytes_before;
-  out.bytes_after = state.doc->encode_state_as_update_v1().size();
+  out.bytes_after = crdt::encoded_size(*state.doc);
   return out;
 }
 
 Result<Rewritten> rolled_back(const storage::Stored& current, const storage::Stored& backup,
                               const RewriteOptions& options, Random& random) {
-  SYNCLINE_TRY_ASSIGN(now, read_lineage(current, random));
-  SYNCLINE_TRY_ASSIGN(state, load_state(backup, random));
+  SYNCLINE_TRY_ASSIGN(now, read_lineage(current, random, options.memory));
+  SYNCLINE_TRY_ASSIGN(state, load_state(backup, random, options.memory));
   Lineage then = lineage_of(state);
   Head& head = state.head;
   const bool is_same = now.head.origin() == head.origin();

@@ -24,6 +24,7 @@ struct RewriteOptions {
   std::int64_t now_ms = 0;
   /// As Ports::object_bytes.
   std::size_t object_bytes = 0;
+  MemoryBudget* memory = nullptr;
 };
 
 /// Compacts the object, and makes that state the only version. Errors: as load_state().

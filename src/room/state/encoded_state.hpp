@@ -14,6 +14,7 @@ class EncodedState {
   /// Whether get() would return at once.
   bool is_current(const ObjectState& state) const;
   bool empty() const { return bytes_ == nullptr; }
+  std::size_t size() const { return empty() ? 0 : bytes_->size(); }
 
  private:
   /// Describes `bytes_`, unless that was encoded in one piece.

@@ -5,6 +5,7 @@
 
 #include "crdt/inspect.hpp"
 #include "crdt/rewrite.hpp"
+#include "crdt/update_stream.hpp"
 #include "object/client_id.hpp"
 #include "room/state/credits.hpp"
 #include "room/tuning.hpp"
@@ -174,8 +175,9 @@ bool ObjectState::is_retired(crdt::ClientId client, crdt::Clock end) const {
   return compactions.is_retired(client) && crdt::clock_of(*doc, client) < end;
 }
 
-ObjectState make_state(Head head, Random& random) {
+ObjectState make_state(Head head, Random& random, MemoryBudget* memory) {
   ObjectState state;
+  state.memory = std::make_unique<MemoryShare>(memory);
   state.seq = head.base_seq;
   state.changed_ms = head.created_ms;
   state.folded_upto = head.base_seq;
@@ -185,9 +187,11 @@ ObjectState make_state(Head head, Random& random) {
   return state;
 }
 
-Result<ObjectState> load_state(const storage::Stored& stored, Random& random) {
+Result<ObjectState> load_state(const storage::Stored& stored, Random& random,
+                               MemoryBudget* memory) {
+  if (memory != nullptr) SYNCLINE_TRY(memory->check_read(stored.snapshot.size()));
   SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
-  ObjectState state = make_state(std::move(head), random);
+  ObjectState state = make_state(std::move(head), random, memory);
   state.stored = true;
   // What an earlier incarnation left is never merged into this one.
   const std::uint64_t base = state.head.base_seq;
@@ -204,6 +208,10 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random) {
   state.seq = std::max(base, stored.upto);
   state.folded_upto = state.seq;
   SYNCLINE_TRY_ASSIGN(first, read_compaction(stored, state));
+  std::uint64_t log_bytes = 0;
+  for (const storage::Record& record : stored.tail)
+    if (record.seq > state.seq) log_bytes += record.bytes.size();
+  SYNCLINE_TRY(state.memory->load(*state.doc, log_bytes));
   state.tail = Tail(state.seq);
   bool kept = false;  // from before the fold
   for (const storage::Record& record : stored.tail) {
@@ -235,6 +243,24 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random) {
     state.recent = std::make_unique<RecentChanges>(*state.head.history, stored.tail);
   SYNCLINE_TRY(state.guard_schema());
   return state;
+}
+
+void bury_stored(const storage::Stored& stored, Head& head, Random& random) {
+  ObjectState state = make_state(head, random);
+  if (stored.upto > head.base_seq && !read_snapshot(stored.snapshot, state).ok()) return;
+  const Result<std::uint64_t> first = read_compaction(stored, state);
+  if (!first.ok()) return;
+  crdt::StateVector clocks = state.doc->state_vector();
+  for (const storage::Record& record : stored.tail) {
+    if (record.seq <= std::max(*first, stored.upto)) continue;
+    // The log's other records are no valid updates.
+    const Result<crdt::UpdateOutline> outline = crdt::outline_update_v1(record.bytes, {});
+    if (!outline.ok()) continue;
+    for (const auto& [client, runs] : outline->update.structs)
+      for (const crdt::Struct& run : runs)
+        clocks.set(client, std::max(clocks.get(client), run.id.clock + run.length));
+  }
+  head.bury(clocks, state.compactions.retired_runs());
 }
 
 std::uint64_t last_seq(const storage::Stored& stored) {

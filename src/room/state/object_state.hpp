@@ -10,6 +10,7 @@
 #include "crdt/doc.hpp"
 #include "object/schema_guard.hpp"
 #include "room/history/changes.hpp"
+#include "room/memory/share.hpp"
 #include "room/state/compaction_history.hpp"
 #include "room/state/head.hpp"
 #include "room/state/tail.hpp"
@@ -23,6 +24,8 @@ std::string draw_incarnation(Random& random);
 /// Movable; owns the document.
 struct ObjectState {
   Head head;
+  /// Null only in a past version.
+  std::unique_ptr<MemoryShare> memory;
   std::unique_ptr<crdt::Doc> doc;
   /// Of objects with a schema.
   std::unique_ptr<object::SchemaGuard> guard;
@@ -75,10 +78,15 @@ struct ObjectState {
 };
 
 /// An object that does not exist yet.
-ObjectState make_state(Head head, Random& random);
+ObjectState make_state(Head head, Random& random, MemoryBudget* memory = nullptr);
 
-/// kMalformed where something stored is damaged; kUnavailable where a newer version wrote it.
-Result<ObjectState> load_state(const storage::Stored& stored, Random& random);
+/// kMalformed where something stored is damaged; kUnavailable where a newer version wrote it, or
+/// no_memory().
+Result<ObjectState> load_state(const storage::Stored& stored, Random& random,
+                               MemoryBudget* memory = nullptr);
+
+/// Calls head.bury() with the writers of `stored`, without materializing its document.
+void bury_stored(const storage::Stored& stored, Head& head, Random& random);
 
 /// The newest sequence number that was ever given out for a stored object.
 std::uint64_t last_seq(const storage::Stored& stored);

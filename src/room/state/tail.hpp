@@ -79,6 +79,8 @@ class Tail {
   bool empty() const { return entries_.empty(); }
   std::size_t size() const { return entries_.size(); }
 
+  std::size_t bytes() const { return bytes_; }
+
  private:
   Fifo<TailEntry> entries_;
   std::uint64_t after_ = 0;

@@ -9,6 +9,7 @@
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
 #include "bus/maintenance.hpp"
+#include "crdt/memory_estimate.hpp"
 #include "room/drawn_random.hpp"
 #include "room/gate.hpp"
 #include "room/history/archive.hpp"
@@ -28,13 +29,16 @@ bool is_survey(const bus::Message& message) {
 
 /// Thread: any.
 Result<Creation> validate_create(const bus::Message& message, std::size_t object_bytes,
-                                 const access::Circumstances& now) {
+                                 MemoryBudget* memory, const access::Circumstances& now) {
+  if (memory != nullptr)
+    SYNCLINE_TRY(memory->check_update(std::get<bus::Create>(message.body).state.size()));
   SYNCLINE_TRY_ASSIGN(creation, judge_creation(std::get<bus::Create>(message.body),
                                                message.identity, message.token.get(), now));
   SYNCLINE_TRY(
       bus::check_app_version(message.app_version, creation.head.min_app_version, message.to));
   if (creation.initial)
-    SYNCLINE_TRY(check_initial_size(*creation.initial, message.to, object_bytes));
+    SYNCLINE_TRY(
+        check_initial_size(*creation.initial, message.to, object_limit(object_bytes, memory)));
   return creation;
 }
 
@@ -247,6 +251,7 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
   if (closing_) refuse_waiting(url, shutdown);
   if (!stored.ok() && stored.error().reason() == storage::kDamaged)
     return load_damaged(url, stored.error());
+  if (!stored.ok() && is_no_memory(stored.error())) return load_without_memory(url, nullptr);
   if (!stored.ok()) return fail_load(url, stored.error());
   Loading& loading = loading_.at(url);
   if (!stored->has_value()) {
@@ -283,10 +288,11 @@ bool RoomTable::validate_large_create(const std::string& url,
   loading.job = run_job(
       ports_.workers, ports_.executor,
       // The policy is copied, since a reload may replace it while the worker runs.
-      [&loading, limit = ports_.object_bytes, now_ms = ports_.clock.wall_ms(),
+      [&loading, limit = ports_.object_bytes, memory = ports_.memory,
+       now_ms = ports_.clock.wall_ms(),
        policy = ports_.policy != nullptr ? *ports_.policy : access::Policy()] {
         loading.creation.emplace(
-            validate_create(*loading.validated, limit, {.now_ms = now_ms, .hub = &policy}));
+            validate_create(*loading.validated, limit, memory, {.now_ms = now_ms, .hub = &policy}));
       },
       [this, url, tombstone = std::move(stored)] { loaded(url, tombstone); });
   return true;
@@ -295,14 +301,22 @@ bool RoomTable::validate_large_create(const std::string& url,
 void RoomTable::decode(const std::string& url, storage::Stored stored) {
   std::size_t bytes = stored.snapshot.size();
   for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
-  if (bytes < ports_.offload_bytes) return decoded(url, load_state(stored, ports_.random));
+  const auto source = std::make_shared<storage::Stored>(std::move(stored));
+  const auto finish = [this, url, source](Result<ObjectState> state) {
+    if (!state.ok() && is_no_memory(state.error())) return load_without_memory(url, source);
+    *source = {};
+    decoded(url, std::move(state));
+  };
+  if (bytes < ports_.offload_bytes)
+    return finish(load_state(*source, ports_.random, ports_.memory));
   const auto state = std::make_shared<std::optional<Result<ObjectState>>>();
   loading_.at(url).job = run_job(
       ports_.workers, ports_.executor,
-      [state, stored = std::move(stored), random = DrawnRandom(ports_.random.next())]() mutable {
-        state->emplace(load_state(stored, random));
+      [state, source, memory = ports_.memory,
+       random = DrawnRandom(ports_.random.next())]() mutable {
+        state->emplace(load_state(*source, random, memory));
       },
-      [this, url, state] { decoded(url, std::move(**state)); });
+      [finish, state] { finish(std::move(**state)); });
 }
 
 void RoomTable::decoded(const std::string& url, Result<ObjectState> state) {
@@ -355,7 +369,7 @@ void RoomTable::answer_missing(const std::string& url, Loading loading, std::uin
   const auto validate = [&](const bus::Message& message) {
     return &message == loading.validated
                ? std::move(*loading.creation)
-               : validate_create(message, ports_.object_bytes,
+               : validate_create(message, ports_.object_bytes, ports_.memory,
                                  {.now_ms = ports_.clock.wall_ms(), .hub = ports_.policy});
   };
   while (!waiting.empty()) {
@@ -372,7 +386,8 @@ void RoomTable::answer_missing(const std::string& url, Loading loading, std::uin
     } else if (subscribe != nullptr && subscribe->create_open && !gone) {
       Head head;
       head.rules = access::Rules::open();
-      ObjectState state = make_state(new_head(std::move(head), url, 0), ports_.random);
+      ObjectState state =
+          make_state(new_head(std::move(head), url, 0), ports_.random, ports_.memory);
       state.placeholder = true;
       on_idle(*attach(std::move(state)));  // The gate may reject the subscription.
       break;
@@ -392,7 +407,13 @@ bool RoomTable::create(const bus::Message& message, Result<Creation> creation,
   }
   Head head = new_head(std::move(creation->head), message.to, base_seq);
   if (tombstone != nullptr) head.succeed(*tombstone);
-  ObjectState state = make_state(std::move(head), ports_.random);
+  ObjectState state = make_state(std::move(head), ports_.random, ports_.memory);
+  if (!state.memory->grow(
+          *state.doc,
+          kRoomBytes + (creation->initial ? crdt::bytes_added(*creation->initial) : 0))) {
+    refuse(message, no_memory());
+    return false;
+  }
   const Result<void> guarded = state.guard_schema();
   SYNCLINE_CHECK(guarded.ok(), "a schema that was judged cannot be compiled");
   const std::shared_ptr<Room> room = attach(std::move(state));

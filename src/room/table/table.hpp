@@ -158,6 +158,11 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   /// `request`: the delete request to answer, if any.
   void discard(const Head& tombstone, std::optional<bus::Message> request);
 
+  // Objects that do not fit into memory (table_memory.cpp). `stored` is null if it was not read.
+  /// Rejects the waiting requests, except a permitted one to delete the object.
+  void load_without_memory(const std::string& url, const std::shared_ptr<storage::Stored>& stored);
+  void delete_if_asked(Head head, const storage::Stored* stored);
+
   // Subdocuments (table_subdocuments.cpp).
   void give_rights(const std::string& url, const std::shared_ptr<const Naming>& named);
   /// Stores the head of one that nobody has opened yet.

@@ -80,16 +80,17 @@ std::optional<std::size_t> Capacity::reserve(const crdt::Doc& doc, std::size_t a
 }
 
 bool Capacity::has_room(const crdt::Doc& doc, std::size_t bytes) {
-  const auto fits = [&] { return *measured_ + added_ + bytes <= limit_; };
-  if (!measured_ || !fits() || added_ >= limit_ / kWeighShare) {
+  const auto fits = [&] { return *measured_ + added_ + bytes <= limit(); };
+  if (!measured_ || !fits() || added_ >= limit() / kWeighShare) {
     measured_ = doc.bytes();
     added_ = 0;
   }
-  return fits();
+  lacks_memory_ = fits() && share_ != nullptr && !share_->grow(doc, bytes);
+  return fits() && !lacks_memory_;
 }
 
 bool Capacity::is_nearly_full(const crdt::Doc& doc) {
-  const std::size_t threshold = limit_ / 100 * kNearlyFullPercent;
+  const std::size_t threshold = limit() / 100 * kNearlyFullPercent;
   // Only a change of the answer is worth a measurement.
   if (!measured_ || (*measured_ < threshold && *measured_ + added_ >= threshold)) {
     measured_ = doc.bytes();
@@ -104,7 +105,7 @@ bool Capacity::compaction_pays(const crdt::Doc& doc) {
   recount_at_structs_ = structs + structs / 16 + 1;
   const crdt::Usage usage = crdt::usage_of(doc);
   const std::size_t tombstones = usage.tombstone_bytes + usage.dead_clients * kDeadClientBytes;
-  return tombstones >= std::min(kAutoCompactBytes, limit_ / 8) &&
+  return tombstones >= std::min(kAutoCompactBytes, limit() / 8) &&
          (tombstones >= doc.bytes() / 2 || is_nearly_full(doc));
 }
 

@@ -8,6 +8,7 @@
 
 #include "bus/message.hpp"
 #include "crdt/doc.hpp"
+#include "room/memory/share.hpp"
 
 namespace syncline::room {
 
@@ -22,7 +23,16 @@ Result<void> check_initial_size(const crdt::Update& state, const std::string& ur
 /// estimated in between. Value type.
 class Capacity {
  public:
-  explicit Capacity(std::size_t limit) : limit_(limit) {}
+  /// `budget` and `share` may be null, and must outlive it.
+  explicit Capacity(std::size_t limit, const MemoryBudget* budget = nullptr,
+                    MemoryShare* share = nullptr)
+      : limit_(limit), budget_(budget), share_(share) {}
+
+  std::size_t limit() const { return object_limit(limit_, budget_); }
+  /// Why the last write did not fit: object_full() or no_memory().
+  Error error(const std::string& url) const {
+    return lacks_memory_ ? no_memory() : object_full(url, limit());
+  }
 
   /// Returns the bytes by which `doc` would grow if that takes it past the limit. Otherwise returns
   /// nullopt and counts the write as applied. A write that frees what it adds always fits.
@@ -45,6 +55,9 @@ class Capacity {
                                      FunctionRef<std::size_t()> freed);
 
   std::size_t limit_;
+  const MemoryBudget* budget_;
+  MemoryShare* share_;
+  bool lacks_memory_ = false;
   std::optional<std::size_t> measured_;
   /// Estimated bytes of the writes since the document was measured.
   std::size_t added_ = 0;

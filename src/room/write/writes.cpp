@@ -89,6 +89,10 @@ DrawnRandom random_for_job(const RoomServices& room) {
   return DrawnRandom(room.state.guard ? room.ports.random.next() : 0);
 }
 
+bool lacks_memory_for(ByteView update, const RoomServices& room) {
+  return room.ports.memory != nullptr && !room.ports.memory->check_update(update.size()).ok();
+}
+
 /// Time alone can change what a member may write.
 void renew_verdict(Member& member, const RoomServices& room) {
   if (room.ports.clock.wall_ms() >= member.verdict.valid_until_ms)
@@ -116,7 +120,7 @@ Writes::Writes(const RoomServices& room, const PresenceRelay& presence,
     : room_(room),
       presence_(presence),
       on_subdocuments_(std::move(on_subdocuments)),
-      capacity_(room.ports.object_bytes),
+      capacity_(room.ports.object_bytes, room.ports.memory, room.state.memory.get()),
       pending_(room, [this](const Member& member, std::uint64_t sequence, bus::UpdateRefused why) {
         reject(member, sequence, std::move(why));
       }) {}
@@ -135,8 +139,7 @@ Result<void> Writes::make_edit(Write& write, const std::string& author) {
   if (room_.log.replicated()) among_peers.emplace().has_hub = false;
   std::unique_ptr<crdt::Doc> earlier;
   const auto reserve = [&](std::size_t bytes) -> Result<void> {
-    if (capacity_.reserve(*state.doc, bytes))
-      return object_full(room_.url(), room_.ports.object_bytes);
+    if (capacity_.reserve(*state.doc, bytes)) return capacity_.error(room_.url());
     return {};
   };
   Result<Bytes> made = apply_edit(*state.doc, *write.edit,
@@ -170,7 +173,7 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
     write.excess = write.edit != nullptr ? capacity_.reserve(*state.doc, *write.edit)
                                          : capacity_.reserve(*state.doc, update);
   if (write.excess) {
-    reject_whole(write, object_full(room_.url(), room_.ports.object_bytes));
+    reject_whole(write, capacity_.error(room_.url()));
     return {};
   }
 
@@ -274,7 +277,7 @@ bool Writes::is_compaction_due() {
   if (full)
     log::warning("room",
                  room_.url() + " has reached " + std::to_string(kNearlyFullPercent) +
-                     " % of the object size limit of " + std::to_string(room_.ports.object_bytes) +
+                     " % of the object size limit of " + std::to_string(capacity_.limit()) +
                      " bytes: " +
                      (room_.log.replicated() ? "delete content"
                                              : "run `syncline compact " + room_.url() +
@@ -404,6 +407,7 @@ void Writes::import(const bus::Message& message, const bus::Edit& edit) {
       [this, is_trimmed](const bus::Message& request, Writer writer) -> Result<Write> {
         const ByteView bytes = *std::get<bus::Edit>(request.body).import;
         const crdt::Doc& doc = *room_.state.doc;
+        if (lacks_memory_for(bytes, room_)) return no_memory();
         SYNCLINE_TRY_ASSIGN(decoded, crdt::decode_update_v1(bytes));
         SYNCLINE_TRY(crdt::check_root_kinds(doc, bytes));
         // A conditional import is applied whole or not at all.
@@ -532,7 +536,7 @@ Result<Write> Writes::integrate(const Member& member, const bus::Update& update,
   if (bytes.size() >= kOutlineBytes && state.head.refused.empty()) {
     SYNCLINE_TRY_ASSIGN(outline, crdt::outline_update_v1(bytes, state.doc->state_vector()));
     const access::Verdict may_write = member.verdict.verdict;
-    const std::size_t limit = room_.ports.object_bytes;
+    const std::size_t limit = capacity_.limit();
     if (may_write == access::Verdict::kNone) {
       Write write = judge_update(member, update.relayed, std::move(outline.update));
       if (write.is(Outcome::kRefused)) return write;
@@ -541,6 +545,8 @@ Result<Write> Writes::integrate(const Member& member, const bus::Update& update,
       // It would not fit even if it deleted everything else.
       return Write::rejected(object_full(room_.url(), limit));
     }
+    if (outline.bytes_added > bytes.size() / 2 && lacks_memory_for(bytes, room_))
+      return Write::rejected(no_memory());
   }
   SYNCLINE_TRY_ASSIGN(decoded, crdt::decode_update_v1(bytes));
   // This leaves a lazily loaded document unread.

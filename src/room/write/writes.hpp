@@ -64,7 +64,9 @@ class Writes {
   /// Measures the document, which reads all its structs. Safe on a worker.
   bool measure() { return capacity_.has_room(*room_.state.doc, 0); }
   /// Forgets what was measured, because the document was replaced. Safe on a worker.
-  void reset_capacity() { capacity_ = Capacity(room_.ports.object_bytes); }
+  void reset_capacity() {
+    capacity_ = Capacity(room_.ports.object_bytes, room_.ports.memory, room_.state.memory.get());
+  }
   /// Makes the next is_compaction_due() count the tombstones, even without a write.
   void recheck_growth();
   /// After writes: whether an automatic compaction pays. If not, logs a nearly full object.

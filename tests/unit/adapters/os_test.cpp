@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <fstream>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/memory_limit.hpp"
 #include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "adapters/sqlite/database.hpp"
@@ -33,6 +35,23 @@ class OsFile : public ::testing::Test {
   const std::string path_ = directory_.file(name_);
   std::error_code error_;
 };
+
+#ifndef _WIN32
+TEST_F(OsFile, TheCgroupLimitIsTheLeastAmongTheAncestors) {
+  const auto write = [this](const std::string& name, const char* text) {
+    const std::filesystem::path file = directory_.file(name);
+    std::filesystem::create_directories(file.parent_path());
+    std::ofstream(file) << text;
+  };
+  EXPECT_EQ(cgroup_memory_limit(directory_.path()), kNoMemoryLimit);
+  write("proc/self/cgroup", "4:memory:/docker/a\n0::/pods/hub\n");
+  write("sys/fs/cgroup/pods/hub/memory.max", "max\n");
+  write("sys/fs/cgroup/pods/memory.max", "2000\n");
+  EXPECT_EQ(cgroup_memory_limit(directory_.path()), 2000U);
+  write("sys/fs/cgroup/memory/memory.limit_in_bytes", "1000\n");
+  EXPECT_EQ(cgroup_memory_limit(directory_.path()), 1000U);
+}
+#endif
 
 TEST_F(OsFile, PathsAreUtf8AndBytesStayAsTheyAre) {
   {

@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "crdt/footprint.hpp"
 #include "encoding/base64.hpp"
 #include "random_replica.hpp"
 #include "support/document_check.hpp"
@@ -178,6 +179,26 @@ TEST(StoredState, OfANewerVersionIsUnavailable) {
   Bytes stored = some_stored();
   stored[0] = 2;
   EXPECT_EQ(StoredState::read(stored).error().code(), Code::kUnavailable);
+}
+
+TEST(StoredState, LargeValuesOfSeveralClientsAreReadAgain) {
+  Doc from({.client = 5});
+  shared_text(from).insert(0, "a dictionary");
+  std::uint64_t noise = 1;
+  for (std::size_t i = 0; i < 300; ++i) {
+    if (i % 100 == 99) from.set_client(i);
+    std::string value(i % 3 == 0 ? i : 400 * i, ' ');
+    for (char& letter : value)
+      letter = static_cast<char>((noise = noise * 48271 % 2147483647) % 128);
+    Map(*from.root("data", TypeKind::kMap).value()).set("ü" + std::to_string(i % 280), value);
+  }
+  const Bytes stored = from.encode_stored_state();
+  EXPECT_TRUE(StoredState::read(stored).value().update().value() ==
+              from.encode_state_as_update_v2());
+  Doc doc({.client = 6});
+  ASSERT_TRUE(doc.load_stored_state(stored).ok());
+  EXPECT_EQ(encoded_size(doc), from.encode_state_as_update_v1().size());
+  EXPECT_TRUE(doc.encode_state_as_update_v2() == from.encode_state_as_update_v2());
 }
 
 TEST(StoredState, OfManyMegabytesIsReadAgain) {

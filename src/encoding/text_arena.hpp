@@ -1,4 +1,4 @@
-// TextArena: the bytes that one client typed, one behind the other.
+// TextArena: a growing row of bytes, such as those that one client typed.
 //
 // Not a std::string: appending a keystroke is two stores here, and an arena grows by realloc, which
 // need neither copy it nor touch new pages for what it held.
@@ -11,12 +11,14 @@
 #include <string_view>
 #include <utility>
 
-namespace syncline::crdt {
+namespace syncline::encoding {
 
-/// Move-only. Growing invalidates views, and throws std::bad_alloc with nothing changed.
+/// Growing invalidates views, and throws std::bad_alloc with nothing changed.
 class TextArena {
  public:
   TextArena() = default;
+  TextArena(const TextArena& other) { append(other.view()); }
+  TextArena& operator=(const TextArena& other) { return *this = TextArena(other); }
   TextArena(TextArena&& other) noexcept { *this = std::move(other); }
   TextArena& operator=(TextArena&& other) noexcept {
     std::swap(bytes_, other.bytes_);
@@ -42,13 +44,18 @@ class TextArena {
   /// REQUIRES: `text` is no part of the arena.
   void append(std::string_view text) {
     if (!has_room(text.size())) [[unlikely]]
-      reallocate(std::max({kFirst, size_ + text.size(), 2 * capacity_}));
+      reallocate(std::max({kFirst, size_ + text.size(), capacity_ + std::min(capacity_, kStep)}));
     char* const end = bytes_ + std::exchange(size_, size_ + text.size());
     if (text.size() == 1) {
       *end = text[0];
     } else {
       std::copy(text.begin(), text.end(), end);
     }
+  }
+  /// Appends `bytes` for the caller to fill, and returns the first.
+  char* extend(std::size_t bytes) {
+    if (!has_room(bytes)) reallocate(size_ + bytes);
+    return bytes_ + std::exchange(size_, size_ + bytes);
   }
   /// Takes back all but the first bytes.
   void truncate(std::size_t size) { size_ = size; }
@@ -60,6 +67,8 @@ class TextArena {
  private:
   /// What the smallest allocation holds anyway.
   static constexpr std::size_t kFirst = 24;
+  /// It grows by at most this much ahead, since unused capacity counts against `ulimit -d`.
+  static constexpr std::size_t kStep = std::size_t{16} << 20;
 
   [[gnu::noinline]] void reallocate(std::size_t capacity) {
     void* const moved = std::realloc(bytes_, capacity);
@@ -73,4 +82,4 @@ class TextArena {
   std::size_t capacity_ = 0;
 };
 
-}  // namespace syncline::crdt
+}  // namespace syncline::encoding
