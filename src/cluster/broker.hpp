@@ -87,6 +87,8 @@ class Broker {
   /// Estimates how many more bytes the account and the servers allow one replica of all streams.
   /// The figure may be kStatisticsAge old. Nullopt: no limit is known.
   virtual void measure_free_space(Done<std::optional<std::uint64_t>> done) = 0;
+  /// Whether the last measurement found no limit of the account, so that a disk may be the bound.
+  virtual bool may_fill_disk() const { return false; }
   /// A collision-resistant hash of `text`, as lower-case hexadecimal digits.
   virtual std::string digest(std::string_view text) const = 0;
 

@@ -3,12 +3,19 @@
 #include <algorithm>
 #include <limits>
 
+#include "bus/files.hpp"
 #include "cluster/tuning.hpp"
 #include "storage/contents.hpp"
 #include "storage/file_space.hpp"
 
 namespace syncline::cluster {
 namespace {
+
+/// NATS stops counting purged bytes at once, but frees their disk space only at its next
+/// `sync_interval`, by default 2 minutes.
+constexpr Duration kPurgedBytesAge = std::chrono::minutes(3);
+/// The disk must have space for one block of each log stream in any case.
+constexpr std::uint64_t kOpenBlockBytes = kLogStreams * (std::uint64_t{8} << 20);
 
 /// The bytes of content that may be added to `used`.
 std::uint64_t space_below(std::uint64_t limit, std::uint64_t used) {
@@ -33,7 +40,7 @@ void Reserve::update(const StreamUsages& usages) {
   Sample total{now, 0};
   for (const auto& [name, usage] : usages) total.bytes += usage.bytes;
   totals_.push_back(total);
-  while (totals_.front().time + kStatisticsAge < now) totals_.pop_front();
+  while (totals_.front().time + kPurgedBytesAge < now) totals_.pop_front();
 
   // The first measurement had no earlier sizes to go by, so it is repeated soon.
   const bool soon = measurements_ < 2 ||
@@ -59,8 +66,10 @@ void Reserve::estimate_limit(std::optional<std::uint64_t> free) {
   if (!free) return limit_.reset();
   // The servers' figure belongs to one of the recent sizes. An estimate that agrees with it stays,
   // or a large upload or deletion would lower the limit by its size, and stop the edits.
-  const auto [least, most] = std::ranges::minmax(totals_, {}, &Sample::bytes);
-  limit_ = std::clamp(limit_.value_or(0), *free + least.bytes, *free + most.bytes);
+  const auto recent =
+      std::ranges::lower_bound(totals_, totals_.back().time - kStatisticsAge, {}, &Sample::time);
+  const auto [least, most] = std::ranges::minmax_element(recent, totals_.end(), {}, &Sample::bytes);
+  limit_ = std::clamp(limit_.value_or(0), *free + least->bytes, *free + most->bytes);
 }
 
 std::optional<std::uint64_t> Reserve::shared_limit() const {
@@ -72,8 +81,18 @@ std::optional<std::uint64_t> Reserve::shared_limit() const {
 
 FileSpace Reserve::file_space() const {
   FileSpace space;
-  if (const auto limit = shared_limit())
-    space.total = space.allowance = file_space_below(*limit, totals_.back().bytes);
+  if (const auto limit = shared_limit()) {
+    const std::uint64_t used = totals_.back().bytes;
+    std::uint64_t purged = 0;
+    for (std::size_t i = 1; broker_.may_fill_disk() && i < totals_.size(); ++i)
+      purged += totals_[i - 1].bytes - std::min(totals_[i - 1].bytes, totals_[i].bytes);
+    // By default the limit is three quarters of the disk. What fits into the rest does not count.
+    purged -= std::min(purged, std::max(*limit / 3, kOpenBlockBytes));
+    // Purged bytes stop neither edits nor files that are smaller than one part.
+    const auto on_disk =
+        std::max<std::uint64_t>(file_space_below(*limit, used + purged), bus::kFilePartBytes);
+    space.total = space.allowance = std::min(file_space_below(*limit, used), on_disk);
+  }
   for (const auto& [name, usage] : usages_) {
     if (!usage.limit) continue;
     const std::uint64_t left = file_space_below(*usage.limit, usage.bytes);

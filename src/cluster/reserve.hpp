@@ -49,7 +49,7 @@ class Reserve {
   Broker& broker_;
   const OnSpace on_space_;
   StreamUsages usages_;
-  /// The size of all streams during the last kStatisticsAge, oldest first.
+  /// The size of all streams during the last kPurgedBytesAge, oldest first.
   std::deque<Sample> totals_;
   /// What all streams together may hold; nullopt if that is not known.
   std::optional<std::uint64_t> limit_;

@@ -31,7 +31,8 @@ struct Space {
 /// It may be shown to clients.
 inline Error no_space_for_files() {
   return storage_error(
-      "the hub's storage is full, and has no space for this file: delete files or add storage");
+      "the hub's storage is full, and has no space for this file: delete files or add storage"
+      " (a cluster may need 3 minutes to free the space of deleted files)");
 }
 
 inline bool is_no_space_for_files(const Error& error) {

@@ -55,6 +55,15 @@ test("an upload gets the space that another hub has just freed", async (t) => {
   await reuseSpace(...hubs, 11 * MIB);
 });
 
+test("deleted bytes that may still fill the disk count against uploads, but not against edits", async (t) => {
+  const { server, hubs: [hub] } = await startCluster(t, "max_file_store: 150MB");
+  const { file } = (await succeeds(hub, "POST", "/album/files", Buffer.alloc(120 * MIB))).json;
+  await succeeds(hub, "DELETE", `/album/files/${file}`);
+  await eventually(async () => (await server.request("$JS.API.INFO")).storage < MIB, "the erasure");
+  await overfill(hub, { bytes: 120 * MIB, count: 1 });
+  await succeeds(hub, "POST", "/album/files", Buffer.alloc(20 * MIB));
+});
+
 test("deleting works on full storage, and the next owner lists no deleted file", async (t) => {
   const { server, hubs: [first, second] } = await startCluster(t, "max_file_store: 16MB");
   await succeeds(second, "POST", "", { url: "other" });

@@ -1,4 +1,4 @@
-// One hub on a full XFS, btrfs and ext4. It mounts image files, so it needs root.
+// One hub on a full XFS, btrfs and ext4, and NATS on a small volume. It mounts image files, so it needs root.
 import assert from "node:assert/strict";
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -6,6 +6,8 @@ import { once } from "node:events";
 import { appendFileSync, rmSync, statfsSync, statSync } from "node:fs";
 import process from "node:process";
 import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { NatsServer, ready, startMember } from "./nats.mjs";
 import { until } from "./providers.mjs";
 import { isReady, request, succeeds } from "./space_support.mjs";
 import { run, startHub, temporaryDirectory } from "./support.mjs";
@@ -117,3 +119,29 @@ for (const type of Object.keys(FORMATS)) {
     await assertRecovers(hub, photo);
   });
 }
+
+test("NATS: an upload gets the space of a deleted file only once the disk has it back", async (t) => {
+  const server = new NatsServer({ directory: mount(t, temporaryDirectory(), "-t", "tmpfs", "-o", "size=200m", "none") });
+  await server.start();
+  t.after(() => server.kill());
+  const hub = await startMember(server.url, { threads: 1 });
+  t.after(() => hub.stop("SIGKILL"));
+  await ready(hub);
+  const boards = Array.from({ length: 32 }, (_, number) => `board${number}`);
+  for (const url of ["album", ...boards]) await succeeds(hub, "POST", "", { url });
+  let isOver = false;
+  // NATS keeps a block on its disk while one edit in it is left.
+  const edit = async () => {
+    for (let count = 0; !isOver; count++) {
+      await succeeds(hub, "PUT", `/${boards[count % boards.length]}/data/count`, count);
+      await sleep(20);
+    }
+  };
+  const replaceVideo = async () => {
+    const video = Buffer.alloc(116 * MIB);
+    await succeeds(hub, "DELETE", await upload(hub, video));
+    await until(() => upload(hub, video).catch(() => sleep(5000, false)), "the space of the deleted file", 400_000);
+  };
+  await Promise.all([edit(), replaceVideo().finally(() => (isOver = true))]);
+  assert.doesNotMatch(server.log, /no space left/);
+});

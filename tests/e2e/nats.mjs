@@ -41,8 +41,7 @@ const loopbackHost = () => `127.${100 + ((process.pid >> 8) % 150)}.${process.pi
 
 export class NatsServer {
   /** `config`: more of its configuration file, and `storage` of its section "jetstream". `through`: a program that starts it. */
-  constructor({ host = loopbackHost(), port = CLIENT_PORT, config = "", jetstream = true, storage = "", program, through = [] } = {}) {
-    const directory = temporaryDirectory();
+  constructor({ host = loopbackHost(), port = CLIENT_PORT, config = "", jetstream = true, storage = "", program, through = [], directory = temporaryDirectory() } = {}) {
     const file = join(directory, "nats.conf");
     const store = jetstream ? `jetstream { store_dir: "${directory}"\n${storage} }` : "";
     writeFileSync(file, `server_name: "${host}"\nhost: "${host}"\nport: ${port}\n${store}\n${config}\n`);

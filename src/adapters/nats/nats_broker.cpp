@@ -241,8 +241,9 @@ void NatsBroker::measure_free_space(Done<std::optional<std::uint64_t>> done) {
           [this, probe, done = std::move(done)](const Result<NatsMessage>& message) {
             const Reply account(message, {});
             if (!account.outcome().ok()) return done(account.outcome().error());
-            search_free_space(probe, stream_name(kProbeStream),
-                              jetstream::limits_of(account, replicas_), done);
+            const jetstream::AccountLimits limits = jetstream::limits_of(account, replicas_);
+            may_fill_disk_ = !limits.bytes;
+            search_free_space(probe, stream_name(kProbeStream), limits, done);
           });
 }
 

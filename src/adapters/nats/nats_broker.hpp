@@ -30,6 +30,7 @@ class NatsBroker final : public cluster::Broker {
   void prepare(std::vector<cluster::StreamSpec> streams, cluster::Done<void> done) override;
   void check(const cluster::StreamSpec& stream, cluster::Done<cluster::StreamUsage> done) override;
   void measure_free_space(cluster::Done<std::optional<std::uint64_t>> done) override;
+  bool may_fill_disk() const override { return may_fill_disk_; }
   std::string digest(std::string_view text) const override;
   void append(const cluster::Topic& topic, ByteView bytes, const cluster::AppendOptions& options,
               cluster::Done<std::uint64_t> done) override;
@@ -89,6 +90,7 @@ class NatsBroker final : public cluster::Broker {
   std::optional<jetstream::Reply> account_;
   /// Of the stream that was inspected last.
   std::uint64_t replicas_ = 1;
+  bool may_fill_disk_ = false;
   bool warned_of_stream_limit_ = false;
   std::map<std::uint64_t, Pending> pending_;
   std::uint64_t last_request_ = 0;
