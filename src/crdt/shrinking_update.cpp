@@ -25,8 +25,8 @@ void ShrinkingUpdate::attach(encoding::Reader& reader) {
 }
 
 void ShrinkingUpdate::release() {
-  // With a third at a time, all moves together copy the bytes twice.
-  if (reader_ == nullptr || reader_->position() < std::max(kBytesMin, rest_.size()) / 3) return;
+  // With a fifth at a time, all moves together copy the bytes four times.
+  if (reader_ == nullptr || reader_->position() < std::max(kBytesMin, rest_.size()) / 5) return;
   keep_from(reader_->position());
   attach(*reader_);
 }

@@ -21,11 +21,17 @@ Result<bool> wants_v2(const RestRequest& request) {
 }
 
 /// The whole object, as one update.
-Result<Bytes> state_of(const bus::Subscribed& subscribed) {
-  if (subscribed.missing.size() == 1) return *subscribed.missing.front().update;
+Result<SharedBytes> state_of(const bus::Subscribed& subscribed) {
+  if (subscribed.missing.size() == 1) return subscribed.missing.front().update;
   std::vector<Bytes> parts;
   for (const bus::Part& part : subscribed.missing) parts.push_back(*part.update);
-  return crdt::merge_updates_v1(parts);
+  SYNCLINE_TRY_ASSIGN(merged, crdt::merge_updates_v1(parts));
+  return share(std::move(merged));
+}
+
+Result<SharedBytes> in_format_v2(const Bytes& update) {
+  SYNCLINE_TRY_ASSIGN(converted, crdt::convert_update_v1_to_v2(update));
+  return share(std::move(converted));
 }
 
 void warn_of_trimming(RestCall& call, const RestRequest& request) {
@@ -100,19 +106,19 @@ Result<void> export_update(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(v2, wants_v2(request));
   if (request.http.query_value("at"))
     return export_version(call, request, v2 ? crdt::UpdateFormat::kV2 : crdt::UpdateFormat::kV1);
-  call.send(
-      bus::Subscribe{.request = RoomClient::kRequest, .url = request.url, .live = false}, nullptr,
-      call.on<bus::Subscribed>([&call, &request, v2](const bus::Subscribed& subscribed) {
-        Result<Bytes> state = state_of(subscribed);
-        if (state.ok() && v2) state = crdt::convert_update_v1_to_v2(*state);
-        if (!state.ok())
-          return call.fail(
-              {Code::kInternal, "cannot export " + request.url + ": " + state.error().message()});
-        call.answer(conditional_get(
-            transport::Response::of(200, "application/octet-stream", share(*std::move(state))),
-            bus::object_version(subscribed.position, subscribed.epoch),
-            request.precondition.get()));
-      }));
+  call.send(bus::Subscribe{.request = RoomClient::kRequest, .url = request.url, .live = false},
+            nullptr,
+            call.on<bus::Subscribed>([&call, &request, v2](const bus::Subscribed& subscribed) {
+              Result<SharedBytes> state = state_of(subscribed);
+              if (state.ok() && v2) state = in_format_v2(**state);
+              if (!state.ok())
+                return call.fail({Code::kInternal,
+                                  "cannot export " + request.url + ": " + state.error().message()});
+              call.answer(conditional_get(
+                  transport::Response::of(200, "application/octet-stream", *std::move(state)),
+                  bus::object_version(subscribed.position, subscribed.epoch),
+                  request.precondition.get()));
+            }));
   return {};
 }
 

@@ -20,14 +20,15 @@ function starter(t, through = []) {
 }
 
 test("a hub under ulimit -d outlives objects that fill it, also after a kill", { skip: process.platform !== "linux" }, async (t) => {
-  const start = starter(t, ["prlimit", `--data=${768 * MIB}`, "--core=0"]);
+  const start = starter(t, ["prlimit", `--data=${576 * MIB}`, "--core=0"]);
   let hub = await start();
-  const draw = () => noise(10 * MIB);
+  const draw = () => noise(12 * MIB);
   assert.equal(await fill(hub, "first", draw), "413 object_full");
   assert.equal(await fill(hub, "second", draw), "503 memory");
   await succeeds(hub, "POST", "", { url: "small", data: { note: noise(50_000) } });
   await hub.stop("SIGKILL");
   hub = await start();
+  await succeeds(hub, "GET", "/first/update");
   for (const url of ["first", "second", "small"]) await succeeds(hub, "PUT", `/${url}/data/k0`, 1);
   await succeeds(hub, "DELETE", "/first");
   for (const key of "abc") await succeeds(hub, "PUT", `/second/data/${key}`, draw());
@@ -41,7 +42,7 @@ test("a client's edit waits for the memory that deleted values free", async (t) 
   assert.equal(await fill(hub, "full", () => noise(MIB)), "503 memory");
   await succeeds(hub, "POST", "", { url: "board" });
   const board = await syncer.subscribe("board");
-  const rejections = async () => /^syncline_updates_re\w+ (\d+)/m.exec(await (await fetch(`http://127.0.0.1:${hub.port}/metrics`)).text())[1];
+  const rejections = async () => /^syncline_updates_refused_total (\d+)/m.exec(await (await fetch(`http://127.0.0.1:${hub.port}/metrics`)).text())[1];
   const before = await rejections();
   board.data.picture = noise(5 * MIB);
   await until(async () => (await rejections()) !== before, "the rejection");

@@ -6,6 +6,11 @@ namespace syncline::room {
 
 SharedBytes EncodedState::get(const ObjectState& state) {
   if (is_current(state)) return bytes_;
+  if (state.memory && state.memory->is_dominant()) {
+    // Patching the last state, or converting a lazy document, would take further copies.
+    bytes_ = nullptr;
+    static_cast<void>(state.doc->bytes());
+  }
   if (bytes_ && position_.incarnation == state.head.incarnation) {
     position_.seq = state.seq;
     return bytes_ = share(chunks_.encode(*state.doc, *bytes_));

@@ -273,8 +273,11 @@ void RoomLog::store_snapshot(Bytes snapshot) {
     std::uint64_t keep_from = state_.tail.after();
     if (state_.head.history) keep_from = std::min(keep_from, state_.head.history->keep_from());
     fold_.empties_log = keep_from >= fold_.upto;
+    // The storage copies the snapshot, so other large jobs may have to wait.
+    const auto work = std::make_shared<std::optional<Handle>>(state_.memory->begin_work());
     ports_.storage.fold(state_.head.url, fold_.upto, std::move(bytes), keep_from,
-                        [weak = std::weak_ptr(alive_)](const Result<void>& result) {
+                        [weak = std::weak_ptr(alive_), work](const Result<void>& result) {
+                          work->reset();
                           if (const auto alive = weak.lock())
                             (*alive)->events_.on_snapshot_stored(result);
                         });
