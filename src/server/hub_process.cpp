@@ -35,7 +35,7 @@ std::uint64_t conversion_limit(const hub::Limits& limits, const room::MemoryBudg
 
 HubProcess::HubProcess(HubProcessOptions options)
     : memory_(
-          [bytes = options.hub.limits.memory_bytes] {
+          [bytes = options.settings.limits.memory_bytes] {
             return bytes != 0 ? bytes : adapters::os::memory_limit();
           },
           make_lock()),
