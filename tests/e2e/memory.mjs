@@ -44,7 +44,7 @@ test("a client's edit waits for the memory that deleted values free", async (t) 
   const board = await syncer.subscribe("board");
   const rejections = async () => /^syncline_updates_refused_total (\d+)/m.exec(await (await fetch(`http://127.0.0.1:${hub.port}/metrics`)).text())[1];
   const before = await rejections();
-  board.data.picture = noise(5 * MIB);
+  board.data.set("picture", noise(5 * MIB));
   await until(async () => (await rejections()) !== before, "the rejection");
   for (let key = 0; key < 10; key++) await succeeds(hub, "DELETE", `/full/data/k${key}`);
   await until(async () => (await request(hub, "GET", "/board/data/picture")).status === 200, "the edit");

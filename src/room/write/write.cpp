@@ -210,7 +210,8 @@ bus::UpdateRefused refusal_for(const Error& error) {
   out.code = error.code();
   out.reason = error.reason();
   out.message = error.message();
-  out.correction = bus::Correction::kRebuild;
+  // Without a correction, clients keep the edit and send it again.
+  out.correction = is_no_memory(error) ? bus::Correction::kNone : bus::Correction::kRebuild;
   return out;
 }
 
