@@ -190,7 +190,8 @@ TEST(StoredState, LargeValuesOfSeveralClientsAreReadAgain) {
     std::string value(i % 3 == 0 ? i : 400 * i, ' ');
     for (char& letter : value)
       letter = static_cast<char>((noise = noise * 48271 % 2147483647) % 128);
-    Map(*from.root("data", TypeKind::kMap).value()).set("ü" + std::to_string(i % 280), value);
+    Map(*from.root("data", TypeKind::kMap).value())
+        .set("ü" + std::to_string(i % 280), Value(value));
   }
   const Bytes stored = from.encode_stored_state();
   EXPECT_TRUE(StoredState::read(stored).value().update().value() ==

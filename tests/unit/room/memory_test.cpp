@@ -19,7 +19,7 @@ class MemoryTest : public RoomTest {
       crdt::Map(*state.doc->root("data", crdt::TypeKind::kMap).value())
           .set(std::to_string(i), crdt::shared(Value::object({{"a", 1}})));
     crdt::Doc other({.client = 8});
-    crdt::Map(*other.root("data", crdt::TypeKind::kMap).value()).set("late", 1);
+    crdt::Map(*other.root("data", crdt::TypeKind::kMap).value()).set("late", Value(1));
     return {.head = head.encode(),
             .snapshot = encode_snapshot(state),
             .upto = 1,
