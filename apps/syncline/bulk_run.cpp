@@ -17,6 +17,8 @@ constexpr std::chrono::seconds kRateLimitPause{1};
 }  // namespace
 
 bool ends_bulk_run(const Error& error) {
+  // Smaller objects may still fit.
+  if (error.reason() == "memory") return false;
   return error.code() == Code::kUnavailable || error.code() == Code::kTimeout ||
          error.code() == Code::kUnauthenticated || error.reason() == "unknown_message";
 }

@@ -35,6 +35,7 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
 
   /// Sets the owner that claims name. REQUIRES: first call, or after lose_all().
   void set_self(Endpoint self) { context_.self = std::move(self); }
+  void set_check_snapshot(CheckSnapshot check) { context_.check_snapshot = std::move(check); }
   /// Gives up all objects, and fails all calls at once.
   void lose_all(const Error& error);
 

@@ -40,6 +40,7 @@ class Replay {
 
   Result<void> add_snapshot(const std::vector<StreamEntry>& entries) {
     Bytes& snapshot = content_.stored->snapshot;
+    if (snapshot_.size() > 1) snapshot.reserve(entries.size() * kChunkBytes);
     for (const std::uint64_t sequence : snapshot_) {
       const auto entry = std::ranges::lower_bound(entries, sequence, {}, &StreamEntry::sequence);
       if (entry == entries.end() || entry->sequence != sequence) return missing(sequence);
@@ -122,7 +123,8 @@ void read_current(Streams& streams, const std::string& url, int attempts,
 
 }  // namespace
 
-void read_log(Streams& streams, const std::string& url, LogRange range, Done<LogContent> done) {
+void read_log(Streams& streams, const std::string& url, LogRange range, Done<LogContent> done,
+              CheckSnapshot check) {
   using Entries = Result<std::vector<StreamEntry>>;
   const ObjectTopics topics = streams.topics_of(url);
   const auto replay = std::make_shared<Replay>(url, range);
@@ -130,10 +132,14 @@ void read_log(Streams& streams, const std::string& url, LogRange range, Done<Log
     done(replay->finish(entries.ok() ? replay->add_snapshot(*entries) : entries.error()));
   };
   streams.read(topics.log, range.obsolete_upto + 1, range.position,
-               [&streams, topics, replay, on_snapshot, done = std::move(done)](const Entries& log) {
+               [&streams, topics, replay, on_snapshot, check = std::move(check),
+                done = std::move(done)](const Entries& log) {
                  const Result<void> added = log.ok() ? replay->add_log(*log) : log.error();
                  const std::vector<std::uint64_t>& snapshot = replay->snapshot();
                  if (!added.ok() || snapshot.empty()) return done(replay->finish(added));
+                 if (check)
+                   if (const Result<void> fits = check(snapshot.size() * kChunkBytes); !fits.ok())
+                     return done(fits.error());
                  streams.read(topics.snapshots, snapshot.front(), snapshot.back(), on_snapshot);
                });
 }

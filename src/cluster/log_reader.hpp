@@ -33,9 +33,13 @@ struct LogRange {
   std::uint64_t position = 0;
 };
 
+/// Gets about the size of a snapshot before it is read. An error fails the read.
+using CheckSnapshot = std::function<Result<void>(std::uint64_t bytes)>;
+
 /// Reads `range` of an object that the caller owns. Error {kInternal, "damaged"}: an entry is
 /// missing or malformed.
-void read_log(Streams& streams, const std::string& url, LogRange range, Done<LogContent> done);
+void read_log(Streams& streams, const std::string& url, LogRange range, Done<LogContent> done,
+              CheckSnapshot check = {});
 
 /// Reads the current state of an object without claiming it. Its owner may write meanwhile.
 void read_object(Streams& streams, const std::string& url,

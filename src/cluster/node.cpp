@@ -34,6 +34,11 @@ Node::Node(Executor& executor, const Clock& clock, std::unique_ptr<Broker> broke
 
 Handle Node::attach(host::Host& host) {
   host_ = &host;
+  if (room::MemoryBudget* const memory = host.rooms().ports().memory) {
+    // The entries from NATS are one more copy.
+    storage_.set_check_snapshot(
+        [memory](std::uint64_t bytes) { return memory->check_read(bytes + bytes / 2); });
+  }
   peers_.emplace(host.rooms().ports(), *broker_, [this](const HubRecord& record) {
     if (membership_) membership_->apply(record);
   });

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cluster/erasure.hpp"
+#include "room/memory/budget.hpp"
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
 
@@ -221,6 +222,10 @@ void ObjectLog::remove_if_blank() {
 
 void ObjectLog::read(Done<std::optional<storage::Stored>> done) {
   const auto on_content = [this, done](Result<LogContent> content) {
+    // An object that is too large still takes the record that deletes it.
+    if (!content.ok() && room::is_no_memory(content.error()) &&
+        std::exchange(content_, Content::kLoaded) != Content::kLoaded)
+      summary_ = {};
     if (!content.ok() && content.error().reason() != storage::kDamaged)
       return done(content.error());
     // A damaged object still takes the record that discards it.
@@ -242,7 +247,7 @@ void ObjectLog::read(Done<std::optional<storage::Stored>> done) {
     }
     if (!owned_) return done(owner.ok() ? taken_over(url_) : owner.error());
     if (blank_) return on_content(LogContent{});
-    read_log(streams_, url_, range_, scope_.bind(on_content));
+    read_log(streams_, url_, range_, scope_.bind(on_content), context_.check_snapshot);
   });
 }
 

@@ -30,6 +30,7 @@ struct LogContext {
   /// Its hub is empty while this hub is not a member.
   Endpoint self = {};
   std::uint64_t takeovers = 0;
+  CheckSnapshot check_snapshot = {};
 };
 
 /// Runs one operation at a time, in order; appends that wait together become one commit. Callbacks

@@ -15,8 +15,10 @@
 namespace syncline::room {
 namespace {
 
-Result<storage::Stored> stored_in(const bus::Message& message, const std::string& key) {
+Result<storage::Stored> stored_in(const Ports& ports, const bus::Message& message,
+                                  const std::string& key) {
   const SharedBytes& bytes = std::get<bus::Maintain>(message.body).bytes;
+  if (bytes && ports.memory != nullptr) SYNCLINE_TRY(ports.memory->check_update(bytes->size()));
   return decode_stored(key, bytes ? ByteView(*bytes) : ByteView());
 }
 
@@ -64,7 +66,7 @@ class ObjectRestore final : public MaintenanceTask {
 
  private:
   Step start() override {
-    SYNCLINE_TRY_ASSIGN(stored, stored_in(message(), url()));
+    SYNCLINE_TRY_ASSIGN(stored, stored_in(ports(), message(), url()));
     SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
     const std::string_view base = bus::base_of(head.incarnation);
     if (head.url != url() || head.deleted_ms || !head.durable || base.empty() ||
@@ -273,7 +275,7 @@ class AttachmentRestore final : public MaintenanceTask {
 
  private:
   Step start() override {
-    SYNCLINE_TRY_ASSIGN(stored, stored_in(message(), key_));
+    SYNCLINE_TRY_ASSIGN(stored, stored_in(ports(), message(), key_));
     stored_ = std::move(stored);
     return read_head(url(), [this](const Head& head) { return validate(head); });
   }

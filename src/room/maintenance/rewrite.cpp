@@ -6,6 +6,19 @@
 namespace syncline::room {
 namespace {
 
+/// The closed room, the copy, its ID map and its records take as much as an update of the whole
+/// object.
+Result<ObjectState> load_to_rewrite(const storage::Stored& stored, Random& random,
+                                    MemoryBudget* memory) {
+  if (memory == nullptr) return load_state(stored, random);
+  std::uint64_t bytes = stored.snapshot.size();
+  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
+  SYNCLINE_TRY(memory->check_update(bytes));
+  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, memory));
+  SYNCLINE_TRY(memory->check_update(bytes + crdt::Footprint::counted(*state.doc).bytes));
+  return std::move(state);
+}
+
 /// REQUIRES: the document has been rewritten.
 Rewritten next_incarnation(ObjectState& state, const RewriteOptions& options, Random& random) {
   Rewritten out{.head = state.head, .records = {}};
@@ -42,7 +55,7 @@ Lineage lineage_of(const ObjectState& state) {
 Result<Lineage> read_lineage(const storage::Stored& stored, Random& random, MemoryBudget* memory) {
   SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
   if (head.deleted_ms) return Lineage{head, head.buried};
-  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, memory));
+  SYNCLINE_TRY_ASSIGN(state, load_to_rewrite(stored, random, memory));
   Lineage live = lineage_of(state);
   live.deleted =
       crdt::decode_update_v1(state.doc->encode_state_as_update_v1(live.clocks)).value().deletes;
@@ -72,7 +85,7 @@ crdt::IdMap::Runs without_units(const crdt::IdMap::Runs& runs, const crdt::IdSet
 
 Result<Rewritten> without_history(const storage::Stored& stored, const RewriteOptions& options,
                                   Random& random) {
-  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, options.memory));
+  SYNCLINE_TRY_ASSIGN(state, load_to_rewrite(stored, random, options.memory));
   const std::size_t bytes_before = crdt::encoded_size(*state.doc);
   state.compact(random, options.object_bytes);
   if (std::optional<HistoryMark>& mark = state.head.history) {
@@ -89,7 +102,7 @@ Result<Rewritten> without_history(const storage::Stored& stored, const RewriteOp
 Result<Rewritten> rolled_back(const storage::Stored& current, const storage::Stored& backup,
                               const RewriteOptions& options, Random& random) {
   SYNCLINE_TRY_ASSIGN(now, read_lineage(current, random, options.memory));
-  SYNCLINE_TRY_ASSIGN(state, load_state(backup, random, options.memory));
+  SYNCLINE_TRY_ASSIGN(state, load_to_rewrite(backup, random, options.memory));
   Lineage then = lineage_of(state);
   Head& head = state.head;
   const bool is_same = now.head.origin() == head.origin();

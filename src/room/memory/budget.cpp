@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/log.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -29,9 +30,14 @@ bool MemoryBudget::try_change(Claim& claim, Claim wanted, Use use) {
   replace(claim, wanted);
   // The largest object may have outgrown its claim, which must not stop the small ones.
   const std::uint64_t work = work_.empty() ? 0 : *work_.rbegin();
-  if (held_ + (use == Use::kSmallObject ? work / 2 : work) <= available(use)) return true;
-  replace(claim, before);
-  return false;
+  const bool fits = held_ + (use == Use::kSmallObject ? work / 2 : work) <= available(use);
+  if (!fits) replace(claim, before);
+  if (use == Use::kGrowth && !std::exchange(is_exhausted_, !fits) && !fits)
+    log::warning(
+        "room",
+        "writes to large objects are refused for lack of memory: the loaded objects take about " +
+            std::to_string(held_) + " of " + std::to_string(limit()) + " bytes");
+  return fits;
 }
 
 void MemoryBudget::change(Claim& claim, Claim wanted) {

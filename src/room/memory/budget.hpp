@@ -63,6 +63,8 @@ class MemoryBudget {
   std::uint64_t running_ = 0;
   /// Bytes that were asked for since the limit was read.
   std::uint64_t asked_ = 0;
+  /// The last growth of a large object was refused, and the log has said so.
+  bool is_exhausted_ = false;
 };
 
 }  // namespace syncline::room

@@ -154,7 +154,11 @@ crdt::IdMap::Runs ObjectState::rewrite(Random& random, std::size_t object_bytes)
   const crdt::StateVector kept = head.templates.to_keep(
       *doc, std::min(kTemplateTombstones, object_bytes / kLimitPerTemplateTombstone));
   crdt::rewrite(*doc, *copy, kept, [&](const crdt::IdRange& units, crdt::ID to) {
-    runs[units.client].push_back({units.clock, units.length, to});
+    std::vector<crdt::IdMap::Run>& own = runs[units.client];
+    if (own.empty() || own.back().end() != units.clock ||
+        to != crdt::ID{own.back().to.client, own.back().to.clock + own.back().length})
+      own.push_back({units.clock, 0, to});
+    own.back().length += units.length;
     const crdt::Clock end = units.clock + units.length;
     for (crdt::ID unit{units.client, units.clock}; unit.clock < end;) {
       const std::uint64_t length = authorship.same_author_until(unit, end) - unit.clock;
