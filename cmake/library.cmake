@@ -28,7 +28,7 @@ elseif(BUILD_SHARED_LIBS)
   # leave out nested classes such as Syncer::Impl.
   set(class_patterns "")
   foreach(class Counter DataObject Error LiveText LiveXml Node Observer OrderedList PeerCommands Question RelativePosition
-                Set Syncer UndoHistory Value
+                Set Syncer TokenRequest UndoHistory Value
                 doc::Array doc::Awareness doc::Doc doc::Map doc::SharedType doc::Text doc::UndoManager doc::Xml)
     string(REPLACE "doc::" "" name ${class})
     foreach(member "[a-z]*" "${name}*" "?${name}*")

@@ -49,11 +49,26 @@ void add_caller(CLI::App& app, Caller& caller) {
                  "Identity to act as, hyperty://DOMAIN/NAME [" + usual + "]")
       ->each([&caller](const std::string&) { caller.identity_given = true; })
       ->type_name("ID");
+  caller.proxy = environment("SYNCLINE_PROXY", "");
+  app.add_option("--proxy", caller.proxy,
+                 "HTTP proxy, or env for $https_proxy [$SYNCLINE_PROXY, else none]")
+      ->type_name("URL");
+  app.add_option("--header", caller.headers, "HTTP header for the hub's gateway; repeatable")
+      ->type_name("NAME:VALUE")
+      ->allow_extra_args(false);
 }
 
 void add_data(CLI::App& app, Caller& caller) {
   app.add_option("--data", caller.data,
                  "Local data file, which also works offline [$SYNCLINE_DATA, else none]")
+      ->type_name("FILE");
+  add_data_key(app, caller);
+}
+
+void add_data_key(CLI::App& app, Caller& caller) {
+  app.add_option_function<std::string>(
+         "--data-key-file", [&caller](const std::string& path) { caller.data_key_file = path; },
+         "Key that encrypts the data file: 32 bytes, or 64 hex digits")
       ->type_name("FILE");
 }
 

@@ -58,6 +58,7 @@ std::string environment(const char* name, std::string fallback);
 void add_caller(CLI::App& app, Caller& caller);
 /// For commands that also work on a file.
 void add_data(CLI::App& app, Caller& caller);
+void add_data_key(CLI::App& app, Caller& caller);
 void add_object(CLI::App& app, std::string& object);
 void add_root(CLI::App& app, std::string& root);
 CLI::Option* add_pointer(CLI::App& app, std::string& pointer, const char* what);

@@ -30,6 +30,10 @@ struct Caller {
   /// A data file to work on, hub or no hub; empty: the hub is asked.
   std::string data = {};
   bool identity_given = false;
+  std::string proxy = {};
+  /// Each is "NAME: VALUE".
+  std::vector<std::string> headers = {};
+  std::optional<std::string> data_key_file = {};
 };
 
 /// What a command that reads or writes in an object is told. `pointer` is a JSON pointer; `root` is

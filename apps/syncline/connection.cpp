@@ -10,14 +10,31 @@
 
 namespace syncline::command {
 
+HubRoute route_of(const Caller& caller) {
+  HubRoute route{.proxy = caller.proxy};
+  for (const std::string& header : caller.headers) {
+    const std::size_t colon = header.find(':');
+    if (colon == std::string::npos) throw Usage{"--header has no colon: expected NAME:VALUE"};
+    const std::size_t value = std::min(header.find_first_not_of(' ', colon + 1), header.size());
+    route.headers.emplace_back(header.substr(0, colon), header.substr(value));
+  }
+  must_mean([&] { return connector_options(caller.hub, route); });
+  return route;
+}
+
 void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
              sync::SyncerHooks hooks) {
+  const HubRoute route = route_of(caller);
   const auto client = must_mean([&] {
     // A provider's subject may look like an identity without being one.
     const bool asks = !caller.identity_given && access::has_issuer(caller.token);
-    const std::string identity = asks ? ask_identity(caller.hub, caller.token) : caller.identity;
-    return std::make_unique<Client>(ClientOptions{
-        .identity = identity, .hub = caller.hub, .token = caller.token, .hooks = std::move(hooks)});
+    const std::string identity =
+        asks ? ask_identity(caller.hub, route, caller.token) : caller.identity;
+    return std::make_unique<Client>(ClientOptions{.identity = identity,
+                                                  .hub = caller.hub,
+                                                  .token = caller.token,
+                                                  .hooks = std::move(hooks),
+                                                  .route = route});
   });
   ask(*client);
 }

@@ -9,6 +9,9 @@
 
 namespace syncline::command {
 
+/// Returns --proxy and --header. Throws Usage if they are invalid.
+HubRoute route_of(const Caller& caller);
+
 /// Asks the caller's hub: `ask` is given the client. Throws Usage for a URL or identity that is
 /// none.
 void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,

@@ -170,6 +170,25 @@ adapters::KeySet keys_of(const std::string& path) {
   return keys;
 }
 
+Bytes data_key_of(const std::string& path) {
+  constexpr std::size_t kKeyBytes = 32;
+  Bytes key = read_file(path);
+  if (const auto warning = server::exposure_warning(path)) warn(path, {*warning});
+  if (key.size() == kKeyBytes) return key;
+  const Result<std::string> text = encoding::decode_text(text_of(key));
+  std::string digits = text.ok() ? *text : "";
+  std::erase_if(digits, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
+  if (digits.size() != 2 * kKeyBytes ||
+      digits.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos)
+    throw Usage{path +
+                ": invalid data key: expected 32 bytes, or 64 hexadecimal digits as from `openssl "
+                "rand -hex 32`"};
+  key.clear();
+  for (std::size_t at = 0; at < digits.size(); at += 2)
+    key.push_back(static_cast<std::uint8_t>(std::stoi(digits.substr(at, 2), nullptr, 16)));
+  return key;
+}
+
 Value schema_of(const std::string& path) {
   if (path.empty()) return {};
   Warnings repeated;

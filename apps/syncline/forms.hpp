@@ -68,6 +68,9 @@ std::int64_t seconds_of(std::string_view option, const std::string& text);
 /// The keys in a file.
 adapters::KeySet keys_of(const std::string& path);
 
+/// The key of a data file, from a file with 32 bytes or with 64 hexadecimal digits.
+Bytes data_key_of(const std::string& path);
+
 /// The JSON Schema in a file; null for no file.
 Value schema_of(const std::string& path);
 

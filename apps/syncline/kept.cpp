@@ -11,6 +11,7 @@
 
 #include "adapters/os/path.hpp"
 #include "bus/app_version.hpp"
+#include "connection.hpp"
 #include "editors/readable.hpp"
 #include "encoding/json.hpp"
 #include "forms.hpp"
@@ -47,13 +48,17 @@ std::unique_ptr<Syncer> wait_for_file(const SyncerOptions& options) {
 /// A file that is nobody's yet takes the caller's usual identity.
 std::unique_ptr<Syncer> open_file(const Caller& caller, const ConflictHook& on_conflict,
                                   bool typed_forms) {
+  const HubRoute route = route_of(caller);
   SyncerOptions options{.identity = caller.identity_given ? caller.identity : std::string(),
                         .hub = caller.hub,
                         .data = caller.data,
                         .token = caller.token,
                         .on_conflict = on_conflict,
                         .typed_forms = typed_forms,
-                        .app_version = bus::kHighestAppVersion};
+                        .app_version = bus::kHighestAppVersion,
+                        .proxy = route.proxy,
+                        .headers = route.headers};
+  if (caller.data_key_file) options.data_key = data_key_of(*caller.data_key_file);
   try {
     return wait_for_file(options);
   } catch (const Error& error) {

@@ -45,6 +45,8 @@ class Waiter {
   virtual void when_done(std::shared_ptr<PendingBase> state, std::function<void()> callback) = 0;
   /// Runs `body` under the syncer's lock.
   virtual void locked(const std::function<void()>& body) = 0;
+  /// Returns kTimeout, with the cause if the hub is out of reach.
+  virtual Error timeout_error(std::chrono::milliseconds waited) = 0;
 };
 
 /// Logs an exception that no caller can receive.
@@ -80,7 +82,7 @@ class [[nodiscard]] Pending {
     constexpr std::chrono::milliseconds kLongest = std::chrono::hours(24 * 365 * 100);
     if (!ready() &&
         !waiter_->wait([state = state_] { return state->done; }, (std::min)(timeout, kLongest)))
-      throw Error(Code::kTimeout, "no answer within " + std::to_string(timeout.count()) + " ms");
+      throw waiter_->timeout_error(timeout);
     return await_resume();
   }
 

@@ -30,6 +30,26 @@
 
 namespace syncline {
 
+namespace detail {
+struct TokenRequestState;
+}  // namespace detail
+
+/// A syncer's request for a token. Copies refer to the same request. Only the first answer counts,
+/// and none after its connection or syncer has ended. Thread: any.
+class TokenRequest {
+ public:
+  explicit TokenRequest(std::shared_ptr<detail::TokenRequestState> state)
+      : state_(std::move(state)) {}
+
+  void answer(std::string token) const;
+  /// Fails the connection attempt with kUnauthenticated, or with `error`. The syncer tries again.
+  void refuse(const std::string& reason) const;
+  void refuse(const Error& error) const;
+
+ private:
+  std::shared_ptr<detail::TokenRequestState> state_;
+};
+
 struct SyncerOptions {
   /// The syncer's identity, `hyperty://domain/name`. May be empty if `data` or the token names it.
   std::string identity{};
@@ -52,6 +72,7 @@ struct SyncerOptions {
   std::string token{};
   /// Returns a token, instead of `token`. The syncer calls it on its own thread, for each
   /// connection and before the current token expires. If it throws, that connection attempt fails.
+  /// Other threads can read and write meanwhile, except in poll mode.
   std::function<std::string()> new_token{};
   /// Decides about concurrent and rejected edits (conflict.hpp). Needs a hub.
   ConflictHook on_conflict{};
@@ -73,7 +94,36 @@ struct SyncerOptions {
   /// ends, or fails to open, with kDenied "upgrade_required". `data` keeps its unsent edits for the
   /// upgraded program.
   std::uint64_t app_version = 0;
+  /// As `new_token`, but it may return at once and answer later. It needs `identity`, or else
+  /// `token` or `new_token`, which then only serve the constructor to find the identity.
+  Callback<void(const TokenRequest&)> async_token{};
+
+  // The remaining options need a hub.
+
+  /// An HTTP proxy: `http://host:port`, or `http://user:password@host:port` with a percent-encoded
+  /// login. "env" reads `https_proxy`, `http_proxy` and `no_proxy`. Empty: a direct connection.
+  std::string proxy{};
+  /// Names and values of further HTTP headers for the WebSocket handshake.
+  std::vector<std::pair<std::string, std::string>> headers{};
+  /// 32 random bytes that encrypt `data`; empty for a plain file. See also rekey_data().
+  Value::Binary data_key{};
+  /// If true, an object's edits wait while an earlier one is unacknowledged for a second. Edits
+  /// that have waited, also offline, are sent without the values that they overwrite themselves.
+  /// Other clients, history and rules never see those values.
+  bool merge_when_slow = false;
+  /// How long changes may wait to share one write to `data`. A crash can lose the unsent edits of
+  /// that time. save() and the destructor write at once.
+  std::chrono::milliseconds save_interval{0};
 };
+
+/// Changes the `data_key` of a closed data file. An empty key means a plain file, so this also
+/// converts. A copy replaces the file in one step; after an error the file is as it was.
+///
+/// Throws kNotFound; kMalformed for a key of the wrong size; kConflict "wrong_key",
+/// "not_encrypted", "in_use" or "other_use"; kInternal if the file is damaged or the copy cannot be
+/// written.
+void rekey_data(const std::string& path, const Value::Binary& old_key,
+                const Value::Binary& new_key);
 
 struct CreateOptions {
   /// "owner", "open", "private", "members", or a rule set.
@@ -232,7 +282,8 @@ class Syncer {
  public:
   /// Throws kMalformed for an invalid identity or URL. Throws kConflict if the data file is
   /// "in_use", belongs to an "other_identity", or was made for an "other_use": with a hub and now
-  /// without, or the reverse.
+  /// without, or the reverse. The reason is "wrong_key" if `data_key` is wrong or missing, and
+  /// "not_encrypted" if it is given for a plain file.
   ///
   /// With an identity provider's token, and no identity in the options or the data file, it waits
   /// for the hub to name the identity. It then also throws kUnauthenticated, kUnavailable or

@@ -5,6 +5,7 @@
 
 #include "base/check.hpp"
 #include "crdt/engine.hpp"
+#include "crdt/id_ranges.hpp"
 
 namespace syncline::crdt {
 
@@ -157,10 +158,11 @@ const DeleteSet& RunningTransaction::deletes() const {
   if (!deletes_) {
     viewed_ = true;
     blank_ = false;
-    deletes_.emplace();
-    for (const Deleted& range : deleted_) {
-      deletes_->add(store_.client(range.client).id, range.clock, range.length);
-    }
+    std::vector<IdRange> ranges;
+    ranges.reserve(deleted_.size());
+    for (const Deleted& range : deleted_)
+      ranges.push_back({store_.client(range.client).id, range.clock, range.length});
+    deletes_ = id_set_of(std::move(ranges));
   }
   return *deletes_;
 }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "crdt/id_ranges.hpp"
 #include "crdt/redo.hpp"
 
 namespace syncline::crdt {
@@ -77,6 +78,15 @@ std::optional<ID> replaced_by(const Engine& engine, Ref ref, const StackItem& st
 }
 
 }  // namespace
+
+UnitSet UnitSet::of(std::vector<IdRange> ranges) {
+  UnitSet units;
+  for (const IdRange& range : ranges)
+    if (units.clients_.empty() || units.clients_.back() != range.client)
+      units.clients_.push_back(range.client);
+  units.ids_ = id_set_of(std::move(ranges));
+  return units;
+}
 
 void UnitSet::add(ClientId client, Clock clock, std::uint64_t length) {
   if (!ids_.ranges().contains(client)) clients_.push_back(client);
@@ -190,22 +200,26 @@ void UndoManager::capture(RunningTransaction& transaction) {
     clear({.undo = false, .redo = true});
   }
 
-  StackItem step;
+  std::vector<IdRange> inserted;
+  std::vector<IdRange> deleted;
   const StructStore& store = engine_.store;
   auto touched = transaction.touched_clients();
   std::sort(touched.begin(), touched.end(),
             [](const auto& a, const auto& b) { return a.client < b.client; });
   for (const auto& it : touched) {
     if (it.after > it.before) {
-      step.insertions.add(store.client(it.client).id, it.before, it.after - it.before);
+      inserted.push_back({store.client(it.client).id, it.before, it.after - it.before});
     }
   }
   for (const ClientIndex client : transaction.clients_of_deletions()) {
     const ClientId id = store.client(client).id;
     for (const IdSet::Range& range : transaction.deletes().ranges().at(id)) {
-      step.deletions.add(id, range.clock, range.length);
+      deleted.push_back({id, range.clock, range.length});
     }
   }
+  StackItem step;
+  step.insertions = UnitSet::of(std::move(inserted));
+  step.deletions = UnitSet::of(std::move(deleted));
 
   const std::int64_t now = options_.now_ms();
   std::deque<StackItem>& stack = undoing_ ? redo_ : undo_;

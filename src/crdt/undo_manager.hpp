@@ -28,6 +28,9 @@ class RunningTransaction;
 /// undo makes gets its clocks on the walk.
 class UnitSet {
  public:
+  /// As add() for each range, but quick for many clients. REQUIRES: a client's ranges are adjacent.
+  static UnitSet of(std::vector<IdRange> ranges);
+
   const IdSet& ids() const { return ids_; }
   const std::vector<ClientId>& clients() const { return clients_; }
   void add(ClientId client, Clock clock, std::uint64_t length);

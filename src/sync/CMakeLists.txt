@@ -1,6 +1,7 @@
 syncline_layer(sync SOURCES
   recovery/conflict_resolver.cpp
   queue/confirmed_state.cpp
+  queue/delayed_storage.cpp
   queue/journal.cpp
   queue/kept.cpp
   flushes.cpp

@@ -88,7 +88,9 @@ void Flushes::give_up_later(std::list<Flush>::iterator flush, std::optional<std:
     }
     const Callback give_up = std::move(flush->done);
     flushes_.erase(flush);
-    give_up(Error(Code::kTimeout, "what was written is not acknowledged"));
+    const Error* const down = connection_().down;
+    give_up(Error(Code::kTimeout, "what was written is not acknowledged" +
+                                      (down != nullptr ? ": " + down->message() : "")));
   });
 }
 

@@ -1,5 +1,5 @@
-// One state machine: waiting, connecting, greeting, up, and back to waiting whenever anything
-// fails.
+// One state machine: waiting, connecting, awaiting a token, greeting, up, and back to waiting
+// whenever anything fails.
 #include "sync/link.hpp"
 
 #include <algorithm>
@@ -63,6 +63,7 @@ void Link::stop() {
   attempt_.reset();
   timer_.reset();
   token_timer_.reset();
+  token_request_.cancel();
   if (!connection_) return;
   connection_->set_events(nullptr);
   connection_->close(transport::kCloseNormal, "");
@@ -104,11 +105,27 @@ void Link::connected(Result<std::unique_ptr<transport::Connection>> connection) 
   attempt_.release();
   // Never final: the host has not spoken yet.
   if (!connection.ok()) return down(connection.error());
-  state_ = State::kGreeting;
+  state_ = State::kAwaitingToken;
   connection_ = std::move(*connection);
   connection_->set_events(this);
-  const Result<std::string> token = options_.new_token ? options_.new_token() : options_.token;
+  if (!options_.new_token) return greet_first(options_.token);
+  timer_ = executor_.after(tuning::kTokenTimeout, [this] {
+    down({Code::kTimeout, "the token function did not answer in time"});
+  });
+  ask_token(std::bind_front(&Link::greet_first, this));
+}
+
+void Link::ask_token(TokenAnswer then) {
+  options_.new_token(
+      token_request_.bind([this, then = std::move(then)](const Result<std::string>& token) {
+        token_request_.cancel();
+        then(token);
+      }));
+}
+
+void Link::greet_first(const Result<std::string>& token) {
   if (!token.ok()) return down(token.error());
+  state_ = State::kGreeting;
   host_clock_ = {};
   clock_asked_ = clock_.now();
   greet(*token);
@@ -132,6 +149,7 @@ void Link::greet(const std::string& token) {
 }
 
 void Link::on_message(ByteView message) {
+  if (state_ == State::kAwaitingToken) return;
   heard_ = clock_.now();
   pings_ = 0;
   if (up()) count(message.size());
@@ -211,10 +229,10 @@ void Link::watch_token(const bus::Welcome& welcome) {
   const double most = static_cast<double>(tuning::kTokenLook.count());
   const auto whole = milliseconds(static_cast<std::int64_t>(std::clamp(left->number(), 0.0, most)));
   token_timer_ = executor_.after(std::max(whole / 2, whole - tuning::kTokenAhead), [this] {
-    const Result<std::string> token = options_.new_token();
-    if (!up()) return;
-    if (token.ok()) return greet(*token);
-    log::warning("sync", "there is no new token: " + token.error().message());
+    ask_token([this](const Result<std::string>& token) {
+      if (token.ok()) return greet(*token);
+      log::warning("sync", "there is no new token: " + token.error().message());
+    });
   });
 }
 
@@ -257,6 +275,8 @@ void Link::on_drained() {
 
 void Link::on_closed(const transport::Close& close) {
   const Error why = error_of(close);
+  if (state_ == State::kAwaitingToken)
+    return down({why.code(), why.message() + "; the token function had not answered yet"});
   down(why, why.code() == Code::kUnauthenticated);
 }
 
@@ -274,6 +294,7 @@ void Link::down(const Error& why, bool final) {
   carried_ = 0;
   timer_.reset();
   token_timer_.reset();
+  token_request_.cancel();
   if (!final) timer_ = executor_.after(next_delay(), [this] { connect(); });
   events_.on_down(why, final);
 }

@@ -9,6 +9,7 @@
 
 #include "access/identity.hpp"
 #include "base/backoff.hpp"
+#include "base/callback_scope.hpp"
 #include "base/executor.hpp"
 #include "bus/message.hpp"
 #include "sync/host_clock.hpp"
@@ -17,6 +18,10 @@
 
 namespace syncline::sync {
 
+/// Takes a token, on the executor. Only its first call counts, and only while its connection lasts.
+using TokenAnswer = std::function<void(const Result<std::string>&)>;
+using TokenSource = std::function<void(TokenAnswer)>;
+
 struct LinkOptions {
   /// What the connector is given: `ws://host:port/sync`.
   std::string url;
@@ -24,7 +29,7 @@ struct LinkOptions {
   std::string token;
   /// Gives the token of each connection instead, and another before one ends; null: `token` is all
   /// there is. Called on the executor.
-  std::function<Result<std::string>()> new_token = {};
+  TokenSource new_token = {};
   std::uint64_t app_version = 0;
 };
 
@@ -80,7 +85,7 @@ class Link final : public transport::ConnectionEvents {
   std::size_t queued_bytes() const { return connection_ ? connection_->queued_bytes() : 0; }
 
  private:
-  enum class State { kStopped, kWaiting, kConnecting, kGreeting, kUp };
+  enum class State { kStopped, kWaiting, kConnecting, kAwaitingToken, kGreeting, kUp };
 
   void on_message(ByteView message) override;
   void on_drained() override;
@@ -88,6 +93,8 @@ class Link final : public transport::ConnectionEvents {
 
   void connect();
   void connected(Result<std::unique_ptr<transport::Connection>> connection);
+  void ask_token(TokenAnswer then);
+  void greet_first(const Result<std::string>& token);
   void greet(const std::string& token);
   void greeted(bus::Body body);
   void watch_token(const bus::Welcome& welcome);
@@ -135,6 +142,7 @@ class Link final : public transport::ConnectionEvents {
   Handle attempt_;
   Handle timer_;
   Handle token_timer_;
+  CallbackScope token_request_;
 };
 
 }  // namespace syncline::sync

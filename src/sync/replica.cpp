@@ -84,6 +84,7 @@ Replica::Replica(ReplicaContext& context, std::string url, std::unique_ptr<crdt:
       resolver_(context.conflict_hook()) {
   live_ = std::make_shared<object::LiveObject>(url_, context.identity(), std::move(doc),
                                                &context.executor(), this);
+  if (context.merges_when_slow()) edits_.always_squash();
 }
 
 Replica::~Replica() { detach(); }
@@ -599,7 +600,7 @@ std::size_t Replica::unacknowledged() const { return edits_.outbox().changes(); 
 void Replica::pump() {
   if (phase_ != Phase::kLive || !context_->up() || edits_.is_held()) return;
   while (context_->may_send(*this)) {
-    const Outbox::Entry* entry = edits_.send_next(last_sequence_ + 1);
+    const Outbox::Entry* entry = edits_.send_next(last_sequence_ + 1, context_->now());
     if (!entry) break;
     ++last_sequence_;
     context_->send(bus::Update{.channel = channel_,

@@ -52,6 +52,8 @@ class ReplicaContext {
   /// Whether more updates may be queued on the connection. When not, on_sent() of the replica that
   /// asked follows.
   virtual bool may_send(Replica& replica) = 0;
+  virtual bool merges_when_slow() const = 0;
+  virtual Duration now() const = 0;
   virtual content::TypedForms typed_forms() const = 0;
   virtual bool has_strict_lists() const = 0;
   /// Whether the host knows tentative writes.

@@ -10,8 +10,6 @@
 namespace syncline::sync {
 namespace {
 
-/// Names the record that says whose the storage is. No object has it: their URLs have an authority.
-constexpr const char* kOwnerRecord = "syncline:replicas";
 constexpr std::uint64_t kStoreFormat = 1;
 
 Bytes encode_owner(const std::string& identity) {
@@ -25,6 +23,9 @@ Result<std::string> decode_owner(ByteView bytes) {
   encoding::Reader reader(bytes);
   const std::uint64_t format = reader.var_uint();
   std::string identity(reader.var_string());
+  if (!reader.failed() && format == kEncryptedStoreFormat)
+    return Error(Code::kConflict, "wrong_key",
+                 "the data file is encrypted: give its key in data_key or --data-key-file");
   if (!reader.failed() && format > kStoreFormat)
     return Error(Code::kUnavailable,
                  "the data was written by a newer version of Syncline: run that version");
@@ -88,6 +89,7 @@ void ReplicaStore::claim(const std::string& identity, std::shared_ptr<Opening> o
                           if (!claimed.ok()) return opening->done(claimed.error());
                           opening->done(Objects());
                         }));
+  if (ports_.hooks.hurry) ports_.hooks.hurry();
 }
 
 void ReplicaStore::list_next(std::shared_ptr<Opening> opening) {
@@ -131,7 +133,9 @@ void ReplicaStore::load_next(std::shared_ptr<Opening> opening, std::vector<std::
 }
 
 const Error* ReplicaStore::damaged(const std::string& url) const {
-  const auto found = damaged_.find(url);
+  auto found = damaged_.find(url);
+  if (found == damaged_.end() && ports_.hooks.stored_name)
+    found = damaged_.find(ports_.hooks.stored_name(url));
   return found == damaged_.end() ? nullptr : &found->second;
 }
 

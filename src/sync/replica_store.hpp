@@ -15,15 +15,21 @@
 
 namespace syncline::sync {
 
+/// Names the record that says whose the storage is. No object has it: their URLs have an authority.
+inline constexpr const char* kOwnerRecord = "syncline:replicas";
+/// The format of that record in an encrypted file.
+inline constexpr std::uint64_t kEncryptedStoreFormat = 2;
+
 /// The identity that a storage belongs to; nullopt for one that holds nothing yet. Error:
-/// {kConflict, "other_use"} for one that holds the objects of a host instead of replicas.
+/// {kConflict, "other_use"} for one that holds the objects of a host instead of replicas;
+/// {kConflict, "wrong_key"} for an encrypted one.
 void read_identity(storage::Storage& storage,
                    std::function<void(Result<std::optional<std::string>>)> done);
 
 /// Identity. Thread: the executor.
 class ReplicaStore {
  public:
-  explicit ReplicaStore(JournalPorts ports) : ports_(ports) {}
+  explicit ReplicaStore(JournalPorts ports) : ports_(std::move(ports)) {}
 
   using Objects = std::vector<std::pair<std::string, Kept>>;
   /// Reads everything that is kept, but for what is damaged(), and makes the storage `identity`'s

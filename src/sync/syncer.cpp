@@ -202,6 +202,8 @@ void Syncer::to_replica(const bus::Body& body) {
     hand(*updated, &Replica::on_updated);
   } else if (const auto* ack = std::get_if<bus::Ack>(&body)) {
     hand(*ack, &Replica::on_ack);
+    if (const auto replica = options_.merge_when_slow ? find(ack->channel) : nullptr)
+      replica->pump();
   } else if (const auto* refused = std::get_if<bus::UpdateRefused>(&body)) {
     hand(*refused, &Replica::on_update_refused);
   } else if (const auto* current = std::get_if<bus::Current>(&body)) {
@@ -221,13 +223,21 @@ void Syncer::to_replica(const bus::Body& body) {
 // ---- what replicas need ----
 
 bool Syncer::may_send(Replica& replica) {
-  if (link_.up() && link_.queued_bytes() < tuning::kSendAheadBytes) return true;
+  const bool is_slow = options_.merge_when_slow && !is_releasing_ &&
+                       replica.edits().outbox().in_flight_since(clock_.now() - tuning::kSlowAck);
+  if (!is_slow && link_.up() && link_.queued_bytes() < tuning::kSendAheadBytes) return true;
   held_back_.insert_or_assign(replica.url(), replica.weak_from_this());
   return false;
 }
 
 void Syncer::send(const bus::Body& body) {
   if (!link_.up()) return;
+  if (options_.merge_when_slow &&
+      (bus::request_of(body) != 0 || std::holds_alternative<bus::Answer>(body))) {
+    is_releasing_ = true;
+    on_sent();
+    is_releasing_ = false;
+  }
   if (link_.send(body)) return trace(true, body);
   if (const auto* answer = std::get_if<bus::Answer>(&body)) {
     // Whoever asked waits.
@@ -361,6 +371,7 @@ void Syncer::give_up_connection(const std::string& why) {
 }
 
 void Syncer::on_open(Replica& replica, bus::Channel channel) {
+  held_back_.erase(replica.url());  // It sends by itself once it is ready.
   channels_[channel] = replica.weak_from_this();
   talks_.follow(replica.url(), channel);
 }

@@ -103,6 +103,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     bool strict_lists = false;
     /// Whether `storage` is lost when the program ends.
     bool is_storage_volatile = false;
+    /// Whether updates wait behind one that is unacknowledged for tuning::kSlowAck, and are merged.
+    bool merge_when_slow = false;
+    StorageHooks storage_hooks = {};
   };
 
   /// All must outlive the syncer.
@@ -272,6 +275,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   bool up() const override { return link_.up(); }
   bool busy() const override { return link_.busy(); }
   bool may_send(Replica& replica) override;
+  bool merges_when_slow() const override { return options_.merge_when_slow; }
+  Duration now() const override { return clock_.now(); }
   bool takes_tentative() const override { return link_.takes_tentative(); }
   bool takes_whole() const override { return link_.takes_whole(); }
   bool takes_moves() const override { return link_.takes_moves(); }
@@ -379,6 +384,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::unordered_map<bus::Channel, std::weak_ptr<Replica>> channels_;
   /// Those that had to wait for the connection, by URL.
   std::map<std::string, std::weak_ptr<Replica>> held_back_;
+  /// Set while their updates go out ahead of a message that must not overtake them.
+  bool is_releasing_ = false;
   Talks talks_;
   /// Those that an unsubscribe() is about to end.
   std::set<const Replica*> leaving_;

@@ -20,8 +20,10 @@ Error no_rejected_edit(const std::string& url, std::uint64_t id) {
 }  // namespace
 
 void Syncer::open_store() {
-  store_ = std::make_unique<ReplicaStore>(
-      JournalPorts{.executor = executor_, .clock = clock_, .storage = *options_.storage});
+  store_ = std::make_unique<ReplicaStore>(JournalPorts{.executor = executor_,
+                                                       .clock = clock_,
+                                                       .storage = *options_.storage,
+                                                       .hooks = options_.storage_hooks});
   store_->open(identity_, [this, alive = scope_.watch()](auto objects) {
     if (!alive.expired()) opened(std::move(objects));
   });
@@ -86,7 +88,7 @@ void Syncer::create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc,
 void Syncer::create_offline(const std::string& url) {
   auto found = creating_.extract(url);
   if (found.empty()) return;
-  store_->saved([creating = std::move(found.mapped().done),
+  auto finish = [creating = std::move(found.mapped().done),
                  subscribing = std::move(found.mapped().subscribing),
                  // Its own journal holds this.
                  weak = std::weak_ptr(replica(url))](const Result<void>& saved) {
@@ -101,7 +103,11 @@ void Syncer::create_offline(const std::string& url) {
     }
     creating(object);
     for (const Done<Object>& done : subscribing) done(object);
-  });
+  };
+  // In a turn of its own, since it may write to the journal that reports a failure.
+  journal(url)->saved(scope_.bind([this, finish = std::move(finish)](const Result<void>& saved) {
+    later([finish, saved] { finish(saved); });
+  }));
 }
 
 void Syncer::on_created(Replica& replica) {

@@ -25,6 +25,8 @@ inline constexpr std::size_t kRequestsAtOnce = 512;
 /// From an open connection to the host's welcome. Past it: the connection is given up.
 inline constexpr Duration kWelcomeTimeout = seconds(10);
 
+/// From an open connection to its token. Past it: the connection is given up.
+inline constexpr Duration kTokenTimeout = seconds(30);
 /// A new token is shown this long before the old one ends, or at half of its time, if that is
 /// later: enough for a slow network.
 inline constexpr milliseconds kTokenAhead = seconds(30);
@@ -71,6 +73,9 @@ inline constexpr std::size_t kSquashFromBytes = 256 * 1024;
 inline constexpr std::size_t kConfirmedTailBytes = 256 * 1024;
 /// Bytes queued on the syncer's connection before it stops sending updates until they left.
 inline constexpr std::size_t kSendAheadBytes = 4 * 1024 * 1024;
+/// With `merge_when_slow`, the age of an object's oldest unacknowledged update; longer than the
+/// round trip of a healthy link. Past it: later updates wait, and are merged.
+inline constexpr Duration kSlowAck = seconds(1);
 /// Paths in the message about a rejection, which should fit a log line. Past it: "...".
 inline constexpr std::size_t kListedPaths = 16;
 

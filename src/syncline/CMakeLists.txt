@@ -2,6 +2,9 @@ syncline_layer(syncline SOURCES
   ask_identity.cpp
   client.cpp carried_steps.cpp collection_maps.cpp shared_records.cpp
   conditional_writes.cpp
+  data_cipher.cpp
+  encrypted_storage.cpp
+  hub_route.cpp
   late_shutdown.cpp
   live_list.cpp
   local_files.cpp
@@ -9,12 +12,14 @@ syncline_layer(syncline SOURCES
   moves_back.cpp
   object_files.cpp
   peer_commands.cpp
+  rekey_data.cpp
   runtime.cpp
   syncer.cpp
   syncer_async.cpp
   syncer_history.cpp
   syncer_members.cpp
   syncer_talks.cpp
+  token_source.cpp
   undo_history.cpp)
 # In an object file of its own, a linker leaves it and the whole peer out of programs that use no peer.
 set_source_files_properties(local_peer.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

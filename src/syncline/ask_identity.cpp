@@ -25,18 +25,19 @@ struct FirstGreeting final : sync::LinkEvents {
 
 }  // namespace
 
-std::string ask_identity(const std::string& hub, const std::string& token,
+std::string ask_identity(const std::string& hub, const HubRoute& route, const std::string& token,
                          std::chrono::nanoseconds timeout) {
   const sync::LinkOptions options{.url = sync_url(hub), .identity = {}, .token = token};
+  transport::ConnectorOptions connecting = connector_options(hub, route);
   Runtime runtime(false);
+  connecting.tls = &runtime.tls();
   adapters::AsioExecutor& executor = runtime.executor();
   FirstGreeting greeting;
   std::optional<transport::WebSocketConnector> connector;
   std::optional<sync::Link> link;
   {
     const Executor::Guard guard = executor.enter();
-    connector.emplace(executor, runtime.network(), runtime.random(),
-                      transport::ConnectorOptions{.tls = &runtime.tls()});
+    connector.emplace(executor, runtime.network(), runtime.random(), std::move(connecting));
     link.emplace(executor, executor, runtime.random(), *connector, options, greeting);
     link->start();
   }

@@ -37,7 +37,7 @@ Client::Client(ClientOptions options)
     : runtime_(std::make_shared<Runtime>(false)),
       refused_(std::make_shared<std::unique_ptr<Error>>()) {
   if (options.identity.empty() && access::has_foreign_subject(options.token))
-    options.identity = ask_identity(options.hub, options.token);
+    options.identity = ask_identity(options.hub, options.route, options.token);
   sync::Syncer::Options syncer{.link = {.url = sync_url(options.hub),
                                         .identity = checked_identity(options.identity),
                                         .token = options.token,
@@ -49,10 +49,11 @@ Client::Client(ClientOptions options)
     *refused = std::make_unique<Error>(error);
     if (also) also(url, error);
   };
+  transport::ConnectorOptions connecting = connector_options(options.hub, options.route);
+  connecting.tls = &runtime_->tls();
   const Executor::Guard guard = runtime_->executor().enter();
   connector_ = std::make_unique<transport::WebSocketConnector>(
-      runtime_->executor(), runtime_->network(), runtime_->random(),
-      transport::ConnectorOptions{.tls = &runtime_->tls()});
+      runtime_->executor(), runtime_->network(), runtime_->random(), std::move(connecting));
   syncer_ = std::make_unique<sync::Syncer>(runtime_->executor(), runtime_->executor(),
                                            runtime_->random(), *connector_, std::move(syncer));
 }

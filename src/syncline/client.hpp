@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sync/syncer.hpp"
+#include "syncline/hub_route.hpp"
 #include "syncline/runtime.hpp"
 #include "syncline/syncer.hpp"
 
@@ -21,6 +22,7 @@ struct ClientOptions {
   std::string hub;
   std::string token = {};
   sync::SyncerHooks hooks = {};
+  HubRoute route = {};
 };
 
 /// Whether applying the update `state` would leave `doc` as it is. Error: kMalformed.

@@ -55,8 +55,7 @@ void wait_for_late_shutdowns() {
   LateShutdowns& all = late_shutdowns();
   std::unique_lock lock(all.mutex);
   all.finished.wait_for(lock, kLateShutdownWait, [&] {
-    return std::ranges::all_of(all.running,
-                               [](const auto& runtime) { return runtime->executor().inside(); });
+    return std::ranges::all_of(all.running, [](const auto& runtime) { return runtime->inside(); });
   });
 }
 

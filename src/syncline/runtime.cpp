@@ -22,15 +22,16 @@ Runtime::Runtime(bool poll) {
 Runtime::~Runtime() { stop(); }
 
 Executor::Guard Runtime::enter_between_tasks() {
+  const auto is_between = [this] { return unlocked_by_ == std::thread::id(); };
   for (;;) {
-    if (Executor::Guard guard = enter(); !is_unlocked_) return guard;
-    executor_->run_until([this] { return !is_unlocked_; }, Duration::max());
+    if (Executor::Guard guard = enter(); is_between()) return guard;
+    executor_->run_until(is_between, Duration::max());
   }
 }
 
 void Runtime::unlocked(FunctionRef<void()> work) {
-  is_unlocked_ = true;
-  const Handle relocked([this] { is_unlocked_ = false; });
+  unlocked_by_ = std::this_thread::get_id();
+  const Handle relocked([this] { unlocked_by_ = std::thread::id(); });
   executor_->release_during(work);
 }
 
@@ -45,6 +46,11 @@ void Runtime::wait_for_callers() const {
   for (int callers = callers_; callers > 0; callers = callers_) callers_.wait(callers);
 }
 
+void Runtime::post(std::function<void()> task) {
+  const std::lock_guard lock(posting_);
+  executor_->post(std::move(task));
+}
+
 void Runtime::poll() {
   const Handle caller = admit_caller();
   if (polled_) polled_->poll();
@@ -56,7 +62,7 @@ void Runtime::locked(const std::function<void()>& body) {
 }
 
 bool Runtime::wait(const std::function<bool()>& done, std::chrono::nanoseconds timeout) {
-  if (executor_->inside())
+  if (inside())
     throw Error(Code::kConflict, "inside",
                 "waiting inside a callback, observer or transaction of the same syncer would "
                 "deadlock: wait outside of it");
@@ -67,6 +73,12 @@ bool Runtime::wait(const std::function<bool()>& done, std::chrono::nanoseconds t
   if (abandoned_ || executor_->closed())
     throw Error(Code::kUnavailable, "the syncer was destroyed");
   return false;
+}
+
+Error Runtime::timeout_error(std::chrono::milliseconds waited) {
+  const Executor::Guard guard = enter();
+  return {Code::kTimeout, "no answer within " + std::to_string(waited.count()) + " ms" +
+                              (offline_cause_.empty() ? "" : ": " + offline_cause_)};
 }
 
 bool Runtime::ready(detail::PendingBase& state) {
@@ -126,6 +138,7 @@ adapters::Wakeup& Runtime::wakeup() {
 void Runtime::stop() {
   network_.reset();
   executor_->close();
+  post({});  // Waits for a post() that began before the executor closed.
   loop_.reset();
   finish_awaited();
 }

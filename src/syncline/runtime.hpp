@@ -6,7 +6,10 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
+#include <string>
+#include <thread>
 #include <utility>
 
 #include "adapters/asio/executor.hpp"
@@ -36,6 +39,10 @@ class Runtime final : public detail::Waiter, public std::enable_shared_from_this
   Executor::Guard enter_between_tasks();
   /// Runs `work` from a task, and lets other threads enter meanwhile.
   void unlocked(FunctionRef<void()> work);
+  /// Whether the calling thread is in a task, also an unlocked one, or holds a guard.
+  bool inside() const { return executor_->inside() || unlocked_by_ == std::this_thread::get_id(); }
+  /// Posts from any thread without entering, also during and after stop(), which drops the task.
+  void post(std::function<void()> task);
   /// Runs what is due, in poll mode.
   void poll();
   /// Throws kUnavailable where stop() comes first, kConflict "inside" under the executor: there it
@@ -45,6 +52,12 @@ class Runtime final : public detail::Waiter, public std::enable_shared_from_this
   void when_done(std::shared_ptr<detail::PendingBase> state,
                  std::function<void()> callback) override;
   void locked(const std::function<void()>& body) override;
+  Error timeout_error(std::chrono::milliseconds waited) override;
+  /// Sets why the hub is out of reach; empty if it is not. Returns whether that is a change. Under
+  /// the executor.
+  bool set_offline_cause(const std::string& cause) {
+    return std::exchange(offline_cause_, cause) != cause;
+  }
   /// Marks a result as done and posts its callbacks. Under the executor.
   void complete(detail::PendingBase& state);
   /// Starts watching for work, the first time. Throws kMalformed unless in poll mode.
@@ -73,8 +86,11 @@ class Runtime final : public detail::Waiter, public std::enable_shared_from_this
 
   std::atomic<bool> abandoned_ = false;
   std::atomic<int> callers_ = 0;
+  std::atomic<std::thread::id> unlocked_by_;
+  /// Keeps `loop_` alive during post().
+  std::mutex posting_;
   // Under the executor.
-  bool is_unlocked_ = false;
+  std::string offline_cause_;
   std::map<const detail::PendingBase*, Awaited> awaited_;
   std::unique_ptr<adapters::AsioLoop> loop_;
   std::unique_ptr<adapters::AsioExecutor> executor_;

@@ -15,10 +15,13 @@
 #include "bus/address.hpp"
 #include "host/loopback_connector.hpp"
 #include "storage/memory.hpp"
+#include "sync/queue/delayed_storage.hpp"
 #include "syncline/ask_identity.hpp"
 #include "syncline/create_request.hpp"
+#include "syncline/encrypted_storage.hpp"
 #include "syncline/late_shutdown.hpp"
 #include "syncline/syncer_impl.hpp"
+#include "syncline/token_source.hpp"
 
 namespace syncline {
 namespace {
@@ -29,41 +32,40 @@ constexpr Duration kFlushTimeout = std::chrono::seconds(2);
 constexpr Duration kStopTimeout = std::chrono::seconds(20);
 /// How long the hub may delay a start that the data file could serve.
 constexpr Duration kUserCheckTimeout = std::chrono::seconds(3);
+constexpr std::chrono::hours kSaveIntervalMax{24};
+
+HubRoute route_of(const SyncerOptions& options) { return {options.proxy, options.headers}; }
 
 void check(const SyncerOptions& options) {
   if (options.peer && !(options.hub.empty() && options.identity.empty()))
     throw Error(Code::kMalformed,
                 "peer cannot be set with hub or identity: a peer's identity is its key");
+  if (options.async_token && options.identity.empty() && options.token.empty() &&
+      !options.new_token)
+    throw Error(Code::kMalformed, "async_token needs a known identity: set identity");
   if (options.hub.empty()) {
-    if (options.on_conflict)
-      throw Error(Code::kMalformed, "on_conflict needs a hub: set hub, or remove on_conflict");
+    const auto reject = [](bool is_set, const std::string& name) {
+      if (is_set) throw Error(Code::kMalformed, name + " needs a hub: set hub, or remove " + name);
+    };
+    reject(options.on_conflict != nullptr, "on_conflict");
+    reject(!options.proxy.empty(), "proxy");
+    reject(!options.headers.empty(), "headers");
+    reject(!options.data_key.empty(), "data_key");
+    reject(options.merge_when_slow, "merge_when_slow");
+    reject(options.save_interval.count() != 0, "save_interval");
     return;
   }
+  if (!options.data_key.empty() && options.data.empty())
+    throw Error(Code::kMalformed, "data_key needs a data file: set data, or remove data_key");
+  if (options.save_interval.count() < 0 || options.save_interval > kSaveIntervalMax)
+    throw Error(Code::kMalformed, "invalid save_interval of " +
+                                      std::to_string(options.save_interval.count()) +
+                                      " ms: expected 0 to 24 hours");
   if (!options.listen.empty()) {
     throw Error(
         Code::kMalformed,
         "hub and listen cannot both be set: a syncer either uses a hub or hosts its objects");
   }
-}
-
-/// A program's function, as the core calls it.
-std::function<Result<std::string>()> guarded(const Runtime& runtime,
-                                             std::function<std::string()> new_token) {
-  if (!new_token) return {};
-  return [&runtime, new_token = std::move(new_token)]() -> Result<std::string> {
-    if (runtime.abandoned()) return Error(Code::kUnavailable, "the syncer was destroyed");
-    try {
-      return new_token();
-    } catch (const Error& error) {
-      return error;
-    } catch (const std::exception& error) {
-      return Error(Code::kUnauthenticated,
-                   std::string("the token callback failed: ") + error.what());
-    } catch (...) {
-      return Error(Code::kUnauthenticated,
-                   "the token callback threw an exception that is not a std::exception");
-    }
-  };
 }
 
 ConflictHook guarded(const Runtime& runtime, ConflictHook hook) {
@@ -78,7 +80,7 @@ std::string identity_of(const SyncerOptions& options) {
   if (!options.identity.empty()) return options.identity;
   const std::string token = options.new_token ? options.new_token() : options.token;
   if (!options.hub.empty() && access::has_foreign_subject(token))
-    return ask_identity(options.hub, token);
+    return ask_identity(options.hub, route_of(options), token);
   return access::bearer_of(token);
 }
 
@@ -94,7 +96,8 @@ std::string user_of_file(const SyncerOptions& options, const std::string& owner)
   if (std::string bearer = access::bearer_of(token); bus::identity_url(bearer).ok()) return bearer;
   if (token.empty() && !options.new_token) return owner;
   try {
-    const std::string named = ask_identity(options.hub, token, kUserCheckTimeout);
+    const std::string named =
+        ask_identity(options.hub, route_of(options), token, kUserCheckTimeout);
     return named == bus::kAnonymous ? owner : named;
   } catch (const Error& error) {
     // A token with claims may be the owner's, and have expired.
@@ -125,11 +128,20 @@ Syncer::Impl::Impl(SyncerOptions options)
 }
 
 void Syncer::Impl::open_data(const SyncerOptions& options) {
+  const std::shared_ptr<DataCipher> cipher = DataCipher::for_key(options.data_key);
   {
     const Executor::Guard guard = runtime->executor().enter();
     const auto open =
         options.peer ? adapters::SqliteStorage::open_directory : adapters::SqliteStorage::open_file;
     storage = open(options.data, runtime->executor(), {}).take_or_throw();
+    storage = with_encryption(std::move(storage), cipher);
+    if (cipher) storage_hooks_.stored_name = std::bind_front(&DataCipher::name_of, cipher);
+    if (options.save_interval.count() > 0) {
+      auto delayed = std::make_unique<sync::DelayedStorage>(std::move(storage), runtime->executor(),
+                                                            options.save_interval);
+      storage_hooks_.hurry = std::bind_front(&sync::DelayedStorage::flush, delayed.get());
+      storage = std::move(delayed);
+    }
   }
   const bool hosts = options.hub.empty();
   std::optional<std::string> known;
@@ -168,9 +180,11 @@ void Syncer::Impl::open(const SyncerOptions& options) {
     connector = std::make_unique<host::LoopbackConnector>(runtime->executor(), *host);
   } else {
     url = sync_url(options.hub);
+    transport::ConnectorOptions connecting = connector_options(options.hub, route_of(options));
+    connecting.tls = &runtime->tls();
+    connecting.compression = options.compression;
     connector = std::make_unique<transport::WebSocketConnector>(
-        runtime->executor(), runtime->network(), runtime->random(),
-        transport::ConnectorOptions{.tls = &runtime->tls(), .compression = options.compression});
+        runtime->executor(), runtime->network(), runtime->random(), std::move(connecting));
     // Deciding about conflicts takes knowing what was there before.
     if (!storage && options.on_conflict)
       storage = std::make_unique<storage::MemoryStorage>(runtime->executor());
@@ -203,7 +217,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .link = {.url = url,
                    .identity = identity,
                    .token = options.token,
-                   .new_token = guarded(*runtime, options.new_token),
+                   .new_token = token_source(*runtime, options),
                    .app_version = options.app_version},
           .wait_for_host = true,
           .hooks = std::move(hooks),
@@ -212,7 +226,9 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
           .typed_forms = options.typed_forms,
           .strict_lists = options.strict_lists,
-          .is_storage_volatile = options.data.empty()});
+          .is_storage_volatile = options.data.empty(),
+          .merge_when_slow = options.merge_when_slow,
+          .storage_hooks = storage_hooks_});
   updater = std::make_shared<object::Updater>(runtime, *syncer);
   if (!host) updater->hub_url = url;
   if (hub) updater->hub_url = "ws://" + hub->address();
@@ -232,7 +248,8 @@ void Syncer::Impl::host_objects(const SyncerOptions& options) {
 }
 
 void Syncer::Impl::destroy(Impl* impl) {
-  if (impl->is_wiped_ || !impl->runtime->executor().inside()) return delete impl;
+  if (impl->is_wiped_ || !impl->runtime->inside()) return delete impl;
+  const Executor::Guard guard = impl->runtime->enter();  // A token function runs without the lock.
   impl->closed = true;
   impl->runtime->abandon();
   impl->syncer->abandon();
@@ -284,7 +301,7 @@ void Syncer::Impl::wipe() {
   if (!has_hub_)
     throw Error(Code::kMalformed,
                 "wipe() needs a hub: the data of a hosting syncer or a peer may be the only copy");
-  if (runtime->executor().inside())
+  if (runtime->inside())
     throw Error(Code::kConflict, "inside",
                 "wipe() cannot be called inside a callback or transaction: call it afterwards");
   if (is_wiped_.exchange(true)) throw Error(Code::kUnavailable, "the syncer was wiped");

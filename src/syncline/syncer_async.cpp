@@ -2,6 +2,7 @@
 // and waking up.
 #include <utility>
 
+#include "base/log.hpp"
 #include "bus/address.hpp"
 #include "syncline/create_request.hpp"
 #include "syncline/syncer_impl.hpp"
@@ -31,6 +32,9 @@ Pending<DataObject> Syncer::open(const std::string& url, const Value& initial,
 }
 
 void Syncer::Impl::note_connection(const Error* down) {
+  if (runtime->set_offline_cause(down != nullptr ? down->message() : ""))
+    down != nullptr ? log::warning("sync", "not connected: " + down->message())
+                    : log::info("sync", "connected");
   const bool same = connection && (down == nullptr ? connection->connected
                                                    : connection->error &&
                                                          connection->error->code() == down->code());

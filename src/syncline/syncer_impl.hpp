@@ -174,6 +174,7 @@ class Syncer::Impl {
   const bool has_hub_;
   /// An absolute path, or empty.
   const std::string data_file_;
+  sync::StorageHooks storage_hooks_;
   std::atomic<bool> is_wiped_ = false;
   bool has_warned_of_save_ = false;
 };

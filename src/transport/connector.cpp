@@ -1,5 +1,5 @@
-// Opens WebSockets: TCP, TLS, the request, the answer, and words for a person when one of them
-// fails.
+// Opens WebSockets: TCP, a proxy's tunnel, TLS, the request, the answer, and words for a person
+// when one of them fails.
 #include "transport/connector.hpp"
 
 #include <algorithm>
@@ -100,6 +100,7 @@ class WebSocketConnector::Attempt final : public StreamEvents,
     }
     url_ = *std::move(parsed);
     timer_ = connector_.executor_.after(connector_.options_.connect_timeout, [this] {
+      if (awaits_tunnel_) return finish(proxy_error("it timed out", Code::kTimeout));
       finish(Error(Code::kTimeout, "the hub at " + shown_url_ + " timed out during the handshake"));
     });
     dial();
@@ -122,10 +123,46 @@ class WebSocketConnector::Attempt final : public StreamEvents,
  private:
   void dial() {
     parser_.emplace();
-    connecting_ = connector_.network_.connect(url_.address, [this](auto stream) {
+    awaits_tunnel_ = connector_.options_.proxy.has_value();
+    const std::string& address = awaits_tunnel_ ? proxy().address : url_.address;
+    connecting_ = connector_.network_.connect(address, [this](auto stream) {
       const auto self = shared_from_this();
-      on_connected(std::move(stream));
+      awaits_tunnel_ ? request_tunnel(std::move(stream)) : on_connected(std::move(stream));
     });
+  }
+
+  const Proxy& proxy() const { return *connector_.options_.proxy; }
+
+  Error proxy_error(const std::string& cause, Code code = Code::kUnavailable) const {
+    return {code, "cannot reach " + shown_url_ + " through the proxy at " + proxy().address + ": " +
+                      cause};
+  }
+
+  void request_tunnel(Result<std::unique_ptr<Stream>> stream) {
+    if (!stream.ok()) return finish(proxy_error(stream.error().message()));
+    stream_ = *std::move(stream);
+    stream_->set_events(this);
+    std::string head = "CONNECT " + url_.address + " HTTP/1.1\r\nHost: " + url_.address + "\r\n";
+    if (!proxy().authorization.empty())
+      head += "Proxy-Authorization: " + proxy().authorization + "\r\n";
+    stream_->write(view_of(head + "\r\n"));
+  }
+
+  /// The head decides: a success has no body, and that of a refusal might repeat the password.
+  void on_tunnel_response(ResponseParser::State state) {
+    if (state == ResponseParser::State::kFailed) return finish(proxy_error(parser_->failure()));
+    const int status = parser_->status();
+    if (status == 0) return;
+    if (status == 407)
+      return finish(
+          proxy_error(proxy().authorization.empty()
+                          ? "it requires a login (407): use http://USER:PASSWORD@HOST:PORT"
+                          : "it rejected the Basic login (407): check the user and password"));
+    if (status / 100 != 2)
+      return finish(proxy_error("it answered CONNECT with status " + std::to_string(status)));
+    awaits_tunnel_ = false;
+    parser_.emplace();
+    on_connected(std::move(stream_));
   }
 
   /// A proxy that serves the hub below "/prefix/" answers "/prefix" with a redirect or a 404.
@@ -171,6 +208,7 @@ class WebSocketConnector::Attempt final : public StreamEvents,
   }
 
   void judge(ResponseParser::State state, ByteView early) {
+    if (awaits_tunnel_) return on_tunnel_response(state);
     if (state == ResponseParser::State::kMore) return;
     if (state == ResponseParser::State::kFailed) {
       finish(Error(Code::kUnavailable,
@@ -220,6 +258,7 @@ class WebSocketConnector::Attempt final : public StreamEvents,
   Handle timer_;
   Handle connecting_;
   std::unique_ptr<Stream> stream_;
+  bool awaits_tunnel_ = false;
   std::string key_;
   std::optional<ResponseParser> parser_;
 };

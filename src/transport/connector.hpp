@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_set>
 
@@ -32,6 +33,14 @@ struct WebSocketUrl {
 /// Error: kMalformed, which says what a URL of a hub looks like.
 Result<WebSocketUrl> parse_websocket_url(const std::string& url);
 
+/// An HTTP proxy that opens tunnels with CONNECT.
+struct Proxy {
+  /// HOST:PORT.
+  std::string address;
+  /// The value of Proxy-Authorization; empty for none.
+  std::string authorization = {};
+};
+
 struct ConnectorOptions {
   /// Sent with every request, such as Authorization.
   Headers headers;
@@ -43,6 +52,7 @@ struct ConnectorOptions {
   std::size_t message_bytes_max = tuning::kAnswerBytesMax;
   /// Whether to offer permessage-deflate.
   bool compression = true;
+  std::optional<Proxy> proxy = {};
 };
 
 /// Thread: its executor.

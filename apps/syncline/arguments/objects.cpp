@@ -58,6 +58,7 @@ void add_create(CommandLine& line) {
   add_no_typed(sub, to.no_typed);
   add_base64(sub, to.base64);
   add_caller(sub, to.caller);
+  add_data_key(sub, to.caller);
 }
 
 void add_get(CommandLine& line) {

@@ -51,6 +51,35 @@ PeerOptions peer_options(const Arguments& given) {
           .network = given.optional_text("network")};
 }
 
+std::string data_path(const Arguments& given) {
+  std::string path(given.bytes("data"));
+  if (path.find('\0') != std::string::npos) throw nb::value_error("data has a null byte");
+  return path;
+}
+
+Value::Binary data_key(const Arguments& given, const char* name) {
+  const std::string_view key = given.has(name) ? given.bytes(name) : "";
+  return {key.begin(), key.end()};
+}
+
+void rekey(const nb::kwargs& keywords) {
+  const Arguments given(keywords);
+  const std::string path = data_path(given);
+  const Value::Binary old_key = data_key(given, "old_key");
+  const Value::Binary new_key = data_key(given, "new_key");
+  without_gil([&] { rekey_data(path, old_key, new_key); });
+}
+
+void request_token(Session& session, const TokenRequest& request) {
+  if (session.is_closed()) throw Error(Code::kUnavailable, "closed", "the syncer is closed");
+  const Handle gil = take_gil();
+  try {
+    call_python(session.dispatcher().attr("request_token"), nb::cast(TokenRequest(request)));
+  } catch (const std::exception& error) {
+    request.refuse(error.what());
+  }
+}
+
 void start(Session& session, const nb::kwargs& keywords) {
   const Arguments given(keywords);
   SyncerOptions options{.identity = given.optional_text("identity"),
@@ -60,18 +89,23 @@ void start(Session& session, const nb::kwargs& keywords) {
                         .compression = given.flag("compression"),
                         .typed_forms = given.flag("typed_forms"),
                         .strict_lists = given.flag("strict_lists"),
-                        .app_version = given.count("app_version")};
-  if (given.has("data")) {
-    const auto path = nb::cast<nb::bytes>(given.object("data"));
-    options.data.assign(path.c_str(), path.size());
-    if (options.data.find('\0') != std::string::npos) throw nb::value_error("data has a null byte");
-  }
+                        .app_version = given.count("app_version"),
+                        .proxy = given.optional_text("proxy"),
+                        .data_key = data_key(given, "data_key"),
+                        .merge_when_slow = given.flag("merge_when_slow"),
+                        .save_interval = given.duration("save_interval")};
+  if (given.has("data")) options.data = data_path(given);
+  const std::vector<std::string> headers = given.texts("headers");
+  for (std::size_t at = 0; at + 1 < headers.size(); at += 2)
+    options.headers.emplace_back(headers[at], headers[at + 1]);
   if (given.has("peer"))
     options.peer = peer_options(Arguments(nb::cast<nb::dict>(given.object("peer"))));
-  if (given.flag("asks_for_tokens"))
+  if (given.flag("asks_for_tokens")) {
     options.new_token = [&session] {
       return call_hook(session, "new_token", {}, Code::kUnauthenticated).string();
     };
+    options.async_token = std::bind_front(request_token, std::ref(session));
+  }
   if (given.flag("resolves_conflicts"))
     options.on_conflict = [&session](const Conflict& conflict) {
       return resolve(session, conflict);
@@ -140,6 +174,11 @@ void bind_session(nb::module_& module) {
       .def("address", reading_syncer([](Syncer& syncer) { return syncer.address(); }))
       .def("connected", reading_syncer([](Syncer& syncer) { return syncer.connected(); }))
       .def("parked", reading_syncer(parked_edits));
+
+  nb::class_<TokenRequest>(module, "TokenRequest")
+      .def("answer", &TokenRequest::answer)
+      .def("refuse", nb::overload_cast<const std::string&>(&TokenRequest::refuse, nb::const_));
+  module.def("rekey_data", rekey);
 
   [[maybe_unused]] const nb::class_<Registration> opaque(module, "Registration");
 }

@@ -21,11 +21,12 @@ std::size_t uncompressed_size(const Kept& kept) {
 
 }  // namespace
 
-Journal::Journal(JournalPorts ports, std::string url) : ports_(ports), url_(std::move(url)) {}
+Journal::Journal(JournalPorts ports, std::string url)
+    : ports_(std::move(ports)), url_(std::move(url)) {}
 
 Journal::Journal(JournalPorts ports, std::string url, const Kept& kept,
                  const storage::Stored& stored)
-    : ports_(ports),
+    : ports_(std::move(ports)),
       url_(std::move(url)),
       facts_(kept.facts),
       seq_(kept.seq),
@@ -125,7 +126,12 @@ void Journal::append() {
                         [weak = weak_from_this(), records](const Result<storage::Ticket>& result) {
                           if (const auto self = weak.lock()) self->appended(records, result);
                         });
+  hurry_if_awaited();
   fold_if_long();
+}
+
+void Journal::hurry_if_awaited() const {
+  if (!waiting_.empty() && ports_.hooks.hurry) ports_.hooks.hurry();
 }
 
 std::vector<storage::Record> Journal::take_staged() {
@@ -169,7 +175,10 @@ void Journal::try_again() {
 void Journal::saved(std::function<void(Result<void>)> done) {
   waiting_.emplace_back(written_, std::move(done));
   ports_.executor.post([weak = weak_from_this()] {
-    if (const auto self = weak.lock()) self->finish_saved();
+    const auto self = weak.lock();
+    if (!self) return;
+    self->hurry_if_awaited();
+    self->finish_saved();
   });
 }
 

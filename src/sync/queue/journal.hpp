@@ -19,11 +19,20 @@
 
 namespace syncline::sync {
 
+/// What a data file offers beyond the storage interface. Each may be empty.
+struct StorageHooks {
+  /// Starts the appends that it delays.
+  std::function<void()> hurry = {};
+  /// Returns the name under which it lists an object whose URL it cannot decrypt.
+  std::function<std::string(const std::string& url)> stored_name = {};
+};
+
 /// What journals are built on. All outlive them.
 struct JournalPorts {
   Executor& executor;
   Clock& clock;
   storage::Storage& storage;
+  StorageHooks hooks = {};
 };
 
 /// Entries reach the storage in the order of the calls, those of one call all or none. While the
@@ -84,6 +93,7 @@ class Journal : public std::enable_shared_from_this<Journal> {
   /// What is staged and not on its way, now counted as on its way.
   std::vector<storage::Record> take_staged();
   void appended(std::size_t records, const Result<storage::Ticket>& result);
+  void hurry_if_awaited() const;
   void try_again();
   void finish_saved();
   Result<Kept> complete(const std::optional<storage::Stored>& stored) const;

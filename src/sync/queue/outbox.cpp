@@ -186,9 +186,12 @@ std::vector<crdt::Move> Outbox::moves() {
   return all;
 }
 
-const Outbox::Entry* Outbox::send_next(std::uint64_t sequence) {
+const Outbox::Entry* Outbox::send_next(std::uint64_t sequence, Duration now) {
   if (sent_ == entries_.size()) return nullptr;
+  // Not merge(), which would rejoin the edits of a rejected batch.
+  if (always_squashes_ && unmerged_ > 1) merge_unsent();
   Entry& entry = entries_[sent_++];
+  entry.sent_at = now;
   entry.sequence = sequence;
   if (unmerged_ > entries_.size() - sent_) {
     unmerged_ = entries_.size() - sent_;
@@ -262,7 +265,7 @@ void Outbox::merge_unsent() {
     bytes += std::prev(first)->update->size();
   }
   if (entries_.end() - first < 2) return;
-  const bool squashes = bytes_ >= tuning::kSquashFromBytes;
+  const bool squashes = always_squashes_ || bytes_ >= tuning::kSquashFromBytes;
   Queue edits;
   for (auto entry = first; entry != entries_.end(); ++entry)
     squashes ? unpack(*entry, edits) : edits.push_back(std::move(*entry));

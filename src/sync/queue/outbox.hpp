@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/executor.hpp"
 #include "base/function_ref.hpp"
 #include "base/result.hpp"
 #include "crdt/tentative.hpp"
@@ -55,7 +56,12 @@ class Outbox {
     bool has_lost_source = false;
     /// What it removes of the edits that were reapplied before it was rejected. It is not stored.
     crdt::DeleteSet reapplied_removals = {};
+    Duration sent_at{0};
   };
+
+  /// From now on, edits that have waited together are sent as one batch, and lose the values that
+  /// they overwrite themselves in a queue of any size.
+  void always_squash() { always_squashes_ = true; }
 
   /// Appends what this replica made; a long run of unsent entries is merged, and in a large queue
   /// loses the values that it overwrites itself. An edit with moves stays alone, since the hub
@@ -82,6 +88,10 @@ class Outbox {
   std::uint64_t changes() const { return changes_; }
   /// Sent on this channel, not answered.
   std::size_t in_flight() const { return sent_; }
+  /// Whether an entry has been in flight since `time`, or longer.
+  bool in_flight_since(Duration time) const {
+    return sent_ > 0 && entries_.front().sent_at <= time;
+  }
   /// The tentative units of all entries that are not rejected.
   crdt::IdSet tentative();
   /// The same for their moves.
@@ -90,7 +100,7 @@ class Outbox {
 
   /// The oldest unsent entry, now counted as sent under `sequence`; nullptr when there is none.
   /// Valid until the next call that is not const.
-  const Entry* send_next(std::uint64_t sequence);
+  const Entry* send_next(std::uint64_t sequence, Duration now = {});
   /// Drops what was sent up to `upto`, and shows each such entry to `on_entry`.
   void acknowledge(
       std::uint64_t upto, FunctionRef<void(const Entry&)> on_entry = [](const Entry&) {});
@@ -117,6 +127,7 @@ class Outbox {
   std::size_t missing_ = 0;   // of the entries
   std::size_t unmerged_ = 0;  // the last entries that were pushed and never merged
   std::size_t unmerged_bytes_ = 0;
+  bool always_squashes_ = false;
   bool may_have_marks_ = false;
   bool may_have_moves_ = false;
 };

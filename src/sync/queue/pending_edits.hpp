@@ -74,7 +74,10 @@ class PendingEdits {
   void acknowledge(std::uint64_t upto);
 
   // As Outbox has them.
-  const Outbox::Entry* send_next(std::uint64_t sequence) { return outbox_.send_next(sequence); }
+  const Outbox::Entry* send_next(std::uint64_t sequence, Duration now) {
+    return outbox_.send_next(sequence, now);
+  }
+  void always_squash() { outbox_.always_squash(); }
   std::vector<Outbox::Entry*> rejected(std::uint64_t sequence, const crdt::IdSet& units) {
     return outbox_.rejected(sequence, units);
   }

@@ -287,10 +287,11 @@ TEST_F(TokensTest, ASyncerRenewsItsTokenAndStaysConnected) {
       {.link = {.url = "loopback:",
                 .identity = kAlice,
                 .token = {},
-                .new_token = [&]() -> Result<std::string> {
-                  ++asked;
-                  return token(kAlice, {{"**", Role::kWriter}}, seconds(120));
-                }},
+                .new_token =
+                    [&](const TokenAnswer& answer) {
+                      ++asked;
+                      return answer(token(kAlice, {{"**", Role::kWriter}}, seconds(120)));
+                    }},
        .hooks = {.on_connection = [&](const Error* down) { connected += down == nullptr; }}});
   for (int i = 0; i < 600; ++i) executor_.advance(seconds(1));
   EXPECT_TRUE(syncer.connected());
@@ -305,9 +306,10 @@ TEST_F(TokensTest, ASyncerWithoutANewTokenComesBackWithOne) {
                 {.link = {.url = "loopback:",
                           .identity = kAlice,
                           .token = {},
-                          .new_token = [&]() -> Result<std::string> {
-                            if (offline) return Error(Code::kUnavailable, "the issuer is away");
-                            return token(kAlice, {{"**", Role::kWriter}}, seconds(60));
+                          .new_token = [&](const TokenAnswer& answer) {
+                            if (offline)
+                              return answer(Error(Code::kUnavailable, "the issuer is away"));
+                            return answer(token(kAlice, {{"**", Role::kWriter}}, seconds(60)));
                           }}});
   executor_.advance(seconds(1));
   ASSERT_TRUE(syncer.connected());
@@ -326,9 +328,9 @@ TEST_F(TokensTest, ASyncerWhoseFirstTokenIsOldAsksForAnother) {
                 {.link = {.url = "loopback:",
                           .identity = kAlice,
                           .token = {},
-                          .new_token = [&]() -> Result<std::string> {
-                            if (++asked == 1) return std::string("an old one");
-                            return token(kAlice, {{"**", Role::kWriter}});
+                          .new_token = [&](const TokenAnswer& answer) {
+                            if (++asked == 1) return answer(std::string("an old one"));
+                            return answer(token(kAlice, {{"**", Role::kWriter}}));
                           }}});
   executor_.advance(seconds(15));
   EXPECT_TRUE(syncer.connected());

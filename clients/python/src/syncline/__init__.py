@@ -12,6 +12,7 @@ from ._collections import Counter, OrderedList, SharedSet, Tree
 from ._conflicts import Conflict, Resolution
 from ._containers import Container as _Container
 from ._containers import SharedDict, SharedList
+from ._data_keys import rekey_data
 from ._dispatch import Subscription
 from ._dispatch import current_task as _current_task
 from ._enums import as_key as _as_key
@@ -130,6 +131,7 @@ __all__ = [
     "UnavailableError",
     "UndoHistory",
     "Version",
+    "rekey_data",
 ]
 __version__ = _native.VERSION
 

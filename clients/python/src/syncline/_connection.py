@@ -2,11 +2,12 @@
 
 import asyncio
 import contextlib
+import inspect
 import os
 import threading
 import weakref
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future
 from typing import Any
 
@@ -17,6 +18,7 @@ from ._errors import Error, MalformedError, TimedOutError, error_or_none
 from ._peers import PeerOptions
 from ._records import ConnectionStatus
 from ._requests import Request
+from ._tokens import TokenFunction, TokenSource
 from ._updates import Update
 
 # How long closing waits for a running callback, and the exit for a daemon thread's transaction.
@@ -31,6 +33,15 @@ def _checked_timeout(seconds: float) -> float:
     if not seconds >= 0:
         raise ValueError(f"invalid timeout {seconds}: expected 0 seconds or more")
     return float(seconds)
+
+
+def _flattened(headers: Mapping[str, str]) -> list[str]:
+    """Returns each name followed by its value."""
+    if isinstance(headers, Mapping):
+        parts = [part for header in headers.items() for part in header]
+        if all(isinstance(part, str) for part in parts):
+            return parts
+    raise TypeError("headers must be a dict of str to str")
 
 
 def _interruptibly(call: Callable[[], None]) -> None:
@@ -57,7 +68,7 @@ class Connection(ABC):
         hub: str | None = None,
         identity: str | None = None,
         data: str | os.PathLike[str] | None = None,
-        token: str | Callable[[], str] | None = None,
+        token: str | TokenFunction | None = None,
         listen: str | None = None,
         peer: PeerOptions | None = None,
         on_conflict: ConflictHook | None = None,
@@ -67,6 +78,11 @@ class Connection(ABC):
         typed_forms: bool = True,
         strict_lists: bool = False,
         app_version: int = 0,
+        proxy: str | None = None,
+        headers: Mapping[str, str] | None = None,
+        data_key: bytes | None = None,
+        merge_when_slow: bool = False,
+        save_interval: float = 0,
     ) -> None:
         """Starts connecting in the background, and reconnects whenever that is needed.
 
@@ -76,7 +92,8 @@ class Connection(ABC):
                 only an identity provider's token does, this call waits for the hub.
             data: A file that keeps objects and unsent edits across restarts, so that they can be
                 used offline. For a peer it is a directory. One process at a time can open it.
-            token: A token for the hub, or a function that returns one for each connection.
+            token: A token for the hub, or a function that returns one for each connection. It may
+                be async in an AsyncSyncer with an `identity`.
             listen: A loopback address for other syncers, such as "127.0.0.1:0". It needs no `hub`.
             peer: Shares `peer://` objects without a hub. It needs no `hub` and no `identity`.
             on_conflict: Decides about concurrent and rejected edits.
@@ -90,8 +107,16 @@ class Connection(ABC):
                 nothing. Use an OrderedList or a Tree.
             app_version: The version of this program. An object with a higher minimum ends, or
                 fails to open, with DeniedError "upgrade_required".
+            proxy: An HTTP proxy, `http://user:password@host:port`, or "env" for the environment's.
+            headers: Further HTTP headers for the WebSocket handshake.
+            data_key: 32 random bytes that encrypt `data`. See also `rekey_data`.
+            merge_when_slow: If True, edits that wait for a slow or absent link are sent without the
+                values that they overwrite. Other clients, history and rules never see those.
+            save_interval: The seconds that changes may wait to share one write to `data`. A crash
+                can lose the unsent edits of that time.
 
-        `token` and `on_conflict` run with the syncer's lock held, and cannot make requests.
+        `token` and `on_conflict` cannot make requests. `on_conflict` runs with the syncer's lock
+        held, and so does a plain `token` function in an AsyncSyncer or with `poll`.
         """
         self._timeout = _checked_timeout(timeout)
         self._dispatcher = dispatcher = Dispatcher(self._home_loop(poll))
@@ -109,10 +134,14 @@ class Connection(ABC):
         dispatcher.conflict_hook = on_conflict
         dispatcher.updater = weakref.WeakMethod(self._update)
         dispatcher.performer = weakref.WeakMethod(self._perform_transfer)
-        dispatcher.token_hook = token if callable(token) else None
-        if callable(token) and data and not identity:
+        if inspect.iscoroutinefunction(token) and not (identity and dispatcher.loop):
+            raise TypeError("an async token function needs an AsyncSyncer with an identity")
+        if callable(token):
             # None means that no user is signed in. An error would count as an outage, and open the file.
-            dispatcher.token_hook = lambda: token() or ""
+            function = (lambda: token() or "") if data and not identity else token
+            dispatcher.tokens = TokenSource(function, dispatcher.loop, poll)
+        if data_key == b"":
+            raise MalformedError("data_key is empty: expected 32 random bytes, or None")
         if isinstance(hub, str) and hub.lower().startswith(("wss:", "https:")):
             _process.use_system_certificates()
         options = {
@@ -128,6 +157,11 @@ class Connection(ABC):
             "typed_forms": typed_forms,
             "strict_lists": strict_lists,
             "app_version": app_version,
+            "proxy": proxy,
+            "headers": _flattened(headers or {}),
+            "data_key": data_key,
+            "merge_when_slow": merge_when_slow,
+            "save_interval": save_interval,
         }
         if token and not identity:
             _interruptibly(lambda: session.start(**options))
@@ -246,6 +280,8 @@ class Connection(ABC):
         if os.getpid() != self._process_id:
             return
         self._session.close()
+        if self._dispatcher.tokens:
+            self._dispatcher.tokens.close()
         with contextlib.suppress(ValueError):
             _process.closers.remove(self._close_at_exit)
         if self._thread and self._thread is not threading.current_thread():

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from . import _native
 from ._conflicts import ConflictHook, ask_hook
+from ._tokens import TokenSource
 
 if TYPE_CHECKING:
     from typing_extensions import Self
@@ -46,7 +47,7 @@ class Dispatcher:
         self.session = _native.Session(self)
         # If it is set, all callbacks run on it.
         self.loop = loop
-        self.token_hook: Callable[[], str] | None = None
+        self.tokens: TokenSource | None = None
         self.conflict_hook: ConflictHook | None = None
         # Returns the function that runs `DataObject.update`, or None without a syncer.
         self.updater: Callable[[], Callable[..., Any] | None] = lambda: None
@@ -159,11 +160,12 @@ class Dispatcher:
             self.session.announce()
 
     def new_token(self, _: None) -> str:
-        assert self.token_hook is not None
-        token = self.token_hook()
-        if not isinstance(token, str):
-            raise TypeError(f"the token function must return a str, not {type(token).__name__}")
-        return token
+        assert self.tokens is not None
+        return self.tokens.get()
+
+    def request_token(self, request: _native.TokenRequest) -> None:
+        assert self.tokens is not None
+        self.tokens.request(request)
 
     def resolve_conflict(self, given: dict[str, Any]) -> dict[str, Any]:
         assert self.conflict_hook is not None

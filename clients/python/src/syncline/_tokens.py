@@ -1,0 +1,83 @@
+"""Calls a program's token function without holding up its reads and writes."""
+
+import asyncio
+import contextlib
+import inspect
+import threading
+from collections.abc import Awaitable, Callable
+from concurrent.futures import Future
+
+from . import _native
+
+TokenFunction = Callable[[], str | Awaitable[str]]
+
+
+def _checked(token: object) -> str:
+    if inspect.iscoroutine(token):
+        token.close()
+        raise TypeError("an async token function needs an AsyncSyncer with an identity")
+    if not isinstance(token, str):
+        raise TypeError(f"the token function must return a str, not {type(token).__name__}")
+    token.encode()  # fails for a lone surrogate
+    return token
+
+
+class TokenSource:
+    """Makes one call at a time, whose result answers the newest request. Thread: any."""
+
+    def __init__(
+        self, function: TokenFunction, loop: asyncio.AbstractEventLoop | None, poll: bool
+    ) -> None:
+        self._function = function
+        self._loop = loop
+        # With a loop or with polling, a plain function may rely on running in the program's thread.
+        self._uses_thread = loop is None and not poll
+        self._lock = threading.Lock()
+        self._request: _native.TokenRequest | None = None
+        self._task: Future[None] | None = None
+
+    def get(self) -> str:
+        """Blocks. A starting syncer finds its identity with it."""
+        return _checked(self._function())
+
+    def request(self, request: _native.TokenRequest) -> None:
+        with self._lock:
+            running, self._request = self._request, request
+        if running is not None:
+            return
+        if self._uses_thread:
+            with contextlib.suppress(RuntimeError):  # an exiting interpreter starts no thread
+                threading.Thread(target=self._call, name="syncline-token", daemon=True).start()
+                return
+        self._call()
+
+    def close(self) -> None:
+        """Cancels an async call."""
+        if self._task is not None:
+            with contextlib.suppress(RuntimeError):  # the loop is closed
+                self._task.cancel()
+
+    def _call(self) -> None:
+        try:
+            token = self._function()
+            if self._loop and not self._loop.is_closed() and inspect.isawaitable(token):
+                self._task = asyncio.run_coroutine_threadsafe(self._await(token), self._loop)
+            else:
+                self._finish(_checked(token))
+        except BaseException as error:  # noqa: BLE001
+            self._finish(error)
+
+    async def _await(self, token: Awaitable[str]) -> None:
+        try:
+            self._finish(_checked(await token))
+        except (Exception, asyncio.CancelledError) as error:  # noqa: BLE001
+            self._finish(error)
+
+    def _finish(self, result: str | BaseException) -> None:
+        with self._lock:
+            request, self._request = self._request, None
+        assert request is not None
+        if isinstance(result, str):
+            request.answer(result)
+        else:
+            request.refuse(f"{type(result).__name__}: {result}")
