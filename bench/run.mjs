@@ -47,6 +47,7 @@ const programs = {
   api: { file: 'api/run.ts' },
   python: { file: 'python/run.py' },
   cost: { file: 'cost/run.py' },
+  devices: { file: 'devices/run.py' },
   tree: { file: 'tree/run.ts', nodeFlags: ['--expose-gc'] },
   client: {
     file: 'client/run.ts',

@@ -153,13 +153,14 @@ class WebSocketConnector::Attempt final : public StreamEvents,
     if (state == ResponseParser::State::kFailed) return finish(proxy_error(parser_->failure()));
     const int status = parser_->status();
     if (status == 0) return;
-    if (status == 407)
-      return finish(
-          proxy_error(proxy().authorization.empty()
-                          ? "it requires a login (407): use http://USER:PASSWORD@HOST:PORT"
-                          : "it rejected the Basic login (407): check the user and password"));
-    if (status / 100 != 2)
-      return finish(proxy_error("it answered CONNECT with status " + std::to_string(status)));
+    const std::string code = std::to_string(status);
+    // Tinyproxy answers a wrong password with 401.
+    if (status == 407 || status == 401)
+      return finish(proxy_error(
+          proxy().authorization.empty()
+              ? "it requires a login (" + code + "): use http://USER:PASSWORD@HOST:PORT"
+              : "it rejected the Basic login (" + code + "): check the user and password"));
+    if (status / 100 != 2) return finish(proxy_error("it answered CONNECT with status " + code));
     awaits_tunnel_ = false;
     parser_.emplace();
     on_connected(std::move(stream_));

@@ -22,6 +22,8 @@ const ROWS = [
   { language: "javascript", storage: "fileStorage", isFile: true },
   { language: "javascript", storage: "own storage" },
   ...["cpp", "python"].flatMap((language) => [{ language }, { language, storage: "data file", isFile: true, hasOneUser: true }]),
+  { language: "python", storage: "delayed data file", isFile: true, hasOneUser: true, options: { save_interval: 0.5, merge_when_slow: true } },
+  { language: "python", storage: "encrypted data file", isFile: true, hasOneUser: true, options: { data_key: "07".repeat(32) } },
 ];
 
 /** Each begins with Ann offline. She has a copy with `cell.secret`, and has not sent her edit `cell.note`. */
@@ -110,7 +112,7 @@ class Cell {
     await this.call("assign", { path: ["note"], value: this.note });
     assert.deepEqual(await this.call("objects"), [this.url]);
     // This shows that `expectGone` would find them.
-    if (this.row.storage) await eventually(() => this.#stored(this.secret, this.note), [this.secret, this.note]);
+    if (this.row.storage && !this.row.options?.data_key) await eventually(() => this.#stored(this.secret, this.note), [this.secret, this.note]);
   }
 
   call(op, fields) {
@@ -120,7 +122,7 @@ class Cell {
   async start(token) {
     const { language, storage } = this.row;
     const data = storage && join(this.#folder, "device.db");
-    await this.program.start({ hub: `ws://127.0.0.1:${this.cable.port}`, token, data, ...(language === "javascript" && { storage }) });
+    await this.program.start({ hub: `ws://127.0.0.1:${this.cable.port}`, token, data, ...this.row.options, ...(language === "javascript" && { storage }) });
     this.isRunning = true;
   }
 

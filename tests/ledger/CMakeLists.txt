@@ -23,6 +23,7 @@ syncline_ledger(defaults defaults)
 syncline_ledger(releases releases)
 syncline_ledger(members members)
 syncline_ledger(restores restores)
+syncline_ledger(devices devices)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
 
 add_test(NAME ledger.peers

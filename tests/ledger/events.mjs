@@ -6,6 +6,7 @@
 //   isLocal   it can also happen to a writer whose connection is stalled
 //   choose    draws its `argument`
 //   perform   makes it happen, and tells the ledger what that means for the promise
+import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { isWithin, kindOf, nodesOf, RULES, storedAt } from "./board.mjs";
 import { withValue } from "./edit.mjs";
@@ -127,6 +128,8 @@ async function loseAnswers(run, writer) {
   await writer.link.cut();
   await writer.settle();
 }
+
+const KILL = { isLocal: true, weight: 5, for: (writer) => writer.file, perform: (run, writer) => restart(run, writer, { crash: true }) };
 
 export const EVENTS = {
   sync: { weight: 35, for: isClient, perform: (run, writer) => run.sync(writer) },
@@ -251,7 +254,11 @@ export const EVENTS = {
     choose: (chance) => [someMigration(chance), chance.pick([0, 0.2, 0.5, 1, 2, 5])],
     perform: ({ releases, setup }, _writer, [name, killAfterMs]) => releases.release(name, { killAfterMs, isRequired: setup.features.includes("minimum versions") }),
   },
-  kill: { needs: "kills", isLocal: true, weight: 5, for: (writer) => writer.file, perform: (run, writer) => restart(run, writer, { crash: true }) },
+  kill: { needs: "kills", ...KILL },
+
+  "lose power": { needs: "device options", ...KILL },
+  // After a real second without an acknowledgement, a program holds its next edits back.
+  "be slow": { needs: "device options", weight: 6, perform: () => sleep(1050) },
 
   "back up the object": { needs: "object restores", weight: 10, perform: ({ restores }) => restores.backUp() },
   "restore the object": { needs: "object restores", weight: 10, perform: ({ restores }) => restores.restore() },

@@ -140,16 +140,26 @@ const std::map<std::string, void (*)(Write&)> kWrites{
     {"set remove", [](Write& w) { syncline::Set(w.node).remove(w.value); }},
 };
 
+syncline::SyncerOptions options_of(const Value& request) {
+  syncline::SyncerOptions options{.identity = request["identity"].string(),
+                                  .hub = request["hub"].string(),
+                                  .data = request["data"].string(),
+                                  .poll = true,
+                                  .strict_lists = request["strict_lists"] == true,
+                                  .app_version = request["app_version"].as<std::uint64_t>()};
+  if (request["is_device"] == true) {
+    if (!options.data.empty()) options.data_key.assign(32, 7);
+    options.merge_when_slow = true;
+    options.save_interval = std::chrono::hours(1);
+  }
+  return options;
+}
+
 /// One life of the program, from "start" to "stop".
 class Session {
  public:
   explicit Session(const Value& request)
-      : syncer_({.identity = request["identity"].string(),
-                 .hub = request["hub"].string(),
-                 .data = request["data"].string(),
-                 .poll = true,
-                 .strict_lists = request["strict_lists"] == true,
-                 .app_version = request["app_version"].as<std::uint64_t>()}),
+      : syncer_(options_of(request)),
         opening_(syncer_.subscribe(syncline::room_url(request["room"].string()))),
         on_refused_(syncer_.on_refused([this](const std::string&, const syncline::Error& error) {
           notices_.emplace_back(error.message());

@@ -33,6 +33,8 @@ class Session:
     def __init__(self, request):
         names = "hub", "identity", "data", "strict_lists", "app_version"
         options = {name: request[name] for name in names}
+        if request["is_device"]:
+            options.update(data_key=bytes(range(32)), merge_when_slow=True, save_interval=3600)
         self.syncer = syncline.AsyncSyncer(**options)
         self.opening = asyncio.create_task(self.syncer.subscribe(request["room"]))
         self.catching_up = None

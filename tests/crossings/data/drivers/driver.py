@@ -109,6 +109,8 @@ class Session:
         if "token" in options:
             self.token = options["token"]
             options["token"] = lambda: self.token
+        if "data_key" in options:
+            options["data_key"] = bytes.fromhex(options["data_key"])
         self.syncer = syncline.Syncer(
             peer=syncline.PeerOptions(**peer) if peer else None, **options
         )

@@ -1,0 +1,96 @@
+"""Slow and async token functions, and the options for office networks."""
+
+import asyncio
+import socket
+import threading
+
+import pytest
+from support import PATIENCE, Inbox, identity
+
+import syncline
+
+
+def test_a_slow_token_function_blocks_no_write_and_no_save(connect, url, tmp_path):
+    with connect("ann", data=tmp_path / "ann.db") as first:
+        first.create(url, {"n": 0})
+    asked, released = threading.Event(), threading.Event()
+
+    def token():
+        asked.set()
+        released.wait()
+        return ""
+
+    ann = connect("ann", data=tmp_path / "ann.db", token=token)
+    assert asked.wait(PATIENCE)
+    ann.subscribe(url)["n"] = 1
+    ann.save()
+    assert not ann.connected
+    released.set()
+    ann.flush()
+    assert connect("bob").subscribe(url)["n"] == 1
+
+
+@pytest.mark.parametrize("wrap", [lambda function: function, lambda function: lambda: function()])
+def test_an_async_token_function_is_asked_again_after_it_fails(hub, url, wrap, caplog):
+    failures = [OSError("no login server")] * 2
+
+    async def token():
+        await asyncio.sleep(0)
+        if failures:
+            raise failures.pop()
+        return ""
+
+    async def main():
+        async with syncline.AsyncSyncer(
+            hub=hub.url, identity=identity("ann"), token=wrap(token)
+        ) as ann:
+            await ann.create(url)
+
+    asyncio.run(main())
+    assert caplog.text.count("no login server") == 1
+
+
+def test_closing_cancels_an_async_token_function(hub):
+    async def main():
+        asked, ended = asyncio.Event(), asyncio.Event()
+
+        async def token():
+            asked.set()
+            try:
+                await asyncio.Future()
+            finally:
+                ended.set()
+
+        async with syncline.AsyncSyncer(hub=hub.url, identity=identity("ann"), token=token):
+            await asked.wait()
+        await ended.wait()
+
+    asyncio.run(asyncio.wait_for(main(), PATIENCE))
+
+
+def test_an_async_token_function_needs_a_loop(connect):
+    with pytest.raises(TypeError, match="AsyncSyncer"):
+        connect("ann", token=asyncio.sleep)
+
+
+def test_the_proxy_gets_its_login_and_the_hub_gets_the_headers(connect, hub):
+    with socket.create_server(("127.0.0.1", 0)) as proxy:
+        proxy.settimeout(PATIENCE)
+        address = f"http://a:b%40@127.0.0.1:{proxy.getsockname()[1]}"
+        with connect("ann", proxy=address, headers={"X-Key": "k"}) as ann:
+            ann.on_connection(statuses := Inbox())
+            with proxy.accept()[0] as client:
+                assert client.recv(4096).decode().split("\r\n")[:-2] == [
+                    f"CONNECT 127.0.0.1:{hub.port} HTTP/1.1",
+                    f"Host: 127.0.0.1:{hub.port}",
+                    "Proxy-Authorization: Basic YTpiQA==",
+                ]
+                client.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n")
+                assert b"\r\nX-Key: k\r\n" in client.recv(4096)
+            assert not statuses.next().connected
+
+
+@pytest.mark.parametrize("headers", ["A: b", [("A", "b")], {"A": 1}])
+def test_headers_must_be_a_dict_of_strings(connect, headers):
+    with pytest.raises(TypeError, match="headers"):
+        connect("ann", headers=headers)

@@ -1,0 +1,49 @@
+// The command with an encrypted data file.
+import assert from "node:assert/strict";
+import { randomBytes, randomUUID } from "node:crypto";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+import { asking, run, startHub, temporaryDirectory, unique } from "./support.mjs";
+
+const directory = temporaryDirectory();
+const [url, file, key] = [unique(), join(directory, "ann.db"), randomBytes(32)];
+const hex = key.toString("hex");
+const hub = await startHub();
+const { ok, fails } = asking({ env: { ...hub.env, SYNCLINE_DATA: file } });
+
+function keyOption(content) {
+  const path = join(directory, randomUUID());
+  writeFileSync(path, content, { mode: 0o600 });
+  return ["--data-key-file", path];
+}
+
+await ok(["create", url, "--data", '{"note":"confidential"}', ...keyOption(key)]);
+test.after(() => hub.stop());
+
+test("the key may be bytes, or digits as any editor saves them", async () => {
+  const windows = `\ufeff${hex.toUpperCase()}\r\n`;
+  for (const content of [key, hex, `${hex}\n`, windows, Buffer.from(windows, "utf16le")]) {
+    assert.equal(await ok(["get", url, "/note", ...keyOption(content)]), '"confidential"');
+  }
+  assert.doesNotMatch(readFileSync(file, "latin1"), /confidential|comm:|hyperty:/);
+});
+
+test("a wrong or missing key is named", async () => {
+  await fails(["get", url], /encrypted: .*--data-key-file/);
+  await fails(["get", url, ...keyOption(randomBytes(32))], /another key/);
+});
+
+test("an invalid key file creates no plain data file", async () => {
+  const other = join(directory, "other.db");
+  for (const option of [...["", "password", hex.slice(1), `${hex.slice(1)}g`].map(keyOption), ["--data-key-file", ""]]) {
+    const { status } = await run(["get", url, "--data", other, ...option], hub.env);
+    assert.notEqual(status, 0);
+    assert.ok(!existsSync(other));
+  }
+});
+
+test("check needs no key", async () => {
+  assert.equal((await run(["check", "--repair", file])).status, 0);
+  assert.equal(await ok(["get", url, "/note", ...keyOption(key)]), '"confidential"');
+});
