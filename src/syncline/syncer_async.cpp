@@ -32,9 +32,9 @@ Pending<DataObject> Syncer::open(const std::string& url, const Value& initial,
 }
 
 void Syncer::Impl::note_connection(const Error* down) {
+  // No warning: being offline is normal, and Python prints warnings by default.
   if (runtime->set_offline_cause(down != nullptr ? down->message() : ""))
-    down != nullptr ? log::warning("sync", "not connected: " + down->message())
-                    : log::info("sync", "connected");
+    log::info("sync", down != nullptr ? "not connected: " + down->message() : "connected");
   const bool same = connection && (down == nullptr ? connection->connected
                                                    : connection->error &&
                                                          connection->error->code() == down->code());

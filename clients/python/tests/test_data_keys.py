@@ -84,8 +84,7 @@ def test_rekeying_needs_a_closed_file_of_a_client(connect, offline, file, url):
 
 def test_a_saved_edit_survives_a_crash_and_a_new_key(offline, file, url):
     source = """
-        import logging, os, sys, syncline
-        logging.disable()
+        import os, sys, syncline
         hub, identity, data, url = sys.argv[1:]
         ann = syncline.Syncer(hub=hub, identity=identity, data=data, save_interval=3600)
         board = ann.create(url)
@@ -101,7 +100,7 @@ def test_a_saved_edit_survives_a_crash_and_a_new_key(offline, file, url):
     assert offline(KEY).subscribe(url) == {"saved": "confidential"}
 
 
-@pytest.mark.parametrize("part", ["head", "log"])
+@pytest.mark.parametrize("part", ["head", "content"])
 def test_a_damaged_object_is_not_overwritten_and_spares_the_others(
     offline, file, url, part, caplog
 ):
@@ -112,7 +111,8 @@ def test_a_damaged_object_is_not_overwritten_and_spares_the_others(
     damage = {
         "head": f"UPDATE object SET head = x'00' WHERE id = {last};"
         f"UPDATE fresh_head SET bytes = x'00' WHERE object = {last}",
-        "log": f"UPDATE log SET bytes = x'00' WHERE object = {last}",
+        "content": f"UPDATE log SET bytes = x'00' WHERE object = {last};"
+        f"UPDATE snapshot SET bytes = x'00' WHERE object = {last}",
     }
     with contextlib.closing(sqlite3.connect(file)) as database:
         database.executescript(damage[part])

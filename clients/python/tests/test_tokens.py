@@ -32,6 +32,7 @@ def test_a_slow_token_function_blocks_no_write_and_no_save(connect, url, tmp_pat
 
 @pytest.mark.parametrize("wrap", [lambda function: function, lambda function: lambda: function()])
 def test_an_async_token_function_is_asked_again_after_it_fails(hub, url, wrap, caplog):
+    caplog.set_level("INFO", "syncline")
     failures = [OSError("no login server")] * 2
 
     async def token():
