@@ -39,7 +39,7 @@ docs: setup-docs
 	@docs/api/build.sh build/docs
 
 ## test: the unit, property, simulation and conformance tests, and the main job from end to end (ARGS=PATTERN: any tests that match)
-## test-all: those and all others, which need NATS, nginx, Chromium, Qt and Valgrind; both end in `N passed, N failed`
+## test-all: those and all others, which need NATS, nginx, Chromium, Qt, Rust and Valgrind; both end in `N passed, N failed`
 # test-rest is what test-all adds. It runs after `make test`, whose builds of the clients it uses.
 BASIC_LABELS := '^(unit|property|sim|main)$$'
 test: setup-test build/web/index.html

@@ -99,7 +99,7 @@ syncline_optimize(engine syncline_encoding syncline_crdt syncline_content)
 syncline_optimize(warm syncline_hub syncline_adapters_os syncline_adapters_openssl syncline_adapters_sqlite syncline_syncline
                   syncline_editors syncline_webhook
                   syncline_ssb syncline_peer syncline_adapters_sodium syncline_command syncline_json_lines)
-syncline_optimize(hot ${SYNCLINE_ARCHIVES} syncline_bench)
+syncline_optimize(hot ${SYNCLINE_ARCHIVES} syncline_bench syncline_c)
 syncline_optimize(warm syncline_cluster syncline_adapters_cmark syncline_adapters_curl syncline_adapters_nats syncline_server)
 # Units at -O3 take longest, and smaller ones keep all cores busy.
 set_target_properties(syncline_crdt PROPERTIES UNITY_BUILD_BATCH_SIZE 12)

@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # The release checks stay byte for byte as they were released.
-mapfile -t cpp < <(git ls-files '*.cpp' '*.hpp' ':!tests/release/*/*')
+mapfile -t cpp < <(git ls-files '*.cpp' '*.hpp' '*.c' '*.h' ':!tests/release/*/*')
 mapfile -t client < <(git ls-files 'clients/js/*.'{ts,cts,js,mjs} | grep -vxFf tools/lint/exempt.txt)
 
 if [ "${1:-}" = fix ]; then

@@ -89,7 +89,9 @@ target() {
       product
       programs need doxygen ;;
     test) basic_tests ;;
-    test-all) all_tests ;;
+    test-all)
+      all_tests
+      want 'Rust 1.63 or later' rustc version 1.63 rustc ;;
     sanitize)
       all_tests
       clang_19

@@ -38,6 +38,8 @@ void use(const T& value) {
 
 /// Calls at one and at ten times a size.
 std::vector<Job> growth_jobs();
+/// Writes through the C API, against the same JSON in C++.
+std::vector<Job> c_api_jobs();
 /// Reading one object while another loads from the hub at `url`.
 Job loading_job(const std::string& url);
 

@@ -36,7 +36,9 @@ class Syncline(ConanFile):
 
     def generate(self) -> None:
         toolchain = CMakeToolchain(self)
-        toolchain.cache_variables.update(SYNCLINE_COMMAND=False, SYNCLINE_TESTS=False)
+        toolchain.cache_variables.update(
+            SYNCLINE_C=False, SYNCLINE_COMMAND=False, SYNCLINE_TESTS=False
+        )
         toolchain.generate()
 
     def build(self) -> None:

@@ -18,5 +18,7 @@ syncline_layer(transport LINK ZLIB::ZLIB SOURCES
 # Boost.Beast is header-only and slow to compile, so it stays in a unit of its own.
 find_package(Boost 1.81 REQUIRED)
 target_include_directories(syncline_transport SYSTEM PRIVATE ${Boost_INCLUDE_DIRS})
-set_source_files_properties(http_parser.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# The name differs from that in adapters/asio, which configures Boost differently.
+syncline_private_boost(syncline_beast renamed)
+set_source_files_properties(http_parser.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_DEFINITIONS "${renamed}")
 target_compile_definitions(syncline_transport PRIVATE ZLIB_CONST)

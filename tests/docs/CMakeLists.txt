@@ -29,5 +29,7 @@ syncline_docs_test(programs programs ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(docs.programs PROPERTIES FIXTURES_REQUIRED "client_js;client_python")
 # These start a browser.
 set_tests_properties(docs.tutorial docs.migration PROPERTIES RESOURCE_LOCK browser)
+syncline_docs_test(c page ${SYNCLINE_RELEASE_TREE}/syncline docs/reference/c.md)
+set_tests_properties(docs.c PROPERTIES FIXTURES_REQUIRED client_js)
 syncline_docs_test(job_queue job_queue ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(docs.job_queue PROPERTIES FIXTURES_REQUIRED "client_js;client_python")

@@ -9,7 +9,7 @@ const WORDS_MAX = 73_000;
 /** Pages for those who implement a client or a peer. Users need not read them, so their words do not count. */
 const SPECIFICATIONS = ["protocol.md", "entries.md", "scuttlebutt.md"].map((name) => join("docs/reference", name));
 
-const SOURCES = ["src", "apps", "clients/js/src", "clients/python/native"];
+const SOURCES = ["src", "apps", "clients/c", "clients/js/src", "clients/python/native"];
 
 /** Reasons that the storage, NATS and Scuttlebutt layers use internally. */
 const INTERNAL_REASONS = new Set(["corrupt", "hung_up", "invalid_certificate", "unknown_method"]);

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync
 import { dirname, join } from "node:path";
 import test from "node:test";
 import { launchChromium } from "../e2e/browser.mjs";
-import { cachedBelow } from "../e2e/installed.mjs";
+import { buildProject, cachedBelow } from "../e2e/installed.mjs";
 import { asking, command, DEADLINE, run, Running, startHub, temporaryDirectory, when } from "../e2e/support.mjs";
 import { attempt, buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
 
@@ -39,7 +39,7 @@ test("the packages declare their dependencies, and their files belong to root", 
     assert.ok(output(installed, ["--version"]).includes(field(deb, "Version")));
     for (const line of output("dpkg-deb", ["--contents", deb]).trimEnd().split("\n")) {
       // The files in /etc may hold secrets.
-      assert.match(line, /^-.* \.\/etc\//.test(line) ? /^-rw-r----- root\/root / : /^[-d]rw.r-.r-. root\/root /);
+      assert.match(line, /^-.* \.\/etc\//.test(line) ? /^-rw-r----- root\/root / : /^([-d]rw.r-.r-.|lrwxrwxrwx) root\/root /);
     }
   }
 });
@@ -105,6 +105,14 @@ test("pkg-config links the engine alone", () => {
   const flags = output("pkg-config", ["--cflags", "--libs", "syncline-doc"], { env }).trim().split(/\s+/);
   output("g++", ["-std=c++20", join(work, "examples/engine/main.cpp"), ...flags, "-o", join(work, "engine")]);
   checkEngine(join(work, "engine"));
+});
+
+test("the C API compiles as C99, and as C++17 without exceptions", () => {
+  const env = { PKG_CONFIG_PATH: join(root, "usr/lib/pkgconfig") };
+  const flags = output("pkg-config", ["--cflags", "--libs", "syncline-c"], { env }).trim().split(/\s+/);
+  const rest = ["-pedantic", "-Wall", "-Wextra", "-Werror", join(work, "examples/c/main.c"), ...flags, "-o", join(work, "strict")];
+  output("cc", ["-std=c99", "-Wstrict-prototypes", ...rest]);
+  output("g++", ["-std=c++17", "-fno-exceptions", "-fno-rtti", "-xc++", ...rest]);
 });
 
 test("find_package accepts this version and earlier ones, but not a later one", () => {
@@ -220,5 +228,26 @@ test("a copy of the browser editor, built with the npm tarball, shares text and 
 
   assert.match(await alice.getByRole("status").textContent(), /^alice: connected/);
   assert.equal(await asking(hub).json(["get", "comm://example.org/notes", "/text"]), "Hello, Alice");
+
+  /** Runs a build of examples/c or examples/rust, and types on both sides. */
+  async function shareWith(language, program) {
+    const child = spawn(program, [hub.url], { env: { LD_LIBRARY_PATH: join(root, "usr/lib") }, stdio: ["pipe", "pipe", "inherit"] });
+    t.after(() => child.kill("SIGKILL"));
+    let printed = "";
+    child.stdout.on("data", (text) => (printed += text));
+    child.stdin.write(`Grüße from ${language}\n`);
+    await alice.getByLabel("Notes").getByText(`Grüße from ${language}`).waitFor();
+    await alice.keyboard.insertText(`Hello, ${language}`);
+    await when(() => printed.includes(`Hello, ${language}`), (check) => child.stdout.on("data", check), "the browser's text");
+    child.stdin.end();
+    assert.deepEqual(await once(child, "exit"), [0, null]);
+  }
+  await t.test("the C example shares the browser editor's text", () =>
+    shareWith("C", join(buildProject(join(work, "examples/c"), join(root, "usr")), "notes")));
+  await t.test("the Rust example shares the browser editor's text", () => {
+    const program = join(work, "rust");
+    output("rustc", ["--edition=2021", "-L", join(root, "usr/lib"), join(work, "examples/rust/main.rs"), "-o", program]);
+    return shareWith("Rust", program);
+  });
   assert.deepEqual(errors, []);
 });

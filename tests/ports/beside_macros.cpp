@@ -18,6 +18,8 @@
 #define PI 3.1415927F
 // NOLINTEND
 
+#include <syncline.h>
+
 #include <syncline/described.hpp>
 #include <syncline/doc.hpp>
 #include <syncline/syncline.hpp>

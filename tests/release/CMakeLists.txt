@@ -29,6 +29,7 @@ foreach(commit f9685c9 d91775e)
   syncline_release_test(${commit}.client client_js ${SYNCLINE_NODE} --no-warnings --loader ${here}/client_react.mjs
                         ${here}/${commit}/client.mjs ${command})
 endforeach()
+syncline_release_test(c_abi client_js ${SYNCLINE_NODE} ${here}/c_abi.mjs ${command})
 
 # The C++ tests of the releases that own_tests.mjs has unpacked: those that include no internal header themselves,
 # and implement no executor.

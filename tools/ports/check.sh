@@ -32,6 +32,9 @@ macos() {
 {
   windows -DWIN32_LEAN_AND_MEAN "$(unit windows apps/syncline/linux_only.cpp src/adapters/*/*_windows.cpp)"
   windows tests/ports/beside_macros.cpp
+  windows -DSYNCLINE_BUILDING_C "$(unit windows_c clients/c/*.cpp)"
+  x86_64-w64-mingw32-gcc-posix -std=c99 -pedantic -Wall -Wextra -Werror -Iinclude -fsyntax-only examples/c/main.c
 } &
 macos "$(unit macos src/adapters/*/*_posix.cpp src/adapters/os/macos.cpp)"
+macos -DSYNCLINE_BUILDING_C "$(unit macos_c clients/c/*.cpp)"
 wait $!

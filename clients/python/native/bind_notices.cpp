@@ -6,41 +6,13 @@
 namespace syncline::python {
 namespace {
 
-Value notice_of(const ConnectionStatus& status) {
-  return {{"connected", status.connected},
-          {"error", status.error ? to_value(*status.error) : Value()}};
-}
-Value notice_of(const InvitationNotice& notice) {
-  return {{"url", notice.url}, {"by", notice.from}};
-}
-Value notice_of(const OfferNotice& notice) {
-  return {{"url", notice.url}, {"by", notice.from}, {"until_ms", notice.until_ms}};
-}
-Value notice_of(const DeclinedNotice& notice) {
-  return {{"url", notice.url}, {"what", notice.what}, {"by", notice.by}, {"reason", notice.reason}};
-}
-Value notice_of(const EventNotice& event) {
-  return {{"url", event.url}, {"name", event.name}, {"value", event.value}, {"by", event.by}};
-}
-Value notice_of(const std::vector<Presence>& others) {
-  Value::Array all;
-  for (const Presence& other : others)
-    all.push_back({{"session", other.session}, {"state", other.state}});
-  return all;
-}
-Value notice_of(const std::string& url, const Error& error) {
-  return {{"url", url}, {"error", to_value(error)}};
-}
-
 /// A callback of any signature that posts its arguments.
 struct Poster {
   Session& session;
   std::uint64_t receiver;
 
   void operator()(const Question& question) const {
-    session.post({receiver,
-                  {{"url", question.url()}, {"by", question.by()}, {"value", question.value()}},
-                  question});
+    session.post({receiver, notice_of(question), question});
   }
   void operator()(const auto&... arguments) const {
     session.post({receiver, notice_of(arguments...)});

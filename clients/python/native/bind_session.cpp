@@ -136,17 +136,6 @@ auto reading_syncer(Read read) {
   };
 }
 
-Value parked_edits(const Syncer& syncer) {
-  Value::Array all;
-  for (const Parked& parked : syncer.parked())
-    all.push_back({{"url", parked.url},
-                   {"id", parked.id},
-                   {"why", to_value(parked.why)},
-                   {"time_ms", parked.time_ms},
-                   {"changes", to_value(parked.changes)}});
-  return all;
-}
-
 }  // namespace
 
 void bind_session(nb::module_& module) {

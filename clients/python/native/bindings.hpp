@@ -12,8 +12,13 @@
 #include "convert.hpp"
 #include "place.hpp"
 #include "session.hpp"
+#include "syncline/notices.hpp"
 
 namespace syncline::python {
+
+using notices::notice_of;
+using notices::parked_edits;
+using notices::to_value;
 
 void bind_session(nb::module_& module);
 void bind_requests(nb::module_& module);
@@ -28,10 +33,6 @@ void bind_collections(nb::module_& module);
 inline constexpr auto kAny = nb::arg().none();
 inline constexpr auto kGiven = nb::arg();
 
-/// Returns [code, reason, message].
-Value to_value(const Error& error);
-/// Returns each record in the form of to_value(const Change&).
-Value to_value(const Changes& changes);
 /// Reads a key or an index of `container`. Throws TypeError, and IndexError for an index outside.
 Step step_in(Place& container, nb::handle key);
 /// Returns the DataObject that Python sees. REQUIRES: the lock.

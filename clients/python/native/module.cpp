@@ -60,17 +60,6 @@ void bind_module(nb::module_& module) {
 
 }  // namespace
 
-Value to_value(const Error& error) {
-  return Value::array({static_cast<int>(error.code()), error.reason(), error.message()});
-}
-
-Value to_value(const Changes& changes) {
-  Value::Array records;
-  records.reserve(changes.size());
-  for (const Change& change : changes) records.push_back(syncline::to_value(change));
-  return records;
-}
-
 Step step_in(Place& container, nb::handle key) {
   if (!container.is_list()) return std::string(text_of(key_of(key), "a key"));
   if (!PyIndex_Check(key.ptr()))

@@ -51,7 +51,7 @@ def _presences_of(others: list[dict[str, Any]]) -> list[Presence]:
 
 
 def _failure_of(notice: dict[str, Any]) -> tuple[str, Error]:
-    return notice["url"], make_error(*notice["error"])
+    return notice["url"], make_error(**notice["error"])
 
 
 def _refuse(question: _native.Question, error: Exception) -> None:

@@ -1,6 +1,5 @@
 """The exceptions: one class for each error code of Syncline."""
 
-from collections.abc import Sequence
 from typing import Any, ClassVar
 
 
@@ -102,6 +101,6 @@ def make_error(code: int, reason: str, message: str) -> Error:
     return _CLASSES.get(code, InternalError)(message, reason=reason)
 
 
-def error_or_none(parts: Sequence[Any] | None) -> Error | None:
+def error_or_none(parts: dict[str, Any] | None) -> Error | None:
     """Reads the extension's form of an optional error."""
-    return None if parts is None else make_error(*parts)
+    return None if parts is None else make_error(**parts)

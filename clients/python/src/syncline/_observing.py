@@ -43,7 +43,7 @@ class Observable(ABC):
 
     def _on_end(self, callback: Callable[[Error], object]) -> Subscription:
         self._dispatcher.check_callback(callback)
-        return self._dispatcher.register_end(lambda why: callback(make_error(*why)), self._place)
+        return self._dispatcher.register_end(lambda why: callback(make_error(**why)), self._place)
 
 
 class _Inbox:

@@ -140,7 +140,7 @@ class Parked:
 
 def parked_of(given: dict[str, Any]) -> Parked:
     time = time_of(given["time_ms"]) if given["time_ms"] else None
-    why = make_error(*given["why"])
+    why = make_error(**given["why"])
     for change in given["changes"]:
         if record := change.get("record"):
             change["record"] = RecordPath(record["key"], tuple(record["path"]))

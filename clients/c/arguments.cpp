@@ -1,0 +1,52 @@
+#include "arguments.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+namespace syncline::c {
+
+void throw_invalid(std::string_view name, std::string_view why) {
+  throw Error(Code::kMalformed, "invalid " + std::string(name) + ": " + std::string(why));
+}
+
+Value parsed(const char* json, const char* name) {
+  required(json, name);
+  try {
+    return Value::parse(json);
+  } catch (const Error& error) {
+    throw_invalid(name, error.message());
+  }
+}
+
+Value::Binary key_from_hex(std::string_view digits, const char* name) {
+  if (digits.size() != 64 || digits.find_first_not_of("0123456789abcdefABCDEF") != digits.npos)
+    throw_invalid(name, "expected 64 hexadecimal digits");
+  Value::Binary key(digits.size() / 2);
+  for (std::size_t i = 0; i < key.size(); ++i)
+    std::from_chars(digits.data() + 2 * i, digits.data() + 2 * i + 2, key[i], 16);
+  return key;
+}
+
+Options::Options(const char* json) {
+  if (json == nullptr) return;
+  Value given = parsed(json, "options");
+  if (!given.is_object()) throw_invalid("options", "expected a JSON object");
+  unread_ = std::move(given).members();
+}
+
+void Options::reject_others() const {
+  if (!unread_.empty())
+    throw Error(Code::kMalformed,
+                "unknown option \"" + unread_.front().first + "\": see syncline.h");
+}
+
+Value Options::take(std::string_view name) {
+  const auto found = std::ranges::find(unread_, name, &Value::Member::first);
+  if (found == unread_.end()) return {};
+  Value value = std::move(found->second);
+  unread_.erase(found);
+  return value;
+}
+
+}  // namespace syncline::c

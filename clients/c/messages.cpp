@@ -1,0 +1,95 @@
+// The C functions for notices, presence, events and methods.
+#include "results.hpp"
+#include "syncline/notices.hpp"
+
+using namespace syncline;
+using namespace syncline::c;
+
+namespace {
+
+Handle listen_to(Syncer& syncer, syncline_object* object, const std::string& name,
+                 const Receiver& receiver) {
+  const auto send = [receiver](const auto&... arguments) {
+    receiver.send(notices::notice_of(arguments...));
+  };
+  if (name == "connection" || name == "refused") {
+    if (object != nullptr)
+      throw_invalid("object", name + " concerns the whole syncer, so pass NULL");
+    return name == "connection" ? syncer.on_connection(send) : syncer.on_refused(send);
+  }
+  if (name == "presence") return syncer.on_presence(held(object).url(), send);
+  if (name == "event") return syncer.on_event(held(object).url(), send);
+  if (name == "ended")
+    return DataObject(held(object)).on_end([receiver](const Error& why) {
+      receiver.send(notices::to_value(why));
+    });
+  throw_invalid("name \"" + name + '"', "expected connection, refused, presence, event or ended");
+}
+
+Error refusal(int code, const Value& given) {
+  const Value* const reason = given.find("reason");
+  const Value* const message = given.find("message");
+  if (message == nullptr || !message->is_string() || (reason != nullptr && !reason->is_string()))
+    throw_invalid("json", "an error has the string \"message\", and optionally \"reason\"");
+  return {code_from(code), reason != nullptr ? reason->string() : "", message->string()};
+}
+
+}  // namespace
+
+int syncline_on(syncline_syncer* syncer, syncline_object* object, const char* name,
+                const syncline_callback* callback, syncline_listener** listener, char** out) {
+  return add_listener(callback, listener, out, [&](const Receiver& receiver) {
+    return listen_to(held(syncer), object, required(name, "name"), receiver);
+  });
+}
+
+int syncline_set_presence(syncline_syncer* syncer, const char* url, const char* json, char** out) {
+  return guarded(out, [&] { held(syncer).set_presence(required(url, "url"), parsed(json)); });
+}
+
+int syncline_send_event(syncline_syncer* syncer, const char* url, const char* name,
+                        const char* json, const syncline_callback* done, char** out) {
+  return request(done, out, [&] {
+    return held(syncer).send_event(required(url, "url"), required(name, "name"), parsed(json));
+  });
+}
+
+int syncline_execute(syncline_syncer* syncer, const char* url, const char* method, const char* json,
+                     const char* options, const syncline_callback* done, char** out) {
+  return request(done, out, [&] {
+    required(url, "url");
+    required(method, "method");
+    Options given(options);
+    std::chrono::milliseconds deadline{};
+    const bool has_deadline = given.read("deadline", deadline);
+    given.reject_others();
+    return has_deadline ? held(syncer).execute(url, method, parsed(json), deadline)
+                        : held(syncer).execute(url, method, parsed(json));
+  });
+}
+
+int syncline_on_execute(syncline_syncer* syncer, const char* url, const char* method,
+                        const syncline_callback* callback, syncline_listener** listener,
+                        char** out) {
+  return add_listener(callback, listener, out, [&](const Receiver& receiver) {
+    return held(syncer).on_execute(
+        required(url, "url"), required(method, "method"), [receiver](const Question& question) {
+          receiver.send(notices::notice_of(question), new_handle(AnyQuestion(question)));
+        });
+  });
+}
+
+int syncline_answer(syncline_question* question, int code, const char* json, char** out) {
+  return guarded(out, [&] {
+    const AnyQuestion asked = held(question);
+    Value given = parsed(json);
+    if (code != 0) {
+      std::visit([&](const auto& any) { any.refuse(refusal(code, given)); }, asked);
+    } else if (const auto* const token = std::get_if<TokenRequest>(&asked)) {
+      if (!given.is_string()) throw_invalid("json", "a token must be a JSON string");
+      token->answer(given.string());
+    } else {
+      std::get<Question>(asked).answer(std::move(given));
+    }
+  });
+}

@@ -1,0 +1,163 @@
+// The C functions that read and write one object: values, texts, trees, undo and files.
+#include "results.hpp"
+#include "syncline/notices.hpp"
+#include "syncline/tree.hpp"
+
+using namespace syncline;
+using namespace syncline::c;
+
+namespace {
+
+/// A large file may take any time, and a transfer fails by itself when the connection is lost.
+constexpr auto kTransferTimeout = std::chrono::milliseconds::max();
+
+Node node_at(syncline_object* object, const char* pointer) {
+  return held(object).at(required(pointer, "pointer"));
+}
+
+std::optional<std::string_view> optional_id(const char* id) {
+  if (id == nullptr) return std::nullopt;
+  return id;
+}
+
+}  // namespace
+
+int syncline_get(syncline_object* object, const char* pointer, char** out) {
+  return guarded(out, [&] { return node_at(object, pointer).get(); });
+}
+
+int syncline_set(syncline_object* object, const char* pointer, const char* json, char** out) {
+  return guarded(out, [&] { node_at(object, pointer) = parsed(json); });
+}
+
+int syncline_insert(syncline_object* object, const char* pointer, size_t index, const char* json,
+                    char** out) {
+  return guarded(out, [&] {
+    const Node list = node_at(object, pointer);
+    if (index == SYNCLINE_END) return list.push_back(parsed(json));
+    list.insert(index, parsed(json));
+  });
+}
+
+int syncline_remove(syncline_object* object, const char* pointer, char** out) {
+  return guarded(out, [&] { node_at(object, pointer).remove(); });
+}
+
+int syncline_text_splice(syncline_object* object, const char* pointer, size_t index, size_t length,
+                         const char* text, char** out) {
+  return guarded(out, [&] {
+    const std::string_view inserted = required(text, "text");
+    const Node node = node_at(object, pointer);
+    node.object().transact([&] {
+      const LiveText live = node.text();
+      if (length > 0) live.erase(index, length);
+      if (!inserted.empty()) live.insert(index, inserted);
+    });
+  });
+}
+
+int syncline_transact(syncline_object* object, int (*body)(void* context), void* context,
+                      char** out) {
+  return guarded(out, [&] {
+    required(body, "body");
+    DataObject(held(object)).transact_or_roll_back([&] {
+      if (const int result = body(context))
+        throw Error(Code::kConflict, "rolled_back",
+                    "the transaction's function returned " + std::to_string(result));
+    });
+  });
+}
+
+int syncline_observe(syncline_object* object, const char* pointer,
+                     const syncline_callback* callback, syncline_listener** listener, char** out) {
+  return add_listener(callback, listener, out, [&](const Receiver& receiver) {
+    return node_at(object, pointer).observe([receiver](const Changes& changes) {
+      receiver.send(notices::to_value(changes));
+    });
+  });
+}
+
+int syncline_tree_insert(syncline_object* object, const char* pointer, const char* id,
+                         const char* parent, size_t index, const char* json, char** out) {
+  return guarded(out, [&] {
+    const Node node = node_at(object, pointer);
+    const Tree tree(node);
+    const Tree::Parent under = optional_id(parent);
+    const Value value = parsed(json);
+    if (index == SYNCLINE_END && id == nullptr) return tree.push_back(under, value);
+    std::string inserted;
+    node.object().read([&] {
+      if (index == SYNCLINE_END) index = tree.children(under).size();
+      inserted = tree.insert(under, index, value, optional_id(id));
+    });
+    return inserted;
+  });
+}
+
+int syncline_tree_move(syncline_object* object, const char* pointer, const char* id,
+                       const char* parent, size_t index, char** out) {
+  return guarded(out, [&] {
+    required(id, "id");
+    const Node node = node_at(object, pointer);
+    const Tree tree(node);
+    const Tree::Parent under = optional_id(parent);
+    node.object().read([&] {
+      if (index == SYNCLINE_END)
+        index = tree.children(under).size() - (tree.parent(id) == under ? 1 : 0);
+      tree.move(id, under, index);
+    });
+  });
+}
+
+int syncline_tree_erase(syncline_object* object, const char* pointer, const char* id, char** out) {
+  return guarded(out, [&] { Tree(node_at(object, pointer)).erase(required(id, "id")); });
+}
+
+int syncline_tree_children(syncline_object* object, const char* pointer, const char* parent,
+                           char** out) {
+  return guarded(
+      out, [&] { return Value(Tree(node_at(object, pointer)).children(optional_id(parent))); });
+}
+
+int syncline_undo_new(syncline_object* object, const char* pointer, const char* options,
+                      syncline_undo_history** history, char** out) {
+  return guarded(out, [&] {
+    *required(history, "history") = nullptr;
+    Options given(options);
+    UndoHistoryOptions chosen;
+    given.read("capture_timeout", chosen.capture_timeout);
+    given.read("steps_max", chosen.steps_max);
+    given.reject_others();
+    *history = new_handle<syncline_undo_history>(UndoHistory(node_at(object, pointer), chosen));
+  });
+}
+
+int syncline_undo(syncline_undo_history* history, char** out) {
+  return guarded(out, [&] { return Value(held(history).undo()); });
+}
+
+int syncline_redo(syncline_undo_history* history, char** out) {
+  return guarded(out, [&] { return Value(held(history).redo()); });
+}
+
+int syncline_undo_end_step(syncline_undo_history* history, char** out) {
+  return guarded(out, [&] { held(history).end_step(); });
+}
+
+int syncline_upload(syncline_object* object, const char* path, const char* options,
+                    const syncline_callback* done, char** out) {
+  const auto start = [&] {
+    Options given(options);
+    UploadOptions chosen;
+    given.read("type", chosen.type);
+    given.reject_others();
+    return held(object).upload_from(required(path, "path"), std::move(chosen));
+  };
+  return request(done, out, start, kTransferTimeout);
+}
+
+int syncline_download(syncline_object* object, const char* json, const char* path,
+                      const syncline_callback* done, char** out) {
+  const auto start = [&] { return held(object).download_to(parsed(json), required(path, "path")); };
+  return request(done, out, start, kTransferTimeout);
+}

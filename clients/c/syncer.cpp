@@ -1,0 +1,165 @@
+// The C functions that start a syncer, and manage its subscriptions and parked edits.
+#include <map>
+
+#include "results.hpp"
+#include "syncline/notices.hpp"
+
+using namespace syncline;
+using namespace syncline::c;
+
+namespace {
+
+SyncerOptions syncer_options(const char* json) {
+  Options given(json);
+  SyncerOptions options;
+  given.read("identity", options.identity);
+  given.read("hub", options.hub);
+  given.read("token", options.token);
+  given.read("data", options.data);
+  given.read("listen", options.listen);
+  given.read("proxy", options.proxy);
+  given.read("poll", options.poll);
+  given.read("compression", options.compression);
+  given.read("typed_forms", options.typed_forms);
+  given.read("strict_lists", options.strict_lists);
+  given.read("merge_when_slow", options.merge_when_slow);
+  given.read("app_version", options.app_version);
+  given.read("save_interval", options.save_interval);
+  if (std::map<std::string, std::string> headers; given.read("headers", headers))
+    options.headers = {headers.begin(), headers.end()};
+  if (std::string key; given.read("data_key", key))
+    options.data_key = key_from_hex(key, "option data_key");
+  given.reject_others();
+  return options;
+}
+
+CreateOptions create_options(const char* json) {
+  Options given(json);
+  CreateOptions options;
+  given.read("access", options.access);
+  given.read("invite", options.invite);
+  given.read("durable", options.durable);
+  given.read("schema", options.schema);
+  given.read("typed_forms", options.typed_forms);
+  given.read("min_app_version", options.min_app_version);
+  given.reject_others();
+  return options;
+}
+
+/// As request(), for one whose result is an object.
+template <typename Start>
+int request_object(const syncline_callback* done, syncline_object** object, char** out,
+                   const Start& start) noexcept {
+  if (object != nullptr) *object = nullptr;
+  return guarded(out, [&] {
+    if (const Receiver receiver{done}) {
+      start().then(
+          [receiver](const DataObject& opened) { receiver.send(nullptr, new_handle(opened)); },
+          [receiver](const Error& error) { receiver.fail(error); });
+    } else {
+      required(object, "object");
+      *object = new_handle<syncline_object>(start().get());
+    }
+  });
+}
+
+}  // namespace
+
+int syncline_new(const char* options, const syncline_callback* token, syncline_syncer** syncer,
+                 char** out) {
+  if (syncer != nullptr) *syncer = nullptr;
+  return guarded(out, [&] {
+    const Receiver receiver(token);
+    required(syncer, "syncer");
+    SyncerOptions chosen = syncer_options(options);
+    if (receiver)
+      chosen.async_token = [receiver](const TokenRequest& asked) {
+        receiver.send(nullptr, new_handle(AnyQuestion(asked)));
+      };
+    *syncer = new_handle<syncline_syncer>(Syncer(std::move(chosen)));
+  });
+}
+
+int syncline_identity(syncline_syncer* syncer, char** out) {
+  return guarded(out, [&] { return held(syncer).identity(); });
+}
+
+int syncline_address(syncline_syncer* syncer, char** out) {
+  return guarded(out, [&] { return held(syncer).address(); });
+}
+
+int syncline_poll(syncline_syncer* syncer, char** out) {
+  return guarded(out, [&] { held(syncer).poll(); });
+}
+
+int syncline_descriptor(syncline_syncer* syncer, intptr_t* descriptor, char** out) {
+  return guarded(out, [&] {
+    required(descriptor, "descriptor");
+#ifdef _WIN32
+    *descriptor = reinterpret_cast<intptr_t>(held(syncer).descriptor());
+#else
+*descriptor = held(syncer).descriptor();
+#endif
+  });
+}
+
+int syncline_wipe(syncline_syncer* syncer, char** out) {
+  return guarded(out, [&] { held(syncer).wipe(); });
+}
+
+int syncline_rekey_data(const char* path, const char* old_key, const char* new_key, char** out) {
+  return guarded(out, [&] {
+    rekey_data(required(path, "path"), old_key ? key_from_hex(old_key, "old_key") : Value::Binary(),
+               new_key ? key_from_hex(new_key, "new_key") : Value::Binary());
+  });
+}
+
+int syncline_open(syncline_syncer* syncer, const char* url, const char* initial,
+                  const char* options, const syncline_callback* done, syncline_object** object,
+                  char** out) {
+  return request_object(done, object, out, [&] {
+    return held(syncer).open(required(url, "url"),
+                             initial ? parsed(initial, "initial") : Value::object(),
+                             create_options(options));
+  });
+}
+
+int syncline_subscribe(syncline_syncer* syncer, const char* url, const char* options,
+                       const syncline_callback* done, syncline_object** object, char** out) {
+  return request_object(done, object, out, [&] {
+    Options given(options);
+    SubscribeOptions chosen;
+    given.read("only", chosen.only.paths);
+    given.reject_others();
+    return held(syncer).subscribe(required(url, "url"), chosen);
+  });
+}
+
+int syncline_unsubscribe(syncline_syncer* syncer, const char* url, const syncline_callback* done,
+                         char** out) {
+  return request(done, out, [&] { return held(syncer).unsubscribe(required(url, "url")); });
+}
+
+int syncline_flush(syncline_syncer* syncer, const syncline_callback* done, char** out) {
+  return request(done, out, [&] { return held(syncer).flush(); });
+}
+
+int syncline_save(syncline_syncer* syncer, const syncline_callback* done, char** out) {
+  return request(done, out, [&] { return held(syncer).save(); });
+}
+
+int syncline_parked(syncline_syncer* syncer, char** out) {
+  return guarded(out, [&] { return notices::parked_edits(held(syncer)); });
+}
+
+int syncline_resume(syncline_syncer* syncer, const char* url, uint64_t id,
+                    const syncline_callback* done, char** out) {
+  return request(done, out,
+                 [&] { return held(syncer).resume({.url = required(url, "url"), .id = id}); });
+}
+
+int syncline_drop(syncline_syncer* syncer, const char* url, uint64_t id,
+                  const syncline_callback* done, char** out) {
+  return request(done, out,
+                 [&] { return held(syncer).drop({.url = required(url, "url"), .id = id}); });
+}

@@ -1,0 +1,65 @@
+// What a syncer reports, as the JSON values that the C API and the Python client hand on.
+// The members' names are part of the C API.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "syncline/syncer.hpp"
+
+namespace syncline::notices {
+
+inline Value to_value(const Error& error) {
+  return {{"code", static_cast<int>(error.code())},
+          {"reason", error.reason()},
+          {"message", error.message()}};
+}
+
+inline Value to_value(const Changes& changes) {
+  Value::Array records;
+  records.reserve(changes.size());
+  for (const Change& change : changes) records.push_back(syncline::to_value(change));
+  return records;
+}
+
+inline Value notice_of(const ConnectionStatus& status) {
+  return {{"connected", status.connected},
+          {"error", status.error ? to_value(*status.error) : Value()}};
+}
+inline Value notice_of(const InvitationNotice& notice) {
+  return {{"url", notice.url}, {"by", notice.from}};
+}
+inline Value notice_of(const OfferNotice& notice) {
+  return {{"url", notice.url}, {"by", notice.from}, {"until_ms", notice.until_ms}};
+}
+inline Value notice_of(const DeclinedNotice& notice) {
+  return {{"url", notice.url}, {"what", notice.what}, {"by", notice.by}, {"reason", notice.reason}};
+}
+inline Value notice_of(const EventNotice& event) {
+  return {{"url", event.url}, {"name", event.name}, {"value", event.value}, {"by", event.by}};
+}
+inline Value notice_of(const std::vector<Presence>& others) {
+  Value::Array all;
+  for (const Presence& other : others)
+    all.push_back({{"session", other.session}, {"state", other.state}});
+  return all;
+}
+inline Value notice_of(const std::string& url, const Error& error) {
+  return {{"url", url}, {"error", to_value(error)}};
+}
+inline Value notice_of(const Question& question) {
+  return {{"url", question.url()}, {"by", question.by()}, {"value", question.value()}};
+}
+
+inline Value parked_edits(const Syncer& syncer) {
+  Value::Array all;
+  for (const Parked& parked : syncer.parked())
+    all.push_back({{"url", parked.url},
+                   {"id", parked.id},
+                   {"why", to_value(parked.why)},
+                   {"time_ms", parked.time_ms},
+                   {"changes", to_value(parked.changes)}});
+  return all;
+}
+
+}  // namespace syncline::notices

@@ -1,0 +1,149 @@
+// Requests, notices, tokens and data files through the C API.
+#include <filesystem>
+#include <thread>
+
+#include "unit/c/fixture.hpp"
+
+namespace syncline::test {
+namespace {
+
+TEST_F(CApi, ACallbackReceivesTheObjectOrTheError) {
+  Recorder& done = recorder();
+  ok(syncline_open, bob, "comm://example.org/new", nullptr, R"({"schema": {"maxProperties": 0}})",
+     &done.callback, nullptr);
+  next(done);
+  gives(422, syncline_set, static_cast<syncline_object*>(done.handle), "/a", "1");
+  ok(syncline_subscribe, bob, kUrl, R"({"only": ["/other"]})", &done.callback, nullptr);
+  next(done);
+  EXPECT_EQ(ok(syncline_get, copy, ""), Json::object());
+  ok(syncline_subscribe, bob, "comm://example.org/missing", nullptr, &done.callback, nullptr);
+  EXPECT_EQ(next(done)["code"], 404);
+  EXPECT_EQ(done.code, 404);
+  EXPECT_EQ(done.handle, nullptr);
+  EXPECT_EQ(done.drops, 3);
+}
+
+TEST_F(CApi, ACallbackCannotWait) {
+  Recorder& done = recorder();
+  done.then = [&] {
+    EXPECT_EQ(gives(409, syncline_send_event, ann, kUrl, "ping", "1", nullptr)["reason"], "inside");
+  };
+  ok(syncline_flush, ann, &done.callback);
+  EXPECT_EQ(next(done), nullptr);
+}
+
+TEST_F(CApi, PresenceAndEventsReachAnotherUser) {
+  const Recorder& presence = on(bob, copy, "presence");
+  const Recorder& events = on(bob, copy, "event");
+  ok(syncline_set_presence, ann, kUrl, R"({"x": 1})");
+  EXPECT_EQ(next(presence)[0]["state"], R"({"x": 1})"_json);
+  EXPECT_TRUE(presence.last[0].contains("session"));
+  ok(syncline_send_event, ann, kUrl, "ping", "7", nullptr);
+  EXPECT_EQ(next(events), Json({{"url", kUrl}, {"name", "ping"}, {"value", 7}, {"by", kAnn}}));
+}
+
+TEST_F(CApi, AMethodAnswersRefusesOrOutlivesItsCaller) {
+  Recorder& asked = recorder();
+  Recorder& done = recorder();
+  ok(syncline_on_execute, ann, kUrl, "double", &asked.callback, &asked.listener);
+  asked.then = [&] { ok(syncline_answer, asked.question(), 0, "4"); };
+  EXPECT_EQ(ok(syncline_execute, ann, kUrl, "double", "2", R"({"deadline": 600000})", nullptr), 4);
+  EXPECT_EQ(asked.last, Json({{"url", kUrl}, {"by", kAnn}, {"value", 2}}));
+  ok(syncline_execute, bob, kUrl, "double", "2", nullptr, &done.callback);
+  EXPECT_EQ(next(done), 4);
+
+  asked.then = nullptr;
+  ok(syncline_execute, bob, kUrl, "double", "3", nullptr, &done.callback);
+  next(asked);
+  gives(400, syncline_answer, asked.question(), 403, "1");
+  ok(syncline_answer, asked.question(), 403, R"({"reason": "odd", "message": "no"})");
+  EXPECT_EQ(next(done), R"({"code": 403, "reason": "odd", "message": "no"})"_json);
+
+  ok(syncline_execute, bob, kUrl, "double", "4", nullptr, &done.callback);
+  next(asked);
+  stop_bob();
+  EXPECT_EQ(done.code, 503);
+  EXPECT_EQ(done.drops, 3);
+  syncline_release(std::exchange(ann, nullptr));
+  ok(syncline_answer, asked.question(), 0, "8");
+}
+
+TEST_F(CApi, AnEndedObjectStaysReadable) {
+  const Recorder& unsubscribed = on(bob, copy, "ended");
+  const Recorder& released = on(ann, board, "ended");
+  ok(syncline_unsubscribe, bob, kUrl, nullptr);
+  if (unsubscribed.calls == 0) next(unsubscribed);
+  syncline_release(std::exchange(ann, nullptr));
+  EXPECT_EQ(unsubscribed.last.at("code"), 503);
+  EXPECT_EQ(released.calls, 1);
+  EXPECT_EQ(ok(syncline_get, board, "/title"), "Plan");
+  gives(503, syncline_set, board, "/title", "1");
+}
+
+TEST_F(CApi, ARejectedEditIsParkedResumedAndDropped) {
+  const char* const url = "comm://example.org/forum";
+  const char* const rules = R"({"access": {"rules": [
+    {"effect": "allow", "actions": ["read", "subscribe", "add"], "who": "*"},
+    {"effect": "allow", "actions": "change", "who": "creator", "path": "/*"}]}})";
+  syncline_release(board);
+  ok(syncline_open, ann, url, R"({"first": {"text": "a"}})", rules, nullptr, &board);
+  start_bob({{"data", file}}, url);
+  const Recorder& refused = on(bob, nullptr, "refused");
+  const auto parked_id = [&] {
+    ok(syncline_flush, bob, nullptr);
+    const Json parked = ok(syncline_parked, bob).at(0);
+    EXPECT_EQ(parked.at("why").at("code"), 403);
+    EXPECT_EQ(parked.at("changes").at(0).at("new"), "b");
+    return parked.at("id").get<std::uint64_t>();
+  };
+  ok(syncline_set, copy, "/first/text", R"("b")");
+  EXPECT_EQ(next(refused)["error"]["code"], 403);
+  ok(syncline_resume, bob, url, parked_id(), nullptr);
+  ok(syncline_drop, bob, url, parked_id(), nullptr);
+  EXPECT_EQ(refused.calls, 2);
+  EXPECT_EQ(ok(syncline_parked, bob), Json::array());
+}
+
+TEST_F(CApi, ATokenIsRefusedOrAnsweredFromAnyThread) {
+  stop_bob();
+  Recorder& token = recorder();
+  ok(syncline_new, options(kBob).c_str(), &token.callback, &bob);
+  const Recorder& status = on(bob, nullptr, "connection");
+  if (token.calls == 0) next(token);
+  gives(400, syncline_answer, token.question(), 0, "1");
+  ok(syncline_answer, token.question(), 401, R"({"message": "signed out"})");
+  next(token);
+  EXPECT_EQ(status.last.at("error").at("code"), 401);
+  std::thread([&] { ok(syncline_answer, token.question(), 0, R"("")"); }).join();
+  EXPECT_EQ(next(status), R"({"connected": true, "error": null})"_json);
+  stop_bob();
+  EXPECT_EQ(token.drops, 1);
+}
+
+TEST_F(CApi, AnEncryptedDataFileIsSavedRekeyedAndWiped) {
+  const std::string first(64, 'a');
+  const std::string second = std::string(63, 'a') + "B";
+  const Json settings{
+      {"data", file}, {"data_key", first}, {"save_interval", 1000}, {"merge_when_slow", true}};
+  start_bob(settings);
+  syncline_release(std::exchange(ann, nullptr));
+  ok(syncline_set, copy, "/title", "1");
+  ok(syncline_save, bob, nullptr);
+  stop_bob();
+  syncline_release(std::exchange(host, nullptr));
+
+  gives(400, syncline_rekey_data, file.c_str(), first.c_str(), "");
+  ok(syncline_rekey_data, file.c_str(), first.c_str(), second.c_str());
+  EXPECT_EQ(gives(409, syncline_new, options(kBob, settings).c_str(), nullptr, &bob)["reason"],
+            "wrong_key");
+  ok(syncline_rekey_data, file.c_str(), second.c_str(), nullptr);
+  start_bob({{"data", file}});
+  EXPECT_EQ(ok(syncline_get, copy, "/title"), 1);
+
+  ok(syncline_wipe, bob);
+  EXPECT_FALSE(std::filesystem::exists(file));
+  gives(503, syncline_flush, bob, nullptr);
+}
+
+}  // namespace
+}  // namespace syncline::test
