@@ -24,6 +24,8 @@ syncline_ledger(releases releases)
 syncline_ledger(members members)
 syncline_ledger(restores restores)
 syncline_ledger(devices devices)
+# Its seeds wait real seconds.
+set_property(TEST ledger.devices APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=12)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
 
 add_test(NAME ledger.peers
