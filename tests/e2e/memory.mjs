@@ -4,7 +4,7 @@ import process from "node:process";
 import test from "node:test";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { deleteWhatCannotBeLoaded, fill, withMemory } from "./memory_support.mjs";
+import { deleteWhatCannotBeLoaded, errorOf, fill, withMemory } from "./memory_support.mjs";
 import { until } from "./providers.mjs";
 import { noise, request, succeeds } from "./space_support.mjs";
 import { startHub, temporaryDirectory } from "./support.mjs";
@@ -51,3 +51,12 @@ test("a client's edit waits for the memory that deleted values free", async (t) 
 });
 
 test("only its owner deletes an object that is too large to load", (t) => deleteWhatCannotBeLoaded(starter(t)));
+
+test("a rewrite that does not fit is rejected, and the object stays as it was", async (t) => {
+  const hub = await starter(t)(withMemory(64));
+  await fill(hub, "full", () => noise(MIB));
+  const before = await succeeds(hub, "GET", "/full/data/k0");
+  assert.equal(errorOf(await request(hub, "POST", "/full/compact", { erase_history: true })), "503 memory");
+  assert.equal((await succeeds(hub, "GET", "/full/data/k0")).json, before.json);
+  await succeeds(hub, "DELETE", "/full/data/k0");
+});
