@@ -27,10 +27,10 @@ elseif(BUILD_SHARED_LIBS)
   # Methods, constructors and the destructor of each class. Methods begin with a lower-case letter, so the patterns
   # leave out nested classes such as Syncer::Impl.
   set(class_patterns "")
-  foreach(class Counter DataObject Error LiveText LiveXml Node Observer OrderedList PeerCommands Question RelativePosition
-                Set Syncer TokenRequest UndoHistory Value
+  foreach(class Counter DataObject Error LiveList LiveText LiveXml Node Observer OrderedList PeerCommands Question
+                RelativePosition Set Syncer TokenRequest Tree UndoHistory Value detail::DraftBase
                 doc::Array doc::Awareness doc::Doc doc::Map doc::SharedType doc::Text doc::UndoManager doc::Xml)
-    string(REPLACE "doc::" "" name ${class})
+    string(REGEX REPLACE ".*::" "" name ${class})
     foreach(member "[a-z]*" "${name}*" "?${name}*")
       string(APPEND class_patterns "      syncline::${class}::${member};\n")
     endforeach()

@@ -75,7 +75,7 @@ test("the installed shared library works with find_package and pkg-config", () =
   buildParent("-DSYNCLINE_INSTALL=ON", "-DCMAKE_INSTALL_LIBDIR=lib");
   output("cmake", ["--install", build, "--prefix", prefix]);
   const libdir = join(prefix, "lib");
-  assert.deepEqual(readdirSync(libdir).filter((name) => !name.startsWith("libsyncline.so")), ["cmake", "pkgconfig"]);
+  assert.deepEqual(readdirSync(libdir).filter((name) => !/^libsyncline(-c)?\.so/.test(name)), ["cmake", "pkgconfig"]);
 
   // This example catches an Error that the library throws.
   const found = join(work, "found");
