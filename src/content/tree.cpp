@@ -362,7 +362,13 @@ bool Tree::overwrite(const Path& path, const Value& value) const {
     if (&step != &path.back()) {
       map = Map(*map).type_at(*key);
     } else if (!Map(*map).overwrite(*key, value, old)) {
-      return false;
+      // An undo history needs the old value, so the engine cannot reuse its place.
+      if (!fits_anywhere(value)) return false;
+      std::optional<Element> found = Map(*map).get(*key);
+      Value* const plain = found ? std::get_if<Value>(&*found) : nullptr;
+      if (plain == nullptr || *plain == value) return false;
+      old = std::move(*plain);
+      writer_.set(Map(*map), *key, value);
     }
   }
   if (Change* const made = record(Change::Type::kUpdate)) {
