@@ -243,7 +243,9 @@ test("what is larger than a message is imported all the same", async () => {
   await ok(["import", one, json]);
   await ok(["export", one, "--format", "yjs-v1", "-o", yjs]);
   await ok(["import", two, yjs]);
-  await ok(["import", two, yjs]);
+  const repeated = await run(["import", two, yjs], hub.env);
+  assert.equal(repeated.status, 0);
+  assert.match(repeated.stderr, /has changed nothing/);
   for (const url of [one, two]) {
     await ok(["export", url, "-o", json]);
     assert.deepEqual(JSON.parse(readFileSync(json, "utf8")), large);

@@ -74,7 +74,7 @@ export const LIMITS = [
   },
   {
     cells: /^(hub|host)\/.*\/offline beside a restore\/.*position$/,
-    reason: "an unsent replacement of a list element stands beside the element that a restore has brought back",
+    reason: "a restore that brings a list element back wins over an unsent replacement, as a concurrent replacement does",
     async *play({ ann, bob }) {
       await bob.add(1);
       yield "sync";
@@ -85,7 +85,7 @@ export const LIMITS = [
       await ann.add(3);
       yield "restore";
       yield "reconnect";
-      assert.match(JSON.stringify(await bob.content()), /"work":\[(1,3|3,1),50,60\]/);
+      await bob.sees([1]);
     },
   },
   {
