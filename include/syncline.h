@@ -167,7 +167,7 @@ SYNCLINE_API int syncline_text_splice(syncline_object* object, const char* point
 /// fails also fails the outer one.
 SYNCLINE_API int syncline_transact(syncline_object* object, int (*body)(void* context),
                                    void* context, char** out);
-/// Calls `callback` with an array of the local or remote changes at and below `pointer`. Each has
+/// Calls `callback` with an array of the local or remote changes that affect `pointer`. Each has
 /// "type", "path", "by" and "local". An "add", "update" or "delete" has "old" and "new" where they
 /// exist. A "splice" of a list or text has "index", "removed" and "inserted".
 SYNCLINE_API int syncline_observe(syncline_object* object, const char* pointer,

@@ -158,7 +158,8 @@ class DataFile {
 
   /// The command that decides about what is parked of an object.
   std::string deciding(const std::string& url) const {
-    return "syncline parked " + url + " --data " + caller_.data;
+    return "syncline parked " + url + " --data " + caller_.data +
+           (caller_.data_key_file ? " --data-key-file " + *caller_.data_key_file : "");
   }
 
   std::string why(const Parked& edit) const {

@@ -69,6 +69,14 @@ def test_another_key_changes_no_byte(offline, file, url, key, given, reason):
     assert file.read_bytes() == before
 
 
+def test_an_empty_key_does_not_decrypt_the_file(offline, file, url):
+    with offline(KEY) as ann:
+        ann.create(url, {"note": "confidential"})
+    with pytest.raises(ValueError, match="empty"):
+        syncline.rekey_data(file, KEY, b"")
+    assert not is_readable(file)
+
+
 def test_rekeying_needs_a_closed_file_of_a_client(connect, offline, file, url):
     with pytest.raises(syncline.NotFoundError):
         syncline.rekey_data(file, None, KEY)

@@ -11,4 +11,6 @@ def rekey_data(path: str | os.PathLike[str], old_key: bytes | None, new_key: byt
     A copy replaces the file in one step; after an error the file is as it was. Raises ConflictError
     "wrong_key", "not_encrypted" or "in_use".
     """
+    if new_key is not None and not new_key:
+        raise ValueError("new_key is empty: give 32 bytes, or None for a plain file")
     _native.rekey_data(data=os.fsencode(path), old_key=old_key, new_key=new_key)
