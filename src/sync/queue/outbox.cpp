@@ -265,7 +265,8 @@ void Outbox::merge_unsent() {
     bytes += std::prev(first)->update->size();
   }
   if (entries_.end() - first < 2) return;
-  const bool squashes = always_squashes_ || bytes_ >= tuning::kSquashFromBytes;
+  const std::size_t held_back = always_squashes_ && first->edits ? first->edits->size() : 0;
+  const bool squashes = bytes_ + held_back >= tuning::kSquashFromBytes;
   Queue edits;
   for (auto entry = first; entry != entries_.end(); ++entry)
     squashes ? unpack(*entry, edits) : edits.push_back(std::move(*entry));
@@ -274,9 +275,12 @@ void Outbox::merge_unsent() {
   encoding::Writer boundaries;
   for (const Entry& edit : edits) pack(edit, boundaries);
   batch.edits = share(boundaries.take());
+  // The edits keep their values, which count again if the hub rejects what overwrote them.
+  if (always_squashes_) batch.update = share(crdt::squash_update_v1(*batch.update));
   // Overwrites shrink to their last values, which the next merge drops in turn.
   unmerged_bytes_ = batch.update->size();
-  if (squashes && batch.edits->size() < std::min(bytes / 2, tuning::kMergeBytesMax / 4))
+  const std::size_t shrunk = std::min((bytes + held_back) / 2, tuning::kMergeBytesMax / 4);
+  if (squashes ? batch.edits->size() < shrunk : always_squashes_ && unmerged_bytes_ < shrunk)
     unmerged_ = 1;
   bytes_ = bytes_ - bytes + batch.update->size();
   entries_.erase(first, entries_.end());

@@ -42,6 +42,27 @@ TEST_F(SlowLink, SendsOneSmallBatchAfterTheAcknowledgement) {
   EXPECT_EQ(board_->unacknowledged(), 0U);
 }
 
+TEST(SquashingOutbox, KeepsOverwrittenValuesForARejectionUpToALimit) {
+  crdt::Doc doc({.client = 1});
+  crdt::Map map(*doc.root("data", crdt::TypeKind::kMap).value());
+  Outbox outbox;
+  outbox.always_squash();
+  const auto write = [&](int count) {
+    for (int i = 0; i < count; ++i) {
+      const crdt::StateVector before = doc.state_vector();
+      map.set("pose", Value(std::string(100, 'x')));
+      outbox.push(share(doc.encode_state_as_update_v1(before)), 1, {});
+    }
+  };
+  write(1000);
+  EXPECT_EQ(outbox.edits().size(), 1000U);
+  write(20'000);
+  EXPECT_LT(outbox.edits().size(), 5000U);
+  const Outbox::Entry* const batch = outbox.send_next(1);
+  EXPECT_EQ(batch->changes, 21'000U);
+  EXPECT_LT(batch->update->size(), 300U);
+}
+
 TEST_F(SlowLink, AnEventDoesNotOvertakeTheBatch) {
   fall_behind(true);
   syncer_->send_event(kBoard, "arrived", {}, [](const Result<void>&) {});
