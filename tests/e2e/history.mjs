@@ -70,7 +70,8 @@ test("a revert does not turn a newer record or paragraph into the restored one",
 
   // The author has not seen the revert, and deletes the beer.
   for (const list of [rows, page]) list.delete(0);
-  await upload();
+  writeFileSync(file, Y.encodeStateAsUpdate(doc));
+  assert.match((await run(["import", "docs/shopping", file, ...as("alice")], hub.env)).stderr, /has changed nothing/);
   assert.deepEqual(JSON.parse(await ok("get", "docs/shopping", "--root", "rows")), [{ title: "milk", done: false }]);
   assert.equal(await ok("get", "docs/shopping", "--root", "page", "--as", "xml"), "<paragraph>buy milk</paragraph>");
   assert.match(await ok("revert", "docs/shopping", "--at", "1"), /nothing changed/);

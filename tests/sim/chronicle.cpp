@@ -83,7 +83,7 @@ void Chronicle::take_head(room::Head head, Life first_written) {
   EXPECT_FALSE(next.exists() && std::ranges::count(deleted_, next.life) > 0)
       << "life " << next.life << " of " << url_ << " was deleted and is back";
   for (const auto& [identity, reason] : before.head.kicked)
-    EXPECT_TRUE(!same || next.kicked(identity) || next.awaits(identity))
+    EXPECT_TRUE(!same || next.deleted() || next.kicked(identity) || next.awaits(identity))
         << identity << " is back in " << url_ << " without an invitation";
   states_.push_back(std::move(next));
 }

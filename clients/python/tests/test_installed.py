@@ -64,7 +64,8 @@ def test_the_reference_names_every_public_class_and_member(run):
     source = """
 import syncline
 for name in syncline.__all__:
-    bases = [base for base in getattr(syncline, name).__mro__ if "syncline" in base.__module__]
+    classes = getattr(getattr(syncline, name), "__mro__", ())
+    bases = [base for base in classes if "syncline" in base.__module__]
     print(name, *(member for base in bases for member in vars(base) if member[0] != "_"))"""
     public = set(run("-c", source).split()) - {*dir(dict), *dir(list), *dir(set)}
     reference = (CHECKOUT / "docs/reference/python.md").read_text()
