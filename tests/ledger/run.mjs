@@ -219,6 +219,8 @@ export class Run {
   /** Checks the states that the clients have set at their start, and then new ones. */
   async #auditPresence() {
     const clients = this.writers.filter(({ link }) => link);
+    // After maintenance, a JavaScript client waits for a timer before it subscribes again.
+    if (this.restores) await clock.advance(5000);
     // While one client waits for a timer, another may give up its connection.
     for (let now; now !== Date.now(); ) {
       now = Date.now();
