@@ -333,6 +333,9 @@ inline constexpr std::size_t kUploadsPerObject = 1000;
 inline constexpr Duration kUploadPause = std::chrono::minutes(2);
 /// Between two sweeps, which repeat the erasures that have failed. Each reads all file records.
 inline constexpr Duration kFileSweepPause = std::chrono::minutes(15);
+/// How long a restore may take for one file. Past it: a sweep erases the parts, and the restore
+/// fails.
+inline constexpr std::int64_t kRestoredPartsWaitMs = std::int64_t{24} * 60 * 60 * 1000;
 /// Past it: 400.
 inline constexpr std::size_t kMediaTypeBytes = 255;
 /// Parts that one commit erases. Other writers wait while the storage returns their space.

@@ -31,6 +31,12 @@ std::uint64_t part_number(std::string_view key) {
   return number;
 }
 
+bool uses_files_of(ByteView stored_head, const Origin& object) {
+  const Result<Head> head = Head::decode(stored_head);
+  return head.ok() &&
+         (head->deleted_ms ? head->restoring == object.incarnation : head->origin() == object);
+}
+
 storage::Record erasure_of(std::string key) {
   return {.object = std::move(key), .kind = storage::RecordKind::kErase};
 }
@@ -81,6 +87,18 @@ std::string FileKey::record() const { return record_prefix(incarnation) + file; 
 
 std::string FileKey::part(std::uint64_t number) const {
   return part_prefix(incarnation) + file + "/" + std::to_string(number);
+}
+
+Bytes restored_part_head(std::int64_t now_ms) {
+  encoding::Writer writer;
+  writer.u8(kFileFormat);
+  writer.var_uint(static_cast<std::uint64_t>(now_ms + kRestoredPartsWaitMs));
+  return writer.take();
+}
+
+bool awaits_restored_record(ByteView part_head, std::int64_t now_ms) {
+  return part_head.size() > 1 &&
+         std::cmp_less(now_ms, encoding::Reader(part_head.subspan(1)).var_uint());
 }
 
 std::vector<std::string> file_prefixes(const std::string& incarnation) {
@@ -208,7 +226,7 @@ void FileStore::erase_if_incomplete(const std::string& file) const {
 void FileStore::erase_all() const {
   list([*this](const Result<Records>& records) {
     if (!records.ok()) return;
-    Erasure erasure;
+    Erasure erasure{.files = {}, .is_of_deleted_object = true};
     for (const auto& [file, record] : *records) erasure.files.push_back(file);
     erase_content(std::move(erasure));
   });
@@ -242,6 +260,18 @@ void FileStore::erase_content(Erasure erasure) const {
 }
 
 void FileStore::erase_parts(Erasure erasure, std::uint64_t end) const {
+  if (!erasure.is_of_deleted_object) return erase_batch(std::move(erasure), end);
+  // A second erasure may have finished the job, and a restore may be reusing the keys.
+  auto on_head = [*this, erasure = std::move(erasure),
+                  end](const Result<std::vector<storage::ListEntry>>& heads) mutable {
+    if (!heads.ok() || (!heads->empty() && uses_files_of(heads->front().head, object_)))
+      return erasure.ended();
+    erase_batch(std::move(erasure), end);
+  };
+  storage_->list(object_.url, {}, 1, std::move(on_head));
+}
+
+void FileStore::erase_batch(Erasure erasure, std::uint64_t end) const {
   const FileKey key = key_of(erasure.files.back());
   const bool has_parts = end > 0;
   std::vector<storage::Record> records;

@@ -48,6 +48,11 @@ struct FileKey {
   std::string part(std::uint64_t number) const;
 };
 
+/// Returns the head of a part that a restore stores at `now_ms`. Its file's record comes last.
+Bytes restored_part_head(std::int64_t now_ms);
+/// Whether a part with this head may still get its record from a restore.
+bool awaits_restored_record(ByteView part_head, std::int64_t now_ms);
+
 /// The starts of all keys that the files of an object have.
 std::vector<std::string> file_prefixes(const std::string& incarnation);
 
@@ -80,7 +85,7 @@ class FileStore {
   void erase(const std::string& file, Done<void> marked = nullptr) const;
   /// REQUIRES: this hub owns the object, and the file is not being uploaded.
   void erase_if_incomplete(const std::string& file) const;
-  /// Erases all files of a deleted object, one after another.
+  /// Erases all files of a deleted object, one after another. Stops if the object is restored.
   void erase_all() const;
   /// Erases the keys of a file whose record is missing or empty. Calls `ended` in any case.
   void erase_if_orphaned(const std::string& file, std::function<void()> ended) const;
@@ -90,6 +95,7 @@ class FileStore {
     /// The last one is being erased.
     std::vector<std::string> files;
     std::function<void()> ended = [] {};
+    bool is_of_deleted_object = false;
   };
 
   FileKey key_of(const std::string& file) const { return {object_.incarnation, file}; }
@@ -101,6 +107,7 @@ class FileStore {
   void erase_content(Erasure erasure) const;
   /// Continues that with the parts below `end`.
   void erase_parts(Erasure erasure, std::uint64_t end) const;
+  void erase_batch(Erasure erasure, std::uint64_t end) const;
   /// Logs `cause`, and returns the error for a client.
   Error failure(const Error& cause) const;
 

@@ -38,9 +38,15 @@ void FileSweep::scan(const std::string& after) {
 void FileSweep::scan_parts(const std::string& after) {
   const auto on_page = [this](const Result<std::vector<storage::ListEntry>>& page) {
     if (!page.ok()) return visit_next();
-    for (const storage::ListEntry& entry : *page)
-      if (std::string key = FileKey::parse(entry.object).record(); !recorded_.contains(key))
+    for (const storage::ListEntry& entry : *page) {
+      std::string key = FileKey::parse(entry.object).record();
+      if (awaits_restored_record(entry.head, ports_.clock.wall_ms())) {
+        orphans_.erase(key);
+        recorded_.insert(std::move(key));
+      } else if (!recorded_.contains(key)) {
         orphans_.insert(std::move(key));
+      }
+    }
     if (page->size() < kListEntries) return visit_next();
     // This sorts after the other parts of the same file.
     const std::string& last = page->back().object;

@@ -201,7 +201,8 @@ class ObjectRestore final : public MaintenanceTask {
         erase_restored(ports().storage, present_head_);
         if (present_head_.origin() != head_.origin())
           erase_attachments(ports().storage, present_head_);
-        return report();
+        // The list waits for the last appends of the erasures that the placeholder has stopped.
+        return list_files(head_, [this](const auto&) { return report(); });
       });
     });
   }
@@ -289,12 +290,13 @@ class AttachmentRestore final : public MaintenanceTask {
     if (!storage::is_file_record_key(key_)) {
       SYNCLINE_TRY(FileStore(ports().storage, {url(), base})
                        .check_space(stored_.tail.empty() ? 0 : stored_.tail.back().bytes.size()));
+      stored_.head = restored_part_head(ports().clock.wall_ms());
       return store();
     }
     // An open room would not learn of the file.
     if (!is_locked()) return lock([this] { return start(); });
     SYNCLINE_TRY_ASSIGN(file, FileRecord::decode(stored_.head));
-    // A FileSweep takes parts without a record for orphans.
+    // A FileSweep erases parts that have waited too long for their record.
     const std::string first = FileKey::parse(key_).part(0);
     return list(first.substr(0, first.rfind('/')) + "/*",
                 [this, count = file ? file->parts() : 0](const Keys& parts) {
