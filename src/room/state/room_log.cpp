@@ -272,7 +272,6 @@ void RoomLog::store_snapshot(Bytes snapshot) {
   outputs_.push(ActionOutput{[this, bytes = std::move(snapshot)]() mutable {
     std::uint64_t keep_from = state_.tail.after();
     if (state_.head.history) keep_from = std::min(keep_from, state_.head.history->keep_from());
-    fold_.empties_log = keep_from >= fold_.upto;
     // The storage copies the snapshot, so other large jobs may have to wait.
     const auto work = std::make_shared<std::optional<Handle>>(state_.memory->begin_work());
     ports_.storage.fold(state_.head.url, fold_.upto, std::move(bytes), keep_from,
@@ -281,6 +280,10 @@ void RoomLog::store_snapshot(Bytes snapshot) {
                           if (const auto alive = weak.lock())
                             (*alive)->events_.on_snapshot_stored(result);
                         });
+    // The room may have closed or moved by the end of the fold, so this does not wait for it.
+    if (keep_from >= fold_.upto && state_.seq == fold_.upto && state_.changed_ms > 0 && !failed_ &&
+        !state_.head.deleted_ms)
+      ports_.storage.append({time_record(state_)}, [](const auto&) {});
   }});
 }
 
@@ -293,9 +296,6 @@ void RoomLog::finish_fold(const Result<void>& result) {
     state_.unfolded_updates -= fold_.updates;
     state_.head.holders.stored(fold_.holders);
     fold_again_at_ = 0;
-    if (fold_.empties_log && state_.seq == fold_.upto && state_.changed_ms > 0 && !failed_ &&
-        !state_.head.deleted_ms)
-      ports_.storage.append({time_record(state_)}, [](const auto&) {});
   } else {
     // No data is lost: the log only stays long.
     log::warning("room",

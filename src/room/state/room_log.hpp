@@ -117,7 +117,6 @@ class RoomLog {
     std::uint64_t updates = 0;
     std::size_t holders = 0;
     std::size_t snapshot_bytes = 0;
-    bool empties_log = false;
   };
 
   storage::Record head_record(const std::string& author) const;

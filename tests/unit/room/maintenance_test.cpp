@@ -2,6 +2,8 @@
 #include "bus/maintenance.hpp"
 
 #include "history_support.hpp"
+#include "room/files/file_store.hpp"
+#include "room/files/file_sweep.hpp"
 #include "room/maintenance/stored_codec.hpp"
 
 namespace syncline::room::testing {
@@ -69,6 +71,8 @@ class MaintenanceTest : public HistoryFixture {
     });
   }
 
+  Origin origin() const { return Head::decode(storage_.stored(kBoard)->head)->origin(); }
+
   void remove_board() {
     admin_.send(kBoard, bus::Delete{4, kBoard});
     run();
@@ -97,6 +101,52 @@ TEST_F(MaintenanceTest, ARepeatedRestoreFinishesOnEveryKindOfTarget) {
       EXPECT_EQ(last_version(), target.second);
     });
   }
+}
+
+TEST_F(MaintenanceTest, ASweepLeavesThePartsThatARestoreHasJustStored) {
+  const std::string part = FileKey{origin().incarnation, "file"}.part(0);
+  maintain(maintenance_op::kRestorePut, Value::object({{"key", part}}),
+           {.head = {1}, .snapshot = {}, .tail = {{.object = part, .seq = 1, .bytes = {7}}}});
+  FileSweep sweep(ports());
+  sweep.start();
+  run();
+  EXPECT_TRUE(storage_.stored(part));
+  advance(std::chrono::milliseconds(kRestoredPartsWaitMs) + kFileSweepPause);
+  EXPECT_FALSE(storage_.stored(part));
+}
+
+TEST_F(MaintenanceTest, ALateErasureOfADeletedObjectLeavesItsRestoredFiles) {
+  const storage::Contents backup = storage_.contents();
+  const FileStore files(storage_, origin());
+  const std::string record = FileKey{origin().incarnation, "file"}.record();
+  const auto survives = [&] {
+    files.store("file", {.url = kBoard, .complete = true}, [](const auto&) {});
+    files.erase_all();
+    run();
+    return storage_.stored(record).has_value();
+  };
+  remove_board();
+  EXPECT_FALSE(survives());
+  maintain(maintenance_op::kRestoreBegin, Value::parse(R"({"files": []})"), *backup.load(kBoard));
+  EXPECT_TRUE(survives());
+  restore(backup);
+  EXPECT_TRUE(survives());
+}
+
+TEST_F(MaintenanceTest, TheTimeOfTheLastChangeOutlivesARoomThatEndsDuringItsFold) {
+  configure("[]");
+  maintain(maintenance_op::kEraseHistory);
+  const auto changed_ms = [this] {
+    return load_state(*storage_.stored(kBoard), random_)->changed_ms;
+  };
+  const std::int64_t before = changed_ms();
+  ASSERT_GT(before, 0);
+  admin_.subscribe();
+  table_->with_room(kBoard, [](Room& room) { room.fold([] {}); });
+  while (storage_.stored(kBoard)->upto == 0) ASSERT_TRUE(executor_.run_one());
+  restart();
+  run();
+  EXPECT_EQ(changed_ms(), before);
 }
 
 TEST_F(MaintenanceTest, ARepeatedErasureOfAnIdentityKeepsAllVersions) {
