@@ -49,7 +49,7 @@ void check(const Bytes& bytes) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const Bytes bytes(data, data + size);
   check(bytes);
-  check(seal_stored_state(bytes));
+  check(seal_stored_state(Bytes(bytes.begin(), bytes.end())));
   check(seal_stored_state(write_stored_content({}, {{.root = "t", .length = 3, .text = "abc"}},
                                                {Bytes(bytes.begin(), bytes.end())})));
   return 0;

@@ -21,10 +21,10 @@ Bytes Engine::encode_stored() const {
   // Whoever was opened first: the bytes are the same.
   std::sort(roots.begin(), roots.end(),
             [](const RootText& a, const RootText& b) { return a.root < b.root; });
-  const Bytes content =
+  Bytes content =
       write_stored_content(store.state_vector(), roots, gather_state(UpdateFormat::kV2));
   texts.clear();
-  return seal_stored_state(content);
+  return seal_stored_state(std::move(content));
 }
 
 Bytes Engine::encode_asleep_v1() const {

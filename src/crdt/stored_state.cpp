@@ -22,6 +22,8 @@ constexpr std::uint64_t kZstdMost = ZSTD_BLOCKSIZE_MAX / 4;
 
 /// The output grows in steps, so that its unused pages are never touched.
 constexpr std::size_t kOutputStep = std::size_t{1} << 20;
+/// LZ4F_max4MB.
+constexpr std::size_t kBlockBytes = std::size_t{4} << 20;
 
 Error damaged(const char* what) {
   return {Code::kMalformed, std::string("a stored document is damaged: ") + what};
@@ -79,13 +81,43 @@ Result<Bytes> open_frame(ByteView frame) {
   return content;
 }
 
+/// Replaces the content with its frame block by block, so that no second copy exists.
+Bytes seal_in_place(Bytes bytes, LZ4F_preferences_t preferences) {
+  LZ4F_cctx* made = nullptr;
+  SYNCLINE_CHECK(LZ4F_isError(LZ4F_createCompressionContext(&made, LZ4F_VERSION)) == 0,
+                 "memory suffices to compress");
+  const std::unique_ptr<LZ4F_cctx, decltype(&LZ4F_freeCompressionContext)> context(
+      made, &LZ4F_freeCompressionContext);
+  preferences.autoFlush = 1;
+  preferences.frameInfo.blockMode = LZ4F_blockIndependent;
+  // The content starts this far ahead, so the frame never reaches what is still to be read.
+  std::size_t read = 1 + LZ4F_compressFrameBound(bytes.size(), &preferences) - bytes.size();
+  bytes.insert(bytes.begin(), read, kFormat);
+  std::size_t written = 1;
+  Bytes block(LZ4F_compressBound(kBlockBytes, &preferences));
+  const auto write = [&](std::size_t size) {
+    SYNCLINE_CHECK(LZ4F_isError(size) == 0 && written + size <= read, "a frame keeps its bound");
+    std::copy_n(block.data(), size, bytes.data() + std::exchange(written, written + size));
+  };
+  write(LZ4F_compressBegin(made, block.data(), block.size(), &preferences));
+  while (read < bytes.size()) {
+    const ByteView next = ByteView(bytes).subspan(read, std::min(kBlockBytes, bytes.size() - read));
+    read += next.size();
+    write(LZ4F_compressUpdate(made, block.data(), block.size(), next.data(), next.size(), nullptr));
+  }
+  write(LZ4F_compressEnd(made, block.data(), block.size(), nullptr));
+  bytes.resize(written);
+  return bytes;
+}
+
 }  // namespace
 
-Bytes seal_stored_state(ByteView content) {
+Bytes seal_stored_state(Bytes content) {
   LZ4F_preferences_t preferences = LZ4F_INIT_PREFERENCES;
   preferences.frameInfo.blockSizeID = LZ4F_max4MB;
   preferences.frameInfo.blockChecksumFlag = LZ4F_blockChecksumEnabled;
   preferences.frameInfo.contentSize = content.size();
+  if (content.size() > kBlockBytes) return seal_in_place(std::move(content), preferences);
   Bytes out(1 + LZ4F_compressFrameBound(content.size(), &preferences));
   out[0] = kFormat;
   const std::size_t size = LZ4F_compressFrame(out.data() + 1, out.size() - 1, content.data(),

@@ -67,6 +67,6 @@ class StoredState {
 };
 
 /// The bytes of a stored state whose frame holds `content`.
-Bytes seal_stored_state(ByteView content);
+Bytes seal_stored_state(Bytes content);
 
 }  // namespace syncline::crdt

@@ -51,7 +51,6 @@ Result<void> Reader::prepare() {
   SYNCLINE_TRY(rows_.prepare(database_));
   return database_.prepare(
       {{statements_.object, "SELECT id FROM object WHERE url = ?1"},
-       {statements_.snapshot_bytes, "SELECT length(bytes) FROM snapshot WHERE object = ?1"},
        {statements_.objects, "SELECT url, id FROM object WHERE url >= ?1 ORDER BY url"}});
 }
 
@@ -113,13 +112,8 @@ Result<std::optional<Stored>> Reader::load(const std::string& object) {
   const Fresh::Object fresh = found == fresh_.objects.end() ? Fresh::Object{} : found->second;
   begin.unlock();
 
-  if (check_snapshot_) {
-    Statement& size = statements_.snapshot_bytes;
-    const StatementScope size_scope(size);
-    // load_parts() reports what is wrong with the row.
-    if (const Result<bool> row = size.bind(1, id).step(); row.ok() && *row)
-      SYNCLINE_TRY(check_snapshot_(static_cast<std::uint64_t>(size.integer(0))));
-  }
+  if (const std::uint64_t bytes = check_snapshot_ ? rows_.snapshots().size({id, object}) : 0)
+    SYNCLINE_TRY(check_snapshot_(bytes));
   Result<Stored> stored = load_parts({id, object}, fresh);
   if (!stored.ok()) return explained(object, stored.error());
   return std::optional(*std::move(stored));

@@ -36,7 +36,7 @@ class Reader {
 
  private:
   struct Statements {
-    Statement object, objects, snapshot_bytes;
+    Statement object, objects;
   };
   class Transaction;
 

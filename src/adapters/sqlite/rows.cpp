@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "adapters/sqlite/crc32c.hpp"
 #include "adapters/sqlite/schema.hpp"
 #include "storage/contents.hpp"
 
@@ -13,6 +14,8 @@ namespace {
 constexpr std::int64_t kDamageMark = -1;
 /// Rows of one snapshot. Their keys must not collide with those of the next object.
 constexpr std::int64_t kSnapshotRowsMax = 1024;
+/// SQLite copies a row to write or read it.
+constexpr std::size_t kSnapshotRowBytes = std::size_t{16} << 20;
 /// SQLite's limit applies to the whole row; this leaves room for the other columns.
 constexpr std::size_t kRowOverheadBytes = 64;
 
@@ -26,14 +29,27 @@ std::int64_t key_of_part(ObjectKey object, std::int64_t part) {
 }  // namespace
 
 Result<void> Snapshots::prepare(Database& database) {
-  row_bytes_max_ = database.value_bytes_max() - kRowOverheadBytes;
+  row_bytes_max_ = std::min(kSnapshotRowBytes, database.value_bytes_max() - kRowOverheadBytes);
   return database.prepare({{select_, "SELECT upto, bytes, crc FROM snapshot WHERE object = ?1"},
+                           {size_, "SELECT length(bytes) FROM snapshot WHERE object = ?1"},
                            {insert_, "INSERT OR REPLACE INTO snapshot VALUES(?1,?2,?3,?4)"},
                            {erase_, "DELETE FROM snapshot WHERE object BETWEEN ?1 AND ?2"}});
 }
 
+std::uint64_t Snapshots::size(ObjectKey object) {
+  std::uint64_t bytes = 0;
+  for (std::int64_t part = 0; part < kSnapshotRowsMax; ++part) {
+    const StatementScope scope(size_);
+    const Result<bool> found = size_.bind(1, key_of_part(object, part)).step();
+    if (!found.ok() || !*found) break;
+    bytes += static_cast<std::uint64_t>(size_.integer(0));
+  }
+  return bytes;
+}
+
 Result<void> Snapshots::read(ObjectKey object, storage::Stored& stored) {
   std::int64_t checksum = 0;
+  std::uint32_t so_far = 0;
   for (std::int64_t part = 0; part < kSnapshotRowsMax; ++part) {
     const StatementScope scope(select_);
     SYNCLINE_TRY_ASSIGN(found, select_.bind(1, key_of_part(object, part)).step());
@@ -42,11 +58,14 @@ Result<void> Snapshots::read(ObjectKey object, storage::Stored& stored) {
     if (part == 0) {
       stored.upto = static_cast<std::uint64_t>(select_.integer(0));
       checksum = select_.integer(2);
+      so_far = snapshot_checksum(object.url, stored.upto, {});
       if (checksum == kDamageMark) return storage::damage_error(std::string(select_.text(1)));
     }
     const ByteView bytes = select_.blob(1);
+    if (part == 0 && bytes.size() == row_bytes_max_) stored.snapshot.reserve(size(object));
     stored.snapshot.insert(stored.snapshot.end(), bytes.begin(), bytes.end());
-    if (snapshot_checksum(object.url, stored.upto, stored.snapshot) == checksum) return {};
+    so_far = crc32c(so_far, bytes);
+    if (so_far == checksum) return {};
   }
   return storage::damage_error("the snapshot fails its checksum");
 }

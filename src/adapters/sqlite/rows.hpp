@@ -19,12 +19,14 @@ struct ObjectKey {
   std::string_view url;
 };
 
-/// The table `snapshot`. A snapshot above SQLite's limit for one value continues in further rows
+/// The table `snapshot`. A large snapshot continues in further rows
 /// with negative keys; the first row's checksum covers all of it.
 class Snapshots {
  public:
   Result<void> prepare(Database& database);
 
+  /// Returns the snapshot's size without reading it. Rows that cannot be read do not count.
+  std::uint64_t size(ObjectKey object);
   /// Sets `stored.snapshot` and `stored.upto` if the object has a snapshot. Errors as Rows.
   Result<void> read(ObjectKey object, storage::Stored& stored);
   Result<void> write(ObjectKey object, std::uint64_t upto, ByteView snapshot);
@@ -34,7 +36,7 @@ class Snapshots {
   Result<void> erase(ObjectKey object);
 
  private:
-  Statement select_, insert_, erase_;
+  Statement select_, size_, insert_, erase_;
   std::size_t row_bytes_max_ = 0;
 };
 

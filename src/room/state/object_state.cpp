@@ -228,7 +228,9 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random,
     }
     if (state.head.history && note_in(record.bytes)) continue;
     if (const std::optional<crdt::ClientId> client = Holders::client_in(record.bytes)) {
-      if (record.seq > stored.upto) state.head.holders.add_logged(*client, record.author);
+      // A time_record() has no author.
+      if (record.seq > stored.upto && (*client != 0 || !record.author.empty()))
+        state.head.holders.add_logged(*client, record.author);
       continue;
     }
     if (record.seq > stored.upto) {
@@ -279,8 +281,15 @@ Bytes encode_snapshot(const ObjectState& state) {
   state.authorship.write(writer);
   state.head.holders.write_all(writer);
   if (!state.compactions.empty()) state.compactions.write(writer);
-  writer.var_bytes(state.doc->encode_stored_state());
-  return writer.take();
+  // The document's buffer usually has room for the rest, which saves a copy of it.
+  Bytes snapshot = state.doc->encode_stored_state();
+  writer.var_uint(snapshot.size());
+  const ByteView prefix = writer.bytes();
+  snapshot.reserve(prefix.size() + snapshot.size());
+  snapshot.insert(snapshot.begin(), prefix.begin(), prefix.end());
+  // Spare capacity counts against a limit on the address space.
+  if (snapshot.size() < snapshot.capacity() / 2) snapshot.shrink_to_fit();
+  return snapshot;
 }
 
 Result<std::optional<Bytes>> rename_in_snapshot(ByteView snapshot, const std::string& from,
