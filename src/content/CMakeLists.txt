@@ -30,4 +30,5 @@ syncline_layer(content SOURCES
   value_merge.cpp
   place_errors.cpp
   source.cpp
-  strict_lists.cpp)
+  strict_lists.cpp
+  value_checks.cpp)

@@ -12,6 +12,7 @@
 #include "content/rich_values.hpp"
 #include "content/sequence_edit.hpp"
 #include "content/typed_form.hpp"
+#include "content/value_checks.hpp"
 #include "encoding/tuning.hpp"
 #include "encoding/utf16.hpp"
 
@@ -19,15 +20,6 @@ namespace syncline::content {
 namespace {
 
 const std::string kEnd = "-";
-
-/// Whether `value` reads back as it is, whichever kinds it is stored with.
-bool is_ordinary_json(const Value& value) {
-  if (value.is_array()) return std::ranges::all_of(value.items(), is_ordinary_json);
-  if (value.is_object())
-    return !is_typed_form(value) &&
-           std::ranges::all_of(value.members(), is_ordinary_json, &Value::Member::second);
-  return value.is_null() || value.is_bool() || value.is_number() || value.is_string();
-}
 
 }  // namespace
 
@@ -46,55 +38,14 @@ namespace {
 
 // ---- values ------------------------------------------------------------------------------------
 
-/// Whether `value`, put at `path`, keeps to the limits and to what Yjs stores there.
-Result<void> check(const Value& value, Path& path, bool in_list) {
-  if (path.size() > encoding::kMaxDepth)
-    return Error(Code::kTooLarge, "the value nests deeper than " +
-                                      std::to_string(encoding::kMaxDepth) +
-                                      " levels from the top of the object");
-  if (in_list && (value.is_undefined() || value.kind() == Value::Kind::kBigInt))
-    return Error(Code::kSchema, to_pointer(path) + " cannot be " + describe(value) +
-                                    ": in a list, use null, a string or a number");
-  if (value.is_object()) {
-    for (const Value::Member& member : value.members()) {
-      path.emplace_back(member.first);
-      SYNCLINE_TRY(check(member.second, path, false));
-      path.pop_back();
-    }
-  } else if (value.is_array()) {
-    for (std::size_t i = 0; i < value.items().size(); ++i) {
-      path.emplace_back(i);
-      SYNCLINE_TRY(check(value.items()[i], path, true));
-      path.pop_back();
-    }
-  }
-  return {};
-}
-
 /// Whether it can be stored as it is, in lists too.
 bool fits_anywhere(const Value& value) {
   return value.is_null() || value.is_bool() || value.is_number();
 }
 
-/// Whether wire_value() is sure to return an equal value: it has only UTF-8, and the names of each
-/// object ascend, as those of a std::map do.
-bool is_sorted_utf8(const Value& value) {
-  if (value.is_string()) return encoding::is_utf8(value.string());
-  if (value.is_array()) return std::ranges::all_of(value.items(), is_sorted_utf8);
-  if (!value.is_object()) return true;
-  const std::string* before = nullptr;
-  for (const auto& [name, member] : value.members()) {
-    if ((before != nullptr && *before >= name) || !encoding::is_utf8(name) ||
-        !is_sorted_utf8(member))
-      return false;
-    before = &name;
-  }
-  return true;
-}
-
 /// `path` is as it was afterwards, unless there is an error.
 Result<Value> checked(const Value& value, Path& path, bool in_list) {
-  SYNCLINE_TRY(check(value, path, in_list));
+  SYNCLINE_TRY(check_storable(value, path, in_list));
   return wire_value(value);
 }
 
@@ -318,7 +269,7 @@ Result<void> Tree::set(const Path& path, const Value& value, const AssignOptions
   Slot slot;
   if (!path.empty()) SYNCLINE_TRY(reach(path, slot));
   Path at = path.empty() ? path : slot.path();
-  SYNCLINE_TRY(check(value, at, !path.empty() && slot.in_list()));
+  SYNCLINE_TRY(check_storable(value, at, !path.empty() && slot.in_list()));
   // A large map is not copied only to be compared.
   if (value.is_object() && slot.old && type_in(*slot.old) != nullptr && is_sorted_utf8(value))
     return assign(&slot, value, options);

@@ -1,9 +1,11 @@
 #include "room/write/deletions.hpp"
 
+#include <algorithm>
 #include <map>
 #include <vector>
 
 #include "crdt/inspect.hpp"
+#include "room/state/object_state.hpp"
 
 namespace syncline::room {
 namespace {
@@ -92,6 +94,33 @@ crdt::IdSet kept_of(const crdt::IdSet& deletes, const crdt::IdSet& kept, const c
   crdt::IdSet both = inside(deletes, values, doc);
   both.add(values);
   return both;
+}
+
+void keep_replaced_values(crdt::Update& update, std::string_view importer,
+                          const ObjectState& state) {
+  const auto has_rejected = [&state](const auto& of) {
+    return std::ranges::any_of(of.second, [&state](const crdt::Struct& one) {
+      return one.is_item() &&
+             !state.head.refused.intersection({one.id.client, one.id.clock, one.length}).empty();
+    });
+  };
+  if (state.head.kept.empty()) return;
+  const bool repeats = std::ranges::any_of(update.structs, has_rejected);
+  for (const auto& [author, values] : state.head.kept)
+    if (repeats || author == importer)
+      update.deletes = difference(update.deletes, kept_of(update.deletes, values, *state.doc));
+}
+
+bool undoes_restore(const crdt::Update& update, const crdt::StateVector& theirs,
+                    const ObjectState& state) {
+  const auto is_newer = [&state](const auto& of) {
+    return !state.compactions.is_retired(of.first) && crdt::clock_of(*state.doc, of.first) > 0;
+  };
+  return !state.head.restored.empty() && std::ranges::none_of(theirs.clocks(), is_newer) &&
+         !crdt::all_parts(*state.doc, update.deletes,
+                          [](const crdt::UnitView* unit, const crdt::IdRange&) {
+                            return unit == nullptr || unit->deleted || unit->is_gc();
+                          });
 }
 
 }  // namespace syncline::room

@@ -57,23 +57,6 @@ ByteView bytes_of(const bus::Update& update) {
   return update.update ? ByteView(*update.update) : ByteView();
 }
 
-/// A document that holds a rejected replacement also holds the deletion of the value that stayed.
-/// Importing it must not apply that half, which would leave the key without a value.
-void keep_replaced_values(crdt::Update& update, std::string_view importer,
-                          const ObjectState& state) {
-  const auto has_rejected = [&state](const auto& of) {
-    return std::ranges::any_of(of.second, [&state](const crdt::Struct& one) {
-      return one.is_item() &&
-             !state.head.refused.intersection({one.id.client, one.id.clock, one.length}).empty();
-    });
-  };
-  if (state.head.kept.empty()) return;
-  const bool repeats = std::ranges::any_of(update.structs, has_rejected);
-  for (const auto& [author, values] : state.head.kept)
-    if (repeats || author == importer)
-      update.deletes = difference(update.deletes, kept_of(update.deletes, values, *state.doc));
-}
-
 std::vector<crdt::Move> reordered_units(const content::MoveLog& moves) {
   std::vector<crdt::Move> units;
   for (const content::MoveLog::Entry& entry : moves.entries()) {
@@ -97,20 +80,6 @@ bool lacks_memory_for(ByteView update, const RoomServices& room) {
 void renew_verdict(Member& member, const RoomServices& room) {
   if (room.ports.clock.wall_ms() >= member.verdict.valid_until_ms)
     member.verdict = room.gate.write_verdict(member.identity, member.token.get());
-}
-
-/// Whether a Yjs client's first state would delete content that a restore has brought back. Only a
-/// copy that holds nothing but templates gets this far, since those keep their IDs.
-bool undoes_restore(const crdt::Update& update, const crdt::StateVector& theirs,
-                    const ObjectState& state) {
-  const auto is_newer = [&state](const auto& of) {
-    return !state.compactions.is_retired(of.first) && crdt::clock_of(*state.doc, of.first) > 0;
-  };
-  return !state.head.restored.empty() && std::ranges::none_of(theirs.clocks(), is_newer) &&
-         !crdt::all_parts(*state.doc, update.deletes,
-                          [](const crdt::UnitView* unit, const crdt::IdRange&) {
-                            return unit == nullptr || unit->deleted || unit->is_gc();
-                          });
 }
 
 }  // namespace
