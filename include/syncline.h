@@ -92,7 +92,7 @@ SYNCLINE_API void syncline_free(char* json);
 ///
 /// Options, as SyncerOptions in syncline/syncer.hpp describes them:
 /// - strings: identity, hub, token, data, listen, proxy;
-/// - booleans: poll, compression, typed_forms, strict_lists, merge_when_slow;
+/// - booleans: poll, compression, typed_forms, strict_lists, strict_defaults, merge_when_slow;
 /// - numbers: app_version, save_interval;
 /// - headers, an object of strings; data_key, 64 hexadecimal digits.
 ///

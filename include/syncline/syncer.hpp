@@ -90,6 +90,9 @@ struct SyncerOptions {
   /// If true, a write or transaction that reorders a plain list throws kMalformed "strict_lists",
   /// and changes nothing. Use an OrderedList or a Tree (docs/reference/merging.md#strict-lists).
   bool strict_lists = false;
+  /// If true, a default that arrives second omits and reports its content where the first one's has
+  /// been deleted (docs/reference/merging.md#late-defaults).
+  bool strict_defaults = false;
   /// The version of this program (docs/guides/new-version.md). An object with a higher minimum
   /// ends, or fails to open, with kDenied "upgrade_required". `data` keeps its unsent edits for the
   /// upgraded program.

@@ -319,7 +319,8 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
                             .was_missing = missing_,
                             .rights = rights_,
                             .only = selection_.asked,
-                            .has_hook = resolver_.has_hook()};
+                            .has_hook = resolver_.has_hook(),
+                            .has_strict_defaults = context_->has_strict_defaults()};
   using enum Recovery::Step;
   const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_, is_whole);
   if (step != kMerge && step != kRebase) {

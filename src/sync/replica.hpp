@@ -56,6 +56,7 @@ class ReplicaContext {
   virtual Duration now() const = 0;
   virtual content::TypedForms typed_forms() const = 0;
   virtual bool has_strict_lists() const = 0;
+  virtual bool has_strict_defaults() const = 0;
   /// Whether the host knows tentative writes.
   virtual bool takes_tentative() const = 0;
   /// Whether the host can reject an update whole.

@@ -101,6 +101,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     bool typed_forms = true;
     /// Whether a write that reorders a plain list fails.
     bool strict_lists = false;
+    /// Whether a merged creation yields to what its rival has deleted.
+    bool strict_defaults = false;
     /// Whether `storage` is lost when the program ends.
     bool is_storage_volatile = false;
     /// Whether updates wait behind one that is unacknowledged for tuning::kSlowAck, and are merged.
@@ -323,6 +325,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc, Bytes state,
                    CreateRequest request, Done<Object> done);
   bool has_strict_lists() const override { return options_.strict_lists; }
+  bool has_strict_defaults() const override { return options_.strict_defaults; }
   content::TypedForms typed_forms() const override {
     return static_cast<content::TypedForms>(options_.typed_forms);
   }

@@ -226,6 +226,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
           .typed_forms = options.typed_forms,
           .strict_lists = options.strict_lists,
+          .strict_defaults = options.strict_defaults,
           .is_storage_volatile = options.data.empty(),
           .merge_when_slow = options.merge_when_slow,
           .storage_hooks = storage_hooks_});

@@ -19,9 +19,9 @@ export function operate(root, [operation, pointer, value]) {
 const makeEdit = (object, operations) => object.transact(() => operations.forEach((each) => operate(object.value, each)));
 
 /** Returns the content on which the hub and the writer agree, and the set of reasons in the writer's reports. */
-export async function recover(hub, owner, { initial, schema = null, queued, hub: steps }, mode) {
+export async function recover(hub, owner, { initial, schema = null, queued, hub: steps, strict_defaults: strictDefaults }, mode) {
   const [url, file] = [unique(), join(temporaryDirectory(), "client.db")];
-  const start = () => offlineSyncer(hub, "writer", mode === "in memory" ? undefined : fileStorage(file));
+  const start = () => offlineSyncer(hub, "writer", mode === "in memory" ? undefined : fileStorage(file), { strictDefaults });
   const original = await owner.create(url, initial, { access: "open", schema });
   let writer = start();
   try {

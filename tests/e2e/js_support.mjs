@@ -12,12 +12,12 @@ export class NoNetwork {
 }
 
 /** Starts a syncer that has no network until its `goOnline()` is called. `socket` is its last connection. */
-export function offlineSyncer(hub, name, storage) {
+export function offlineSyncer(hub, name, storage, options) {
   let online = false;
   function Socket(...all) {
     return online ? (syncer.socket = new WebSocket(...all)) : new NoNetwork();
   }
-  const syncer = new Syncer({ url: hub.url, identity: `hyperty://example.org/${name}`, WebSocket: Socket, storage });
+  const syncer = new Syncer({ url: hub.url, identity: `hyperty://example.org/${name}`, WebSocket: Socket, storage, ...options });
   const reach = async (state) => {
     while (syncer.state !== state) await within(syncer.once("state"), `state "${state}"`);
   };

@@ -19,8 +19,8 @@ test.after(async () => {
   await hub.stop();
 });
 
-function session(file) {
-  sessions.push(offlineSyncer(hub, "alice", file && fileStorage(file)));
+function session(file, options) {
+  sessions.push(offlineSyncer(hub, "alice", file && fileStorage(file), options));
   return sessions.at(-1);
 }
 
@@ -127,10 +127,10 @@ async function afterReload({ theirs, mine, alice, first, second, file }, compact
   return object;
 }
 
-async function shared(initial) {
+async function shared(initial, options) {
   const file = join(temporaryDirectory(), "client.db");
   const theirs = await owner.create(unique(), initial, { access: "open" });
-  const alice = session(file);
+  const alice = session(file, options);
   await alice.goOnline();
   return { theirs, alice, file, mine: await alice.subscribe(theirs.url) };
 }
@@ -180,7 +180,7 @@ test("the hub accepts the edit of a 0.5 client whose container loses to a remove
 });
 
 test("other content that was taken for a late default can be resumed", async () => {
-  const race = await shared({});
+  const race = await shared({}, { strictDefaults: true });
   const first = ({ value }) => {
     value.notes = { hint: "his", tags: ["same", "his"], body: new Y.Text("same his") };
     value.notes = { tags: ["same"], body: "same " };

@@ -146,6 +146,7 @@ syncline::SyncerOptions options_of(const Value& request) {
                                   .data = request["data"].string(),
                                   .poll = true,
                                   .strict_lists = request["strict_lists"] == true,
+                                  .strict_defaults = request["strict_defaults"] == true,
                                   .app_version = request["app_version"].as<std::uint64_t>()};
   if (request["is_device"] == true) {
     if (!options.data.empty()) options.data_key.assign(32, 7);

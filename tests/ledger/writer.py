@@ -31,7 +31,7 @@ class Session:
     """One life of the program, from "start" to "stop"."""
 
     def __init__(self, request):
-        names = "hub", "identity", "data", "strict_lists", "app_version"
+        names = "hub", "identity", "data", "strict_lists", "strict_defaults", "app_version"
         options = {name: request[name] for name in names}
         if request["is_device"]:
             options.update(data_key=bytes(range(32)), merge_when_slow=True, save_interval=3600)

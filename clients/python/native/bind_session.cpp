@@ -89,6 +89,7 @@ void start(Session& session, const nb::kwargs& keywords) {
                         .compression = given.flag("compression"),
                         .typed_forms = given.flag("typed_forms"),
                         .strict_lists = given.flag("strict_lists"),
+                        .strict_defaults = given.flag("strict_defaults"),
                         .app_version = given.count("app_version"),
                         .proxy = given.optional_text("proxy"),
                         .data_key = data_key(given, "data_key"),

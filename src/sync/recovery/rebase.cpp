@@ -292,9 +292,9 @@ class Rebaser {
     const crdt::Doc& source = undone_.surviving.contains(ours) ? as_created(ours) : before_;
     // After an earlier creation of this writer, the rival's deleted content may be its own.
     const crdt::IdSet none;
-    const bool is_first = rivals_.insert(rival.id()).second;
+    const bool may_drop = options_.has_strict_defaults && rivals_.insert(rival.id()).second;
     content::Yielded yielded =
-        content::yield_to(rival, source, ours, marks_, is_first ? initial_ : none, was_deleted);
+        content::yield_to(rival, source, ours, marks_, may_drop ? initial_ : none, was_deleted);
     const auto may_change = [this](const crdt::UnitView* unit, const crdt::IdRange&) {
       if (unit == nullptr || !unit->key || !options_.may_edit) return true;
       return options_

@@ -31,6 +31,7 @@ class Recovery {
     /// The selected paths of this subscription.
     const Value& only;
     bool has_hook = false;
+    bool has_strict_defaults = false;
   };
   /// What to do with the answer to a subscription.
   enum class Step { kMerge, kRebase, kAskAgain, kAskLater, kAskWhole };

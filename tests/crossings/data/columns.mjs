@@ -47,6 +47,7 @@ export const COLUMNS = [
   },
   {
     name: "a late default beside a deleted value",
+    options: { strict_defaults: true },
     takes: (row) => row.initial !== undefined,
     async *play({ ann, bob }) {
       yield "disconnect";
@@ -63,6 +64,7 @@ export const COLUMNS = [
   },
   {
     name: "a late default with work in it",
+    options: { strict_defaults: true },
     async *play({ ann, bob }) {
       yield "disconnect";
       await ann.addDefault();

@@ -107,6 +107,7 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
   Cable cable_{executor_, connector_};
   std::unique_ptr<storage::MemoryStorage> file_;
   ConflictHook hook_;
+  bool strict_defaults_ = false;
   std::unique_ptr<Hyperty> alice_ = hyperty(kAlice);
   std::unique_ptr<Hyperty> bob_;
   std::optional<DataObject> hers_;
@@ -118,6 +119,7 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
     bob_.reset();
     Syncer::Options options{.storage = GetParam() == Mode::kInMemory ? nullptr : file_.get()};
     options.on_conflict = hook_;
+    options.strict_defaults = strict_defaults_;
     bob_ = hyperty(kBob, std::move(options), &cable_);
     his_.emplace(subscribe(*bob_));
     settle();
@@ -132,6 +134,7 @@ TEST_P(RecoveryTest, FollowsTheSharedTable) {
   for (const Value& example : table["cases"].items()) {
     SCOPED_TRACE(example["name"].string());
     const Value* const schema = example.find("schema");
+    strict_defaults_ = example.find("strict_defaults") != nullptr;
     begin(example["initial"], schema != nullptr ? *schema : Value());
     go_offline();
     for (const Value& edit : example["queued"].items()) make(*his_, edit);

@@ -61,6 +61,8 @@ export interface SyncerOptions {
   typedForms?: boolean;
   /** If true, reordering a plain list throws 400 "strict_lists". Use an `OrderedList` or a `Tree`. */
   strictLists?: boolean;
+  /** If true, a default that arrives second omits and reports its content where the first one's has been deleted. */
+  strictDefaults?: boolean;
   /** This program's version, 0 by default. An object with a higher `minAppVersion` ends with 403 "upgrade_required". */
   appVersion?: number;
   /** Receives every step of every change, for charts and debugging. */
@@ -149,7 +151,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   constructor(options: SyncerOptions) {
     super();
     const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, appVersion = 0, ...others } = options ?? {};
-    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], strictLists = false, ...rest } = others;
+    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], strictLists = false, strictDefaults = false, ...rest } = others;
     refuseUnknown(rest);
     if (!Array.isArray(formerUrls)) throw invalidOption("formerUrls", "an array of hub URLs");
     checkInteger("appVersion", appVersion);
@@ -170,7 +172,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
     const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
     this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
-    this.wire = this.makeWire(trace, { typedForms, strictLists });
+    this.wire = this.makeWire(trace, { typedForms, strictLists, strictDefaults });
     const session = { requests: this.requests, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
     this.store?.watch((records) => this.subscriptions.storageChanged(records));
@@ -555,7 +557,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     });
   }
 
-  private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "strictLists">): Wire {
+  private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "strictLists" | "strictDefaults">): Wire {
     const { link, requests } = this;
     const identity = (): string => this.identityNow;
     return {

@@ -37,7 +37,7 @@ import { keptAgainst } from "./unnoticed.js";
 import { UnseenParts } from "./unseen_parts.js";
 
 /** The hub's state, as the hub has sent it or the storage has kept it. */
-export interface HubState extends Pick<Context, "url" | "rules"> {
+export interface HubState extends Pick<Context, "url" | "rules" | "strictDefaults"> {
   incarnation: string;
   updates: readonly Uint8Array[];
   /** It comes from the storage, so the hub may have more of the queue. */
@@ -148,6 +148,7 @@ export class Rebase {
       made: new Made(),
       views: { before: viewOfDocument(before), now: viewOfDocument(doc) },
       rules: hub.rules,
+      strictDefaults: hub.strictDefaults,
       url: hub.url,
     };
     this.unseen =

@@ -55,6 +55,8 @@ export interface RebuildOptions {
   isRejection?: boolean;
 }
 
+type Policy = Pick<HubState, "rules" | "strictDefaults">;
+
 type State =
   | { phase: "idle" }
   /** A rebuild waits for the hub's state. */
@@ -89,7 +91,7 @@ export class Recovery {
   /** `post` sends an edit for a queued one. It returns false if it could not. */
   constructor(
     private readonly outbox: Outbox,
-    private readonly rules: HubState["rules"],
+    private readonly policy: Policy,
     private readonly notices: Notices,
     private readonly post: (item: Queued, edit: Edit) => boolean,
   ) {}
@@ -352,7 +354,7 @@ export class Recovery {
   /** Returns null if the hub's updates do not lead to its `clocks`. */
   private attemptOn(
     before: Y.Doc,
-    hub: Omit<HubState, "rules" | "url">,
+    hub: Omit<HubState, keyof Policy | "url">,
     view: string,
     origin: Origin,
     clocks?: Map<number, number>,
@@ -366,7 +368,7 @@ export class Recovery {
       this.awaited = -1;
     const rebase = new Rebase(
       before,
-      { ...hub, rules: this.rules, url: this.notices.url },
+      { ...hub, ...this.policy, url: this.notices.url },
       outbox.items,
       this.outcomes,
       origin,

@@ -107,7 +107,8 @@ export class RivalMerges {
       return Boolean(units);
     };
     // After an earlier creation of this writer, the rival's deleted content may be its own.
-    const merge = { give, wasDeleted, drops: targets.rivals.has(rival) ? undefined : drops };
+    const mayDrop = context.strictDefaults && !targets.rivals.has(rival);
+    const merge = { give, wasDeleted, drops: mayDrop ? drops : undefined };
     const merges = !isReplaced && mergeCreation(creation, edit.update, rival, merge);
     const items = pairs.flatMap(([, theirs]) => (theirs ? [itemAt(doc, theirs)!] : []));
     // Where only the first writer of a member succeeds, the second must get the hub's rejection.

@@ -121,7 +121,8 @@ export class Replica {
       () => this.recovery.history(),
       (writes) => reported.admit(writes, this.incarnation),
     );
-    this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) =>
+    const policy = { rules: this.rights.foresight, strictDefaults: wire.strictDefaults };
+    this.recovery = new Recovery(this.outbox, policy, this.notices, (item, edit) =>
       this.sender.post(item, edit),
     );
     this.inbox = new Inbox(host, this.outbox, this.recovery, this.notices, this.selection, (edit) =>

@@ -11,6 +11,7 @@ export interface Wire {
   readonly typedForms: boolean;
   /** Whether reordering a plain list throws. */
   readonly strictLists: boolean;
+  readonly strictDefaults: boolean;
   readonly identity: string;
   readonly connected: boolean;
   /** The size of the largest message that the hub accepts. */

@@ -77,6 +77,7 @@ class Connection(ABC):
         poll: bool = False,
         typed_forms: bool = True,
         strict_lists: bool = False,
+        strict_defaults: bool = False,
         app_version: int = 0,
         proxy: str | None = None,
         headers: Mapping[str, str] | None = None,
@@ -105,6 +106,8 @@ class Connection(ABC):
             typed_forms: If False, a dict with the key "$type" is data, and never names a kind.
             strict_lists: If True, reordering a plain list raises MalformedError and changes
                 nothing. Use an OrderedList or a Tree.
+            strict_defaults: If True, a default that arrives second omits and reports its content
+                where the first one's has been deleted.
             app_version: The version of this program. An object with a higher minimum ends, or
                 fails to open, with DeniedError "upgrade_required".
             proxy: An HTTP proxy, `http://user:password@host:port`, or "env" for the environment's.
@@ -156,6 +159,7 @@ class Connection(ABC):
             "compression": compression,
             "typed_forms": typed_forms,
             "strict_lists": strict_lists,
+            "strict_defaults": strict_defaults,
             "app_version": app_version,
             "proxy": proxy,
             "headers": _flattened(headers or {}),

@@ -148,7 +148,8 @@ syncline::SyncerOptions options_of(const Value& given, SharedText& token) {
                                   .hub = text(given, "hub"),
                                   .data = text(given, "data"),
                                   .listen = text(given, "listen"),
-                                  .strict_lists = given.find("strict_lists") != nullptr};
+                                  .strict_lists = given.find("strict_lists") != nullptr,
+                                  .strict_defaults = given.find("strict_defaults") != nullptr};
   token.set(text(given, "token"));
   if (given.find("token")) options.new_token = [&token] { return token.get(); };
   if (const Value* const peer = given.find("peer"))
