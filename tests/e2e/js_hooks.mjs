@@ -155,6 +155,23 @@ test("useFileUrl keeps its link offline, replaces it after a restart, and drops 
   await page.unmount();
 });
 
+test("useFileUrl that mounts offline gets its link when the hub returns", async (t) => {
+  let away = await startHub();
+  const owner = syncer(away, "alice");
+  t.after(() => Promise.all([owner.close(), away.stop()]));
+  const board = await owner.create(unique());
+  const photo = await board.upload(Buffer.from("photo"));
+  await Promise.all([owner.once("state"), away.stop()]);
+  const page = await mount(() => {
+    const { url, error } = useFileUrl(board, photo);
+    return error?.reason ?? (url && "linked");
+  });
+  await page.shows("offline");
+  away = await startHub({ port: away.port, data: away.data });
+  await page.shows("linked");
+  await page.unmount();
+});
+
 test("useFileUrl renews a link that ends with a short token", async (t) => {
   const tokenHub = await startTokenHub(t);
   const board = await tokenHub.connect(tokenOf("ann")).create(unique());

@@ -2,6 +2,7 @@
 import type { SynclineError } from "../base/error.js";
 import type { FileReference, FileUrlOptions } from "../protocol/files.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
+import { keepPlayback } from "./playback.js";
 import { constant, copyKey } from "./sources.js";
 import type { MaybeObject, Source } from "./sources.js";
 
@@ -48,6 +49,7 @@ export function fileUrlSource(
         if (request !== latest) return;
         if (renewIn !== null) timer = setTimeout(renew, Math.max(renewIn, RETRY_PAUSE));
         if (next.url === state.url && next.error === state.error) return;
+        if (state.url && next.url && next.url !== state.url) keepPlayback(state.url, next.url);
         state = next;
         changed();
       };
