@@ -31,5 +31,7 @@ set_tests_properties(docs.programs PROPERTIES FIXTURES_REQUIRED "client_js;clien
 set_tests_properties(docs.tutorial docs.migration PROPERTIES RESOURCE_LOCK browser)
 syncline_docs_test(c page ${SYNCLINE_RELEASE_TREE}/syncline docs/reference/c.md)
 set_tests_properties(docs.c PROPERTIES FIXTURES_REQUIRED client_js)
+syncline_docs_test(testing testing ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/testing.md)
+set_tests_properties(docs.testing PROPERTIES FIXTURES_REQUIRED client_js)
 syncline_docs_test(job_queue job_queue ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(docs.job_queue PROPERTIES FIXTURES_REQUIRED "client_js;client_python")

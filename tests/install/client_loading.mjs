@@ -83,6 +83,8 @@ for (const module of ["commonjs", "node16"]) {
     writeFileSync(join(project, "required.cts"), `
       import { Syncer } from "@syncline/client";
       import { fileStorage } from "@syncline/client/file-storage";
+      import { offlineSyncer } from "@syncline/client/testing";
+      offlineSyncer({ strictLists: true }) satisfies Syncer;
       export const syncer = new Syncer({ url: "", storage: fileStorage("") });
       // @ts-expect-error
       syncer.open(1);`);
