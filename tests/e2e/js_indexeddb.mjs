@@ -40,7 +40,7 @@ async function offlineWith(t, count) {
 /** Two tabs whose clock moves only with `clock.now`. */
 function twoTabs(t) {
   const [name, clock] = [unique(), { now: Date.now() }];
-  t.mock.method(Date, "now", () => clock.now);
+  for (const source of [Date, performance]) t.mock.method(source, "now", () => clock.now);
   return { first: indexedDbStorage(name), second: indexedDbStorage(name), clock };
 }
 

@@ -2,7 +2,7 @@
 //
 //     node tests/ledger/ledger.mjs SYNCLINE PROFILE [CPP-WRITER]
 //     node tests/ledger/ledger.mjs SYNCLINE FILE.jsonl [CPP-WRITER]
-import "./world/clock.mjs"; // first: it replaces the timers
+import { realNow } from "./world/clock.mjs"; // first: it replaces the timers
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import process from "node:process";
@@ -66,11 +66,11 @@ async function findFault(setup, attempts, script) {
 }
 
 async function report(found) {
-  const deadline = performance.now() + SYNCLINE_SHRINK_SECONDS * 1000;
+  const deadline = realNow() + SYNCLINE_SHRINK_SECONDS * 1000;
   const { kind } = found.fault;
   for (const attempts of [1, ATTEMPTS]) {
     found = await shrink(found, async (setup, script) => {
-      const again = performance.now() < deadline ? await findFault(setup, attempts, script) : null;
+      const again = realNow() < deadline ? await findFault(setup, attempts, script) : null;
       return again?.fault.kind === kind ? again : null;
     });
   }

@@ -4,7 +4,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { effectsOf } from "./effects.mjs";
 import { Fault } from "./model.mjs";
-import { turn } from "./world/clock.mjs";
+import { realNow, turn } from "./world/clock.mjs";
 
 const set = (pointer, value) => ({ op: "set", pointer, value });
 const DRAFT = { label: "draft.label", tags: ["draft1", "draft2"], notes: "=" };
@@ -74,7 +74,7 @@ export class Releases {
   async #killHub(request, afterMs) {
     const answer = request.catch(() => null);
     await turn();
-    for (const end = performance.now() + afterMs; performance.now() < end; ) await turn();
+    for (const end = realNow() + afterMs; realNow() < end; ) await turn();
     await this.run.hub.stop();
     await this.run.hub.start();
     return answer;

@@ -15,7 +15,7 @@ import { Restores } from "./restores.mjs";
 import { Roles } from "./roles.mjs";
 import { describeStep } from "./script.mjs";
 import { Secrets } from "./secrets.mjs";
-import { clock } from "./world/clock.mjs";
+import { clock, realNow } from "./world/clock.mjs";
 import { Disk } from "./world/disk.mjs";
 import { JavaScriptWriter } from "./writers/javascript.mjs";
 import { CppWriter, PythonWriter } from "./writers/program.mjs";
@@ -45,7 +45,7 @@ export class Run {
   roles = null;
   /** Set in a run that restores its object. */
   restores = null;
-  #startedAt = performance.now();
+  #startedAt = realNow();
 
   /** `setup` comes from profiles.mjs. `processOf(name, kind)` returns the process of a C++ or Python writer. */
   constructor(setup, hub, processOf) {
@@ -237,14 +237,14 @@ export class Run {
         }
       }
       const seen = new Map(await Promise.all(clients.map(async (client) => [client.name, await client.presence()])));
-      if (round > 1 || performance.now() - this.#startedAt < PRESENCE_MS) auditPresence(seen, round);
+      if (round > 1 || realNow() - this.#startedAt < PRESENCE_MS) auditPresence(seen, round);
     }
   }
 
   async #until(problem, attempt) {
-    const end = performance.now() + PATIENCE_MS;
+    const end = realNow() + PATIENCE_MS;
     for (let round = 0; !(await attempt()); round++) {
-      if (performance.now() > end) throw new Fault("stuck", typeof problem === "string" ? problem : problem());
+      if (realNow() > end) throw new Fault("stuck", typeof problem === "string" ? problem : problem());
       if (round > 3) this.hub.touch(); // it has timers of its own
       if (round > 100) await sleep(20);
     }

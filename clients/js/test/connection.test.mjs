@@ -35,7 +35,7 @@ function connect() {
 
 // Node 18's own mock timers lack Date.
 let clock;
-test.beforeEach(() => void (clock = FakeTimers.install({ toFake: ["setTimeout", "clearTimeout", "Date"] })));
+test.beforeEach(() => void (clock = FakeTimers.install({ toFake: ["setTimeout", "clearTimeout", "Date", "performance"] })));
 test.afterEach(() => clock.uninstall());
 
 test("answers may be late while a slow line brings others", () => {

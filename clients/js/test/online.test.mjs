@@ -12,7 +12,9 @@ const goOnline = () => page.dispatchEvent(new Event("online"));
 
 /** A syncer in its longest pause, and the sockets of its attempts from now on. */
 function backedOff(t) {
-  const clock = FakeTimers.install({ toFake: ["setTimeout", "clearTimeout", "Date"] });
+  const clock = FakeTimers.install({
+    toFake: ["setTimeout", "clearTimeout", "Date", "performance"],
+  });
   const sockets = [];
   class WebSocket {
     constructor() {

@@ -5,7 +5,7 @@ import test from "node:test";
 // Before the imports: lib0 keeps the Date.now that it finds.
 let now = 0;
 const timers = new Set();
-Date.now = () => now;
+Date.now = performance.now = () => now;
 globalThis.setInterval = (tick) => (timers.add(tick), tick);
 globalThis.clearInterval = (tick) => timers.delete(tick);
 function pass(seconds) {

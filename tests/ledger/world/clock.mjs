@@ -12,7 +12,10 @@ function schedule(run, ms, period) {
   return timer;
 }
 
-Date.now = () => now;
+/** Real milliseconds, for the test's own deadlines. */
+export const realNow = performance.now.bind(performance);
+
+Date.now = performance.now = () => now;
 globalThis.setTimeout = (run, ms, ...args) => schedule(() => run(...args), ms);
 globalThis.setInterval = (run, ms, ...args) => schedule(() => run(...args), ms, Math.max(ms, 1));
 globalThis.clearTimeout = globalThis.clearInterval = (timer) => timers.delete(timer);

@@ -52,3 +52,8 @@ export function undisturbed(body: () => void): void {
 export function logError(error: unknown): void {
   console.error(error);
 }
+
+/** @internal */
+export function unshareable(what: string, at: string, remedy = "use JSON, a Uint8Array or a Yjs type"): SynclineError {
+  return new SynclineError(400, "malformed", `cannot share ${what}${at && ` at ${at}`}: ${remedy}`);
+}

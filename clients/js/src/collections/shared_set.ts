@@ -1,7 +1,7 @@
 // JSON values that many add and remove at once. It is a map from each element's JSON text to the element,
 // and shares that form with the C++ Set and the Python SharedSet.
-import { SynclineError } from "../base/error.js";
-import { isPlain, unshareable } from "../document/json.js";
+import { SynclineError, unshareable } from "../base/error.js";
+import { isPlain } from "../document/json.js";
 import { byCodePoints } from "./order.js";
 import { StoredMap } from "./stored_map.js";
 

@@ -1,7 +1,7 @@
 // JSON to shared types and back: objects are Y.Map, arrays Y.Array, everything else stays a plain value.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import { SynclineError } from "../base/error.js";
+import { SynclineError, unshareable } from "../base/error.js";
 import type { JsonInput } from "../protocol/codec.js";
 import type { Members } from "./content.js";
 import { addTrait } from "./traits.js";
@@ -120,11 +120,6 @@ function leaf(value: unknown, at: string): unknown {
 function enter(container: object, at: string, ancestors: Set<object>): void {
   if (ancestors.has(container)) throw unshareable("a cycle", at, "a value must not contain itself");
   ancestors.add(container);
-}
-
-/** @internal */
-export function unshareable(what: string, at: string, remedy = "use JSON, a Uint8Array or a Yjs type"): SynclineError {
-  return new SynclineError(400, "malformed", `cannot share ${what}${at && ` at ${at}`}: ${remedy}`);
 }
 
 // ---- The typed form: JSON whose "$type" names the Yjs kind to store, such as {"$type": "text", "text": "abc"} ----

@@ -3,7 +3,9 @@
 import * as decoding from "lib0/decoding";
 import { Awareness, encodeAwarenessUpdate, outdatedTimeout, removeAwarenessStates } from "y-protocols/awareness";
 import type * as Y from "yjs";
+import { monotonicNow } from "../base/clock.js";
 import { SynclineError, undisturbed } from "../base/error.js";
+import { checkSendable } from "../protocol/sendable.js";
 
 /** Bytes that a room passes on of somebody's presence, with its few beside the JSON. */
 const PRESENCE_BYTES = 64 * 1024;
@@ -26,14 +28,20 @@ export class Presence extends Awareness {
   ) {
     super(doc);
     clearInterval(this._checkInterval);
-    this.setLocalState(state);
+    super.setLocalState(state);
     this.shown = state;
     this.on("update", ({ added, updated, removed }: Record<string, number[]>) => {
+      for (const id of [...added!, ...updated!]) this.age(id);
       // Its own id stays, also where the document gets another one.
       if ([added, updated, removed].some((ids) => ids?.includes(this.clientID))) this.show();
       this.schedule();
     });
     this.schedule();
+  }
+
+  override setLocalState(state: State): void {
+    checkSendable(state, true);
+    super.setLocalState(state);
   }
 
   override destroy(): void {
@@ -49,7 +57,7 @@ export class Presence extends Awareness {
    * Without one it says so, since by that the room holds the client id for this identity (docs/internals/write-path.md).
    */
   renew(): void {
-    if (this.isHere) undisturbed(() => this.setLocalState(this.getLocalState()));
+    if (this.isHere) undisturbed(() => super.setLocalState(this.getLocalState()));
     else this.send(encodeAwarenessUpdate(this, [this.clientID], new Map()));
   }
 
@@ -101,18 +109,24 @@ export class Presence extends Awareness {
     }
   }
 
+  /** Milliseconds since the first call for a client's current state. y-protocols' `lastUpdated` follows the wall clock. */
+  private age(id: number): number {
+    // Each update replaces this record.
+    const meta: { clock?: number; seenAt?: number } = this.meta.get(id) ?? {};
+    return monotonicNow() - (meta.seenAt ??= monotonicNow());
+  }
+
   /** What y-protocols does with a timer for each. */
   private tend(): void {
-    const age = (id: number): number => Date.now() - (this.meta.get(id)?.lastUpdated ?? 0);
-    if (this.isHere && age(this.clientID) >= outdatedTimeout / 2) this.renew();
-    const silent = this.others.filter((id) => age(id) >= outdatedTimeout);
+    if (this.isHere && this.age(this.clientID) >= outdatedTimeout / 2) this.renew();
+    const silent = this.others.filter((id) => this.age(id) >= outdatedTimeout);
     undisturbed(() => removeAwarenessStates(this, silent, "timeout"));
   }
 
   private show(): void {
     const awareness = encodeAwarenessUpdate(this, [this.clientID]);
     if (awareness.length > PRESENCE_BYTES) {
-      this.setLocalState(this.shown);
+      super.setLocalState(this.shown);
       throw new SynclineError(413, "too_large", "presence state exceeds 64 KiB: store large values in the object");
     }
     this.shown = this.getLocalState();

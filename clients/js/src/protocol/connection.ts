@@ -1,6 +1,7 @@
 // One WebSocket after the other to the same hub: connects, says hello, reconnects with growing,
 // jittered pauses, and notices a silent hub. It knows frames and hello; requests and objects are
 // syncer.ts's.
+import { monotonicNow } from "../base/clock.js";
 import { reportUncaught, SynclineError, undisturbed } from "../base/error.js";
 import { decode, encode, SUBPROTOCOL, VERSION } from "./codec.js";
 import type { Message, MessageOf, UnknownMessage } from "./codec.js";
@@ -157,7 +158,7 @@ export class Connection {
   /** Whether answers may be late: a large message is on its way, or what came since a ping was not its answer. */
   get busy(): boolean {
     const behind = this.pings > 0 && this.heardAt >= this.pingedAt;
-    return behind || this.arriving.length > 0 || Date.now() < this.leftBy;
+    return behind || this.arriving.length > 0 || monotonicNow() < this.leftBy;
   }
 
   /** Connects now, whatever pause was planned. */
@@ -184,13 +185,13 @@ export class Connection {
     }
     const socket = this.socket!;
     socket.send(frame);
-    this.leftBy = Math.max(this.leftBy, Date.now() + socket.bufferedAmount / SLOWEST);
+    this.leftBy = Math.max(this.leftBy, monotonicNow() + socket.bufferedAmount / SLOWEST);
     this.count(frame.length);
     return true;
   }
 
   private ping(): boolean {
-    if (this.pings++ === 0) this.pingedAt = Date.now();
+    if (this.pings++ === 0) this.pingedAt = monotonicNow();
     this.carried = 0;
     return this.send({ type: "ping", request: 0, nonce: 0 });
   }
@@ -287,7 +288,7 @@ export class Connection {
   }
 
   private frame(data: ArrayBuffer | string): void {
-    this.heardAt = Date.now();
+    this.heardAt = monotonicNow();
     let message: Message | UnknownMessage;
     try {
       if (typeof data === "string") throw new TypeError("a text frame");
@@ -318,7 +319,7 @@ export class Connection {
   /** The hub's answer to hello. */
   private answered(message: Message | UnknownMessage): void {
     if (message.type === "welcome") {
-      this.connectedAt = Date.now();
+      this.connectedAt = monotonicNow();
       this.session = message.session;
       this.features = message.features;
       const { message_bytes } = (message.limits ?? {}) as { message_bytes?: unknown };
@@ -344,11 +345,11 @@ export class Connection {
   private listen(): void {
     this.plan(SILENCE, () => {
       // Counted from the question, not from the last frame: timers of hidden tabs run late.
-      if (this.asked && Date.now() >= this.leftBy) {
+      if (this.asked && monotonicNow() >= this.leftBy) {
         this.lost("the hub has gone silent");
         return;
       }
-      if (Date.now() - this.heardAt >= SILENCE) {
+      if (monotonicNow() - this.heardAt >= SILENCE) {
         this.asked = this.ping();
       } else if (this.pings > 0) {
         this.ping(); // while it sends, the hub hears nothing else from us
@@ -360,7 +361,7 @@ export class Connection {
   private lost(why: string, error = new SynclineError(503, "unavailable", why), state: ConnectionState = "disconnected"): void {
     this.drop(1000, "");
     // A welcome alone says little: what ended the last connection may end this one.
-    if (this.current === "connected" && Date.now() - this.connectedAt >= HEALTHY) this.attempts = 0;
+    if (this.current === "connected" && monotonicNow() - this.connectedAt >= HEALTHY) this.attempts = 0;
     const pause = Math.min(RETRY_MAX, RETRY_FIRST * 2 ** Math.min(this.attempts++, 10));
     const wait = pause * (0.5 + Math.random() / 2);
     this.plan(wait, () => this.connect());

@@ -1,5 +1,6 @@
 // The requests that wait for an answer from the hub. Each ends with its answer or a SynclineError.
 import { objectUrl } from "../base/address.js";
+import { monotonicNow } from "../base/clock.js";
 import { SynclineError } from "../base/error.js";
 import { encode } from "./codec.js";
 import type { Message, MessageName, MessageOf } from "./codec.js";
@@ -30,6 +31,8 @@ interface Waiting extends RequestOptions {
   frame: Uint8Array;
   sent: boolean;
   repeated: boolean;
+  /** When its timeout ends, without extensions. */
+  deadline: number;
   timer?: ReturnType<typeof setTimeout> | undefined;
   resolve(answer: Message): void;
   reject(error: SynclineError): void;
@@ -69,6 +72,7 @@ export class Requests {
         frame: encode(message),
         sent: false,
         repeated: false,
+        deadline: options.patient ? Infinity : monotonicNow() + this.timeout,
         resolve,
         reject,
       });
@@ -87,10 +91,10 @@ export class Requests {
       this.pings.set(nonce, (error) => {
         clearTimeout(timer);
         if (error) reject(error);
-        else resolve(Date.now() - start);
+        else resolve(monotonicNow() - start);
       });
       const send = (): void => {
-        start = Date.now();
+        start = monotonicNow();
         if (!this.link.send({ type: "ping", request: 0, nonce }))
           this.ponged(nonce, new SynclineError(503, "unavailable", "not connected to the hub"));
       };
@@ -120,6 +124,9 @@ export class Requests {
     this.refusal = refused ? error : null;
     for (const [id, waiting] of [...this.waiting]) {
       if (refused || (waiting.sent && !waiting.repeatable)) this.settle(id, error);
+      // Each connection extends the timeout while the answer arrives, but none may last long enough.
+      else if (waiting.sent && waiting.repeated && monotonicNow() >= waiting.deadline)
+        this.settle(id, timedOut(waiting.message.type, this.timeout));
       else if (waiting.sent) Object.assign(waiting, { sent: false, repeated: true });
     }
     if (this.link.state !== "connecting") this.sendEarlyPings();

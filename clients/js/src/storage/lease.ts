@@ -1,5 +1,6 @@
 // Locks among tabs, for pages without the Web Locks API, which needs a secure context. Each is a record
 // that its holder renews, so it is free again soon after that tab has died.
+import { monotonicNow } from "../base/clock.js";
 import { randomId } from "../base/random.js";
 
 /** Milliseconds. A tab in the background may run its timers only once a second. */
@@ -18,7 +19,7 @@ export type LeaseUpdate = (change: (leases: Map<string, Lease>) => void) => Prom
 interface Claim {
   name: string;
   holder: string;
-  /** When it stops waiting. */
+  /** When it stops waiting, on the monotonic clock. */
   deadline: number;
   state: "waiting" | "held" | "released";
   grant(): void;
@@ -48,7 +49,7 @@ export class Leases {
       const claim: Claim = {
         name,
         holder: randomId(),
-        deadline: Date.now() + waitMax,
+        deadline: monotonicNow() + waitMax,
         state: "waiting",
         grant: () => resolve(release),
       };
@@ -86,6 +87,7 @@ export class Leases {
   /** Returns the claims whose wait is over. */
   private apply(leases: Map<string, Lease>): Claim[] {
     this.hasNews = false;
+    // Tabs share only the wall clock.
     const now = Date.now();
     const granted = [];
     for (const claim of this.claims) {
@@ -101,7 +103,7 @@ export class Leases {
       const age = lease ? now - (lease.until - DURATION) : Infinity;
       const writes = age < 0 || age > (isOwn ? RENEWAL_PAUSE / 2 : DURATION);
       if (writes) leases.set(name, { holder, until: now + DURATION });
-      if (state === "waiting" && (writes || now >= claim.deadline)) granted.push(claim);
+      if (state === "waiting" && (writes || monotonicNow() >= claim.deadline)) granted.push(claim);
     }
     return granted;
   }

@@ -1,5 +1,6 @@
 // Converts assigned values to the Yjs kinds that are stored at their place, or beside it.
 import * as Y from "yjs";
+import { unshareable } from "../../base/error.js";
 import { equal, isScalar, sameKey } from "../../document/content.js";
 import { isText, units } from "../../document/difference.js";
 import {
@@ -11,7 +12,6 @@ import {
   isTyped,
   plain,
   toPlain,
-  unshareable,
 } from "../../document/json.js";
 import type { Conversion, TypedForm } from "../../document/json.js";
 import { recordKey, RecordsByKey } from "../../document/record_keys.js";

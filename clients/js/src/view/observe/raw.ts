@@ -1,5 +1,6 @@
 // Observation of raw objects. Nothing intercepts their writes, so they are compared with a snapshot:
 // inside the API calls, and on one timer that runs only while a raw object is observed.
+import { monotonicNow } from "../../base/clock.js";
 import { logError } from "../../base/error.js";
 import { notify } from "./audience.js";
 import type { Observer } from "./delivery.js";
@@ -150,7 +151,7 @@ class Poller {
 
   /** Compares at the end of this turn, and often after it: changes tend to follow API calls. */
   wake(): void {
-    this.activeAt = Date.now();
+    this.activeAt = monotonicNow();
     if (this.woken) return;
     this.woken = true;
     queueMicrotask(() => {
@@ -164,7 +165,7 @@ class Poller {
       const subject = reference.deref();
       try {
         if (!subject) this.polled.delete(reference);
-        else if (subject.compare()) this.activeAt = Date.now();
+        else if (subject.compare()) this.activeAt = monotonicNow();
       } catch (error) {
         // A revoked proxy, for example. It must not silence the other objects.
         this.polled.delete(reference);
@@ -173,7 +174,7 @@ class Poller {
     }
     clearTimeout(this.timer);
     if (this.polled.size === 0) return;
-    const pause = Math.min(Math.max((Date.now() - this.activeAt) / 10, PAUSE_MIN), PAUSE_MAX);
+    const pause = Math.min(Math.max((monotonicNow() - this.activeAt) / 10, PAUSE_MIN), PAUSE_MAX);
     this.timer = setTimeout(() => this.poll(), pause);
     (this.timer as { unref?(): void }).unref?.();
   }

@@ -1,0 +1,87 @@
+// Values in events, methods and presence: each fails with 400, or arrives as a released client sends it.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { Syncer } from "@syncline/client";
+import { WebSocket } from "ws";
+import { releasedClient, skip } from "./released_client.mjs";
+import { startHub, unique, within } from "./support.mjs";
+
+const hub = await startHub();
+test.after(() => hub.stop());
+
+class Point {
+  x = 1;
+  move = () => {};
+}
+const point = new Point();
+const cycle = {};
+cycle.self = cycle;
+const LOST = [
+  new Map([[1, 2]]),
+  new Set([1]),
+  new ArrayBuffer(1),
+  new Error("no"),
+  /a/,
+  Promise.resolve(),
+  1n << 63n,
+  cycle,
+];
+const WITH_TO_JSON = [new Date(0), new URL("https://example.org/")];
+const KEPT = {
+  points: [point, point],
+  bytes: [new Uint8Array(), Buffer.from("a"), new Float32Array([1]), new Float32Array()],
+  error: Object.assign(new Error(), { code: 7 }),
+  empty: [{}, [], null, undefined, Object.create(null)],
+  form: { $type: "text", text: "a" },
+  method() {},
+};
+
+/** For each way to send a value, a function that resolves to what has arrived. */
+async function waysOf(t, Client) {
+  const [ann, bob] = ["ann", "bob"].map(
+    (name) => new Client({ url: hub.url, identity: `hyperty://example.org/${name}`, WebSocket }),
+  );
+  t.after(() => Promise.all([ann.close(), bob.close()]));
+  const hers = await ann.create(unique(), {}, { access: "open" });
+  const { url, awareness } = await bob.subscribe(hers.url);
+  let held;
+  hers.handle("execute:put", ({ value }) => void (held = value));
+  hers.handle("execute:get", () => held);
+  await ann.describe(url);
+  return {
+    event: async (value) =>
+      (await Promise.all([hers.once("event"), bob.sendEvent(url, "e", value)]))[0].value,
+    argument: (value) => bob.execute(url, "put", value).then(() => held),
+    result(value) {
+      held = value;
+      return bob.execute(url, "get");
+    },
+    async presence(value) {
+      awareness.setLocalStateField("value", value);
+      await within(new Promise((resolve) => hers.awareness.once("change", resolve)), "presence");
+      return hers.awareness.getStates().get(awareness.clientID).value;
+    },
+  };
+}
+
+for (const way of ["event", "argument", "result", "presence"]) {
+  test(`${way}: a value that would lose its content fails with 400`, async (t) => {
+    const send = (await waysOf(t, Syncer))[way];
+    for (const due of way === "presence" ? LOST : [...LOST, ...WITH_TO_JSON])
+      await assert.rejects(send([{ due }]), {
+        code: 400,
+        reason: "malformed",
+        message: /\/0\/due/,
+      });
+    assert.equal(await send(1), 1);
+  });
+
+  test(`${way}: other values arrive as from a released client`, { skip }, async (t) => {
+    const value = { ...KEPT, more: way === "presence" ? WITH_TO_JSON : -(1n << 63n) };
+    const [current, released] = [
+      await waysOf(t, Syncer),
+      await waysOf(t, (await releasedClient()).Syncer),
+    ];
+    assert.deepEqual(await current[way](value), await released[way](value));
+  });
+}
