@@ -23,21 +23,20 @@ test.afterEach(() => clock.uninstall());
 
 /** A connected syncer, and a hub that sends only what the test says. */
 function connect() {
-  let socket;
   class WebSocket {
     readyState = 1;
     bufferedAmount = 0;
     constructor() {
-      socket = this;
+      hub.socket = this;
     }
     send(frame) {
       hub.last = decode(frame);
     }
     close() {}
   }
-  const syncer = new Syncer({ url: "ws://127.0.0.1", WebSocket });
   const hub = {
-    say: (message) => socket.onmessage({ data: encode({ request: 0, ...message }).slice().buffer }),
+    say: (message) =>
+      hub.socket.onmessage({ data: encode({ request: 0, ...message }).slice().buffer }),
     welcome: () =>
       hub.say({ type: "welcome", identity: "", session: "", limits: {}, features: [] }),
     /** Sends pieces of a message for that long, and then replaces the connection. */
@@ -46,12 +45,13 @@ function connect() {
         hub.say({ type: "piece", last: false, bytes: new Uint8Array(1) });
         await clock.tickAsync(1000);
       }
-      socket.onclose({ code: 1006 });
+      hub.socket.onclose({ code: 1006 });
       syncer.reconnect();
       hub.welcome();
       await clock.tickAsync(0);
     },
   };
+  const syncer = new Syncer({ url: "ws://127.0.0.1", WebSocket });
   hub.welcome();
   return { syncer, hub };
 }
