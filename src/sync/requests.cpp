@@ -52,7 +52,7 @@ void Requests::send_next() {
     unsent_ = id + 1;
     open.sent = true;
     open.withdrawable.reset();
-    ++open.times_sent;
+    if (++open.times_sent == 1) open.first_sent = executor_.now();
     ++on_their_way_;
     arm(id, open, tuning::kRequestTimeout);
     send_(open.body);
@@ -85,8 +85,12 @@ const bus::Body* Requests::find(bus::RequestId id) const {
 void Requests::on_down(const Error& why) {
   down_ = why;
   std::vector<bus::RequestId> lost;
+  std::vector<bus::RequestId> overdue;
   for (auto& [id, open] : open_) {
     if ((open.sent || open.bound) && open.repeat != Repeat::kYes) lost.push_back(id);
+    // Each connection restarts the timeout, but none may last long enough for the answer.
+    if (open.sent && open.times_sent > 1 && executor_.now() - open.first_sent >= open.time)
+      overdue.push_back(id);
     open.sent = open.bound = false;
   }
   up_ = false;
@@ -99,6 +103,8 @@ void Requests::on_down(const Error& why) {
             Error(Code::kUnavailable,
                   why.message() + (is_plain ? "; the request may still have been applied" : "")));
   }
+  for (const bus::RequestId id : overdue)
+    give_up(id, Error(Code::kTimeout, "no connection lasted until the answer: " + why.message()));
 }
 
 void Requests::fail_all(const Error& why) {

@@ -81,6 +81,7 @@ class Requests {
     bool sent = false;   // on this connection
     bool bound = false;  // asked on this connection, whose channels it may name
     int times_sent = 0;
+    Duration first_sent{};
     Duration time{};
     Handle timeout;
     /// Disarms the request's withdrawal.
