@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocket } from "ws";
 import { Syncer } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
-import { useFileUrl, useList, useObject, usePresence, useValue } from "@syncline/client/react";
+import { useFileUrl, useList, useObject, useValue } from "@syncline/client/react";
 import { startTokenHub, tokenOf } from "./links_support.mjs";
 import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 
@@ -128,11 +128,6 @@ test("a storage keeps the pages of 32 lists", async () => {
   const { size } = await storage.read("syncline://storage/lists");
   await dave.close();
   assert.equal(size, 32);
-});
-
-test("usePresence throws for a value that would arrive empty", async (t) => {
-  t.mock.method(console, "error", () => {});
-  await assert.rejects(mount(() => usePresence(null, { selected: new Set([1]) }).length), { code: 400 });
 });
 
 test("useFileUrl keeps its link offline, replaces it after a restart, and drops it at a kick", async (t) => {

@@ -1,10 +1,10 @@
-// Values in events, methods and presence: each fails with 400, or arrives as a released client sends it.
+// Values in events and methods: each fails with 400, or arrives as a released client sends it.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
 import { releasedClient, skip } from "./released_client.mjs";
-import { startHub, unique, within } from "./support.mjs";
+import { startHub, unique } from "./support.mjs";
 
 const hub = await startHub();
 test.after(() => hub.stop());
@@ -25,8 +25,9 @@ const LOST = [
   Promise.resolve(),
   1n << 63n,
   cycle,
+  new Date(0),
+  new URL("https://example.org/"),
 ];
-const WITH_TO_JSON = [new Date(0), new URL("https://example.org/")];
 const KEPT = {
   points: [point, point],
   bytes: [new Uint8Array(), Buffer.from("a"), new Float32Array([1]), new Float32Array()],
@@ -43,7 +44,7 @@ async function waysOf(t, Client) {
   );
   t.after(() => Promise.all([ann.close(), bob.close()]));
   const hers = await ann.create(unique(), {}, { access: "open" });
-  const { url, awareness } = await bob.subscribe(hers.url);
+  const { url } = await bob.subscribe(hers.url);
   let held;
   hers.handle("execute:put", ({ value }) => void (held = value));
   hers.handle("execute:get", () => held);
@@ -56,18 +57,13 @@ async function waysOf(t, Client) {
       held = value;
       return bob.execute(url, "get");
     },
-    async presence(value) {
-      awareness.setLocalStateField("value", value);
-      await within(new Promise((resolve) => hers.awareness.once("change", resolve)), "presence");
-      return hers.awareness.getStates().get(awareness.clientID).value;
-    },
   };
 }
 
-for (const way of ["event", "argument", "result", "presence"]) {
+for (const way of ["event", "argument", "result"]) {
   test(`${way}: a value that would lose its content fails with 400`, async (t) => {
     const send = (await waysOf(t, Syncer))[way];
-    for (const due of way === "presence" ? LOST : [...LOST, ...WITH_TO_JSON])
+    for (const due of LOST)
       await assert.rejects(send([{ due }]), {
         code: 400,
         reason: "malformed",
@@ -77,7 +73,7 @@ for (const way of ["event", "argument", "result", "presence"]) {
   });
 
   test(`${way}: other values arrive as from a released client`, { skip }, async (t) => {
-    const value = { ...KEPT, more: way === "presence" ? WITH_TO_JSON : -(1n << 63n) };
+    const value = { ...KEPT, more: -(1n << 63n) };
     const [current, released] = [
       await waysOf(t, Syncer),
       await waysOf(t, (await releasedClient()).Syncer),
@@ -85,3 +81,12 @@ for (const way of ["event", "argument", "result", "presence"]) {
     assert.deepEqual(await current[way](value), await released[way](value));
   });
 }
+
+test("a handler that returns a Map in passing still succeeds, and logs that", async (t) => {
+  const logged = t.mock.method(console, "error", () => {});
+  assert.deepEqual(await (await waysOf(t, Syncer)).result(new Map([[1, 2]])), {});
+  assert.match(
+    logged.mock.calls[0].arguments[0].message,
+    /Map or Set at the result of execute:get/,
+  );
+});

@@ -23,7 +23,7 @@ import { OPENING } from "./bindings/leases.js";
 import type { ObjectState } from "./bindings/leases.js";
 import { listKey, listSource, LOADING } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
-import { OwnPresence, presenceJson } from "./bindings/own_presence.js";
+import { OwnPresence } from "./bindings/own_presence.js";
 import { ProvidedSyncer, syncerKey } from "./bindings/provided_syncer.js";
 import { canSource, membersSource, NO_MEMBERS } from "./bindings/rights.js";
 import type { MembersState } from "./bindings/rights.js";
@@ -267,7 +267,7 @@ export function usePresence<P extends object = Record<string, Json>>(
   own?: P,
 ): Peer<P>[] {
   const presence = useMemo(() => new OwnPresence(), []);
-  const members = presenceJson(own);
+  const members = JSON.stringify(own ?? {});
   useEffect(() => presence.set(object, members), [presence, object, members]);
   useEffect(() => () => presence.set(null), [presence]);
   const source = useMemo(() => peersSource<P>(object), [object]);

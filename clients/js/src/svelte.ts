@@ -11,7 +11,7 @@ import type { UndoState } from "./undo/history.js";
 import type { ObjectState } from "./bindings/leases.js";
 import { listKey, listSource } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
-import { OwnPresence, presenceJson } from "./bindings/own_presence.js";
+import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
 import { canSource, membersSource } from "./bindings/rights.js";
 import type { MembersState } from "./bindings/rights.js";
@@ -194,7 +194,7 @@ export function usePresence<P extends object = Record<string, Json>>(
 ): Current<Peer<P>[]> {
   const presence = new OwnPresence();
   watch(
-    () => [valueOf(object), presenceJson(valueOf(own))] as const,
+    () => [valueOf(object), JSON.stringify(valueOf(own) ?? {})] as const,
     (state) => presence.set(...state),
   );
   onMount(() => () => presence.set(null));

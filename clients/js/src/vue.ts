@@ -21,7 +21,7 @@ import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
 import type { UndoState } from "./undo/history.js";
 import { listKey, listSource } from "./bindings/lists.js";
 import type { ListState } from "./bindings/lists.js";
-import { OwnPresence, presenceJson } from "./bindings/own_presence.js";
+import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
 import { canSource, membersSource } from "./bindings/rights.js";
 import type { MembersState } from "./bindings/rights.js";
@@ -194,7 +194,7 @@ export function usePresence<P extends object = Record<string, Json>>(
 ): Readonly<Ref<Peer<P>[]>> {
   const presence = new OwnPresence();
   watch(
-    [() => toRaw(toValue(object)), () => presenceJson(toValue(own))],
+    [() => toRaw(toValue(object)), () => JSON.stringify(toValue(own) ?? {})],
     ([current, members]) => presence.set(current, members),
     { immediate: true },
   );

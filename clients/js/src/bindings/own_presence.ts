@@ -1,12 +1,5 @@
 // The members that one component adds to this client's presence.
-import { checkSendable } from "../protocol/sendable.js";
 import type { MaybeObject } from "./sources.js";
-
-/** The `members` for `OwnPresence.set`. Throws 400 for a value that JSON cannot hold. */
-export function presenceJson(own: unknown): string {
-  checkSendable(own, true);
-  return JSON.stringify(own ?? {});
-}
 
 export class OwnPresence {
   private object: MaybeObject;

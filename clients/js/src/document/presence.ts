@@ -5,7 +5,6 @@ import { Awareness, encodeAwarenessUpdate, outdatedTimeout, removeAwarenessState
 import type * as Y from "yjs";
 import { monotonicNow } from "../base/clock.js";
 import { SynclineError, undisturbed } from "../base/error.js";
-import { checkSendable } from "../protocol/sendable.js";
 
 /** Bytes that a room passes on of somebody's presence, with its few beside the JSON. */
 const PRESENCE_BYTES = 64 * 1024;
@@ -28,7 +27,7 @@ export class Presence extends Awareness {
   ) {
     super(doc);
     clearInterval(this._checkInterval);
-    super.setLocalState(state);
+    this.setLocalState(state);
     this.shown = state;
     this.on("update", ({ added, updated, removed }: Record<string, number[]>) => {
       for (const id of [...added!, ...updated!]) this.age(id);
@@ -37,11 +36,6 @@ export class Presence extends Awareness {
       this.schedule();
     });
     this.schedule();
-  }
-
-  override setLocalState(state: State): void {
-    checkSendable(state, true);
-    super.setLocalState(state);
   }
 
   override destroy(): void {
@@ -57,7 +51,7 @@ export class Presence extends Awareness {
    * Without one it says so, since by that the room holds the client id for this identity (docs/internals/write-path.md).
    */
   renew(): void {
-    if (this.isHere) undisturbed(() => super.setLocalState(this.getLocalState()));
+    if (this.isHere) undisturbed(() => this.setLocalState(this.getLocalState()));
     else this.send(encodeAwarenessUpdate(this, [this.clientID], new Map()));
   }
 
@@ -126,7 +120,7 @@ export class Presence extends Awareness {
   private show(): void {
     const awareness = encodeAwarenessUpdate(this, [this.clientID]);
     if (awareness.length > PRESENCE_BYTES) {
-      super.setLocalState(this.shown);
+      this.setLocalState(this.shown);
       throw new SynclineError(413, "too_large", "presence state exceeds 64 KiB: store large values in the object");
     }
     this.shown = this.getLocalState();

@@ -1,22 +1,15 @@
-// Checks the values of events, methods and presence, which travel outside the document.
+// Checks the values of events and methods, which travel outside the document.
 import { unshareable } from "../base/error.js";
 
 /**
  * Throws 400 for a cycle, a bigint beyond 64 bits, and a built-in object that would arrive as `{}`, such as a Date.
  * Unlike a write, it accepts class instances and their methods: released programs send those for their data members.
- * `asJson`: JSON.stringify will encode the value, and so call `toJSON`.
  */
-export function checkSendable(
-  value: unknown,
-  asJson = false,
-  at = "",
-  ancestors: unknown[] = [],
-): void {
+export function checkSendable(value: unknown, at = "", ancestors: unknown[] = []): void {
   const fail = (what: string): never => {
     throw unshareable(`a ${what}`, at, "use JSON");
   };
-  if (asJson && (value as Partial<Date> | null)?.toJSON) return;
-  if (typeof value === "bigint" && (asJson || BigInt.asIntN(64, value) !== value)) fail("bigint");
+  if (typeof value === "bigint" && BigInt.asIntN(64, value) !== value) fail("bigint");
   if (typeof value !== "object" || value === null) return;
   if (ArrayBuffer.isView(value) && "length" in value) return;
   if (ancestors.includes(value)) fail("cycle");
@@ -24,6 +17,6 @@ export function checkSendable(
   const kind = Object.prototype.toString.call(value).slice(8, -1);
   if (members.length === 0 && kind !== "Object" && kind !== "Array") fail(kind);
   ancestors.push(value);
-  for (const [key, member] of members) checkSendable(member, asJson, `${at}/${key}`, ancestors);
+  for (const [key, member] of members) checkSendable(member, `${at}/${key}`, ancestors);
   ancestors.pop();
 }
