@@ -18,7 +18,7 @@ export type { Kick, Member, ObjectMembers } from "./protocol/members.js";
 export type { CreateOptions, Initial } from "./document/creation.js";
 export type { RevertOptions, RevertResult, Version, VersionId, VersionList, VersionQuery } from "./protocol/versions.js";
 export { DataObject } from "./client/data_object.js";
-export type { Content } from "./client/data_object.js";
+export type { Content, TransactOptions } from "./client/data_object.js";
 export { Remote } from "./document/remote.js";
 export type { MayWrite } from "./protocol/metadata.js";
 export type { DataObjectEvents, Refusal } from "./rejected/events.js";

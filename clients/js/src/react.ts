@@ -223,7 +223,7 @@ export function useInput<T extends object>(
       unbind?.();
       unbind = element ? bindInput(element, view, key, { ...options, onError }) : undefined;
     };
-  }, [view, key, options.undo]);
+  }, [view, key, options.undo, options.merge]);
 }
 
 /**
@@ -244,7 +244,7 @@ export function useItems<T>(list: readonly T[] | null | undefined): readonly T[]
 }
 
 /**
- * Returns the IDs of the children of `parent` in a Tree that wraps a view, and renders again only when those
+ * Returns the IDs of the children of `parent` in a Tree or OrderedList that wraps a view, and renders again only when those
  * change. An unknown parent has none. Read a node with `useNodeValue`.
  */
 export function useChildren(tree: MaybeTree, parent: string | null = null): readonly string[] {
@@ -252,7 +252,7 @@ export function useChildren(tree: MaybeTree, parent: string | null = null): read
   return useStore(source, source.read, Object.is);
 }
 
-/** An immutable snapshot of the value of one node in a Tree that wraps a view. It is undefined if the node is unknown or its value is hidden. */
+/** An immutable snapshot of the value of one node in a Tree or OrderedList that wraps a view. It is undefined if the node is unknown or its value is hidden. */
 export function useNodeValue<T>(tree: MaybeTree<T>, id: string): AssignableSnapshot<T> | undefined {
   const source = useMemo(() => nodeValueSource(tree, id), [treeNodeKey(tree, id)]);
   return useStore(source, source.read, shallowEqual);

@@ -163,7 +163,7 @@ export function useValue<T extends object | null | undefined>(
   );
 }
 
-/** The IDs of the children of `parent` in a Tree that wraps a view. Unlike `tree.children`, it does not depend on the other nodes. */
+/** The IDs of the children of `parent` in a Tree or OrderedList that wraps a view. Unlike `tree.children`, it does not depend on the other nodes. */
 export function useChildren(
   tree: MaybeGetter<MaybeTree>,
   parent: MaybeGetter<string | null> = null,
@@ -175,7 +175,7 @@ export function useChildren(
   );
 }
 
-/** An immutable snapshot of the value of one node in a Tree that wraps a view. It is undefined if the node is unknown or its value is hidden. */
+/** An immutable snapshot of the value of one node in a Tree or OrderedList that wraps a view. It is undefined if the node is unknown or its value is hidden. */
 export function useNodeValue<T>(
   tree: MaybeGetter<MaybeTree<T>>,
   id: MaybeGetter<string>,

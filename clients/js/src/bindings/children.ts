@@ -1,20 +1,21 @@
 // The children and the value of one node of a Tree. All `useChildren` hooks of a tree share one watcher, which
-// notifies only those whose children have changed.
+// notifies only those whose children have changed. An OrderedList counts as a tree of one level.
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import type { Hierarchy } from "../collections/hierarchy.js";
+import type { OrderedList } from "../collections/ordered_list.js";
 import { PositionedMap } from "../collections/positioned_map.js";
 import type { Tree } from "../collections/tree.js";
 import { shallowEqual } from "./selected.js";
 import { constant } from "./sources.js";
 import type { AssignableSnapshot, Source } from "./sources.js";
 
-export type MaybeTree<T = unknown> = Tree<T> | null | undefined;
+export type MaybeTree<T = unknown> = Tree<T> | OrderedList<T> | null | undefined;
 
 const NONE: readonly string[] = Object.freeze([]);
 
-/** By the view and the key that a Tree wraps. */
-const watches = new WeakMap<ViewNode, Map<string | undefined, TreeWatch>>();
+/** By the view that a collection wraps, and then by its kind and key. */
+const watches = new WeakMap<ViewNode, Map<string, TreeWatch>>();
 let watchCount = 0;
 
 /** Is equal for two Tree objects that wrap the same member. */
@@ -77,15 +78,16 @@ export function nodeValueSource<T>(
   };
 }
 
-function watchOf({ map }: Tree): TreeWatch {
+function watchOf({ map }: Tree | OrderedList): TreeWatch {
   const node = nodeOf(map?.stored?.given);
-  if (!node || map.isList)
+  if (!node)
     throw new TypeError(
-      "useChildren() or useNodeValue() expects a Tree that wraps a view, not a snapshot or a copy",
+      "useChildren() or useNodeValue() expects a Tree that wraps a view, or such an OrderedList, not a snapshot or a copy",
     );
   const { key } = map.stored;
   const byKey = watches.get(node) ?? watches.set(node, new Map()).get(node)!;
-  return byKey.get(key) ?? byKey.set(key, new TreeWatch(node, key)).get(key)!;
+  const name = JSON.stringify([map.isList, key]);
+  return byKey.get(name) ?? byKey.set(name, new TreeWatch(node, key, map.isList)).get(name)!;
 }
 
 class TreeWatch {
@@ -99,8 +101,9 @@ class TreeWatch {
   constructor(
     readonly node: ViewNode,
     readonly key: string | undefined,
+    isList: boolean,
   ) {
-    this.map = new PositionedMap(node.object, key, false);
+    this.map = new PositionedMap(node.object, key, isList);
   }
 
   subscribe(parent: string | null, changed: () => void): () => void {

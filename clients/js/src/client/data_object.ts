@@ -21,6 +21,7 @@ import { openTransaction, unfinishedTransactions } from "../document/transaction
 import { Draft } from "../writing/draft.js";
 import { LocalUpdates } from "../writing/local_updates.js";
 import { restoredBy } from "../writing/restorations.js";
+import { WITHOUT_UNDO } from "../writing/without_undo.js";
 import { WriteLog } from "../writing/write_log.js";
 import { Swaps } from "../view/assign/swaps.js";
 import { ViewTree } from "../view/tree.js";
@@ -37,6 +38,11 @@ import type { UpdateFunction, UpdateOptions } from "./value_updates.js";
 
 /** The content of an object whose type is not given. */
 export type Content = Record<string, any>;
+
+export interface TransactOptions {
+  /** If false, the edit stays out of the undo history. That throws 400 inside a transaction without this option. */
+  undo?: boolean | undefined;
+}
 
 /** A live copy of a shared object. `T` is the type of its content; it is not checked at run time. */
 export class DataObject<T extends object = Content> extends Emitter<DataObjectEvents> {
@@ -194,8 +200,12 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
    * of them. Then none is made, and the shared types that `body` inserted are empty. The same holds
    * if the SynclineError of an invalid write ends `body`. Other exceptions keep the earlier writes.
    */
-  transact<R>(body: (data: Y.Map<any>) => R): R {
+  transact<R>(body: (data: Y.Map<any>) => R, options?: TransactOptions): R {
     this.requireWriter();
+    const origin = options?.undo === false ? WITHOUT_UNDO : null;
+    const outer = openTransaction(this.document);
+    if (origin && outer && outer.origin !== origin)
+      throw new SynclineError(400, "malformed", "a transaction is undone as a whole: pass { undo: false } to the outermost transact()");
     this.updates.seal();
     // Inside another transaction or its observers, the hub receives more at once than `body` writes.
     const alone = unfinishedTransactions(this.document).length === 0;
@@ -210,7 +220,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       this.tree?.settle();
       if (alone && transaction.local) this.check(transaction);
       return result;
-    });
+    }, origin);
   }
 
   /**

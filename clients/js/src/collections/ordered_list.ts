@@ -11,7 +11,8 @@ import type { OrderedEntries } from "./positioned_map.js";
  * entry without a valid position comes first if it has a value, and is ignored otherwise.
  */
 export class OrderedList<T = unknown> implements Iterable<T> {
-  private readonly map: PositionedMap<T>;
+  /** @internal */
+  readonly map: PositionedMap<T>;
 
   /** Wraps the member `key` of `parent`. If that is missing or null, the first write creates it. */
   constructor(parent: object, key: string);

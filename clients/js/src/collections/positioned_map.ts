@@ -6,6 +6,8 @@ import { isPlain } from "../document/json.js";
 import { addTrait } from "../document/traits.js";
 import { MapNode } from "../view/map_node.js";
 import { nodeOf } from "../view/node.js";
+import type { ViewNode } from "../view/node.js";
+import { readings } from "../view/readings.js";
 import { Hierarchy, isWithin } from "./hierarchy.js";
 import type { Entry } from "./hierarchy.js";
 import { positionBetween, PositionRuns } from "./positions.js";
@@ -37,6 +39,12 @@ function positionIn(entry: unknown, hierarchy: Hierarchy): string | null {
 const below = (parent: Entry | null, fraction: string): string =>
   parent ? `${parent.id}/${fraction}` : fraction;
 
+/** A snapshot shares the index of its view, until that view changes. */
+function unchangedSourceOf(snapshot: object): ViewNode | undefined {
+  const node = readings.sourceOf(snapshot);
+  return node?.frozen === snapshot && node.attached ? node : undefined;
+}
+
 function markStale(node: MapNode, id: string | null): void {
   const index = indexes.get(node);
   if (index && (id === null || index.stale.add(id).size > index.hierarchy.entries.size + STALE_MIN))
@@ -66,8 +74,9 @@ export class PositionedMap<T> {
     const { entries, isList } = this;
     // Any read brings in a linked literal, and makes a Vue or Svelte computation depend on the map.
     Reflect.has(entries, "");
-    const node = nodeOf(entries) as MapNode | undefined;
-    const owner = node ?? (Object.isFrozen(entries) ? entries : {});
+    const node = (nodeOf(entries) ?? unchangedSourceOf(entries)) as MapNode | undefined;
+    // Object.isFrozen visits every member of a large map.
+    const owner = node ?? (indexes.has(entries) || Object.isFrozen(entries) ? entries : {});
     let index = indexes.get(owner);
     if (index?.hierarchy.isList !== isList) {
       indexes.set(

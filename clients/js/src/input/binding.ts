@@ -21,6 +21,8 @@ export interface InputOptions {
   onError?: ((error: Error) => void) | undefined;
   /** Whether the undo and redo keys in the field use the object's `UndoHistory`. True by default. */
   undo?: boolean | undefined;
+  /** If false, each input replaces the member with a plain string, so one of several concurrent values wins. True by default. */
+  merge?: boolean | undefined;
 }
 
 /** The members of `T` that can hold a string. */
@@ -29,7 +31,7 @@ export type StringKey<T> = { [K in keyof T]-?: string extends T[K] ? K : never }
 /**
  * Keeps `element` equal to `record[key]` until the returned function is called. The caret, the selection and IME
  * input survive other users' edits and rebuilds. `record` is an object of a view or of a snapshot. A string or a
- * missing member becomes a live text with the first edit. Do not set the element's value yourself.
+ * missing member becomes a live text with the first edit, unless `merge` is false. Do not set the element's value yourself.
  * Without a record, the element stays empty, and typing in it is a failed write.
  */
 export function bindInput<T extends object>(
@@ -38,14 +40,18 @@ export function bindInput<T extends object>(
   key: StringKey<T>,
   options: InputOptions = {},
 ): () => void {
-  const { onError = logError, undo = true, ...rest } = options;
+  const { onError = logError, undo = true, merge = true, ...rest } = options;
   refuseUnknown(rest);
   if (typeof element?.selectionStart !== "number")
     throw new TypeError(
       'bindInput() expects a <textarea>, or an <input> whose type has a caret, such as "text"',
     );
   if (record === null || record === undefined) return keepEmpty(element, key, onError);
-  const binding = new Binding(element, nodeOf(viewOfRecord(record))!, key, onError, undo);
+  const binding = new Binding(element, nodeOf(viewOfRecord(record))!, key, {
+    onError,
+    undo,
+    merge,
+  });
   return () => binding.end();
 }
 
@@ -80,6 +86,8 @@ class Binding {
   private isComposing = false;
   /** Is set from a reset of the form until the element shows the member again. */
   private selectionAtReset: Range | undefined;
+  /** The document, and each other root that the element has had. */
+  private readonly roots: EventTarget[] = [];
   private timer: ReturnType<typeof setTimeout> | undefined;
   private readonly cleanups: (() => void)[];
 
@@ -87,19 +95,13 @@ class Binding {
     private readonly element: TextElement,
     private node: ViewNode,
     private readonly key: string,
-    private readonly onError: (error: Error) => void,
-    private readonly hasUndo: boolean,
+    private readonly options: { onError: (error: Error) => void; undo: boolean; merge: boolean },
   ) {
     this.field = new Field(element);
     this.shown = new TextReading(element.value);
     this.cleanups = [
       watchPlace(node, this.showSoon),
       this.object.on("rebuilt", this.showSoon),
-      listen(
-        element.ownerDocument,
-        "reset",
-        ({ target }) => target === element.form && this.beforeReset(),
-      ),
       ...(["keydown", "beforeinput", "compositionstart"] as const).map((name) =>
         listen(element, name, this.revertReset),
       ),
@@ -110,12 +112,15 @@ class Binding {
       listen(element, "keydown", (event) => this.travel(event, directionOfKeys(event))),
       listen(element, "beforeinput", (event) => this.travel(event, DIRECTIONS[event.inputType])),
     ];
+    this.watchResets(element.ownerDocument);
+    // A template may be bound just before it is inserted into a shadow root.
+    if (element.isConnected === false) this.showSoon();
     // An element that is bound again keeps its selection.
     this.show(element.value === "" ? (_, { length }) => [length, length] : undefined);
   }
 
   end(): void {
-    this.revertReset();
+    if (this.selectionAtReset) this.show();
     this.endComposition();
     for (const cleanup of this.cleanups.splice(0)) cleanup();
     clearTimeout(this.timer);
@@ -139,6 +144,16 @@ class Binding {
     this.commit();
   };
 
+  /** A "reset" event does not leave a shadow root. Returns whether `root` is new, so that one may have been missed. */
+  private watchResets(root = this.element.getRootNode?.()): boolean {
+    if (!root || this.roots.includes(root)) return false;
+    this.roots.push(root);
+    const onReset = ({ target }: Event): unknown =>
+      target === this.element.form && this.beforeReset();
+    this.cleanups.push(listen(root, "reset", onReset, { capture: true }));
+    return true;
+  }
+
   private beforeReset(): void {
     this.endComposition();
     this.selectionAtReset ??= this.field.selection;
@@ -147,7 +162,7 @@ class Binding {
 
   /** Typing in the emptied element would count as replacing the whole text. */
   private readonly revertReset = (): void => {
-    if (this.selectionAtReset) this.show();
+    if (this.selectionAtReset || (!this.isComposing && this.watchResets())) this.show();
   };
 
   /** Shows the member. By default the selection stays on its characters. */
@@ -157,6 +172,7 @@ class Binding {
     ),
   ): void {
     this.selectionAtReset = undefined;
+    this.watchResets();
     const before = this.shown;
     this.node = occupant(this.node);
     const now = (this.shown = new TextReading(storedIn(this.node, this.key)));
@@ -173,7 +189,7 @@ class Binding {
       this.write(edit);
     } catch (error) {
       this.show(following([index + removed, index + removed]));
-      return this.onError(error as Error);
+      return this.options.onError(error as Error);
     }
     const place = (offset: number, mapping: Mapping): number =>
       offset > index + inserted.length
@@ -198,19 +214,13 @@ class Binding {
         "schema",
         `cannot edit ${node.pointer}/${key} in a text field: it is not a string`,
       );
+    if (this.options.undo && !object.ended) History.of(object);
+    if (!this.options.merge)
+      return node.assign(key, edited(this.shown.value, edit), isText(stored));
     const now = new TextReading(stored);
     const edits = this.shown.mappingTo(now).edits(edit);
-    if (this.hasUndo && !object.ended) History.of(object);
     // A plain value cannot hold a text.
-    if (node.json)
-      return node.assign(
-        key,
-        edits.reduce(
-          (value, { index, removed, inserted }) =>
-            value.slice(0, index) + inserted + value.slice(index + removed),
-          now.value,
-        ),
-      );
+    if (node.json) return node.assign(key, edits.reduce(edited, now.value));
     object.transact(() => {
       if (!isText(stored)) node.assign(key, new Y.Text(stored));
       const text = node.member(key) as Y.Text;
@@ -225,7 +235,7 @@ class Binding {
   private travel(event: Event, direction: Direction | undefined): void {
     if (
       !direction ||
-      !this.hasUndo ||
+      !this.options.undo ||
       this.isComposing ||
       this.element.readOnly ||
       event.defaultPrevented
@@ -247,16 +257,26 @@ type Direction = "undo" | "redo";
 const DIRECTIONS: Record<string, Direction> = { historyUndo: "undo", historyRedo: "redo" };
 
 /** Browsers send no "beforeinput" for these keys while their own history is empty. On a Mac, Ctrl-Y pastes. */
-function directionOfKeys({
-  key = "",
-  ctrlKey,
-  metaKey,
-  altKey,
-  shiftKey,
-}: KeyboardEvent): Direction | undefined {
+function directionOfKeys(event: KeyboardEvent): Direction | undefined {
+  const { ctrlKey, metaKey, altKey, shiftKey } = event;
   if (altKey || !(ctrlKey || metaKey)) return undefined;
-  if (key.toLowerCase() === "z") return shiftKey ? "redo" : "undo";
-  return key.toLowerCase() === "y" && !navigator.userAgent.includes("Mac") ? "redo" : undefined;
+  const letter = shortcutLetter(event);
+  if (letter === "Z") return shiftKey ? "redo" : "undo";
+  return letter === "Y" && !navigator.userAgent.includes("Mac") ? "redo" : undefined;
+}
+
+/**
+ * The Latin capital that a key stands for in shortcuts. On a Cyrillic or Arabic layout, `keyCode` has it. The key's
+ * position is the last resort, since Dvorak has a semicolon where QWERTY has Z.
+ */
+function shortcutLetter({ key = "", keyCode, code = "" }: KeyboardEvent): string {
+  if (/^[a-z]$/i.test(key)) return key.toUpperCase();
+  if (keyCode) return String.fromCharCode(keyCode);
+  return /\P{ASCII}/u.test(key) ? code.replace("Key", "") : "";
+}
+
+function edited(value: string, { index, removed, inserted }: TextEdit): string {
+  return value.slice(0, index) + inserted + value.slice(index + removed);
 }
 
 /** A caret stays behind its character, and a selection does not grow at its ends. */
@@ -273,7 +293,8 @@ function listen<N extends keyof HTMLElementEventMap>(
   target: EventTarget,
   name: N,
   listener: (event: HTMLElementEventMap[N]) => unknown,
+  options?: EventListenerOptions,
 ): () => void {
-  target.addEventListener(name, listener as EventListener);
-  return () => target.removeEventListener(name, listener as EventListener);
+  target.addEventListener(name, listener as EventListener, options);
+  return () => target.removeEventListener(name, listener as EventListener, options);
 }

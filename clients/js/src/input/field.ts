@@ -14,14 +14,17 @@ export interface TextElement extends EventTarget {
   readonly readOnly: boolean;
   readonly form: EventTarget | null;
   readonly ownerDocument: EventTarget;
+  readonly isConnected?: boolean;
   readonly selectionStart: number | null;
   readonly selectionEnd: number | null;
   readonly selectionDirection: "forward" | "backward" | "none" | null;
+  getRootNode?(): EventTarget;
   setSelectionRange(start: number, end: number, direction?: "forward" | "backward" | "none"): void;
 }
 
 export class Field {
   private stored: string;
+  private isNew = true;
   private readonly dropped: RegExp;
 
   constructor(private readonly element: TextElement) {
@@ -54,14 +57,25 @@ export class Field {
 
   /** Leaves an element alone that already shows `stored`. */
   show(stored: string, selection: () => Range): void {
-    const { element } = this;
+    const { element, isNew } = this;
+    this.isNew = false;
     const value = this.visible((this.stored = stored));
     if (element.value === value) return;
-    const { selectionDirection, scrollLeft, scrollTop } = element;
+    const { selectionDirection } = element;
+    // Reading or setting the scroll position forces a layout.
+    const scroll = !isNew &&
+      this.mayBeScrolled && { scrollLeft: element.scrollLeft, scrollTop: element.scrollTop };
     const [start, end] = selection().map((offset) => this.visible(stored.slice(0, offset)).length);
     element.value = value;
     element.setSelectionRange(start!, end!, selectionDirection!);
-    Object.assign(element, { scrollLeft, scrollTop });
+    if (scroll) Object.assign(element, scroll);
+  }
+
+  /** An <input> scrolls with its caret, so only while it has the focus. */
+  private get mayBeScrolled(): boolean {
+    const { element } = this;
+    const root = element.getRootNode?.() as { activeElement?: unknown } | undefined;
+    return element.localName === "textarea" || root?.activeElement === element;
   }
 
   private visible(stored: string): string {

@@ -6,7 +6,7 @@ import * as Y from "yjs";
 import { idKey, idsIn, valueAt } from "../document/insertions.js";
 import { successorsOf } from "../document/successors.js";
 import { addTrait, copyTraits, hasTrait } from "../document/traits.js";
-import { openTransaction } from "../document/transactions.js";
+import { openTransaction, unfinishedTransactions } from "../document/transactions.js";
 import {
   deletionsFrom,
   inside,
@@ -20,6 +20,7 @@ import type { Deletions, Units } from "../document/updates.js";
 import { isolate, replaceElement } from "../writing/list_edits.js";
 import { noteRestored } from "../writing/restorations.js";
 import { isSharedRecord, spareSharedRecords } from "../writing/shared_records.js";
+import { WITHOUT_UNDO } from "../writing/without_undo.js";
 import { WriteLog } from "../writing/write_log.js";
 import { isXml } from "../view/assign/kinds.js";
 import type { Succession } from "../recovery/succession.js";
@@ -90,7 +91,12 @@ export class SharedUndoManager extends Y.UndoManager {
    * An editor writes under its own origin, and usually has its own history. But this one would remove a record
    * with all that was typed in it, so typing in a record that it has added makes steps too.
    */
-  private captures({ origin, local, changedParentTypes: changed }: Y.Transaction): boolean {
+  private captures(transaction: Y.Transaction): boolean {
+    const { origin, local, changedParentTypes: changed } = transaction;
+    if (origin === WITHOUT_UNDO) {
+      this.exclude(transaction);
+      return false;
+    }
     const editor = origin === this ? null : origin;
     if (
       editor !== null &&
@@ -107,6 +113,18 @@ export class SharedUndoManager extends Y.UndoManager {
       this.trackedOrigins = new Set([null, this, (this.editor = editor)]);
     }
     return true;
+  }
+
+  /** If listeners make several transactions, Yjs counts the later ones' insertions for the earlier ones too. */
+  private exclude(transaction: Y.Transaction): void {
+    const step = this.undoStack.at(-1);
+    if (!step || transaction === unfinishedTransactions(this.doc)[0]) return;
+    const later = tailsSince(this.doc, transaction.beforeState).map(({ client, clock }) => ({
+      client,
+      clock,
+      len: Y.getState(this.doc.store, client) - clock,
+    }));
+    step.insertions = deletionsFrom(outside(unitsIn(step.insertions), deletionsFrom(later)));
   }
 
   /** Whether this client has added `item`, or a container of it, since the history began. */
