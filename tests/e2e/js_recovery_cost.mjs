@@ -134,3 +134,14 @@ test("resuming a report for each record does not read the list for each", async 
     return reads;
   });
 });
+
+test("merging many records that two users have created does not decode the edit for each", async () => {
+  await assertLinear(async (count) => {
+    const [ours, theirs] = await openOffline({ byId: {} });
+    for (const each of [ours, theirs]) each.transact(() => records(count).forEach((record) => (each.value.byId[record.id] = record)));
+    await theirs.flush();
+    const structs = await callsOf(Y.UpdateDecoderV1.prototype, "readInfo", writer.goOnline);
+    assert.deepEqual([Object.values(ours.toJSON().byId), ours.rejected], [records(count), []]);
+    return structs;
+  });
+});

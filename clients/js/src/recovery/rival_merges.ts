@@ -7,7 +7,8 @@ import { idKey } from "../document/insertions.js";
 import { deletionsFrom, itemAt, unitsIn } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
 import type { Creation } from "../writing/tentative/marks.js";
-import { mergeCreation } from "../writing/tentative/merge.js";
+import { mergeCreation, structFinderOf } from "../writing/tentative/merge.js";
+import type { StructFinder } from "../writing/tentative/merge.js";
 import { sameKind } from "../writing/tentative/rivals.js";
 import type { Edit } from "../queue/edit.js";
 import type { AbsentUnits } from "./absent_units.js";
@@ -40,6 +41,7 @@ export class RivalMerges {
   yieldToRivals(edit: Edit, structs: Y.Item[], ds: Deletions): number {
     const { before, ids, targets } = this.docs;
     let found = 0;
+    let within: StructFinder | undefined;
     const creations = new Map(
       edit.marks.flatMap((mark) =>
         mark.kind === "creation" ? [[idKey(mark), mark] as const] : [],
@@ -70,7 +72,13 @@ export class RivalMerges {
       if (rival !== undefined) ++found;
       if (rival === UNPLACED) this.absent.undone.add(idKey(id));
       else if (creation && sameKind(content.getContent()[0], rival))
-        this.merge(creation, struct.origin, edit, rival as Type);
+        this.merge(
+          creation,
+          struct.origin,
+          edit,
+          rival as Type,
+          (within ??= structFinderOf(edit.update)),
+        );
       else if (target.key === null && rival !== undefined) ids.give(id, null);
     }
     return found;
@@ -85,7 +93,13 @@ export class RivalMerges {
     );
   }
 
-  private merge(creation: Creation, origin: Y.ID | null, edit: Edit, rival: Type): void {
+  private merge(
+    creation: Creation,
+    origin: Y.ID | null,
+    edit: Edit,
+    rival: Type,
+    within: StructFinder,
+  ): void {
     const { before, doc, ids, targets, context } = this.docs;
     // A creation that a later edit deletes, moves or overwrites for good still merges, since the hub may reject that edit.
     const old = itemAt(before, creation);
@@ -109,7 +123,7 @@ export class RivalMerges {
     // After an earlier creation of this writer, the rival's deleted content may be its own.
     const mayDrop = context.strictDefaults && !targets.rivals.has(rival);
     const merge = { give, wasDeleted, drops: mayDrop ? drops : undefined };
-    const merges = !isReplaced && mergeCreation(creation, edit.update, rival, merge);
+    const merges = !isReplaced && mergeCreation(creation, within, rival, merge);
     const items = pairs.flatMap(([, theirs]) => (theirs ? [itemAt(doc, theirs)!] : []));
     // Where only the first writer of a member succeeds, the second must get the hub's rejection.
     const isFinal = ({ parent, parentSub, content }: Y.Item): boolean =>

@@ -6,7 +6,7 @@ import { units } from "../../document/difference.js";
 import { idKey } from "../../document/insertions.js";
 import { plain } from "../../document/json.js";
 import { commonSubsequence, pairInOrder } from "../../document/sequence.js";
-import { updateOf } from "../../document/updates.js";
+import { firstEndingAfter, updateOf } from "../../document/updates.js";
 import type { Struct, Units } from "../../document/updates.js";
 import { counterparts, isSingleEntry, meetsEmptiedList } from "./initial_content.js";
 import type { Creation } from "./marks.js";
@@ -26,16 +26,34 @@ export interface Merge {
   drops?: ((ours: Y.ID) => boolean) | undefined;
 }
 
-/** Makes a creation yield to `rival`, and returns false if it replaces that instead. `update` has the creation. */
+/** Returns the structs of an update that begin in `range`. They must stay unchanged. */
+export type StructFinder = (range: Units) => Struct[];
+
+/** Decodes `update` once, since it may have thousands of creations. */
+export function structFinderOf(update: Uint8Array): StructFinder {
+  const clients = new Map<number, { clock: number; len: 1; struct: Struct }[]>();
+  for (const struct of Y.decodeUpdate(update).structs) {
+    const { client, clock } = struct.id;
+    (clients.get(client) ?? clients.set(client, []).get(client)!).push({ clock, len: 1, struct });
+  }
+  return ({ client, clock, len }) => {
+    const starts = clients.get(client) ?? [];
+    return starts
+      .slice(firstEndingAfter(starts, clock), firstEndingAfter(starts, clock + len))
+      .map(({ struct }) => struct);
+  };
+}
+
+/** Makes a creation yield to `rival`, and returns false if it replaces that instead. `within` reads the update that has the creation. */
 export function mergeCreation(
   mark: Creation,
-  update: Uint8Array,
+  within: StructFinder,
   rival: Type,
   merge: Merge,
 ): boolean {
   const { give, wasDeleted } = merge;
   const { client, clock } = mark.content;
-  const initial = mark.was === undefined ? initialValue(mark, update) : undefined;
+  const initial = mark.was === undefined ? initialValue(mark, within) : undefined;
   if (areOtherRecords(initial, rival) || (wasDeleted && arePositions(initial, rival))) return false;
   give(Y.createID(mark.client, mark.clock), rival._item!.id);
   if (mark.was === undefined)
@@ -179,16 +197,27 @@ function liveIds({ _start }: Pick<Type, "_start">): Y.ID[] {
 }
 
 /** The container of `mark` with only its initial content, under the same IDs in a document of its own. */
-function initialValue(mark: Creation, update: Uint8Array): unknown {
-  const { structs } = Y.decodeUpdate(update);
-  const within = ({ client, clock, len }: Units): Struct[] =>
-    structs.filter(({ id }) => id.client === client && id.clock >= clock && id.clock < clock + len);
+function initialValue(mark: Creation, within: StructFinder): unknown {
   const [{ id, content }] = within(mark) as [Y.Item];
   const initial = within(mark.content);
   const last = initial.at(-1);
   const length = mark.content.clock + mark.content.len - (last?.id.clock ?? 0);
   // Yjs has merged what was appended in the same turn into the last struct.
-  if (last instanceof Y.Item && length < last.length) last.content.splice((last.length = length));
+  if (last instanceof Y.Item && length < last.length) {
+    const { origin, rightOrigin, parent, parentSub } = last;
+    const part = last.content.copy();
+    part.splice(length);
+    initial[initial.length - 1] = new Y.Item(
+      last.id,
+      null,
+      origin,
+      null,
+      rightOrigin,
+      parent,
+      parentSub,
+      part,
+    );
+  }
   const all = [
     new Y.Item(id, null, null, null, null, "data" as never, "value", content),
     ...initial,
