@@ -54,7 +54,7 @@ openapi_generator() {
 
 # npm_packages build|test|bench: each level includes those before it.
 npm_packages() {
-  local workspaces=(clients/js web examples/browser_editor examples/kanban examples/todo) enough=(build test bench) level
+  local workspaces=(clients/js web examples/browser_editor examples/kanban examples/table examples/todo) enough=(build test bench) level
   if [ "$1" != build ]; then
     workspaces+=(tests/e2e tests/editors tests/ledger tests/docs tools/lint docs/api)
     enough=(test bench)
