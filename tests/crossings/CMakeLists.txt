@@ -16,7 +16,7 @@ add_test(NAME crossings.devices
 set_tests_properties(crossings.devices PROPERTIES LABELS e2e TIMEOUT 600
                      FIXTURES_REQUIRED "client_js;client_python")
 
-foreach(table guards recipes)
+foreach(table guards recipes write_options)
   add_test(NAME crossings.${table}
            COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${table}.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
   set_tests_properties(crossings.${table} PROPERTIES LABELS e2e TIMEOUT 600 FIXTURES_REQUIRED client_js)

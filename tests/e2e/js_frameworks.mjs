@@ -121,6 +121,13 @@ for (const framework of ["vue", "svelte"]) {
       await holds(board, ({ title }) => title === "a good plan", "the typing at the moved caret");
     }));
 
+  test(`${framework}: a field that does not merge stores a plain string`, () =>
+    withPage(framework, "Field", async (page) => {
+      await page.locator("textarea").fill("Rome");
+      await holds(board, ({ title }) => title === "Rome", "the typing");
+      assert.equal(board.data.get("title"), "Rome");
+    }));
+
   test(`${framework}: a page follows its user's role`, () =>
     withPage(framework, "Rights", async (page) => {
       const { url } = await bob.create(unique(), { title: "Plan" }, { access: "members" });

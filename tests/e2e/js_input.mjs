@@ -43,6 +43,7 @@ async function user(name) {
     select: (start, end = start, direction = "forward") => page.evaluate((range) => field.setSelectionRange(...range), [start, end, direction]),
     type: (text) => page.keyboard.type(text),
     press: (key) => page.keyboard.press(key),
+    send: (...all) => session.send(...all),
     compose: (text) => session.send("Input.imeSetComposition", { text, selectionStart: text.length, selectionEnd: text.length }),
     confirm: (text) => page.keyboard.insertText(text),
     async typeAt(index, text) {
@@ -65,16 +66,16 @@ const text = (content) => ({ $type: "text", text: content });
 const stores = (title) => both((each) => each.until((expected) => object.value.card.title === expected && object.pending === 0, title));
 
 /** Binds a new field in each page to the title of `card`. */
-async function bind(card, { tag = "input", ...options } = {}) {
+async function bind(card, { tag = "input", merge, ...options } = {}) {
   const board = await owner.create(unique(), { card }, { access: "open", ...options });
-  await both((each) => each.run(async ([url, name]) => {
+  await both((each) => each.run(async ([url, name, given]) => {
     window.unbind?.();
     document.body.innerHTML = `<form><${name} id="field"></${name}></form>`;
     Object.assign(window, { object: await syncer.subscribe(url), errors: [], rebuilds: 0 });
     object.on("rebuilt", () => ++window.rebuilds);
-    window.unbind = syncline.bindInput(field, object.value.card, "title", { onError: ({ code }) => errors.push(code) });
+    window.unbind = syncline.bindInput(field, object.value.card, "title", { ...given, onError: ({ code }) => errors.push(code) });
     field.focus();
-  }, [board.url, tag]));
+  }, [board.url, tag, { merge }]));
   return board;
 }
 
@@ -278,6 +279,94 @@ test("a field follows an assigned or plain record, and reports a removed one", a
   await alice.type("?");
   await alice.shows("my plans!|");
   assert.deepEqual(await alice.run(() => errors), [404]);
+});
+
+test("without merging, one of two typed values wins, and the caret stays while typing", async () => {
+  await bind({ title: text("Nara") }, { merge: false });
+  await alice.setOnline(false);
+  await both((each) => each.select(0, 4));
+  await Promise.all([alice.type("Rme"), bob.type("Paris")]);
+  await alice.typeAt(1, "o");
+  await alice.shows("Ro|me");
+  await bob.run(() => object.flush());
+  await alice.setOnline(true);
+  const winner = await alice.run(() => object.flush().then(() => object.data.get("card").get("title")));
+  assert.match(winner, /^(Rome|Paris)$/);
+  await both((each) => each.until((value) => field.value === value, winner));
+});
+
+test("binding, binding to another member and updating unfocused inputs force no layout", async () => {
+  await bind({ title: "plan", city: "Oslo" });
+  await alice.send("Performance.enable");
+  const layouts = async () => (await alice.send("Performance.getMetrics")).metrics.find(({ name }) => name === "LayoutCount").value;
+  const before = await layouts();
+  await alice.run(() => {
+    const { card } = object.value;
+    for (let n = 0; n < 100; n++) {
+      const cell = document.body.appendChild(document.createElement(n % 2 ? "input" : "textarea"));
+      syncline.bindInput(cell, card, "title")();
+      const end = syncline.bindInput(cell, card, "city");
+      if (cell.localName === "textarea") end();
+    }
+    // The bindings' timers run in this task, so that no frame is drawn between them.
+    const [{ setTimeout }, timers] = [window, []];
+    window.setTimeout = (run) => timers.push(run);
+    card.city = "Lima";
+    window.setTimeout = setTimeout;
+    for (const run of timers) run();
+  });
+  const count = (await layouts()) - before;
+  assert.ok(count <= 5, `${count} layouts`);
+  assert.equal(await alice.run(() => document.body.lastChild.value), "Lima");
+});
+
+test("a focused <input> keeps its scroll position at a remote edit", async () => {
+  const title = "word ".repeat(50);
+  await bind({ title: text(title) });
+  await alice.run(() => (field.scrollLeft = 100));
+  await bob.type("x");
+  await alice.shows(`${title}|x`);
+  assert.equal(await alice.run(() => field.scrollLeft), 100);
+});
+
+for (const place of ["the shadow root", "a template", "the document"]) {
+  test(`a reset in a shadow root keeps the text of a field that was bound in ${place}`, async (t) => {
+    await bind({ title: text("plan") });
+    t.after(() => alice.run(() => delete window.field));
+    await alice.run(async (where) => {
+      unbind();
+      const { form } = (window.field = document.querySelector("input"));
+      const root = document.body.appendChild(document.createElement("div")).attachShadow({ mode: "closed" });
+      form.onreset = (event) => event.stopPropagation();
+      ({ "the shadow root": root, "a template": new DocumentFragment() })[where]?.append(form);
+      window.unbind = syncline.bindInput(field, object.value.card, "title");
+      root.append(form);
+      await new Promise((resolve) => setTimeout(resolve));
+      field.focus();
+      form.reset();
+    }, place);
+    if (place !== "the document") await alice.shows("plan|");
+    await alice.press("End");
+    await alice.type("!");
+    await stores("plan!");
+  });
+}
+
+test("the undo and redo keys follow the keyboard layout", async () => {
+  await bind({ title: "plan" });
+  await alice.confirm("s");
+  for (const [layout, key, code, keyCode, expected, shiftKey] of [
+    ["Russian", "я", "KeyZ", 90, "plan"],
+    ["Russian", "н", "KeyY", 89, "plans"],
+    ["German", "z", "KeyY", 90, "plan"],
+    ["Arabic", "~", "KeyZ", 90, "plans", true],
+    ["Dvorak", ";", "KeyZ", 186, "plans"],
+    ["French", "w", "KeyZ", 87, "plans"],
+    ["Greek, without a keyCode", "ζ", "KeyZ", 0, "plan"],
+  ]) {
+    await alice.run((keys) => field.dispatchEvent(new KeyboardEvent("keydown", keys)), { key, code, keyCode, shiftKey, ctrlKey: true });
+    assert.equal(await alice.run(() => field.value), expected, `${layout}: ${key}`);
+  }
 });
 
 test("a wrong element, record, option or member gives a clear error", async () => {

@@ -330,6 +330,18 @@ test("a field without a record is empty and reports typing, until it has one aga
   assert.deepEqual([field.value, value.title, errors], ["Plans", "Plans", [404]]);
 });
 
+test("useInput follows a change of its option merge", async (t) => {
+  const board = await newBoard();
+  const Title = ({ merge }) => h("input", { ref: useInput(board.value, "title", { merge }) });
+  const { container: { firstChild: field }, render } = mount(t, h(Title));
+  for (const merge of [false, true, false]) {
+    render(h(Title, { merge }));
+    Object.assign(field, { value: `${field.value}s` }).dispatchEvent(new window.Event("input"));
+    assert.equal(board.data.get("title") instanceof Y.Text, merge);
+  }
+  assert.equal(board.value.title, "Plansss");
+});
+
 test("a tree's rows follow a rule that hides and reveals their values", async (t) => {
   const { url, value } = await newBoard();
   const [theirs, mine] = [value, (await alice.subscribe(url)).value].map((board) => new Tree(board, "nodes"));

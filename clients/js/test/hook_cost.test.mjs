@@ -1,10 +1,12 @@
 // The work of hooks follows the change. These tests count snapshots, notifications and renders.
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { createElement as h, memo } from "react";
 import { act, create } from "react-test-renderer";
 import { ref, watchSyncEffect } from "vue";
 import { childrenSource, nodeValueSource } from "../dist/bindings/children.js";
-import { replace, Tree } from "../dist/index.js";
+import { Hierarchy } from "../dist/collections/hierarchy.js";
+import { OrderedList, replace, Tree } from "../dist/index.js";
 import { useChildren, useItems, useNodeValue, useValue } from "../dist/react.js";
 import { nodeOf } from "../dist/view/node.js";
 import * as vue from "../dist/vue.js";
@@ -186,5 +188,49 @@ pair(
     end();
     tree.delete("a");
     assert.equal(notified, 0);
+  },
+);
+
+pair(
+  "reading a list's snapshot visits no entries, or each once if the list has changed since",
+  { rows: {} },
+  async ({ mine }) => {
+    const live = new OrderedList(mine.rows);
+    for (let n = 0; n < 200; ++n) live.push({ n });
+    const ids = live.ids();
+    const snapshot = nodeOf(mine.rows).snapshot();
+    const work = () => {
+      const spies = [mock.method(Hierarchy.prototype, "isValid"), mock.method(Object, "isFrozen")];
+      ids.forEach((id, n) => assert.equal(new OrderedList(snapshot).at(id).n, n));
+      assert.deepEqual(new OrderedList(snapshot).ids(), ids);
+      const [entries, scans] = spies.map((spy) => spy.mock.callCount());
+      mock.restoreAll();
+      return { entries, scans };
+    };
+    assert.deepEqual(work(), { entries: 0, scans: 0 });
+    live.move(0, 9);
+    live.delete(3);
+    assert.deepEqual(work(), { entries: 200, scans: 1 });
+    assert.deepEqual(new OrderedList(nodeOf(mine.rows).snapshot()).ids(), live.ids());
+  },
+);
+
+pair(
+  "an edit in an OrderedList renders only its row, and copies no other",
+  {},
+  async ({ mine }) => {
+    const rows = new OrderedList(mine, "rows");
+    for (const name of "abc") rows.push({ name });
+    const renders = [];
+    const Row = memo(({ id }) => (renders.push(id), useNodeValue(rows, id).name));
+    const text = mount(
+      h(() => (renders.push("list"), useChildren(rows).map((id) => h(Row, { id, key: id })))),
+    );
+    renders.length = 0;
+    act(() => void (rows.at(1).name = "B"));
+    assert.deepEqual(renders.splice(0), [rows.ids()[1]]);
+    assert.equal(nodeOf(mine.rows).frozen, undefined);
+    act(() => rows.move(2, 0));
+    assert.deepEqual([renders, text()], [["list"], "c a B"]);
   },
 );

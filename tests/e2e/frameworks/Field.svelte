@@ -8,4 +8,5 @@
 
 {#if board.value}
   <input {@attach (field) => bindInput(field, board.value, "title")} />
+  <textarea {@attach (cell) => bindInput(cell, board.value, "title", { merge: false })}></textarea>
 {/if}

@@ -1,9 +1,10 @@
 // The ways to write through a JavaScript view. `view` is the node's view, which is `parent[key]`.
-import { bindInput, Counter, OrderedList, replace, SharedSet, Tree, writeBack } from "@syncline/client";
+import { Counter, OrderedList, replace, SharedSet, Tree, writeBack } from "@syncline/client";
 import { Immer, produce } from "immer";
 import _ from "lodash";
 import * as Y from "yjs";
-import { byIndex, copying, dependent, fromCopy, only, transaction, valueAfter } from "./idiom.mjs";
+import { enter } from "../../e2e/field_support.mjs";
+import { alone, byIndex, copying, dependent, fromCopy, only, transaction, valueAfter } from "./idiom.mjs";
 
 const unfrozen = new Immer({ autoFreeze: false }); // a view cannot be frozen
 const isNested = ({ path }) => path.length > 1;
@@ -21,15 +22,7 @@ function editAsText({ object, parent, key, next }) {
   parent[key] = next;
 }
 
-/** Types in a stand-in for a bound <input>. */
-const typeInField = dependent(({ parent, key, next }) => {
-  const field = Object.assign(new EventTarget(), { value: "", selectionStart: 0, selectionEnd: 0, ownerDocument: new EventTarget(), setSelectionRange() {} });
-  let failure;
-  const unbind = bindInput(field, parent, key, { onError: (error) => (failure = error) });
-  Object.assign(field, { value: next, selectionEnd: next.length }).dispatchEvent(new Event("input"));
-  unbind();
-  if (failure) throw failure;
-});
+const typeInField = dependent(({ parent, key, next }) => enter(parent, key, next));
 
 export const IDIOMS = {
   any: {
@@ -46,12 +39,15 @@ export const IDIOMS = {
   },
   both: {
     transact: transaction(({ object, halves }) => object.transact(() => halves.forEach((write) => write()))),
+    "transact without undo": transaction(({ object, halves }) => object.transact(() => halves.forEach((write) => write()), { undo: false })),
     "assign the top member": only(({ path }) => path.length > 0, (edit) => (edit.board[edit.path[0]] = valueAfter(edit, 1))),
   },
   set: {
     "_.set": ({ board, path, next }) => _.set(board, path, next),
     "_.merge": ({ parent, key, next }) => _.merge(parent, { [key]: next }),
     transact: dependent(({ object, parent, key, next }) => object.transact(() => (parent[key] = next))),
+    "transact without undo": alone(dependent(({ object, parent, key, next }) => object.transact(() => (parent[key] = next), { undo: false }))),
+    "bindInput without merge": only(({ path }) => typeof path.at(-1) === "string", ({ parent, key, next }) => enter(parent, key, next, { merge: false })),
     // After three overwrites, the key gets a client ID of its own.
     "hot key": only(({ next, guarded }) => !next.startsWith("!") && !guarded, ({ parent, key, next }) => {
       for (const value of ["hot1", "hot2", "hot3", "hot4", next]) parent[key] = value;
