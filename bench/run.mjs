@@ -54,6 +54,7 @@ const programs = {
     nodeFlags: ['--expose-gc', '--max-old-space-size=4096'],
     report: args => args.includes('--browser') ? 'client-browser' : 'client'
   },
+  table: { file: 'table/run.ts' },
   js_client: { file: 'js_client/run.ts', nodeFlags: ['--expose-gc'] },
   assign: { file: 'assign/run.ts', nodeFlags: ['--expose-gc'] }
 }
