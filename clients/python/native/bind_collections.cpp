@@ -139,14 +139,15 @@ void bind_undo(nb::module_& module) {
   };
   nb::class_<History>(module, "UndoHistory")
       .def("__init__",
-           [](History* self, Place& top, const nb::kwargs& keywords) {
+           [](History* self, Place& top, bool is_whole, const nb::kwargs& keywords) {
              const Arguments given(keywords);
              const UndoHistoryOptions options{given.duration("capture_timeout"),
                                               static_cast<std::size_t>(given.count("steps_max"))};
              top.session().require_outside();
              const Session::Entry entry(top.session());
-             new (self)
-                 History(top.document()->session(), UndoHistory(top.document()->object(), options));
+             new (self) History(top.document()->session(),
+                                is_whole ? UndoHistory(top.document()->object(), options)
+                                         : UndoHistory(top.node(), options));
            })
       .def("undo", calling(&UndoHistory::undo))
       .def("redo", calling(&UndoHistory::redo))

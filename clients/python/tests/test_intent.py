@@ -47,6 +47,17 @@ def test_undo_restores_a_collection_that_was_cleared_and_used_again(clear, steps
     assert numbers_in(board) == [1]
 
 
+@pytest.mark.parametrize(("rows", "key"), [({"a": 1}, "a"), ([1], 0)])
+def test_the_history_of_a_member_leaves_the_rest(rows, key):
+    board = local(rows=rows, archived=False)
+    history = UndoHistory(board["rows"], capture_timeout=1000)
+    board["rows"][key] = 2
+    board["archived"] = True
+    assert history.undo()
+    assert board == {"rows": rows, "archived": True}
+    assert not history.can_undo
+
+
 def test_two_devices_that_seed_a_node_get_one_and_their_lines_stay_together(pair):
     users = pair({})
     for board, lines in (users.ours, "abc"), (users.theirs, "xyz"):

@@ -14,6 +14,10 @@ def blocking(syncer: syncline.Syncer) -> None:
     syncer.subscribe(1)  # type: ignore[arg-type]
 
 
+def scoped(rows: syncline.SharedList) -> None:
+    syncline.UndoHistory(rows)
+
+
 async def awaiting(syncer: syncline.AsyncSyncer) -> None:
     board = assert_type(await syncer.open("board"), syncline.DataObject)
     assert_type(await asyncio.create_task(syncer.peer.ticket(board.url)), str)

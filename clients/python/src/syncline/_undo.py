@@ -1,11 +1,14 @@
 """UndoHistory: undo and redo of this program's own changes."""
 
 from . import _native
+from ._containers import SharedDict, SharedList
 from ._object import DataObject
 
 
 class UndoHistory:
     """Records the local changes of an object from now on. Undoing leaves other users' changes.
+
+    Given a dict or list of an object, such as `board["rows"]`, it records only the changes in that.
 
     Changes within `capture_timeout` seconds of each other are one step. With `steps_max`, older
     steps are dropped. The history is in memory, and is cleared when the object is rebuilt: after a
@@ -13,12 +16,19 @@ class UndoHistory:
     """
 
     def __init__(
-        self, subject: DataObject, *, capture_timeout: float = 0.5, steps_max: int | None = None
+        self,
+        subject: SharedDict | SharedList,
+        *,
+        capture_timeout: float = 0.5,
+        steps_max: int | None = None,
     ) -> None:
         # Holding it keeps the observers of a local object.
         self._subject = subject
         self._history = _native.UndoHistory(
-            subject._place, capture_timeout=capture_timeout, steps_max=steps_max or 0
+            subject._place,
+            isinstance(subject, DataObject),
+            capture_timeout=capture_timeout,
+            steps_max=steps_max or 0,
         )
 
     def undo(self) -> bool:
