@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import process from "node:process";
 import { startHub } from "../e2e/support.mjs";
 import { COLUMNS } from "./data/columns.mjs";
-import { LIMITS } from "./data/limits.mjs";
+import { LIMITS, UNPLAYABLE } from "./data/limits.mjs";
 import { patterns, sample } from "./data/options.mjs";
 import { play } from "./data/play.mjs";
 import { LANGUAGES, Program } from "./data/program.mjs";
@@ -20,7 +20,7 @@ function cellsOf(setting, language, column) {
   const holdersOf = (index) => (sample ? [holders[(turn + index) % holders.length]] : holders);
   const cells = ROWS.filter((row) => column.takes?.(row) ?? true).flatMap((row, index) => holdersOf(index).map((holder) => {
     const name = [setting, language, column.name, holder.name, row.name].join("/");
-    return { name, holder, row, script: LIMITS.find((limit) => limit.cells.test(name)) ?? column };
+    return { name, holder, row: { ...row, ...(language === "c" && row.inC) }, script: [...UNPLAYABLE, ...LIMITS].find((limit) => limit.cells.test(name)) ?? column };
   }));
   return cells.filter(({ name }) => patterns.every((pattern) => pattern.test(name)));
 }
@@ -33,8 +33,10 @@ function printFailure({ name, error }) {
 /** Plays and returns the cells of one setting and language. */
 async function playAll(setting, language, hub) {
   const cells = COLUMNS.flatMap((column) => cellsOf(setting, language, column));
-  const [ann, bob] = ["Ann", "Bob"].map((name) => new Program(name, language));
+  // The C API cannot change rules or a schema, which Bob does.
+  const [ann, bob] = [new Program("Ann", language), new Program("Bob", language === "c" ? "cpp" : language)];
   for (const script of new Set(cells.map((cell) => cell.script))) {
+    if (!script.play) continue;
     const group = cells.filter((cell) => cell.script === script);
     await play(new SETTINGS[setting](ann, bob, hub), group);
     group.filter((cell) => cell.error).forEach(printFailure);
@@ -55,10 +57,11 @@ for (const setting of Object.keys(SETTINGS)) {
 }
 await hub.stop();
 
-for (const limit of LIMITS) {
+for (const limit of [...UNPLAYABLE, ...LIMITS]) {
   const { length } = cells.filter(({ script }) => script === limit);
   if (length > 0) console.log(`limit in ${length} cells: ${limit.reason}`);
 }
-const passed = cells.filter((cell) => !cell.error).length;
-console.log(cells.length > 0 ? `data: ${passed} of ${cells.length} cells passed` : `no cell matches ${patterns.join(" and ")}`);
-process.exitCode = passed > 0 && passed === cells.length ? 0 : 1;
+const played = cells.filter(({ script }) => script.play);
+const passed = played.filter((cell) => !cell.error).length;
+console.log(cells.length > 0 ? `data: ${passed} of ${played.length} cells passed` : `no cell matches ${patterns.join(" and ")}`);
+process.exitCode = passed > 0 && passed === played.length ? 0 : 1;

@@ -21,7 +21,7 @@ const ROWS = [
   { language: "javascript", storage: "IndexedDB" },
   { language: "javascript", storage: "fileStorage", isFile: true },
   { language: "javascript", storage: "own storage" },
-  ...["cpp", "python"].flatMap((language) => [{ language }, { language, storage: "data file", isFile: true, hasOneUser: true }]),
+  ...["c", "cpp", "python"].flatMap((language) => [{ language }, { language, storage: "data file", isFile: true, hasOneUser: true }]),
   { language: "python", storage: "delayed data file", isFile: true, hasOneUser: true, options: { save_interval: 0.5, merge_when_slow: true } },
   { language: "python", storage: "encrypted data file", isFile: true, hasOneUser: true, options: { data_key: "07".repeat(32) } },
 ];
@@ -30,8 +30,8 @@ const ROWS = [
 const COLUMNS = {
   async "sign-out"(cell) {
     await cell.leave();
-    // Without a data file, a syncer of C++ or Python cannot even name its identity.
-    const code = cell.row.storage || cell.row.language === "javascript" ? /^401/ : /^400/;
+    // Without a data file, a syncer of C++ or Python cannot even name its identity. C's token callback never can.
+    const code = (cell.row.storage && cell.row.language !== "c") || cell.row.language === "javascript" ? /^401/ : /^400/;
     await assert.rejects(cell.start("").then(() => cell.call("subscribe")), { code });
     if (cell.isRunning) assert.deepEqual(await cell.call("objects"), []);
     await cell.expectReturn({ hasNote: !!cell.row.storage });
@@ -142,7 +142,8 @@ class Cell {
     await this.leave();
     assert.equal(await this.noteOnHub(), undefined);
     await this.start(tokenOf("ann"));
-    assert.deepEqual(await this.call("objects"), hasNote ? [this.url] : []);
+    // The C API cannot list stored objects, so its driver lists the open ones.
+    if (this.row.language !== "c") assert.deepEqual(await this.call("objects"), hasNote ? [this.url] : []);
     await this.call("subscribe");
     await this.call("catch up");
     assert.equal(await this.noteOnHub(), hasNote ? this.note : undefined);

@@ -27,8 +27,8 @@ const { SYNCLINE_SEED, SYNCLINE_FIRST_SEED = 1, SYNCLINE_SEEDS = 40, SYNCLINE_SH
 const first = Number(SYNCLINE_SEED ?? SYNCLINE_FIRST_SEED);
 const count = SYNCLINE_SEED ? 1 : Number(SYNCLINE_SEEDS);
 const without = process.env.SYNCLINE_LEDGER_WITHOUT?.split(",") ?? [];
-if (without.some((kind) => kind && kind !== "cpp" && kind !== "python")) {
-  console.error(`invalid SYNCLINE_LEDGER_WITHOUT "${without}": expected cpp, python or cpp,python`);
+if (without.some((kind) => kind && !["c", "cpp", "python"].includes(kind))) {
+  console.error(`invalid SYNCLINE_LEDGER_WITHOUT "${without}": expected c, cpp or python, or several with commas`);
   process.exit(2);
 }
 
@@ -39,6 +39,7 @@ const processes = new Map();
 
 const COMMANDS = {
   cpp: [cppProgram],
+  c: ["build/python/bin/python", "-B", "tests/ledger/c_writer.py", `${tree}/clients/c/libsyncline-c.so`],
   // packaging/wheel.sh installs the client beside the command.
   python: ["env", `PYTHONPATH=${tree}/python/site`, "build/python/bin/python", "tests/ledger/writer.py"],
 };

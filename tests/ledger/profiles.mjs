@@ -62,7 +62,7 @@ export const PROFILES = {
   },
   devices: {
     steps: 60,
-    writers: { ann: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 1], pam: ["python", 0.6] },
+    writers: { ann: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 1], pam: ["python", 0.6], cid: ["c", 0.7] },
     features: { ...FEATURES, "device options": 1, stalls: 0.8, offline: 0.7, restarts: 0.4, undo: 0.3, compaction: 0.2, "hub restarts": 0.05, schema: 0.3, rules: 0.3, resuming: 0.3 },
     members: [...ALL_MEMBERS, "point", "point", "point", "title", "cards"],
   },

@@ -18,7 +18,7 @@ import { Secrets } from "./secrets.mjs";
 import { clock, realNow } from "./world/clock.mjs";
 import { Disk } from "./world/disk.mjs";
 import { JavaScriptWriter } from "./writers/javascript.mjs";
-import { CppWriter, PythonWriter } from "./writers/program.mjs";
+import { CppWriter, CWriter, PythonWriter } from "./writers/program.mjs";
 import { RestWriter } from "./writers/rest.mjs";
 import { YjsWriter } from "./writers/yjs.mjs";
 
@@ -47,7 +47,7 @@ export class Run {
   restores = null;
   #startedAt = realNow();
 
-  /** `setup` comes from profiles.mjs. `processOf(name, kind)` returns the process of a C++ or Python writer. */
+  /** `setup` comes from profiles.mjs. `processOf(name, kind)` returns the process of a C, C++ or Python writer. */
   constructor(setup, hub, processOf) {
     Object.assign(this, { setup, hub, processOf, files: new Files(hub) });
   }
@@ -98,6 +98,7 @@ export class Run {
     switch (kind) {
       case "cpp": return new CppWriter(name, hub, this.processOf(name, kind));
       case "cpp without a file": return new CppWriter(name, hub, this.processOf(name, "cpp"), { hasFile: false });
+      case "c": return new CWriter(name, hub, this.processOf(name, kind));
       case "python": return new PythonWriter(name, hub, this.processOf(name, kind));
       case "javascript": return new JavaScriptWriter(name, hub, new Disk());
       case "second tab": return new JavaScriptWriter(name, hub, this.writers.find((first) => `${first.name}2` === name).disk);

@@ -9,12 +9,14 @@ import { driver } from "./options.mjs";
 
 const file = (path) => fileURLToPath(new URL(path, import.meta.url));
 const tree = dirname(command);
+const python = file("../../../build/python/bin/python");
 
 /** The command of each language's driver. */
 export const LANGUAGES = {
   cpp: [driver ?? `${tree}/tests/crossings/crossings_driver`],
-  python: ["env", `PYTHONPATH=${tree}/python/site`, file("../../../build/python/bin/python"), file("drivers/driver.py")],
+  python: ["env", `PYTHONPATH=${tree}/python/site`, python, file("drivers/driver.py")],
   javascript: [process.execPath, file("drivers/driver.mjs")],
+  c: ["env", `PYTHONPATH=${file("../../ledger")}`, python, "-B", file("drivers/c_driver.py"), `${tree}/clients/c/libsyncline-c.so`],
 };
 
 export class Program {

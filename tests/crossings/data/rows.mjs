@@ -8,11 +8,14 @@ const record = (work) => ({ id: word(work), tags: [word(work)] });
 const run = (work) => ({ insert: word(work), attributes: { comment: work } });
 const position = (work = 0) => [work, 50, 60];
 
+/** The C API neither writes nor reads formats. */
+const plainText = (start) => ({ read: "read", shows: (works) => start + works.map(word).join("") });
+
 const KINDS = {
   "map": { initial: {}, add: (work) => ["map add", word(work)], shows: (works) => Object.fromEntries(works.map((work) => [word(work), true])) },
   "records": { initial: [], add: (work) => ["list add", record(work)], shows: (works) => works.map(record) },
   "position": { initial: position(), add: (work) => ["assign", position(work)], shows: (works) => position(works.at(-1)), isOneValue: true },
-  "text": { initial: { $type: "text" }, add: (work) => ["text add", run(work)], read: "text read", shows: (works) => works.map(run) },
+  "text": { initial: { $type: "text" }, add: (work) => ["text add", run(work)], read: "text read", shows: (works) => works.map(run), inC: plainText("") },
   "XML": {
     initial: { $type: "xml-fragment" },
     add: (work) => ["xml add", word(work)],
@@ -28,7 +31,7 @@ const KINDS = {
 export const ROWS = [
   ...Object.entries(KINDS).flatMap(([name, kind]) => [{ ...kind, name }, { ...kind, name: `missing ${name}`, initial: undefined }]),
   // A string becomes a live text with its first edit.
-  { ...KINDS.text, name: "string", initial: "Plan", shows: (works) => [{ insert: "Plan" }, ...works.map(run)] },
+  { ...KINDS.text, name: "string", initial: "Plan", shows: (works) => [{ insert: "Plan" }, ...works.map(run)], inC: plainText("Plan") },
 ];
 
 const OTHER = { id: "other" };

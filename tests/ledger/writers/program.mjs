@@ -1,4 +1,4 @@
-// A program, writer.cpp or writer.py, which connects to a Link through a local proxy.
+// A program, writer.cpp, writer.py or c_writer.py, which connects to a Link through a local proxy.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
@@ -7,6 +7,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocketServer } from "ws";
 import { temporaryDirectory } from "../../e2e/support.mjs";
+import { IDIOMS as C_IDIOMS } from "../idioms/c.mjs";
 import { IDIOMS as CPP_IDIOMS } from "../idioms/cpp.mjs";
 import { IDIOMS as PYTHON_IDIOMS } from "../idioms/python.mjs";
 import { Link, roundTrip } from "../world/link.mjs";
@@ -164,6 +165,10 @@ export class CppWriter extends ProgramWriter {
     await this.call("copy");
     return this.read();
   }
+}
+
+export class CWriter extends ProgramWriter {
+  idioms = C_IDIOMS;
 }
 
 export class PythonWriter extends ProgramWriter {

@@ -1,0 +1,91 @@
+"""The ledger's writer for the C API. It answers the requests that writer.cpp describes."""
+
+import json
+
+from c_api import Failure, call, serve, transact
+
+
+def describe(parked):
+    return [
+        {
+            "root": change.get("root", "data"),
+            "path": [str(step) for step in change["path"]],
+            "content": change.get("new", change.get("inserted")),
+        }
+        for one in parked
+        for change in one["changes"]
+    ]
+
+
+class Session:
+    """One life of the program, from "start" to "stop"."""
+
+    def __init__(self, handles, request):
+        options = {name: request[name] for name in request.keys() - {"op", "room", "is_device"}}
+        if request["is_device"]:
+            options.update(data_key="07" * 32, merge_when_slow=True, save_interval=3_600_000)
+        self.handles, self.url = handles, f"yjs://local/{request['room']}"
+        self.board = self.failure = self.flushed = None
+        self.reported = set()
+        self.syncer = handles.new("new", options, None)
+        handles.notices(self.syncer, None, "refused")  # in place of the log's warnings
+        call("subscribe", self.syncer, self.url, None, handles.callback(self.opened), None)
+
+    def opened(self, code, error, board):
+        if code:
+            self.failure = Failure(error)
+            return
+        self.history = self.handles.new("undo_new", board, "", {"capture_timeout": 60_000})
+        self.presence = self.handles.notices(self.syncer, board, "presence")
+        self.board = board
+
+    def perform(self, op, value=None, calls=()):
+        if self.failure:
+            raise self.failure
+        match op:
+            case "is open":
+                return bool(self.board)
+            case "save":
+                call("save", self.syncer, None)
+                new = [one for one in call("parked", self.syncer) if one["id"] not in self.reported]
+                self.reported.update(one["id"] for one in new)
+                return describe(new)
+            case "resume":
+                newest = call("parked", self.syncer)[-1:]
+                for one in newest:
+                    call("resume", self.syncer, self.url, one["id"], None)
+                call("undo_end_step", self.history)
+                return describe(newest)
+            case "catch up":
+                return self.flush()
+            case "read":
+                return call("get", self.board, "")
+            case "undo" | "redo":
+                return call(op, self.history)
+            case "set presence":
+                return call("set_presence", self.syncer, self.url, json.dumps(value))
+            case "presence":
+                return [other["state"] for others in self.presence[-1:] for other in others]
+            case "write":
+                [[name, *arguments]] = calls
+                call(name, self.board, *arguments)
+            case "transact" | "retry":
+                if op == "retry":
+                    transact(self.board, calls, roll_back=True)
+                transact(self.board, calls)
+            case _:
+                raise ValueError(op)
+        return call("undo_end_step", self.history)
+
+    def flush(self):
+        """Returns whether an earlier call's `flush` has succeeded. C has no `catch_up`."""
+        if self.flushed is None:
+            codes = self.flushed = []
+            call("flush", self.syncer, self.handles.callback(lambda code, *_: codes.append(code)))
+        if not self.flushed:
+            return False
+        codes, self.flushed = self.flushed, None
+        return codes == [0]
+
+
+serve(Session, lambda error: error["code"])
