@@ -24,6 +24,8 @@ HubRoute route_of(const Caller& caller) {
 
 void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
              sync::SyncerHooks hooks) {
+  if (caller.data_key_file && caller.data.empty())
+    throw Usage{"--data-key-file needs a data file: set $SYNCLINE_DATA, or remove the option"};
   const HubRoute route = route_of(caller);
   const auto client = must_mean([&] {
     // A provider's subject may look like an identity without being one.

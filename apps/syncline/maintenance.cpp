@@ -23,6 +23,7 @@
 #include "room/state/object_state.hpp"
 #include "storage/attachment_keys.hpp"
 #include "sync/queue/kept.hpp"
+#include "sync/replica_store.hpp"
 #include "temporary_directory.hpp"
 #include "terminal.hpp"
 
@@ -131,10 +132,13 @@ std::string database_at(const std::string& path) {
 
 adapters::Findings check_file(const std::string& file) {
   ObjectDecoder decoder;
+  bool has_owner_record = false;
   const auto decode = [&](const std::string& url, const storage::Stored& stored) {
+    if (url == sync::kOwnerRecord) has_owner_record = true;
     return decoder.decode(url, stored);
   };
   adapters::Findings findings = adapters::check_database(file, decode).take_or_throw();
+  if (has_owner_record) --findings.objects;
   decoder.finish(findings);
   return findings;
 }
@@ -155,7 +159,7 @@ int report_check(const std::string& name, const adapters::Findings& findings, bo
         ", and the file has damaged pages; restore a backup, or stop the hub and run "
         "`syncline check --repair`";
   else
-    summary += "; delete or replace them, or restore a backup";
+    summary += "; delete or replace them (in a client's file: unsubscribe), or restore a backup";
   complain(summary);
   return kFailed;
 }

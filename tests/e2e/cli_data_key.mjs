@@ -43,6 +43,18 @@ test("an invalid key file creates no plain data file", async () => {
   }
 });
 
+test("a key without a data file is wrong usage", async () => {
+  for (const words of [["get", url], ["set", url, "/note", "1"], ["delete", url], ["create", unique()]]) {
+    const { status, stderr } = await run([...words, ...keyOption(key)], hub.env);
+    assert.equal(status, 2);
+    assert.match(stderr, /--data-key-file needs a data file/);
+  }
+});
+
+test("check does not count the owner's record as an object", async () => {
+  assert.match(await ok(["check", file]), /^ok: 1 object /);
+});
+
 test("check needs no key", async () => {
   assert.equal((await run(["check", "--repair", file])).status, 0);
   assert.equal(await ok(["get", url, "/note", ...keyOption(key)]), '"confidential"');
