@@ -5,6 +5,7 @@
 #include "base/log.hpp"
 #include "encoding/lib0.hpp"
 #include "storage/contents.hpp"
+#include "sync/damaged_copy.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -38,6 +39,11 @@ Result<std::string> decode_owner(ByteView bytes) {
 /// Programs know damage in a data file by the reason "storage".
 Error load_error(const Error& error) {
   return error.reason() == storage::kDamaged ? storage::storage_error(error.message()) : error;
+}
+
+/// An encrypted object with damaged metadata is known only by this name.
+std::string stored_name_of(const StorageHooks& hooks, const std::string& url) {
+  return hooks.stored_name ? hooks.stored_name(url) : url;
 }
 
 }  // namespace
@@ -118,12 +124,13 @@ void ReplicaStore::load_next(std::shared_ptr<Opening> opening, std::vector<std::
               "the data file lists this object but cannot find it; run `syncline check FILE`");
         Result<Kept> kept = stored.ok() ? read_kept(**stored) : load_error(stored.error());
         if (!kept.ok()) {
-          const Error error(kept.error().code(), std::string(kept.error().reason()),
-                            url + ": " + kept.error().message());
+          std::string message = url + ": " + kept.error().message();
+          if (is_damaged_copy(stored)) message += "; " + remedy_for_damage(url);
+          const Error error(kept.error().code(), std::string(kept.error().reason()), message);
           // A newer version wrote it: that one has to read all of it.
           if (error.code() == Code::kUnavailable) return opening->done(error);
           log::error("sync", error.message());
-          damaged_.emplace(url, error);
+          damaged_.emplace(stored_name_of(ports_.hooks, url), error);
           return load_next(opening, urls);
         }
         journals_[url] = std::make_shared<Journal>(ports_, url, *kept, **stored);
@@ -133,15 +140,15 @@ void ReplicaStore::load_next(std::shared_ptr<Opening> opening, std::vector<std::
 }
 
 const Error* ReplicaStore::damaged(const std::string& url) const {
-  auto found = damaged_.find(url);
-  if (found == damaged_.end() && ports_.hooks.stored_name)
-    found = damaged_.find(ports_.hooks.stored_name(url));
+  const auto found = damaged_.find(stored_name_of(ports_.hooks, url));
   return found == damaged_.end() ? nullptr : &found->second;
 }
 
 std::shared_ptr<Journal> ReplicaStore::journal(const std::string& url) {
   std::shared_ptr<Journal>& journal = journals_[url];
-  if (!journal) journal = std::make_shared<Journal>(ports_, url);
+  if (journal) return journal;
+  damaged_.erase(stored_name_of(ports_.hooks, url));  // It follows discard_damaged_copy().
+  journal = std::make_shared<Journal>(ports_, url);
   return journal;
 }
 

@@ -11,6 +11,7 @@
 #include "encoding/base64.hpp"
 #include "object/client_id.hpp"
 #include "object/initial.hpp"
+#include "sync/damaged_copy.hpp"
 #include "sync/own_url.hpp"
 #include "sync/strict_operations.hpp"
 #include "sync/syncer.hpp"
@@ -225,6 +226,25 @@ void Syncer::subscribed(const std::string& url, const Value& only, Result<Answer
 
 void Syncer::unsubscribe(const std::string& url, Done<void> done) {
   const Result<std::string> canonical = own_url(url, identity_);
+  std::string name = canonical.ok() ? *canonical : url;
+  // Python passes the stored name of an encrypted object as that of a room.
+  if (damaged(name) == nullptr) name.erase(0, name.rfind('/') + 1);
+  if (damaged(name) != nullptr) {
+    const auto discarded = [this, name, done](const Result<storage::Ticket>& written) {
+      if (!written.ok()) return done(written.error());
+      store_->journal(name);  // From here on, the store accepts a new copy.
+      done({});
+    };
+    const auto loaded = [this, name, done,
+                         discarded](const Result<std::optional<storage::Stored>>& stored) {
+      const Error* const damage = damaged(name);
+      if (damage == nullptr) return done({});
+      if (!is_damaged_copy(stored)) return done(*damage);
+      discard_damaged_copy(*options_.storage, name, scope_.bind(discarded));
+      if (options_.storage_hooks.hurry) options_.storage_hooks.hurry();
+    };
+    return options_.storage->load(name, scope_.bind(loaded));
+  }
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   if (!known) {
     later([done, url] { done(Error(Code::kNotFound, url + " is not subscribed here")); });

@@ -1,4 +1,5 @@
 // rekey_data(): copies a data file under another key, and renames the copy over it.
+#include <limits>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "adapters/sqlite/maintenance.hpp"
 #include "adapters/sqlite/sqlite_storage.hpp"
 #include "storage/contents.hpp"
+#include "sync/damaged_copy.hpp"
 #include "sync/replica_store.hpp"
 #include "syncline/encrypted_storage.hpp"
 #include "syncline/late_shutdown.hpp"
@@ -31,6 +33,12 @@ class BlockingDataFile {
         runtime_, [&](auto done) { sync::read_identity(*storage_, std::move(done)); });
     runtime_.wait([this] { return open_writes_ == 0; }, Duration::max());
     if (failure_) throw Error(*failure_);
+  }
+
+  std::vector<storage::ListEntry> list() {
+    return wait_for<std::vector<storage::ListEntry>>(runtime_, [&](auto done) {
+      storage_->list({}, {}, std::numeric_limits<std::size_t>::max(), std::move(done));
+    });
   }
 
   /// Starts to write an object.
@@ -58,8 +66,9 @@ class BlockingDataFile {
   std::optional<Error> failure_;
 };
 
-/// `cipher` is that of `file`, or null.
-void copy_objects(const std::string& file, const DataCipher* cipher, BlockingDataFile& copy) {
+/// `cipher` is that of `file`, or null. `objects` is its list.
+void copy_objects(const std::string& file, DataCipher* cipher,
+                  const std::vector<storage::ListEntry>& objects, BlockingDataFile& copy) {
   const auto add = [&](const std::string& name, storage::Stored stored) -> Result<void> {
     const Result<std::string> url = cipher != nullptr ? cipher->decrypt(name, stored) : name;
     if (!url.ok()) return Error(Code::kMalformed, url.error().message());
@@ -67,8 +76,13 @@ void copy_objects(const std::string& file, const DataCipher* cipher, BlockingDat
     return {};
   };
   adapters::Findings findings = adapters::check_database(file, add).take_or_throw();
-  for (const adapters::DamagedObject& object : findings.damaged)
-    findings.problems.push_back(object.url + ": " + object.problem);
+  if (!findings.damaged.empty()) {
+    const adapters::DamagedObject& first = findings.damaged.front();
+    std::string name = first.url;
+    for (const storage::ListEntry& entry : objects)
+      if (cipher != nullptr && cipher->name_of(entry.object) == first.url) name = entry.object;
+    findings.problems.push_back(name + ": " + first.problem + "; " + sync::remedy_for_damage(name));
+  }
   if (!findings.problems.empty())
     throw storage::storage_error(file +
                                  " is damaged, so its key stays: " + findings.problems.front());
@@ -92,15 +106,20 @@ void rekey_data(const std::string& path, const Value::Binary& old_key,
   const std::string file = adapters::followed(path);
   if (!adapters::file_exists(file)) throw Error(Code::kNotFound, "data file not found: " + path);
   wait_for_late_shutdowns();
-  // This also takes in the log that a crash has left.
-  BlockingDataFile(file, old_cipher).verify();
+  std::vector<storage::ListEntry> objects;
+  {
+    // This also takes in the log that a crash has left.
+    BlockingDataFile original(file, old_cipher);
+    original.verify();
+    objects = original.list();
+  }
 
   const adapters::FileLock lock = adapters::FileLock::acquire(file + ".lock").take_or_throw();
   require_empty_log(file);
   adapters::ScratchFile scratch(file + ".tmp");
   {
     BlockingDataFile copy(scratch.path(), new_cipher);
-    copy_objects(file, old_cipher.get(), copy);
+    copy_objects(file, old_cipher.get(), objects, copy);
   }
   require_empty_log(scratch.path());
   adapters::os::inherit_owner(scratch.path(), file);

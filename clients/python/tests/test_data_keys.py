@@ -1,6 +1,7 @@
 """Encrypted data files, and `save_interval`."""
 
 import contextlib
+import re
 import secrets
 import sqlite3
 import subprocess
@@ -108,13 +109,7 @@ def test_a_saved_edit_survives_a_crash_and_a_new_key(offline, file, url):
     assert offline(KEY).subscribe(url) == {"saved": "confidential"}
 
 
-@pytest.mark.parametrize("part", ["head", "content"])
-def test_a_damaged_object_is_not_overwritten_and_spares_the_others(
-    offline, file, url, part, caplog
-):
-    with offline(KEY) as ann:
-        ann.create(url + "-intact", {"n": 1})
-        ann.create(url)
+def damage_last_object(file, part):
     last = "(SELECT max(id) FROM object)"
     damage = {
         "head": f"UPDATE object SET head = x'00' WHERE id = {last};"
@@ -124,6 +119,46 @@ def test_a_damaged_object_is_not_overwritten_and_spares_the_others(
     }
     with contextlib.closing(sqlite3.connect(file)) as database:
         database.executescript(damage[part])
+
+
+@pytest.mark.parametrize("part", ["head", "content"])
+@pytest.mark.parametrize("key", [None, KEY], ids=["plain", "encrypted"])
+@pytest.mark.parametrize("then", ["subscribe", "rekey"])
+def test_unsubscribing_discards_a_damaged_copy(
+    connect, offline, file, url, key, part, then, caplog
+):
+    with connect("ann", data=file, data_key=key) as ann:
+        ann.create(url + "-intact", {"n": 1})
+        ann.create(url, {"n": 2})
+        ann.flush()
+    damage_last_object(file, part)
+    with pytest.raises(syncline.Error, match="unsubscribe") as failure:
+        syncline.rekey_data(file, key, OTHER_KEY)
+    name = re.search(r'unsubscribe\("(.*)"\)', failure.value.message)[1]
+    assert name == url or (key and part == "head")
+    with connect("ann", data=file, data_key=key, save_interval=3600) as ann:
+        with raises(syncline.Error, "storage", "unsubscribe"):
+            ann.subscribe(url)
+        ann.unsubscribe(name if then == "rekey" else url)
+        if then == "subscribe":
+            assert ann.subscribe(url) == {"n": 2}
+    caplog.clear()
+    syncline.rekey_data(file, key, OTHER_KEY)
+    with offline(OTHER_KEY) as ann:
+        stored = sorted(ann.subscribe(each)["n"] for each in ann.objects())
+        assert stored == ([1] if then == "rekey" else [1, 2])
+    assert not caplog.text
+    subprocess.run([COMMAND, "check", file], capture_output=True, check=True)
+
+
+@pytest.mark.parametrize("part", ["head", "content"])
+def test_a_damaged_object_is_not_overwritten_and_spares_the_others(
+    offline, file, url, part, caplog
+):
+    with offline(KEY) as ann:
+        ann.create(url + "-intact", {"n": 1})
+        ann.create(url)
+    damage_last_object(file, part)
     for _ in range(2):
         with offline(KEY) as ann:
             assert ann.subscribe(url + "-intact") == {"n": 1}

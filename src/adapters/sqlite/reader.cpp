@@ -226,8 +226,7 @@ Result<void> Reader::add_head(ListCall& call, ObjectKey object, std::int64_t fre
 Error Reader::explained(std::string_view object, const Error& error) const {
   if (error.reason() != storage::kDamaged) return error;
   return storage::damage_error("storage: " + database_.path() + ": " + std::string(object) +
-                               " is damaged: " + error.message() +
-                               "; delete or replace the object, or restore a backup");
+                               " is damaged: " + error.message() + "; see `syncline check FILE`");
 }
 
 }  // namespace syncline::adapters

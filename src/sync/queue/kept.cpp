@@ -594,7 +594,9 @@ Result<Kept> read_kept(const storage::Stored& stored) {
     SYNCLINE_TRY(finished(reader, "snapshot"));
   }
   for (const storage::Record& record : stored.tail) SYNCLINE_TRY(kept.replay(record));
-  if ((kept.seq == 0 && stored.snapshot.empty()) || (kept.facts.creation && !kept.first))
+  // A discarded copy has only its metadata.
+  if ((kept.facts.followed && kept.seq == 0 && stored.snapshot.empty()) ||
+      (kept.facts.creation && !kept.first))
     return Error(Code::kMalformed, "the data file is missing the object's initial state");
   SYNCLINE_TRY(check_updates(kept));
   return kept;
