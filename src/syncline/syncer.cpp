@@ -210,14 +210,18 @@ void Syncer::Impl::open(const SyncerOptions& options) {
     violations.call(object, error);
   };
   hooks.on_ended = [this](const std::string&, const Error&) { has_deleted = true; };
-  hooks.on_connection = [this](const Error* down) { note_connection(down); };
+  const auto token_wait = std::make_shared<TokenWait>(*runtime);
+  hooks.on_connection = [this, token_wait](const Error* down) {
+    token_wait->on_connection(down);
+    note_connection(down);
+  };
   syncer = std::make_unique<sync::Syncer>(
       runtime->executor(), runtime->executor(), runtime->random(), *connector,
       sync::Syncer::Options{
           .link = {.url = url,
                    .identity = identity,
                    .token = options.token,
-                   .new_token = token_source(*runtime, options),
+                   .new_token = token_source(*runtime, options, token_wait),
                    .app_version = options.app_version},
           .wait_for_host = true,
           .hooks = std::move(hooks),
@@ -311,6 +315,8 @@ void Syncer::Impl::wipe() {
 }
 
 void Syncer::Impl::stop() {
+  // A running token function holds up the syncer's thread, and must not use up the time to flush.
+  runtime->enter_between_tasks().reset();
   finish_deletions();
   const Duration deadline = runtime->executor().now() + kFlushTimeout;
   flush_until(deadline);

@@ -41,13 +41,30 @@ void call_token_function(const TokenFunction& function, const TokenRequest& requ
 
 }  // namespace
 
-sync::TokenSource token_source(Runtime& runtime, const SyncerOptions& options) {
+void TokenWait::begin() {
+  // The last token's failure says more.
+  if (down_ && down_->code() == Code::kUnauthenticated) return;
+  runtime_.set_offline_cause("the token function has not answered yet");
+}
+
+void TokenWait::on_connection(const Error* down) {
+  end();
+  down_ = down != nullptr ? std::optional(*down) : std::nullopt;
+}
+
+sync::TokenSource token_source(Runtime& runtime, const SyncerOptions& options,
+                               const std::shared_ptr<TokenWait>& wait) {
   if (!options.async_token && !options.new_token) return {};
   // Shared, since a function may keep state between its calls.
   const auto function = std::make_shared<TokenFunction>(options.async_token);
   if (!options.async_token)
     *function = [get = options.new_token](const TokenRequest& request) { request.answer(get()); };
-  return [&runtime, function](sync::TokenAnswer answer) {
+  return [&runtime, function, wait](sync::TokenAnswer then) {
+    wait->begin();
+    sync::TokenAnswer answer = [wait, then = std::move(then)](const Result<std::string>& token) {
+      wait->end();
+      then(token);
+    };
     const TokenRequest request(std::make_shared<detail::TokenRequestState>(
         detail::TokenRequestState{runtime.weak_from_this(), std::move(answer)}));
     runtime.executor().post([&runtime, function, request] {

@@ -25,9 +25,43 @@ def test_a_slow_token_function_blocks_no_write_and_no_save(connect, url, tmp_pat
     ann.subscribe(url)["n"] = 1
     ann.save()
     assert not ann.connected
+    with pytest.raises(syncline.TimedOutError, match="token function has not answered"):
+        ann.flush(timeout=0.01)
     released.set()
     ann.flush()
     assert connect("bob").subscribe(url)["n"] == 1
+
+
+def test_a_token_function_may_use_the_syncer_and_its_objects(connect, url, tmp_path):
+    with connect("ann", data=tmp_path / "ann.db") as first:
+        first.create(url, {"n": 0})
+    opened = threading.Event()
+
+    def token():
+        opened.wait()
+        with board.transaction():
+            board["n"] += 1
+            board["was_connected"] = ann.connected
+        return ""
+
+    ann = connect("ann", data=tmp_path / "ann.db", token=token)
+    board = ann.subscribe(url)
+    opened.set()
+    ann.catch_up(url)
+    ann.flush()
+    assert connect("bob").subscribe(url) == {"n": 1, "was_connected": False}
+
+
+def test_a_plain_token_function_runs_on_the_loop_of_an_async_syncer(hub, url):
+    def token():
+        asyncio.get_running_loop()
+        return ""
+
+    async def main():
+        async with syncline.AsyncSyncer(hub=hub.url, identity=identity("ann"), token=token) as ann:
+            await ann.create(url)
+
+    asyncio.run(main())
 
 
 @pytest.mark.parametrize("wrap", [lambda function: function, lambda function: lambda: function()])

@@ -271,6 +271,8 @@ class Connection(ABC):
 
     def _timed_out(self, request: Request[Any], timeout: float, was_sent: bool) -> TimedOutError:
         why = f": {self._offline_because}" if self._offline_because else ""
+        if self._dispatcher.tokens and self._dispatcher.tokens.is_pending:
+            why += f"{';' if why else ':'} the token function has not answered yet"
         if was_sent and request.is_once:
             return TimedOutError(
                 "the outcome of the edit is unknown, so read the value before you repeat it: "

@@ -36,6 +36,10 @@ class TokenSource:
         self._request: _native.TokenRequest | None = None
         self._task: Future[None] | None = None
 
+    @property
+    def is_pending(self) -> bool:
+        return self._request is not None
+
     def get(self) -> str:
         """Blocks. A starting syncer finds its identity with it."""
         return _checked(self._function())
