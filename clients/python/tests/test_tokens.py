@@ -52,6 +52,20 @@ def test_a_token_function_may_use_the_syncer_and_its_objects(connect, url, tmp_p
     assert connect("bob").subscribe(url) == {"n": 1, "was_connected": False}
 
 
+def test_closing_waits_for_a_running_token_function(connect):
+    asked, closed, was_closed = threading.Event(), threading.Event(), []
+
+    def token():
+        asked.set()
+        was_closed.append(closed.wait(0.3))
+        return ""
+
+    with connect("ann", token=token):
+        assert asked.wait(PATIENCE)
+    closed.set()
+    assert was_closed == [False]
+
+
 def test_a_plain_token_function_runs_on_the_loop_of_an_async_syncer(hub, url):
     def token():
         asyncio.get_running_loop()

@@ -124,7 +124,8 @@ class Connection(ABC):
         self._timeout = _checked_timeout(timeout)
         self._dispatcher = dispatcher = Dispatcher(self._home_loop(poll))
         self._session = session = dispatcher.session
-        session.set_lock_timeout(max(self._timeout, LOCK_PATIENCE_SECONDS_MIN))
+        self._lock_timeout = max(self._timeout, LOCK_PATIENCE_SECONDS_MIN)
+        session.set_lock_timeout(self._lock_timeout)
         self._process_id = os.getpid()
         self._thread: threading.Thread | None = None
         self._offline_because: Error | None = None
@@ -285,6 +286,9 @@ class Connection(ABC):
         """Stops the syncer and its thread. Does nothing in a forked child."""
         if os.getpid() != self._process_id:
             return
+        if self._dispatcher.tokens and not self.closed:
+            # The last writes may need this token.
+            self._dispatcher.tokens.wait(self._lock_timeout)
         self._session.close()
         if self._dispatcher.tokens:
             self._dispatcher.tokens.close()
@@ -304,5 +308,6 @@ class Connection(ABC):
                 self._close_session()
 
     def _close_at_exit(self) -> None:
-        self._session.set_lock_timeout(CLOSE_PATIENCE_SECONDS)
+        self._lock_timeout = CLOSE_PATIENCE_SECONDS
+        self._session.set_lock_timeout(self._lock_timeout)
         self._close_session()

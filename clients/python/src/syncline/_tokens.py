@@ -35,6 +35,7 @@ class TokenSource:
         self._lock = threading.Lock()
         self._request: _native.TokenRequest | None = None
         self._task: Future[None] | None = None
+        self._thread: threading.Thread | None = None
 
     @property
     def is_pending(self) -> bool:
@@ -51,9 +52,18 @@ class TokenSource:
             return
         if self._uses_thread:
             with contextlib.suppress(RuntimeError):  # an exiting interpreter starts no thread
-                threading.Thread(target=self._call, name="syncline-token", daemon=True).start()
+                self._thread = threading.Thread(
+                    target=self._call, name="syncline-token", daemon=True
+                )
+                self._thread.start()
                 return
         self._call()
+
+    def wait(self, timeout: float) -> None:
+        """Waits for a call that runs on its own thread."""
+        if self._thread is not None:
+            with contextlib.suppress(RuntimeError):  # it is this thread, or has not started
+                self._thread.join(min(timeout, threading.TIMEOUT_MAX))
 
     def close(self) -> None:
         """Cancels an async call."""
