@@ -68,7 +68,7 @@ export class Subscription implements AttachmentOwner {
     const { replica } = await this.opened;
     if (JSON.stringify(only) === JSON.stringify(replica.selection.wanted)) return object;
     replica.selection.wanted = only;
-    if (!replica.creation) replica.reopen();
+    if (!replica.lineage.creation) replica.reopen();
     let off: (() => void)[] = [];
     await session.offline(
       new Promise<void>(
@@ -109,7 +109,7 @@ export class Subscription implements AttachmentOwner {
         `${this.object.url} already exists in the storage: use open() or subscribe()`,
       );
     }
-    if (creation && !creation.orOpen) replica.propose(creation);
+    if (creation && !creation.orOpen) replica.lineage.propose(creation);
     if (stored) {
       replica.restore(stored, true);
       if (replica.rebuilding) await this.tabs!.rebase();
@@ -135,8 +135,8 @@ export class Subscription implements AttachmentOwner {
     object.replica.attachment.openInBackground(stored);
     if (stored) return;
     await session.offline(answered);
-    if (!object.ended && !object.replica.confirmed && !object.replica.creation)
-      object.replica.propose(this.fallback!);
+    if (!object.ended && !object.replica.lineage.confirmed && !object.replica.lineage.creation)
+      object.replica.lineage.propose(this.fallback!);
   }
 
   fail(error: SynclineError): void {
@@ -145,7 +145,7 @@ export class Subscription implements AttachmentOwner {
     // The upgraded program continues from the storage.
     const staysStored =
       error.reason === "upgrade_required" && object.replica.journal && this.handedOut;
-    if (object.replica.creation && !object.replica.confirmed && !staysStored)
+    if (object.replica.lineage.creation && !object.replica.lineage.confirmed && !staysStored)
       object.replica.abandon(error, this.handedOut);
     object.end(error);
   }

@@ -81,7 +81,7 @@ export class Subscriptions {
       .filter(([, key]) => key === OBJECT || key === CREATION)
       .map(([url]) => url);
     const open = this.objects
-      .filter(({ replica }) => replica.confirmed || replica.creation)
+      .filter(({ replica }) => replica.lineage.confirmed || replica.lineage.creation)
       .map(({ url }) => url);
     return [...new Set([...stored, ...open])].sort();
   }

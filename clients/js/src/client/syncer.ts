@@ -269,7 +269,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   resume(edit: RejectedEdit): Promise<void> {
     return this.wire.rejected.resume(edit, (patch) => {
       const object = this.subscriptions.get(edit.url)?.object;
-      if (!object?.replica.confirmed && !object?.replica.creation) throw new SynclineError(404, "not_found", `${edit.url} is not open, so the edit cannot be reapplied`);
+      if (!object?.replica.lineage.confirmed && !object?.replica.lineage.creation) throw new SynclineError(404, "not_found", `${edit.url} is not open, so the edit cannot be reapplied`);
       object.transact(() => applyPatch(patch, object.doc));
     });
   }
@@ -640,7 +640,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   private welcomed(welcome: MessageOf<"welcome">): void {
     const identity = welcome.identity || this.identityNow;
     const earlier = this.lastUser !== identity && this.lastUser;
-    const hasObjects = earlier && this.subscriptions.objects.some(({ replica }) => replica.confirmed || replica.pending > 0);
+    const hasObjects = earlier && this.subscriptions.objects.some(({ replica }) => replica.lineage.confirmed || replica.pending > 0);
     const user = hasObjects ? earlier : this.userStorage?.confirm(identity, this.link.token);
     if (user) return this.link.refuse(new SynclineError(401, "other_identity", `the objects of ${user} are open, but the hub names ${identity}: use a new Syncer`));
     if (earlier && !this.wasRefused) this.requests.failAll(new SynclineError(401, "other_identity", `the request was made as ${earlier}, but the hub now names ${identity}`), READS);

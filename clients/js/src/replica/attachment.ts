@@ -84,7 +84,7 @@ export class Attachment {
 
   /** Creates or subscribes, whichever the object needs. The hub decides races. */
   private async negotiate(options: RequestOptions): Promise<void> {
-    const mustCreate = this.replica.creation?.orOpen === false;
+    const mustCreate = this.replica.lineage.creation?.orOpen === false;
     try {
       if (!mustCreate) return await this.subscribe(options);
     } catch (error) {
@@ -112,7 +112,8 @@ export class Attachment {
   }
 
   private request(): Request {
-    const { rebuilding, creation, compacted, selection, pending, position, doc } = this.replica;
+    const { creation } = this.replica.lineage;
+    const { rebuilding, compacted, selection, pending, position, doc } = this.replica;
     if (rebuilding || creation || compacted) this.want = "state";
     selection.ask(compacted && pending > 0);
     const continues = this.want === "changes";
@@ -140,10 +141,12 @@ export class Attachment {
     const { object, fallback } = this.owner;
     const { replica } = this;
     if (object.ended || (code !== 404 && code !== 410)) return false;
-    if (replica.creation) return true;
+    if (replica.lineage.creation) return true;
     // A deleted object is not revived from a copy, but one that the hub has lost is.
-    if (!fallback || (replica.confirmed && code === 410)) return false;
-    replica.propose(replica.confirmed ? { ...fallback, state: stateOf(object.doc) } : fallback);
+    if (!fallback || (replica.lineage.confirmed && code === 410)) return false;
+    replica.lineage.propose(
+      replica.lineage.confirmed ? { ...fallback, state: stateOf(object.doc) } : fallback,
+    );
     return true;
   }
 
@@ -157,7 +160,7 @@ export class Attachment {
       invite,
       durable,
       minAppVersion,
-    } = this.replica.creation!;
+    } = this.replica.lineage.creation!;
     // A hub that cannot enforce a minimum version rejects this form of `access`.
     const access = minAppVersion ? { min_app_version: minAppVersion, access: rules } : rules;
     return this.ask(

@@ -14,24 +14,13 @@ import { Selection } from "../protocol/selection.js";
 import type { Cause } from "../document/changes.js";
 import { isUnusedRoom } from "../document/creation.js";
 import type { Creation } from "../document/creation.js";
-import {
-  baseOf,
-  clocksOf,
-  isOfAnother,
-  mark,
-  markedIncarnation,
-  markRefused,
-  stateOf,
-  unmarked,
-} from "../document/incarnation.js";
+import { clocksOf, isOfAnother, markRefused, stateOf, unmarked } from "../document/incarnation.js";
 import { Remote } from "../document/remote.js";
-import { documentOf, idsOf, tidiesUp } from "../document/updates.js";
+import { documentOf, tidiesUp } from "../document/updates.js";
 import { viewOf, viewOfDocument } from "../document/view_mark.js";
 import { DoublingWarning } from "../writing/peers/doubling_warning.js";
-import { creationsIn } from "../writing/tentative/marks.js";
 import { editOf } from "../queue/capture.js";
 import type { Capture } from "../queue/capture.js";
-import { plainEdit } from "../queue/edit.js";
 import type { Queued } from "../queue/edit.js";
 import type { Outbox } from "../queue/outbox.js";
 import { hasMore } from "../queue/queue.js";
@@ -41,7 +30,7 @@ import type { Notice } from "../rejected/notices.js";
 import { clocksAlong } from "../rejected/overtaken.js";
 import type { Accepted } from "../rejected/overtaken.js";
 import { ReportedUnits } from "../rejected/reported.js";
-import type { Compaction, Compactions } from "../recovery/compaction.js";
+import type { Compactions } from "../recovery/compaction.js";
 import { hasDependents, meetsRival, reactionTo } from "../recovery/reaction.js";
 import type { Reaction } from "../recovery/reaction.js";
 import type { Rebased, Trial } from "../recovery/rebase.js";
@@ -50,6 +39,7 @@ import { Channel } from "./channel.js";
 import { findingsFor } from "./divergence.js";
 import { Inbox } from "./inbox.js";
 import { takeIn } from "./intake.js";
+import { Lineage } from "./lineage.js";
 import { planAnswer, planCatchUp, planReader } from "./plan.js";
 import type { CatchUp, Want } from "./plan.js";
 import { Rights } from "./rights.js";
@@ -82,8 +72,7 @@ export class Replica {
   readonly trace: Tracer;
   /** How much of the hub's log the replica has received. Null until it has subscribed. */
   position: Position | null = null;
-  /** Set while the hub has not confirmed that the object exists. */
-  creation: Creation | null = null;
+  readonly lineage: Lineage;
   readonly selection = new Selection();
 
   private readonly sender: Sender;
@@ -93,7 +82,6 @@ export class Replica {
   private readonly unqueued: UnqueuedContent;
   private readonly notices: Notices;
   private readonly recovery: Recovery;
-  private incarnation = "";
 
   constructor(
     private readonly wire: Wire,
@@ -119,7 +107,7 @@ export class Replica {
       url,
       wire.rejected,
       () => this.recovery.history(),
-      (writes) => reported.admit(writes, this.incarnation),
+      (writes) => reported.admit(writes, this.lineage.incarnation),
     );
     const policy = { rules: this.rights.foresight, strictDefaults: wire.strictDefaults };
     this.recovery = new Recovery(this.outbox, policy, this.notices, (item, edit) =>
@@ -128,6 +116,7 @@ export class Replica {
     this.inbox = new Inbox(host, this.outbox, this.recovery, this.notices, this.selection, (edit) =>
       this.sender.enqueue(edit),
     );
+    this.lineage = new Lineage(this, wire, url, this.inbox, this.outbox);
   }
 
   get doc(): Y.Doc {
@@ -160,31 +149,18 @@ export class Replica {
     return this.compactions.wanted.length > 0;
   }
 
-  /** Whether the hub has ever confirmed the object, in this session or a stored one. */
-  get confirmed(): boolean {
-    return this.incarnation !== "";
-  }
-
   /** Returns a test for whether the hub has answered everything that is queued now. */
   watchQueue(): () => boolean {
     const { last } = this.outbox;
     return () => {
       // The content of a document from elsewhere is queued only when the hub has said what it lacks.
-      const known = this.position !== null || (this.doc.store.clients.size === 0 && !this.creation);
+      const known =
+        this.position !== null || (this.doc.store.clients.size === 0 && !this.lineage.creation);
       return known && !this.rebuilding && !this.compacted && this.outbox.first > last;
     };
   }
 
   // ---- Opening ----
-
-  /** Makes this the replica of an object that does not exist yet. */
-  propose(creation: Creation): void {
-    this.creation = creation;
-    const { access, schema, durable } = creation;
-    this.rights.learn({ owner: this.wire.identity, access, schema, durable, mayWrite: "all" });
-    this.inbox.apply([creation.state]);
-    this.journal?.proposed(creation);
-  }
 
   /** Continues from the storage. Without `all`, it takes only what other tabs have added to this document. */
   restore(copy: StoredCopy, all: boolean): void {
@@ -197,15 +173,16 @@ export class Replica {
       maps: copy.maps,
       crossings: copy.crossings,
     };
-    if (copy.creation) this.propose(copy.creation);
+    if (copy.creation) this.lineage.propose(copy.creation);
     if (copy.metadata) {
       Object.assign(this.selection, { wanted: copy.only, held: copy.only, view: copy.view });
       this.rights.learn(copy.metadata);
-      this.markIncarnation(this.doc, copy.incarnation);
+      this.lineage.mark(this.doc, copy.incarnation);
     }
     const apply = (updates: Uint8Array[], own: boolean): void =>
       own ? inbox.applyStored(updates, this.wire.identity) : inbox.applyRemote(updates);
-    const { recovery, doc, incarnation } = this;
+    const { recovery, doc } = this;
+    const { incarnation } = this.lineage;
     const recipient = { outbox, recovery, journal: this.journal!, doc, incarnation, apply };
     if (takeIn(copy, recipient, all)) recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
@@ -219,15 +196,16 @@ export class Replica {
     const state = (): Uint8Array =>
       stateOf(base.isComplete && !this.rebuilding ? documentOf(base.updates) : this.doc);
     this.journal?.rewrite(
-      this.confirmed ? { metadata: this.rights.metadata, state: state() } : null,
-      this.creation,
+      this.lineage.confirmed ? { metadata: this.rights.metadata, state: state() } : null,
+      this.lineage.creation,
       this.outbox.items,
     );
   }
 
   /** Rebuilds the document from the stored state, unless one of the stored edits must wait for the hub. */
   rebaseStored(copy: StoredCopy): void {
-    const { doc, recovery, incarnation, creation } = this;
+    const { doc, recovery } = this;
+    const { incarnation, creation } = this.lineage;
     const rebuilt = recovery.rebaseOffline(
       doc,
       incarnation,
@@ -259,8 +237,11 @@ export class Replica {
     if (isFinal || (!this.journal && (error.code === 403 || error.code === 404)))
       this.notices.add(error, [], this.recovery.abandon(this.doc));
     if (isFinal) this.journal?.erase();
-    else if (error.reason === "denied" && this.confirmed)
-      this.journal?.described({ ...this.rights.metadata, mayWrite: "none" }, this.incarnation);
+    else if (error.reason === "denied" && this.lineage.confirmed)
+      this.journal?.described(
+        { ...this.rights.metadata, mayWrite: "none" },
+        this.lineage.incarnation,
+      );
     this.reportRefusals(({ edit }) => edit !== null);
   }
 
@@ -281,11 +262,11 @@ export class Replica {
   ): void {
     // This message does not say how much the session may write.
     this.rights.learn({ owner, access, epoch, mayWrite: "all" }, !this.wire.privileged);
-    this.markIncarnation(this.doc, position.incarnation);
+    this.lineage.mark(this.doc, position.incarnation);
     this.journal?.described(this.rights.metadata, position.incarnation);
-    this.journal?.received(this.creation!.state);
-    if (!earlier) this.recovery.created(this.creation!.state, position);
-    this.creation = null;
+    this.journal?.received(this.lineage.creation!.state);
+    if (!earlier) this.recovery.created(this.lineage.creation!.state, position);
+    this.lineage.creation = null;
     this.attachment.want = "changes";
     if (earlier || this.rebuilding || this.selection.wanted) return void this.attachment.attach();
     this.position = position;
@@ -295,16 +276,17 @@ export class Replica {
   /** Carries out the decisions of plan.ts. `wanted`: what `open` would have created. */
   subscribed(message: Subscribed, wanted: Creation | null): void {
     this.host.seal();
-    if (isUnusedRoom(message)) this.fill(wanted);
+    if (isUnusedRoom(message)) this.lineage.fill(wanted);
     this.closeChannel();
     this.channel.open(message.channel);
-    const { doc, creation } = this;
+    const { doc } = this;
+    const { creation } = this.lineage;
     const { want } = this.attachment;
     const clocks = Y.decodeStateVector(message.state_vector);
     const to = message.position.incarnation;
-    const from = this.incarnationAt(to);
+    const from = this.lineage.incarnationAt(to);
     const compaction = from === to ? null : this.compactions.get(from, to);
-    const isSameObject = this.beganAsHubObject(compaction, clocks);
+    const isSameObject = this.lineage.beganAsHubObject(compaction, clocks);
     const sharesIds = isSameObject && !compaction;
     const changesView = viewOf(clocks) !== viewOfDocument(doc) && clocksOf(doc).size > 0;
     let plan = planAnswer({
@@ -327,44 +309,10 @@ export class Replica {
       case "ask again":
         return this.reopen();
       case "rebase":
-        if (sharesIds) this.unqueued.queueLost(doc, message, this.mayWrite && !this.creation);
+        if (sharesIds)
+          this.unqueued.queueLost(doc, message, this.mayWrite && !this.lineage.creation);
         return this.rebase(message, { doc, creation: isSameObject ? null : creation, compaction });
     }
-  }
-
-  /** False if the document began with content of its own, which the hub's object never had. */
-  private beganAsHubObject(compaction: Compaction | null, clocks: Map<number, number>): boolean {
-    const { creation } = this;
-    if (!creation || (compaction && this.confirmed)) return true;
-    const end = (client: number): number =>
-      (compaction ? compaction.ids?.end(client) : clocks.get(client)) ?? 0;
-    return creation.orOpen && idsOf(creation.state).every(({ client, to }) => to <= end(client));
-  }
-
-  /** The incarnation that the document's IDs belong to, if the hub has `incarnation`. Empty if it is not known. */
-  private incarnationAt(incarnation: string): string {
-    const base = baseOf(incarnation);
-    // A copy that `open` made offline has the object's first IDs, if both began with the same content.
-    return (
-      this.incarnation ||
-      (this.creation?.orOpen ? base : markedIncarnation(this.doc, this.url, base))
-    );
-  }
-
-  /** Makes the initial content of `open` the first edit of an object that exists. */
-  private fill(wanted: Creation | null): void {
-    const creation = this.creation ?? (clocksOf(this.doc).size === 0 ? wanted : null);
-    if (!creation?.orOpen) return;
-    this.creation = null;
-    this.inbox.apply([creation.state]);
-    // It is relayed, since other clients derive the same client ID from the same content.
-    const edit = {
-      ...plainEdit(creation.state),
-      marks: creationsIn(creation.state),
-      relayed: true,
-    };
-    const item = this.outbox.add(edit, this.outbox.items[0], { number: 0 });
-    this.journal?.queued(item, this.doc);
   }
 
   /** Continues on the same document, or else begins a rebuild. Returns the plan that it has followed. */
@@ -385,7 +333,7 @@ export class Replica {
     if (isTainted || hasMore(doc, message.state_vector, outbox.items)) recovery.distrust();
     recovery.subscribed(message, plan === "resume");
     if (plan === "resume") this.catchUp(message);
-    unqueued.queueAll(doc, message, { maySend: mayWrite && !this.creation, own, deletes });
+    unqueued.queueAll(doc, message, { maySend: mayWrite && !this.lineage.creation, own, deletes });
     if (plan !== "resume") recovery.begin({ wait: isTainted });
     else if (mayWrite) this.resumed(message);
     else this.resumeAsReader(message, deletes, want);
@@ -393,10 +341,10 @@ export class Replica {
   }
 
   private catchUp({ complete, position, missing, state_vector }: Subscribed): void {
-    this.creation = null;
+    this.lineage.creation = null;
     this.compactions.clear();
     this.position = position;
-    this.markIncarnation(this.doc, position.incarnation);
+    this.lineage.mark(this.doc, position.incarnation);
     const clocks = Y.decodeStateVector(state_vector);
     this.selection.hold(viewOf(clocks));
     this.journal?.select(this.selection.held, this.selection.view);
@@ -508,7 +456,7 @@ export class Replica {
       case "changed": {
         const { owner, access, epoch } = message;
         this.rights.learn({ owner, access, epoch, mayWrite: message.may_write as MayWrite });
-        this.journal?.described(this.rights.metadata, this.incarnation);
+        this.journal?.described(this.rights.metadata, this.lineage.incarnation);
         return void this.host.emit("access", null);
       }
       case "unsubscribed":
@@ -555,11 +503,6 @@ export class Replica {
     }
   }
 
-  private markIncarnation(doc: Y.Doc, incarnation: string): void {
-    this.incarnation = incarnation;
-    undisturbed(() => mark(doc, this.url, incarnation, new Remote(null)));
-  }
-
   /** Whether the copy shows the hub's updates up to `seq`. */
   hasReached(seq: number): boolean {
     return !this.rebuilding && this.position !== null && this.position.seq >= seq;
@@ -573,7 +516,7 @@ export class Replica {
   private unsubscribed({ code, reason }: MessageOf<"unsubscribed">): void {
     this.closeChannel();
     if (code === 503 && reason === "compacted") {
-      this.compactions.want(this.incarnation);
+      this.compactions.want(this.lineage.incarnation);
       return this.reopen();
     }
     if (reason === "view_changed" || reason === "schema_changed") return this.reopen();
@@ -660,7 +603,7 @@ export class Replica {
     const { host } = this;
     if (!rebuilt) return;
     if ("steps" in rebuilt) return this.recovery.send(rebuilt);
-    this.creation = null;
+    this.lineage.creation = null;
     this.selection.hold(viewOfDocument(rebuilt.doc));
     this.journal?.select(this.selection.held, this.selection.view);
     this.install(rebuilt, this.position!.incarnation, this.position);
@@ -679,10 +622,10 @@ export class Replica {
     const { journal, compactions } = this;
     const { doc, state, merged, crossings } = rebuilt;
     const cause = this.recovery.finish(rebuilt, position);
-    if (incarnation) this.markIncarnation(doc, incarnation);
+    if (incarnation) this.lineage.mark(doc, incarnation);
     journal?.keepPast(merged, crossings);
     journal?.replace(
-      this.creation ?? {
+      this.lineage.creation ?? {
         metadata: this.rights.metadata,
         incarnation,
         state: state[0]!,

@@ -1,0 +1,83 @@
+// Which object a replica's document belongs to: one that began here, or an incarnation of the hub's.
+import type * as Y from "yjs";
+import { undisturbed } from "../base/error.js";
+import type { Creation } from "../document/creation.js";
+import { baseOf, clocksOf, mark, markedIncarnation } from "../document/incarnation.js";
+import { Remote } from "../document/remote.js";
+import { idsOf } from "../document/updates.js";
+import { creationsIn } from "../writing/tentative/marks.js";
+import { plainEdit } from "../queue/edit.js";
+import type { Outbox } from "../queue/outbox.js";
+import type { Compaction } from "../recovery/compaction.js";
+import type { Inbox } from "./inbox.js";
+import type { Replica } from "./replica.js";
+import type { Wire } from "./wire.js";
+
+export class Lineage {
+  /** Set while the hub has not confirmed that the object exists. */
+  creation: Creation | null = null;
+  /** Empty until the hub has confirmed the object. Only `mark` sets it. */
+  incarnation = "";
+
+  constructor(
+    private readonly copy: Pick<Replica, "doc" | "rights" | "journal">,
+    private readonly wire: Wire,
+    private readonly url: string,
+    private readonly inbox: Inbox,
+    private readonly outbox: Outbox,
+  ) {}
+
+  /** Whether the hub has ever confirmed the object, in this session or a stored one. */
+  get confirmed(): boolean {
+    return this.incarnation !== "";
+  }
+
+  /** Makes this the replica of an object that does not exist yet. */
+  propose(creation: Creation): void {
+    this.creation = creation;
+    const { access, schema, durable } = creation;
+    this.copy.rights.learn({ owner: this.wire.identity, access, schema, durable, mayWrite: "all" });
+    this.inbox.apply([creation.state]);
+    this.copy.journal?.proposed(creation);
+  }
+
+  /** False if the document began with content of its own, which the hub's object never had. */
+  beganAsHubObject(compaction: Compaction | null, clocks: Map<number, number>): boolean {
+    const { creation } = this;
+    if (!creation || (compaction && this.confirmed)) return true;
+    const end = (client: number): number =>
+      (compaction ? compaction.ids?.end(client) : clocks.get(client)) ?? 0;
+    return creation.orOpen && idsOf(creation.state).every(({ client, to }) => to <= end(client));
+  }
+
+  /** The incarnation that the document's IDs belong to, if the hub has `incarnation`. Empty if it is not known. */
+  incarnationAt(incarnation: string): string {
+    const base = baseOf(incarnation);
+    // A copy that `open` made offline has the object's first IDs, if both began with the same content.
+    return (
+      this.incarnation ||
+      (this.creation?.orOpen ? base : markedIncarnation(this.copy.doc, this.url, base))
+    );
+  }
+
+  /** Makes the initial content of `open` the first edit of an object that exists. */
+  fill(wanted: Creation | null): void {
+    const creation = this.creation ?? (clocksOf(this.copy.doc).size === 0 ? wanted : null);
+    if (!creation?.orOpen) return;
+    this.creation = null;
+    this.inbox.apply([creation.state]);
+    // It is relayed, since other clients derive the same client ID from the same content.
+    const edit = {
+      ...plainEdit(creation.state),
+      marks: creationsIn(creation.state),
+      relayed: true,
+    };
+    const item = this.outbox.add(edit, this.outbox.items[0], { number: 0 });
+    this.copy.journal?.queued(item, this.copy.doc);
+  }
+
+  mark(doc: Y.Doc, incarnation: string): void {
+    this.incarnation = incarnation;
+    undisturbed(() => mark(doc, this.url, incarnation, new Remote(null)));
+  }
+}
