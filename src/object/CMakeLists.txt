@@ -29,4 +29,5 @@ syncline_layer(object SOURCES
   schema_guard.cpp
   text_place.cpp
   value_size.cpp
+  invalid_members.cpp
 )

@@ -1,6 +1,7 @@
 """set_schema, app_version and min_app_version."""
 
 import asyncio
+import random
 
 import pytest
 from support import PATIENCE, Inbox, absent_hub, identity, raises
@@ -166,3 +167,126 @@ def test_asyncio_has_the_same_calls(hub, url):
                 assert (await ended).reason == "upgrade_required"
 
     asyncio.run(asyncio.wait_for(release(), PATIENCE))
+
+
+def edit_offline(guest, url, data, edit):
+    with guest(data=data) as bob:
+        bob.subscribe(url)
+    with absent_hub() as address, guest(data=data, hub=address) as bob:
+        edit(bob.subscribe(url))
+
+
+def denying(path):
+    actions = ["read", "subscribe", "presence", "write", "administer"]
+    allow = {"effect": "allow", "actions": actions, "who": "*"}
+    deny = {"effect": "deny", "actions": "write", "who": "*", "path": path}
+    return {"version": 2, "rules": [allow, deny]}
+
+
+@pytest.mark.parametrize(
+    ("edit", "path"),
+    [
+        (lambda copy: copy["todos"][0].update(text="Cut"), ("todos", 0, "text")),
+        (lambda copy: copy["todos"][0].pop("text"), ("todos", 0, "text")),
+        (lambda copy: copy["todos"].append({"id": 2}), ("todos",)),
+        (lambda copy: copy["todos"].pop(), ("todos",)),
+        (lambda copy: copy.pop("todos"), ("todos",)),
+        (lambda copy: copy.update(name="Shed"), ("name",)),
+        (lambda copy: copy.pop("name"), ("name",)),
+        (lambda copy: copy.text("note").insert(3, "s"), ("note",)),
+        (lambda copy: copy.text("note").__delitem__(slice(0, 1)), ("note",)),
+    ],
+)
+def test_each_edit_of_a_kept_and_denied_member_is_reported(owner, guest, url, tmp_path, edit, path):
+    note = {"$type": "text", "text": "oak"}
+    owner.create(
+        url, {"name": "Plan", "todos": [{"id": 1, "text": "Saw"}], "note": note}, access="open"
+    )
+    data, old = tmp_path / "bob.db", f"/{path[0]}"
+    edit_offline(guest, url, data, lambda copy: (edit(copy), copy.update(done=True)))
+    owner.set_access(url, denying(old))
+    operations = [{"op": "copy", "from": old, "pointer": "/renamed"}]
+    owner.set_schema(url, {"required": ["renamed"]}, operations=operations)
+    expected = {**read(owner, url), "done": True}
+    with guest(data=data) as bob:
+        bob.flush()
+        [rejected] = bob.parked()
+    assert (rejected.why.reason, [change.path for change in rejected.changes]) == ("denied", [path])
+    assert read(owner, url) == expected
+
+
+def test_an_open_copy_sees_no_violation_in_a_migration(owner, board, guest, url):
+    bob, violations = guest(), []
+    copy = bob.subscribe(url)
+    with bob.on_violation(lambda _, error: violations.append(error)):
+        owner.set_schema(url, SECOND, operations=RENAME)
+        bob.catch_up(url)
+        bob.flush()
+    assert (copy, violations) == ({"title": "Plan"}, [])
+
+
+def migrate_rows(owner, guest, url, data, access, edit):
+    """Renames a field of 30 records behind an offline `edit`. Returns the result and the rebuilds."""
+
+    def rows(field):
+        return [{"id": number, field: "old", "size": 0} for number in range(30)]
+
+    owner.create(url, {"rows": rows("name")}, access=access)
+    edit_offline(guest, url, data, lambda copy: edit(copy["rows"]))
+    row = {"properties": {"name": False, "size": {"type": "number"}}, "required": ["size"]}
+    operations = [{"op": "set", "pointer": "/rows", "value": rows("title")}]
+    owner.set_schema(url, {"properties": {"rows": {"items": row}}}, operations=operations)
+    causes = []
+    with guest(data=data, poll=True) as bob:
+        copy = bob.subscribe(url)
+        with copy.observe(lambda changes: causes.append(changes[0].cause)):
+            bob.flush()
+            bob.poll()
+        assert copy == read(owner, url)
+        reports = [
+            (
+                each.why.reason,
+                str(each.why).replace(url, ""),
+                [(change.type, change.path, change.old, change.new) for change in each.changes],
+            )
+            for each in bob.parked()
+        ]
+    return (read(owner, url)["rows"], reports), causes.count("refused")
+
+
+def test_one_rebuild_rejects_all_writes_of_a_renamed_field(owner, guest, url, tmp_path):
+    def edit(rows):
+        for row in rows:
+            row["name"] = "new"
+            row["done"] = True
+
+    (rows, reports), rebuilds = migrate_rows(owner, guest, url, tmp_path / "bob.db", "open", edit)
+    assert all(row["done"] for row in rows)
+    assert [changes for _, _, changes in reports] == [
+        [("add", ("rows", index, "name"), None, "new")] for index in range(30)
+    ]
+    assert rebuilds == 1
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_foreseen_violations_have_the_results_of_the_hubs(owner, guest, url, tmp_path, seed):
+    def edit(rows):
+        draw = random.Random(seed)
+        # A rejected deletion would join whichever report its answer arrives with.
+        rare = [
+            lambda at: rows.insert(at, {"id": draw.random(), "size": draw.choice([1, "big"])}),
+            lambda at: rows.insert(0, rows.pop(at)),
+            rows.pop,
+        ]
+        for step in range(25):
+            at = draw.randrange(len(rows))
+            if draw.random() < 0.2:
+                draw.choice(rare)(at)
+            else:
+                fields = draw.sample(["name", "size", "done"], draw.choice([1, 1, 2]))
+                rows[at].update({field: draw.choice([step, str(step)]) for field in fields})
+
+    foreseen, _ = migrate_rows(owner, guest, url, tmp_path / "a.db", "open", edit)
+    # Under a path rule, the hub judges each edit.
+    judged, _ = migrate_rows(owner, guest, f"{url}b", tmp_path / "b.db", denying("/other"), edit)
+    assert foreseen == judged

@@ -12,33 +12,20 @@
 #include "crdt/wire.hpp"
 #include "editors/format.hpp"
 #include "object/client_id.hpp"
+#include "object/invalid_members.hpp"
 #include "room/drawn_random.hpp"
 #include "room/history/replay.hpp"
 #include "room/tuning.hpp"
 #include "room/write/deletions.hpp"
 #include "room/write/edits.hpp"
 #include "room/write/precondition.hpp"
+#include "room/write/rejection.hpp"
 #include "room/write/revert.hpp"
 
 namespace syncline::room {
 namespace {
 
 using Outcome = Judgement::Outcome;
-
-/// Rejects all of `write`, whatever the rules said of its parts.
-void reject_whole(Write& write, const Error& error) {
-  bus::UpdateRefused refusal = refusal_for(error);
-  if (write.judgement.refusal) refusal.deletes = std::move(write.judgement.refusal->deletes);
-  write.judgement.refusal = std::move(refusal);
-  write.judgement.outcome = Outcome::kRefused;
-  write.relay.clear();
-}
-
-Error unfit_edit(const std::string& url) {
-  return {
-      Code::kSchema, "schema",
-      "the edit does not fit the structure or schema of " + url + "; details require read access"};
-}
 
 /// Whether the room can decide the operations of `edit` that depend on stored values.
 Result<void> check_conditions(const bus::Edit& edit, const std::string& identity, bool may_read,
@@ -145,6 +132,11 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
     reject_whole(write, capacity_.error(room_.url()));
     return {};
   }
+  if (has_seen_violation_ && state.guard && !write.new_guard && write.edit == nullptr)
+    if (const auto found = object::find_invalid_member(state.guard->schema(), update, *state.doc)) {
+      reject_invalid(write, *found, author.sight, room_.url());
+      return {};
+    }
 
   const crdt::StateVector before = crdt::clocks_of(*state.doc, update);
   if (write.edit != nullptr) {
@@ -161,10 +153,8 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
     state.guard->watch(*state.doc);
   } else if (const auto violation = state.guard ? state.guard->violation() : std::nullopt) {
     state.take_back(random);
-    // The message may quote the invalid value.
-    const bool is_readable = !author.sight || author.sight->may_read_all(violation->path);
-    reject_whole(write, is_readable ? violation->error(room_.url()) : unfit_edit(room_.url()));
-    if (is_readable) write.judgement.refusal->paths = {to_pointer(violation->path)};
+    has_seen_violation_ = true;
+    reject_invalid(write, *violation, author.sight, room_.url());
   }
 
   if (write.relay.empty()) return {};

@@ -121,6 +121,8 @@ class Writes {
   PendingUpdates pending_;
   /// The document has changed since is_compaction_due() ran.
   bool written_ = false;
+  /// The schema has rejected a write. More may follow, so updates are then also checked in advance.
+  bool has_seen_violation_ = false;
   bool nearly_full_ = false;
   bool has_warned_of_doubling_ = false;
 };

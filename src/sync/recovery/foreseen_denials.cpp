@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "object/invalid_members.hpp"
+#include "object/schema_guard.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 
@@ -42,12 +44,25 @@ void keep_only_ids(crdt::Update& update) {
       if (one.is_item()) one = {.id = one.id, .length = one.length};
 }
 
-}  // namespace
+/// Whether `update` certainly leaves all list elements at their indexes.
+bool keeps_indexes(const crdt::Update& update, const crdt::Doc& hub) {
+  const auto is_member = [](const crdt::UnitView* unit, const crdt::IdRange&) {
+    return unit != nullptr && unit->key;
+  };
+  return object::writes_plain_members(update) && crdt::all_parts(hub, update.deletes, is_member);
+}
 
-void mark_foreseen_denials(Queue& queue, const crdt::Doc& hub, const access::Foresight& rules,
-                           const access::Authors& authors, const std::string& url) {
+void reject_as_foreseen(Outbox::Entry& entry, const Error& error, const std::string& rule = {}) {
+  entry.refused = true;
+  entry.rejection = std::make_shared<const Rejection>(
+      Rejection{.error = error, .rule = rule, .is_foreseen = true});
+}
+
+/// Applies the edits that are not rejected to `doc`, which becomes a copy of `hub`. Before each,
+/// `judge` may reject it, or return false to stop.
+void rehearse_queue(Queue& queue, const crdt::Doc& hub, std::unique_ptr<crdt::Doc>& doc,
+                    FunctionRef<bool(Outbox::Entry&, const crdt::Update&)> judge) {
   const crdt::StateVector accepted = hub.state_vector();
-  std::unique_ptr<crdt::Doc> doc;
   // What the rejected edits have written or deleted.
   crdt::IdSet undone;
   for (Outbox::Entry& entry : queue) {
@@ -60,22 +75,7 @@ void mark_foreseen_denials(Queue& queue, const crdt::Doc& hub, const access::For
         stands_on(update, undone) || overlap(update.deletes, undone) ||
         crdt::has_rival_creation(*doc, update, entry.tentative.units))
       return;
-    if (!entry.refused) {
-      const access::Touches touches = access::trace(update, *doc, authors);
-      const auto is_read = [&](const access::Touch& touch) {
-        return rules.reads(access::place_of(*doc, touch.node));
-      };
-      if (const auto denial = rules.denial_of(update, touches, *doc, authors, url)) {
-        if (!entry.tentative.totals.empty() || !writes_current_members(update, touches, hub))
-          return;
-        entry.refused = true;
-        entry.rejection = std::make_shared<const Rejection>(
-            Rejection{.error = denial->error, .rule = denial->rule, .is_foreseen = true});
-      } else if (std::ranges::any_of(touches.touches, is_read)) {
-        // The schema or a rule of the hub may still reject it.
-        return;
-      }
-    }
+    if (!entry.refused && !judge(entry, update)) return;
     if (entry.refused) {
       undone.add(units_of(update));
       undone.add(update.deletes);
@@ -83,6 +83,67 @@ void mark_foreseen_denials(Queue& queue, const crdt::Doc& hub, const access::For
     }
     doc->apply(std::move(update));
   }
+}
+
+}  // namespace
+
+void mark_foreseen_denials(Queue& queue, const crdt::Doc& hub, const access::Foresight& rules,
+                           const access::Authors& authors, const std::string& url) {
+  std::unique_ptr<crdt::Doc> doc;
+  rehearse_queue(queue, hub, doc, [&](Outbox::Entry& entry, const crdt::Update& update) {
+    const access::Touches touches = access::trace(update, *doc, authors);
+    const auto is_read = [&](const access::Touch& touch) {
+      return rules.reads(access::place_of(*doc, touch.node));
+    };
+    const auto denial = rules.denial_of(update, touches, *doc, authors, url);
+    // The schema or a rule of the hub may still reject it.
+    if (!denial) return std::ranges::none_of(touches.touches, is_read);
+    if (!entry.tentative.totals.empty() || !writes_current_members(update, touches, hub))
+      return false;
+    reject_as_foreseen(entry, denial->error, denial->rule);
+    return true;
+  });
+}
+
+void mark_foreseen_violations(Queue& queue, const crdt::Doc& hub, const Value& schema,
+                              const std::string& url) {
+  crdt::IdSet written;
+  crdt::IdSet deleted;
+  // A mere deletion overtakes the queue as soon as the hub has its units.
+  crdt::IdSet awaited;
+  bool has_candidate = false;
+  for (const Outbox::Entry& entry : queue) {
+    const crdt::Update update = decoded(*entry.update);
+    // The paths in the reports would count the elements of this edit.
+    if (entry.refused && !keeps_indexes(update, hub)) return;
+    if (update.structs.empty()) awaited.add(update.deletes);
+    written.add(units_of(update));
+    deleted.add(update.deletes);
+    if (!entry.refused && object::writes_plain_members(update)) has_candidate = true;
+  }
+  const auto frees_deletion = [&](const Outbox::Entry& entry) {
+    return entry.refused && overlap(units_of(decoded(*entry.update)), awaited);
+  };
+  if (!has_candidate || std::ranges::any_of(queue, frees_deletion)) return;
+  const Result<schema::Schema> compiled = schema::Schema::compile(schema);
+  if (!compiled.ok()) return;
+  std::unique_ptr<crdt::Doc> doc;
+  std::optional<object::SchemaGuard> guard;
+  rehearse_queue(queue, hub, doc, [&](Outbox::Entry& entry, const crdt::Update& update) {
+    if (tree_of(*doc) == nullptr) return false;
+    if (!guard) guard.emplace(*compiled).watch(*doc);
+    // The hub will reject the previous edit, or the rebase may change this one.
+    if (guard->violation() || !entry.tentative.units.empty() || !entry.tentative.moves.empty())
+      return false;
+    const auto violation = object::find_invalid_member(*compiled, update, *doc);
+    if (!violation) return !overlap(units_of(update), awaited);
+    // In one batch with the edit that overwrites it, an invalid value would be accepted.
+    if (overlap(units_of(update), deleted) || stands_on(update, written) ||
+        !entry.tentative.totals.empty())
+      return false;
+    reject_as_foreseen(entry, violation->error(url));
+    return true;
+  });
 }
 
 }  // namespace syncline::sync

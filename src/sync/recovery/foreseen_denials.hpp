@@ -1,4 +1,5 @@
-// Finds the queued edits that rules about values deny, so that one rebuild rejects them all.
+// Finds the queued edits that the schema or rules about values forbid, so that one rebuild rejects
+// them all.
 #pragma once
 
 #include <string>
@@ -14,5 +15,10 @@ namespace syncline::sync {
 /// REQUIRES: `hub` is a whole copy, with the IDs that `queue` was made on.
 void mark_foreseen_denials(Queue& queue, const crdt::Doc& hub, const access::Foresight& rules,
                            const access::Authors& authors, const std::string& url);
+
+/// The same for the edits that set a member to a plain value that `schema` forbids.
+/// REQUIRES also: no rule denies an edit, since the hub would give that reason first.
+void mark_foreseen_violations(Queue& queue, const crdt::Doc& hub, const Value& schema,
+                              const std::string& url);
 
 }  // namespace syncline::sync

@@ -5,6 +5,7 @@
 
 #include "access/view_mark.hpp"
 #include "bus/incarnation.hpp"
+#include "sync/recovery/foreseen_denials.hpp"
 #include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/recovery/undone_edits.hpp"
@@ -163,8 +164,14 @@ RebaseOptions Recovery::rebase_options(const Copy& copy, const bus::Subscribed& 
       return copy.rights.denies(rule, update, doc, copy.doc);
     };
   // A hook's decision or an undo may change what the hub gets, and a partial copy may lack values.
-  if (is_denied && !copy.has_hook && !cause_.has_undone_edit && !cause_.has_new_view &&
-      !options.is_read_only && access::view_of_copy(hub.state_vector()) == access::kWholeView)
+  const bool can_foresee = !copy.has_hook && !cause_.has_undone_edit && !cause_.has_new_view &&
+                           !options.is_read_only &&
+                           access::view_of_copy(hub.state_vector()) == access::kWholeView;
+  if (can_foresee && cause_.is_rejected_as("schema") && answer.may_write == "all")
+    options.foresee = [&copy, schema = answer.schema](Queue& edits, const crdt::Doc& state) {
+      mark_foreseen_violations(edits, state, schema, copy.url);
+    };
+  if (can_foresee && is_denied)
     options.foresee = [&copy](Queue& edits, const crdt::Doc& state) {
       copy.rights.foresee_denials(edits, state, copy.url);
     };
