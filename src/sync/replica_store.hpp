@@ -40,7 +40,8 @@ class ReplicaStore {
   /// Why what is kept of an object could not be read; nullptr where it could.
   const Error* damaged(const std::string& url) const;
 
-  /// The object's journal, begun where there is none. REQUIRES: !damaged().
+  /// The object's journal, begun where there is none.
+  /// REQUIRES: !damaged(), or discard_damaged_copy() has just ended.
   std::shared_ptr<Journal> journal(const std::string& url);
 
   /// Calls `done` once everything written so far, for any object, would survive power loss; or with
