@@ -52,7 +52,7 @@ void Requests::send_next() {
     unsent_ = id + 1;
     open.sent = true;
     open.withdrawable.reset();
-    if (++open.times_sent == 1) open.first_sent = executor_.now();
+    if (++open.times_sent == 1) open.first_sent = clock_.now();
     ++on_their_way_;
     arm(id, open, tuning::kRequestTimeout);
     send_(open.body);
@@ -89,7 +89,7 @@ void Requests::on_down(const Error& why) {
   for (auto& [id, open] : open_) {
     if ((open.sent || open.bound) && open.repeat != Repeat::kYes) lost.push_back(id);
     // Each connection restarts the timeout, but none may last long enough for the answer.
-    if (open.sent && open.times_sent > 1 && executor_.now() - open.first_sent >= open.time)
+    if (open.sent && open.times_sent > 1 && clock_.now() - open.first_sent >= open.time)
       overdue.push_back(id);
     open.sent = open.bound = false;
   }

@@ -51,8 +51,8 @@ class Requests {
 
   /// `send` puts a request on the connection that is there. `busy`: whether answers may be late
   /// because the line is slow. A dead one is to be noticed by others.
-  Requests(Executor& executor, Send send, std::function<bool()> busy)
-      : executor_(executor), send_(std::move(send)), busy_(std::move(busy)) {}
+  Requests(Executor& executor, const Clock& clock, Send send, std::function<bool()> busy)
+      : executor_(executor), clock_(clock), send_(std::move(send)), busy_(std::move(busy)) {}
 
   /// Asks the host, in order, and as many at a time as that takes; without a connection once there
   /// is one. `done` is called once, never from inside this call. `withdrawal`, if any, is armed
@@ -96,6 +96,7 @@ class Requests {
   void finish(bus::RequestId id, Result<Answer> result);
 
   Executor& executor_;
+  const Clock& clock_;
   const Send send_;
   const std::function<bool()> busy_;
   std::map<bus::RequestId, Open> open_;

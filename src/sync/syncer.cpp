@@ -54,7 +54,7 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
       identity_(options.link.identity),
       options_(std::move(options)),
       requests_(
-          executor, [this](const bus::Body& body) { send_request(body); },
+          executor, clock, [this](const bus::Body& body) { send_request(body); },
           [this] { return link_.busy(); }),
       link_(executor, clock, random, connector, options_.link, *this),
       talks_(context(), clock),

@@ -11,7 +11,7 @@ namespace {
 
 TEST(Requests, AnAnswerThatOutlastsEachConnectionEndsWithATimeout) {
   test::TestExecutor executor;
-  Requests requests(executor, [](const bus::Body&) {}, [] { return true; });
+  Requests requests(executor, executor, [](const bus::Body&) {}, [] { return true; });
   std::optional<Code> code;
   requests.add(bus::Read{}, Repeat::kYes,
                [&code](const Result<Answer>& answer) { code = answer.error().code(); });
