@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
-import { OrderedList, UndoHistory } from "@syncline/client";
+import { Counter, OrderedList, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import { enter } from "../e2e/field_support.mjs";
 import { denying, offlineSyncer } from "../e2e/js_support.mjs";
@@ -199,4 +199,15 @@ test("undoing an addition removes the writes in it, and leaves those beside it",
   assert.deepEqual(rows.values(), [{ note: "c" }]);
   history.redo();
   assert.deepEqual(rows.values(), [{ note: "a b" }, { note: "c" }]);
+});
+
+test("undo takes back a counter's recorded additions, and leaves those without undo", async () => {
+  const object = await bob.create(unique(), { votes: {} });
+  const [history, votes] = [new UndoHistory(object), new Counter(object.value.votes)];
+  votes.add(1);
+  withoutUndo(object, () => votes.add(10));
+  history.undo();
+  assert.equal(votes.value, 10);
+  history.redo();
+  assert.equal(votes.value, 11);
 });

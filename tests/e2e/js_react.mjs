@@ -356,3 +356,20 @@ test("a tree's rows follow a rule that hides and reveals their values", async (t
   theirs.at(first).name = "c";
   await shows('{"name":"c"}"b"');
 });
+
+test("new positions that keep the order cost useChildren a few reads, not one each", async (t) => {
+  const board = await newBoard();
+  const tree = new Tree(board.value, "nodes");
+  const ids = Array.from({ length: 200 }, (_, n) => tree.push(null, n));
+  await mount(t, h(() => useChildren(tree).length)).shows("200");
+  const { map } = Array.prototype;
+  let count = 0;
+  Array.prototype.map = function (...given) {
+    if (this.length === ids.length) count++;
+    return map.apply(this, given);
+  };
+  t.after(() => (Array.prototype.map = map));
+  for (const id of ids) board.value.nodes[id].position += "1";
+  assert.ok(count > 0 && count < 20, `${count} reads`);
+  assert.deepEqual(tree.children(null), ids);
+});

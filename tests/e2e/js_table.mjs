@@ -78,6 +78,10 @@ test("sorting and filtering are local, and an edited row stays in its place", as
   await cells(ann, "name").first().fill("Alder");
   await shows(ann, "name", "Alder", "Pine 1942");
   await shows(bob, "name", "Oak 1", "Ash 2");
+  await click(bob, "Remove Pine 3");
+  await reports(ann, "400 of 1999 rows");
+  await shows(ann, "name", "Alder", "Pine 1942");
+  await click(bob, "Undo");
   await click(ann, "Undo");
   await shows(ann, "name", "Pine 1977");
   await click(ann, "name");

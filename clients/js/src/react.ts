@@ -27,7 +27,7 @@ import { OwnPresence } from "./bindings/own_presence.js";
 import { ProvidedSyncer, syncerKey } from "./bindings/provided_syncer.js";
 import { canSource, membersSource, NO_MEMBERS } from "./bindings/rights.js";
 import type { MembersState } from "./bindings/rights.js";
-import { assessorOf, Selected, shallowEqual } from "./bindings/selected.js";
+import { assessorOf, limitedComparisons, Selected, shallowEqual } from "./bindings/selected.js";
 import type { Verdict } from "./bindings/selected.js";
 import {
   connectionSource,
@@ -249,7 +249,7 @@ export function useItems<T>(list: readonly T[] | null | undefined): readonly T[]
  */
 export function useChildren(tree: MaybeTree, parent: string | null = null): readonly string[] {
   const source = useMemo(() => childrenSource(tree, parent), [treeNodeKey(tree, parent)]);
-  return useStore(source, source.read, Object.is);
+  return useStore(source, source.read, Object.is, useMemo(limitedComparisons, []));
 }
 
 /** An immutable snapshot of the value of one node in a Tree or OrderedList that wraps a view. It is undefined if the node is unknown or its value is hidden. */

@@ -28,6 +28,8 @@ export function offlineOptions(options: OfflineOptions = {}): SyncerOptions {
   return {
     identity: "hyperty://example.org/test",
     storage: memoryStorage(),
+    // Below the time that test runners allow.
+    timeout: 500,
     ...options,
     url: "ws://offline.invalid",
     WebSocket: UnreachableSocket,

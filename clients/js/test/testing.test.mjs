@@ -1,6 +1,7 @@
 // @syncline/client/testing: objects, hooks and undo without a hub.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { runInNewContext } from "node:vm";
 import { createElement as h } from "react";
 import { act, create } from "react-test-renderer";
 import { UndoHistory } from "../dist/index.js";
@@ -20,7 +21,7 @@ test("an offline syncer opens, undoes and reopens without a timer, and shares no
     assert.equal((await syncer.subscribe("board")).value.title, "Shed");
     assert.deepEqual([board.owner, await other.objects()], [ALICE, []]);
     const reading = syncer.read("board");
-    clock.tick(30_000);
+    clock.tick(500);
     await assert.rejects(reading, { code: 408 });
     await Promise.all([syncer.close(), other.close()]);
     assert.equal(clock.countTimers(), 0);
@@ -39,3 +40,11 @@ test("a SyncerProvider takes offlineOptions", () =>
     await act(async () => root.unmount());
     await clock.runAllAsync();
   }));
+
+test("bytes from another realm, as under jsdom, can be shared", async () => {
+  const syncer = offlineSyncer({ timeout: Infinity });
+  const { value } = await syncer.open("board", { initial: {} });
+  value.bytes = runInNewContext("new Uint8Array([7])");
+  assert.deepEqual(value.bytes, new Uint8Array([7]));
+  await syncer.close();
+});

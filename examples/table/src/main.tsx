@@ -14,7 +14,7 @@ function App() {
   useEffect(() => {
     if (object) addSamples(object, count);
   }, [object]);
-  if (error) return <p role="alert">{error.message}</p>;
+  if (error) return <p role="alert">{hub}: {error.message}</p>;
   return object ? <Table object={object} /> : <p>Connecting to {hub}…</p>;
 }
 

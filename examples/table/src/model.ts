@@ -32,11 +32,22 @@ export function addSamples(object: DataObject<Stock>, count: number): void {
 
 const { compare } = new Intl.Collator(undefined, { numeric: true });
 
-/** The IDs to show. It writes nothing, so other users keep their order. */
-export function arrange(rows: Rows, ids: readonly string[], filter: string, sort: Sort): string[] {
+/**
+ * Returns the function that picks the IDs to show. It writes nothing, so other users keep their order.
+ * It reads each row once: as in a spreadsheet, editing a cell neither moves nor hides its row.
+ */
+export function arranger(rows: Rows, filter: string, sort: Sort): (ids: readonly string[]) => string[] {
+  const seen = new Map<string, Item>();
+  return (ids) => {
+    for (const id of ids) if (!seen.has(id)) seen.set(id, { ...rows.at(id) });
+    return arrange(seen, ids, filter, sort);
+  };
+}
+
+function arrange(items: Map<string, Item>, ids: readonly string[], filter: string, sort: Sort): string[] {
   const wanted = filter.toLowerCase();
   const found = ids
-    .map((id) => ({ id, item: rows.at(id) }))
+    .map((id) => ({ id, item: items.get(id)! }))
     .filter(({ item }) => COLUMNS.some((column) => item[column].toLowerCase().includes(wanted)));
   if (sort) found.sort((a, b) => compare(a.item[sort.column], b.item[sort.column]));
   if (sort?.direction === "descending") found.reverse();

@@ -3,7 +3,7 @@ import { OrderedList } from "@syncline/client";
 import type { DataObject } from "@syncline/client";
 import { useChildren, useConnectionState, useSyncer, useUndo } from "@syncline/client/react";
 import { useMemo, useState } from "react";
-import { arrange, COLUMNS } from "./model";
+import { arranger, COLUMNS } from "./model";
 import type { Column, Item, Sort, Stock } from "./model";
 import { VisibleRows } from "./rows";
 
@@ -13,8 +13,8 @@ export function Table({ object }: { object: DataObject<Stock> }) {
   const isOnline = useConnectionState(useSyncer()) === "connected";
   const rows = useMemo(() => new OrderedList<Item>(object.value, "rows"), [object]);
   const ids = useChildren(rows);
-  // As in a spreadsheet, editing a cell neither moves nor hides its row.
-  const shown = useMemo(() => arrange(rows, ids, filter, sort), [rows, ids, filter, sort]);
+  const arrange = useMemo(() => arranger(rows, filter, sort), [rows, filter, sort]);
+  const shown = useMemo(() => arrange(ids), [arrange, ids]);
 
   const sortBy = (column: Column) => {
     if (sort?.column !== column) setSort({ column, direction: "ascending" });

@@ -56,12 +56,19 @@ export function assessorOf(
   select: (snapshot: unknown) => unknown,
 ): (value: unknown) => Verdict {
   let probing = true;
-  let snapshots = 0;
+  const next = limitedComparisons();
   return (value) => {
     const node = source.read()!;
     if (node.weight < PROBED_MIN) return "compare";
     probing &&= stillSelects(select, node, value);
-    if (probing) return "keep";
+    return probing ? "keep" : next();
+  };
+}
+
+/** Returns an assessor that allows `SNAPSHOTS_MAX` costly comparisons in each turn. */
+export function limitedComparisons(): () => Verdict {
+  let snapshots = 0;
+  return () => {
     if (snapshots++ === 0) queueMicrotask(() => (snapshots = 0));
     return snapshots > SNAPSHOTS_MAX ? "render" : "compare";
   };

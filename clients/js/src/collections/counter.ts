@@ -2,13 +2,16 @@
 // and shares that form with the C++ and Python Counter.
 import { SynclineError } from "../base/error.js";
 import { newTotalKey } from "../document/counter_totals.js";
+import { openTransaction } from "../document/transactions.js";
+import { WITHOUT_UNDO } from "../writing/without_undo.js";
+import { nodeOf } from "../view/node.js";
 import { StoredMap } from "./stored_map.js";
 
 /** The stored form of a counter. Use it as the member's type, and `{}` as its initial value. */
 export type CounterTotals = Record<string, number>;
 
-/** By document, since a rebuilt one may lack a total that is still on its way. */
-const keys = new WeakMap<object, string>();
+/** By document, since a rebuilt one may lack a total that is still on its way. Additions without undo have their own total. */
+const keys = new WeakMap<object, { recorded?: string; unrecorded?: string }>();
 
 /** Wraps a member of a view: `new Counter(object.value.votes)`. Calls throw 422 if that is not an object of numbers. */
 export class Counter {
@@ -34,8 +37,10 @@ export class Counter {
         `cannot add ${String(amount)} to a counter: expected an integer`,
       );
     const owner = this.totals.writer;
-    if (!keys.has(owner)) keys.set(owner, newTotalKey());
-    const key = keys.get(owner)!;
+    if (!keys.has(owner)) keys.set(owner, {});
+    const doc = nodeOf(this.totals.given)?.tree.root.type?.doc;
+    const kind = doc && openTransaction(doc)?.origin === WITHOUT_UNDO ? "unrecorded" : "recorded";
+    const key = (keys.get(owner)![kind] ??= newTotalKey());
     const total = checked(this.totals.members[key] ?? 0) + amount;
     if (!Number.isSafeInteger(total))
       throw new SynclineError(

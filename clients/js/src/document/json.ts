@@ -112,7 +112,8 @@ function members(value: object, at: string, conversion: Conversion): [string, un
 function leaf(value: unknown, at: string): unknown {
   if (typeof value === "function" || typeof value === "symbol") throw unshareable(`a ${typeof value}`, at);
   if (typeof value === "bigint" && BigInt.asIntN(64, value) !== value) throw unshareable("a bigint", at);
-  if (value instanceof Uint8Array) return new Uint8Array(value); // Yjs does not accept a Buffer
+  // Yjs accepts neither a Buffer nor the bytes of another realm.
+  if (ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === "Uint8Array") return new Uint8Array(value as Uint8Array);
   if (typeof value === "object" && value !== null) throw unshareable(`a ${value.constructor?.name || "value"}`, at);
   return value;
 }

@@ -7,7 +7,7 @@ import { unshareable } from "../base/error.js";
  */
 export function checkSendable(value: unknown, at = "", ancestors: unknown[] = []): void {
   const fail = (what: string): never => {
-    throw unshareable(`a ${what}`, at, "use JSON");
+    throw unshareable(`the ${what}`, at, "use JSON");
   };
   if (typeof value === "bigint" && BigInt.asIntN(64, value) !== value) fail("bigint");
   if (typeof value !== "object" || value === null) return;
