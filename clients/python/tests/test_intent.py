@@ -58,6 +58,11 @@ def test_the_history_of_a_member_leaves_the_rest(rows, key):
     assert not history.can_undo
 
 
+def test_a_history_needs_a_shared_subject():
+    with pytest.raises(TypeError, match="shared object"):
+        UndoHistory([])
+
+
 def test_two_devices_that_seed_a_node_get_one_and_their_lines_stay_together(pair):
     users = pair({})
     for board, lines in (users.ours, "abc"), (users.theirs, "xyz"):

@@ -22,6 +22,8 @@ class UndoHistory:
         capture_timeout: float = 0.5,
         steps_max: int | None = None,
     ) -> None:
+        if not hasattr(subject, "_place"):
+            raise TypeError(f"expected a shared object, dict or list, not {type(subject).__name__}")
         # Holding it keeps the observers of a local object.
         self._subject = subject
         self._history = _native.UndoHistory(
