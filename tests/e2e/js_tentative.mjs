@@ -179,6 +179,18 @@ test("the hub accepts the edit of a 0.5 client whose container loses to a remove
   await alice.goOffline();
 });
 
+test("a strict default that was undone and redone keeps its content", async () => {
+  const race = await shared({}, { strictDefaults: true });
+  const first = ({ value }) => ((value.notes = { a: 1, b: "his" }), delete value.notes.b);
+  const second = (object) => {
+    const history = new UndoHistory(object);
+    object.value.notes = { a: 1, b: "her" };
+    history.undo();
+    history.redo();
+  };
+  assert.deepEqual((await ORDERS.offline({ ...race, first, second })).toJSON().notes, { a: 1, b: "her" });
+});
+
 test("other content that was taken for a late default can be resumed", async () => {
   const race = await shared({}, { strictDefaults: true });
   const first = ({ value }) => {

@@ -292,23 +292,39 @@ class Rebaser {
     const crdt::Doc& source = undone_.surviving.contains(ours) ? as_created(ours) : before_;
     // After an earlier creation of this writer, the rival's deleted content may be its own.
     const crdt::IdSet none;
-    const bool may_drop = options_.has_strict_defaults && rivals_.insert(rival.id()).second;
+    // A report needs the dropped content in the old document, which an undo has deleted it from.
+    const bool may_drop =
+        options_.has_strict_defaults && rivals_.insert(rival.id()).second && &source == &before_;
     content::Yielded yielded =
         content::yield_to(rival, source, ours, marks_, may_drop ? initial_ : none, was_deleted);
-    const auto may_change = [this](const crdt::UnitView* unit, const crdt::IdRange&) {
-      if (unit == nullptr || !unit->key || !options_.may_edit) return true;
-      return options_
-          .may_edit({.type = crdt::live_type_at(doc_, *unit->parent.holder),
-                     .key = std::string(*unit->key)})
-          .ok();
-    };
     for (const crdt::Alias& alias : yielded.aliases)
-      if (!alias.is_container && alias.to &&
-          !crdt::all_parts(doc_, crdt::IdRange{alias.to->client, alias.to->clock, alias.length},
-                           may_change))
-        return {};
+      if (loses_claim(alias, source, rival)) return {};
     dropped_.add(yielded.dropped);
     return std::move(yielded.aliases);
+  }
+
+  /// Whether `alias` yields a member that its writer may not change. An equal value is no change,
+  /// so it counts only if the rules also forbid replacing `rival`.
+  bool loses_claim(const crdt::Alias& alias, const crdt::Doc& source,
+                   const crdt::SharedType& rival) const {
+    if (alias.is_container || !alias.to || !options_.may_edit) return false;
+    using enum content::TreeTouch::Kind;
+    const auto may = [this](content::TreeTouch::Kind kind, const crdt::UnitView& unit) {
+      if (!unit.key) return true;
+      crdt::SharedType* const map = crdt::live_type_at(doc_, *unit.parent.holder);
+      return options_.may_edit({.kind = kind, .type = map, .key = std::string(*unit.key)}).ok();
+    };
+    const auto is_free = [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+      if (unit == nullptr || may(kChange, *unit)) return true;
+      const auto ours = crdt::live_element_at(
+          source, {alias.from.client, alias.from.clock + part.clock - alias.to->clock});
+      const auto theirs = crdt::live_element_at(doc_, {part.client, part.clock});
+      const auto key = crdt::unit_at(doc_, rival.id())->key;
+      return ours && theirs && to_json(*ours) == to_json(*theirs) && may(kRemove, *unit) &&
+             (!key || options_.may_edit({.type = rival.parent(), .key = std::string(*key)}).ok());
+    };
+    return !crdt::all_parts(doc_, crdt::IdRange{alias.to->client, alias.to->clock, alias.length},
+                            is_free);
   }
 
   /// Returns the old document after the edit that made `unit`. Call it in the order of the queue.

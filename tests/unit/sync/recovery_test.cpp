@@ -126,6 +126,21 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
   }
 };
 
+TEST_P(RecoveryTest, AStrictDefaultThatWasUndoneAndRedoneKeepsItsContent) {
+  strict_defaults_ = true;
+  begin(Value::object());
+  go_offline();
+  {
+    UndoHistory history(*his_);
+    (*his_)["notes"] = Value::object({{"a", 1}, {"b", "his"}});
+    ASSERT_TRUE(history.undo() && history.redo());
+  }
+  (*hers_)["notes"] = Value::object({{"a", 1}, {"b", "hers"}});
+  hers_->at("/notes/b").remove();
+  go_online();
+  EXPECT_EQ(hers_->at("/notes").get(), Value::object({{"a", 1}, {"b", "his"}}));
+}
+
 TEST_P(RecoveryTest, FollowsTheSharedTable) {
   std::stringstream text;
   text << std::ifstream(syncline::test::source_path("tests/conformance/recoveries.json")).rdbuf();

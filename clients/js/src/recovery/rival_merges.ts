@@ -2,13 +2,14 @@
 //
 // Yjs would keep only one of two containers that were created under one key, and both of two
 // elements that replace the same one.
+import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import { idKey } from "../document/insertions.js";
+import { idKey, valueAt } from "../document/insertions.js";
 import { deletionsFrom, itemAt, unitsIn } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
 import type { Creation } from "../writing/tentative/marks.js";
 import { mergeCreation, structFinderOf } from "../writing/tentative/merge.js";
-import type { StructFinder } from "../writing/tentative/merge.js";
+import type { StructFinder, Yield } from "../writing/tentative/merge.js";
 import { sameKind } from "../writing/tentative/rivals.js";
 import type { Edit } from "../queue/edit.js";
 import type { AbsentUnits } from "./absent_units.js";
@@ -105,14 +106,14 @@ export class RivalMerges {
     const old = itemAt(before, creation);
     const isReplaced =
       isOverwritten(old) && this.leavesRival(old!, true) && !Y.isDeleted(this.surviving, creation);
-    const pairs: [ours: Y.ID, theirs: Y.ID | null][] = [];
+    const pairs: Parameters<Yield>[] = [];
     const wasDeleted =
       origin !== null &&
       !ids.yields(origin.client, origin.clock) &&
       Y.compareIDs(ids.find(origin), rival._item!.id);
-    const give = (ours: Y.ID, theirs: Y.ID | null): void => {
+    const give: Yield = (ours, theirs, value) => {
       // Another tab has already added this unit to the rival, so it would be paired with its own copy.
-      if (!ids.find(ours) || ids.yields(ours.client, ours.clock)) pairs.push([ours, theirs]);
+      if (!ids.find(ours) || ids.yields(ours.client, ours.clock)) pairs.push([ours, theirs, value]);
     };
     const dropped: Units[][] = [];
     const drops = (ours: Y.ID): boolean => {
@@ -126,13 +127,21 @@ export class RivalMerges {
     const merges = !isReplaced && mergeCreation(creation, within, rival, merge);
     const items = pairs.flatMap(([, theirs]) => (theirs ? [itemAt(doc, theirs)!] : []));
     // Where only the first writer of a member succeeds, the second must get the hub's rejection.
-    const isFinal = ({ parent, parentSub, content }: Y.Item): boolean =>
-      parentSub !== null &&
-      !(content instanceof Y.ContentType) &&
-      context.rules.forbids(parent as Type, parentSub, "change");
-    if (!merges || (context.rules.judges && items.some(isFinal)))
+    // An equal value is no change, so it counts only if the rules also forbid replacing the rival.
+    const forbids = ({ parent, parentSub }: Y.Item, action: "change" | "remove"): boolean =>
+      parentSub !== null && context.rules.forbids(parent as Type, parentSub, action);
+    const isFinal = ([, theirs, value]: Parameters<Yield>): boolean => {
+      const item = theirs && itemAt(doc, theirs);
+      if (!item || item.content instanceof Y.ContentType || !forbids(item, "change")) return false;
+      return (
+        !equalityDeep(value, valueAt(doc, theirs)) ||
+        forbids(item, "remove") ||
+        forbids(rival._item!, "change")
+      );
+    };
+    if (!merges || (context.rules.judges && pairs.some(isFinal)))
       return void this.overwriting.add(edit);
-    for (const pair of pairs) ids.give(...pair);
+    for (const [ours, theirs] of pairs) ids.give(ours, theirs);
     for (const { content } of items)
       if (content instanceof Y.ContentType) targets.rivals.add(content.type);
     for (const units of dropped.flat()) this.dropped.push(units);

@@ -15,8 +15,8 @@ import { memberOf, sameKind } from "./rivals.js";
 type Type = Y.AbstractType<unknown>;
 type List = Y.Array<unknown> | Y.XmlFragment;
 
-/** Receives each unit that yields, with the rival's unit that stands for it, or null if there is none. */
-export type Yield = (ours: Y.ID, theirs: Y.ID | null) => void;
+/** Receives each unit that yields, with the rival's unit that stands for it, or null if there is none. A member comes with its value. */
+export type Yield = (ours: Y.ID, theirs: Y.ID | null, value?: unknown) => void;
 
 export interface Merge {
   give: Yield;
@@ -158,7 +158,7 @@ function mergeString(
 }
 
 function pair(id: Y.ID, value: unknown, otherId: Y.ID, other: unknown, merge: Merge): void {
-  merge.give(id, otherId);
+  merge.give(id, otherId, value);
   if (sameKind(value, other)) return mergeContent(value, other, merge);
   if (value instanceof Y.AbstractType) dropContent(value, merge.give);
 }
