@@ -193,6 +193,7 @@ TEST_P(RecoveryTest, AStalledCreationDoesNotLoseToARemovedOne) {
 }
 
 TEST_P(RecoveryTest, AnotherListThatWasTakenForALateDefaultCanBeResumed) {
+  strict_defaults_ = true;
   if (GetParam() == Mode::kInMemory) return;
   begin(Value::object());
   go_offline();
