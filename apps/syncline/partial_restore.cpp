@@ -69,8 +69,14 @@ class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
                                 .bytes = std::move(bytes)},
                   [weak = weak_from_this(), next](const Result<Value>& reply) {
                     if (const auto self = weak.lock())
-                      reply.ok() ? (*self.*next)(*reply) : self->done_(reply);
+                      reply.ok() ? (*self.*next)(*reply) : self->failed(reply.error());
                   });
+  }
+
+  /// If another hub has erased an attachment, its owner learns that from one failed write.
+  void failed(const Error& error) {
+    if (error.reason() != storage::kClusterFault || repeatable_key_.empty()) return done_(error);
+    put(std::exchange(repeatable_key_, {}));
   }
 
   void begun(const Value& reply) {
@@ -89,11 +95,16 @@ class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
   }
 
   void send_next(const Value&) {
+    repeatable_key_.clear();
     if (keys_.empty())
       return ask(op::kRestoreCommit, options(), source_.read(source_.url),
                  &ObjectSender::committed);
-    const std::string key = std::move(keys_.front());
+    repeatable_key_ = std::move(keys_.front());
     keys_.pop_front();
+    put(repeatable_key_);
+  }
+
+  void put(const std::string& key) {
     ask(op::kRestorePut, Value::object({{"key", key}}), source_.read(key),
         &ObjectSender::send_next);
   }
@@ -105,6 +116,8 @@ class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
   const sync::Done<Value> done_;
   Value report_;
   std::deque<std::string> keys_;
+  /// The attachment that is being sent for the first time, if any.
+  std::string repeatable_key_;
 };
 
 class BulkRestore final : public BulkRun {

@@ -4,7 +4,8 @@ import { randomUUID } from "node:crypto";
 import test from "node:test";
 import { digest } from "./files_support.mjs";
 import { NatsServer, ready, startMember } from "./nats.mjs";
-import { Site } from "./operators/site.mjs";
+import { interrupt } from "./operators/maintain.mjs";
+import { Site, tokenOf } from "./operators/site.mjs";
 import { testOperators } from "./operators/suite.mjs";
 
 const nats = await new NatsServer().start();
@@ -20,12 +21,33 @@ class Cluster extends Site {
     await ready(...this.hubs);
   }
 
-  async damage(url) {
+  damage(url) {
+    return this.purge(url, { keep: 1 });
+  }
+
+  async purge(url, options) {
     const hash = digest(url).slice(0, 32);
     const log = `log${Number.parseInt(hash.slice(0, 2), 16) % 8}`;
-    const { purged } = await nats.request(`$JS.API.STREAM.PURGE.syncline_${this.name}_${log}`, { filter: `syncline.${this.name}.${log}.${hash}`, keep: 1 });
+    const { purged } = await nats.request(`$JS.API.STREAM.PURGE.syncline_${this.name}_${log}`, { filter: `syncline.${this.name}.${log}.${hash}`, ...options });
     assert.ok(purged > 0);
   }
 }
 
 testOperators(Cluster);
+
+test("a restore stores a part again that another hub has erased", async (t) => {
+  const site = await Cluster.open(t);
+  await site.create("board");
+  const { file } = await site.ann("POST", "board/files", Buffer.from("photo"));
+  const command = ["restore", await site.backUp("--only", "board"), "--only", "board"];
+  await site.ann("DELETE", "board");
+  let part;
+  await interrupt(site.hub, tokenOf("operator"), command, ({ arguments: { key } }) => {
+    if (part) return true;
+    if (key?.startsWith("~files/part/")) part = key;
+    return false;
+  });
+  await site.purge(part);
+  await site.ok(...command);
+  assert.equal(String(await site.ann("GET", `board/files/${file}`)), "photo");
+});
