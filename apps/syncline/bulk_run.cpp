@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "forms.hpp"
+#include "storage/storage.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
@@ -78,6 +79,10 @@ void BulkRun::collect() {
       window_ = std::min(window_ + 1, kRequestsAtOnce);
     } else if (outcome.error().code() == Code::kTooFast) {
       retry_later(index, outcome.error());
+    } else if (outcome.error().reason() == storage::kClusterFault &&
+               repeated_.insert(index).second) {
+      // The object may have moved to another hub during its request.
+      waiting_.push_back(index);
     } else if (!ends_bulk_run(outcome.error())) {
       fail(index, outcome.error());
     } else if (!stopped_) {

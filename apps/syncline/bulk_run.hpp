@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -71,6 +72,7 @@ class BulkRun {
   const std::shared_ptr<Answers> answers_ = std::make_shared<Answers>();
 
   std::deque<std::size_t> waiting_;
+  std::set<std::size_t> repeated_;
   std::size_t running_ = 0;
   /// How many requests may run. It starts again from one after a rate limit.
   std::size_t window_;

@@ -8,7 +8,9 @@ import { FOLD_BYTES, identity, jsonLines, noise, tokenOf, urlOf } from "./site.m
 const ALL = { effect: "allow", actions: ["read", "subscribe", "write", "invite", "transfer", "delete", "administer"], who: "*" };
 const access = { version: 2, rules: [ALL] };
 const naming = (name) => ({ version: 2, rules: [ALL, { effect: "deny", actions: "write", who: identity(name) }] });
-const erase = async (site, name, ...more) => jsonLines(await site.ok("erase-identity", identity(name), "--json", ...more));
+/** The command prints the objects in the order of their answers. */
+const erase = async (site, name, ...more) =>
+  jsonLines(await site.ok("erase-identity", identity(name), "--json", ...more)).sort((a, b) => a.url.localeCompare(b.url));
 
 /** Each makes the object `room` store the identity `name` in one way. `user` sends its requests. */
 const PLACES = {
