@@ -60,11 +60,15 @@ test("a removed member has no rights as a creator, and neither has a stranger", 
   assert.equal(await upload(BOB), 403);
 });
 
-test("a role that the rules do not name gets a warning", async () => {
-  const { url } = await newDoc("viewer", BY_PATH);
+test("a role that the rules do not name gets 400, or a warning if they drop it later", async () => {
+  const { url } = await newDoc("commenter", BY_PATH);
+  await assert.rejects(ann.setMember(url, BOB, "comenter"), { code: 400, message: /unknown role "comenter"/ });
+  assert.deepEqual(await rolesOf(url), ["commenter"]);
   assert.equal((await ann.describe(url)).warnings, undefined);
-  await ann.setMember(url, BOB, "comenter");
-  assert.match((await ann.describe(url)).warnings.join(), /member:comenter/);
+  await ann.setAccess(url, "private");
+  assert.match((await ann.describe(url)).warnings.join(), /member:commenter/);
+  await ann.setMember(url, BOB, "editor");
+  assert.deepEqual(await rolesOf(url), ["editor"]);
 });
 
 test("members and kicks are listed, and removeMember lifts no ban", async () => {
@@ -154,8 +158,8 @@ test("a partial copy and a live list show what the role may read", async (t) => 
   t.after(() => list.close());
   const keys = (value = {}) => Object.keys(value).sort().join();
   let copy;
-  for (const role of ["viewer", "editor", "viewer", "guest", "editor"]) {
-    const expected = { viewer: "title", editor: "note,title", guest: "" }[role];
+  for (const role of ["viewer", "editor", "viewer", null, "editor"]) {
+    const expected = { viewer: "title", editor: "note,title" }[role] ?? "";
     await ann.setMember(url, BOB, role);
     if (!copy || (expected && copy.ended)) copy = await bob.subscribe(url, { only });
     await until(() => (copy.ended ? "" : keys(copy.value)) === expected, `the copy of a ${role}`);
@@ -366,7 +370,7 @@ test("a file link works only while the role may read", async (t) => {
   }
   const { shows } = mount(t, React.createElement(Link));
   const link = await (await bob.subscribe(doc.url)).fileUrl(file);
-  for (const role of ["viewer", "guest", "viewer"]) {
+  for (const role of ["viewer", null, "viewer"]) {
     await ann.setMember(doc.url, BOB, role);
     assert.equal((await fetch(link)).status, role === "viewer" ? 200 : 403);
     await shows(role === "viewer" ? "linked" : "403");

@@ -86,8 +86,8 @@ bool is_known_role(const std::string& role, const access::Rules& rules,
          (policy != nullptr && policy->rules().names_member(role));
 }
 
-/// Returns an empty name for null. Only the preset has a closed set of roles: other rules need not
-/// name those that just read.
+/// Returns an empty name for null. The preset's roles need no rule, so that an object can get its
+/// members before it gets the preset.
 Result<std::string> read_role(const Value& role, const Head& head, const access::Policy* policy) {
   if (role.is_null()) return std::string();
   if (!role.is_string())
@@ -95,12 +95,10 @@ Result<std::string> read_role(const Value& role, const Head& head, const access:
                  "invalid role " + encoding::write_json_short(role) + ": expected a name or null");
   const std::string& name = role.string();
   SYNCLINE_TRY(access::check_member_role(name));
-  if (head.rules != access::Rules::members() || is_known_role(name, head.rules, policy))
-    return name;
+  if (name == "editor" || is_known_role(name, head.rules, policy)) return name;
   return Error(Code::kMalformed,
                "unknown role \"" + name +
-                   "\": the preset \"members\" has editor and viewer; set rules that name member:" +
-                   name + " first");
+                   "\": use editor or viewer, or first set rules that name member:" + name);
 }
 
 PeopleChange remove_member(Head& head, const std::string& identity) {
