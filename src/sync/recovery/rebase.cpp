@@ -300,7 +300,24 @@ class Rebaser {
     for (const crdt::Alias& alias : yielded.aliases)
       if (loses_claim(alias, source, rival)) return {};
     dropped_.add(yielded.dropped);
+    if (may_drop && !was_deleted) add_deleted_defaults(ours, rival, yielded.aliases);
     return std::move(yielded.aliases);
+  }
+
+  /// Lets the rival's content also stand for the initial units that later edits have deleted, so
+  /// that those edits delete it.
+  void add_deleted_defaults(crdt::ID ours, crdt::SharedType& rival,
+                            std::vector<crdt::Alias>& aliases) {
+    const crdt::IdSet deleted = deleted_among(initial_, before_);
+    if (aliases.empty() || deleted.empty() || deleted.contains(ours)) return;
+    const content::Yielded all =
+        content::yield_to(rival, as_created(ours), ours, marks_, {}, false);
+    for (const auto& [from, length, to, is_container] : all.aliases)
+      for (const crdt::IdSet::Range& part : deleted.intersection({from.client, from.clock, length}))
+        if (to)
+          aliases.push_back({.from = {from.client, part.clock},
+                             .length = part.length,
+                             .to = crdt::ID{to->client, to->clock + part.clock - from.clock}});
   }
 
   /// Whether `alias` yields a member that its writer may not change. An equal value is no change,
