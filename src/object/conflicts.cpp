@@ -12,6 +12,8 @@
 namespace syncline::object {
 namespace {
 
+constexpr const char* kReplaces = "replaces";
+
 bool is_within(const Path& inner, const Path& outer) {
   return inner.size() >= outer.size() && std::equal(outer.begin(), outer.end(), inner.begin());
 }
@@ -19,8 +21,9 @@ bool is_within(const Path& inner, const Path& outer) {
 /// The distance between two indexes.
 std::size_t between(std::size_t a, std::size_t b) { return a > b ? a - b : b - a; }
 
-Result<void> remake_list(const Change& change, content::Tree& tree, const Value::Array& now,
+Result<void> remake_list(const Change& change, content::Tree& tree, const Value& list,
                          std::size_t* chosen) {
+  const Value::Array& now = list.items();
   const Value::Array& removed = change.removed.items();
   std::size_t index = std::min(change.index, now.size());
   bool found = removed.empty();
@@ -30,6 +33,15 @@ Result<void> remake_list(const Change& change, content::Tree& tree, const Value:
     if (!here || (found && between(at, change.index) >= between(index, change.index))) continue;
     index = at;
     found = true;
+  }
+  if (!found && change.context.find(kReplaces) != nullptr) {
+    // The numbers of a position are overwritten, whatever they are now.
+    found = change.index + removed.size() <= now.size() && content::is_tuple(change.inserted) &&
+            content::is_tuple(list);
+    if (!found)
+      return Error(Code::kNotFound,
+                   "the edit cannot be reapplied: the element that it replaces in " +
+                       to_pointer(change.path) + " was changed or removed");
   }
   if (chosen != nullptr) *chosen = index;
   if (found && !removed.empty()) SYNCLINE_TRY(tree.erase(change.path, index, removed.size()));
@@ -90,6 +102,25 @@ std::optional<Value> value_at(crdt::SharedType& root, const Path& path) {
   return to_json(found.element);
 }
 
+void mark_replacements(Changes& edit) {
+  const auto size = [](const Value& list) { return list.is_array() ? list.items().size() : 0; };
+  Changes joined;
+  for (Change& change : edit) {
+    // A replacement may be described as a removal and an insertion.
+    if (const Change* const last = joined.empty() ? nullptr : &joined.back();
+        last != nullptr && last->root == change.root && last->path == change.path &&
+        last->index == change.index && size(last->inserted) + size(change.removed) == 0 &&
+        size(last->removed) > 0 && size(last->removed) == size(change.inserted)) {
+      change.removed = last->removed;
+      joined.pop_back();
+    }
+    if (size(change.removed) > 0 && size(change.removed) == size(change.inserted))
+      set_context(change, kReplaces, true);
+    joined.push_back(std::move(change));
+  }
+  edit = std::move(joined);
+}
+
 Result<void> remake(const Change& change, content::Tree& tree, std::size_t* index) {
   switch (change.type) {
     case Change::Type::kAdd: {
@@ -111,7 +142,7 @@ Result<void> remake(const Change& change, content::Tree& tree, std::size_t* inde
     case Change::Type::kSplice: {
       SYNCLINE_TRY_ASSIGN(now, tree.get(change.path));
       if (now.is_array() && change.inserted.is_array())
-        return remake_list(change, tree, now.items(), index);
+        return remake_list(change, tree, now, index);
       if (now.is_string() && change.inserted.is_string()) {
         SYNCLINE_TRY(tree.require_text(change.path));
         return remake_text(change, tree, now.string());

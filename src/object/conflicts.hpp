@@ -20,6 +20,10 @@ std::vector<Path> common_places(const Changes& ours, const Changes& theirs);
 /// What is there; nullopt for nothing. REQUIRES: a map.
 std::optional<Value> value_at(crdt::SharedType& root, const Path& path);
 
+/// Keeps remake() from inserting the replacements among `edit` beside a changed element. It then
+/// overwrites the numbers of a position, and otherwise fails with kNotFound.
+void mark_replacements(Changes& edit);
+
 /// Makes a change on a tree that may have moved on since: a splice goes to where what it removed is
 /// now, nearest to where it was, or stays at its index where that is gone. Errors as Tree's: the
 /// place, or what held it, is no longer there. `index`, if given, receives where a list's splice

@@ -170,7 +170,9 @@ void Reads::id_map(const bus::Message& message, const bus::IdMapRequest& request
   room_.jobs.run(
       room_.jobs.is_large(), message,
       [&state = room_.state, from = request.incarnation](const bus::Message&) {
-        return state.compactions.id_map_reply(from, state.head.incarnation);
+        Value map = state.compactions.id_map_reply(from, state.head.incarnation);
+        if (state.head.was_restored_after(from)) map.set("rolled_back", true);
+        return map;
       },
       [this](const bus::Message& asked, Value map) { reply(asked, std::move(map)); });
 }

@@ -11,6 +11,7 @@ syncline_layer(sync SOURCES
   parked_edits.cpp
   pending_creation.cpp
   recovery/foreseen_denials.cpp
+  recovery/overruled_edits.cpp
   recovery/overtaken_groups.cpp
   recovery/overtaken_moves.cpp
   recovery/overtaken_removals.cpp

@@ -278,15 +278,13 @@ export class Ledger {
   /** Checks that all of `edit` has happened, or none of it. A token shows which, unless another edit can explain its state. */
   #auditWhole(edit, present, whose) {
     const [puts, takes] = [edit.puts, edit.takes.filter(({ all }) => all)].map((found) => found.map(({ token }) => this.#entries.get(token)));
-    // Each vote writes the counter's earlier votes again, which does not make them its own.
-    const isCarried = ({ token }, put) => token.startsWith("vote") && has(put.edit.takes, token);
-    const isThere = (entry) => present.has(entry.token) && entry.puts.slice(1).every((put) => isCarried(entry, put));
+    const isThere = (entry) => present.has(entry.token) && entry.puts.slice(1).every((put) => isCarried(entry.token, put.edit));
     const isGone = (entry, putter) =>
       !present.has(entry.token) && hasRecords(entry, present) && !this.edits.some((other) => other !== edit && this.#mayRemove(other, putter, entry));
     const isCertain = (put) => !put.edit.mayBeLost && !put.edit.mayBeRejected;
     const wasRemoved = (entry) => !mayCancel(edit, entry.puts[0].edit) && isCertain(entry.puts[0]) && entry.puts.some((put) => isCertain(put) && isGone(entry, put.edit));
     const done = puts.find((entry) => entry.puts[0].edit === edit && isThere(entry)) ?? takes.find(wasRemoved);
-    const undone = puts.find((entry) => isGone(entry, edit) && !isCarried(entry, { edit })) ?? takes.find((entry) => !has(edit.puts, entry.token) && isThere(entry));
+    const undone = puts.find((entry) => isGone(entry, edit) && !isCarried(entry.token, edit)) ?? takes.find((entry) => !has(edit.puts, entry.token) && isThere(entry));
     if (!done || !undone) return;
     const spansRestore = this.hasRestores && this.editsOf("operator").some(({ time }) => edit.basis < time && time < edit.delivered);
     if (spansRestore && this.#wasTold(edit.writer, undone.place)) return;
@@ -322,10 +320,12 @@ export class Ledger {
   }
 
   /** How often a token may be there: once, and once more for each concurrent move or restoration. */
-  #most({ puts, takes }) {
+  #most({ token, puts, takes }) {
     const certain = takes.filter(({ edit, all }) => all && !edit.mayBeLost && !edit.mayBeRejected);
+    // An unsent vote must not bring back one that a restore has undone.
+    const isRestored = (edit, put) => edit.writer === "operator" && isCarried(token, put.edit) && !has(edit.puts, token);
     const isTaken = (put) =>
-      certain.some(({ edit }) => precedes(put.edit, edit) || (put === puts[0] && put.edit !== edit && !(puts[1]?.edit.time < edit.time)));
+      certain.some(({ edit }) => precedes(put.edit, edit) || isRestored(edit, put) || (put === puts[0] && put.edit !== edit && !(puts[1]?.edit.time < edit.time)));
     const left = puts.filter((put) => !isTaken(put));
     return left.reduce((sum, { copy, count }) => sum + (copy ? count : 0), 0) + (left.some(({ copy }) => !copy) ? 1 : 0);
   }
@@ -368,6 +368,8 @@ export class Ledger {
   #mayRemove(other, edit, { token, place, register }) {
     const replaced = this.#replacedBy(token);
     if (other === edit || precedes(other, edit)) return false;
+    // A restore may win over an unsent edit only with a report.
+    if (other.writer === "operator" && Math.min(edit.delivered, edit.heldUntil ?? Infinity) >= other.time && !isCarried(token, edit)) return false;
     // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
     if (!edit.mayBeRejected && !mayCancel(other, edit) && this.#isRejectedAt(other, place)) return false;
     if (replaced.some((old) => has(other.takes, old))) return true;
@@ -391,6 +393,11 @@ export class Ledger {
       (register && other.puts.some((rival) => rival.place === place && !wasSeen(rival)))
     );
   }
+}
+
+/** Each vote writes the counter's earlier votes again, which does not make them its own. */
+function isCarried(token, edit) {
+  return token.startsWith("vote") && has(edit.takes, token);
 }
 
 /** An undo may cancel an unsent edit, whatever becomes of the rest of it. */

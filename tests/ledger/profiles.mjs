@@ -57,8 +57,8 @@ export const PROFILES = {
     steps: 60,
     writers: { ann: ["javascript", 0.8], bob: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 0.6], pam: ["python", 0.6], yjs: ["yjs", 0.2] },
     features: { ...FEATURES, "object restores": 1, erasure: 0.4, kills: 0.5, stalls: 0.5, offline: 0.8, restarts: 0.4, compaction: 0.4, "hub restarts": 0.2 },
-    // These meet documented exceptions: a row that becomes unrecognisable, and a replaced element beside the restored one.
-    members: ALL_MEMBERS.filter((name) => !["rows", "cells", "shapes"].includes(name)),
+    // An assignment of two places can make a row unrecognisable, for which the model has no excuse.
+    members: ALL_MEMBERS.filter((name) => name !== "rows"),
   },
   devices: {
     steps: 60,

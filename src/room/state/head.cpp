@@ -155,6 +155,11 @@ void Head::reincarnate(Random& random) {
   kept.clear();
 }
 
+bool Head::was_restored_after(std::string_view earlier) const {
+  const std::string_view result = std::string_view(restored).substr(restored.find(' ') + 1);
+  return bus::compactions_of(earlier) < bus::compactions_of(result);
+}
+
 bool Head::buries(const std::string& create_nonce) const {
   if (create_nonce.empty()) return false;
   return (deleted_ms && create_nonce == nonce) ||

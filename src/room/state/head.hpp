@@ -134,6 +134,9 @@ struct Head {
   /// Names the backup's state and its result, if a restore has rewritten the object.
   std::string restored;
 
+  /// Whether a restore has rewritten the object since it had the incarnation `earlier`.
+  bool was_restored_after(std::string_view earlier) const;
+
   /// Whoever asks, as this object sees them. `token`: theirs, or null where there are no tokens.
   access::Subject subject(std::string_view identity, const access::Token* token) const;
   /// What decisions about it depend on beside. `policy`: the hub's, or null.

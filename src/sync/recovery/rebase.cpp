@@ -13,7 +13,9 @@
 #include "crdt/harmful_removals.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/reapply.hpp"
+#include "object/conflicts.hpp"
 #include "object/reapply.hpp"
+#include "sync/recovery/overruled_edits.hpp"
 #include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_moves.hpp"
 #include "sync/recovery/overtaken_removals.hpp"
@@ -174,15 +176,26 @@ class Rebaser {
     crdt::IdSet written = options_.has_same_ids
                               ? crdt::IdSet()
                               : minus(units_below(old_clocks_), units_below(known_));
+    OverruledEdits restore(before_, doc_, *reapplier_, known_);
+    std::unique_ptr<crdt::Doc> base;
     for (Outbox::Entry* entry : rest) {
       crdt::Update update = decoded(*entry->update);
       amounts_.note_removals(update);
+      if (options_.overruled && !entry->tentative.totals.empty()) {
+        if (!base) base = base_document(options_.confirmed, 0);
+        amounts_.note_restore(update, entry->tentative.totals, *base, known_);
+      }
       const bool is_cancelled = leave_out_undone(*entry, update);
       std::vector<crdt::Move>& moves = entry->tentative.moves;
       std::erase_if(moves, [this](const crdt::Move& move) { return only_inserts(move); });
       const bool is_outdated =
           !has_reached(update, known_) && reapplier_->has_outdated_move(update, moves);
       if (is_outdated && !std::exchange(entry->refused, true)) entry->rejection = options_.outdated;
+      if (options_.overruled && !is_cancelled && !entry->refused && !has_reached(update, known_) &&
+          restore.overrules(update, entry->tentative.units)) {
+        entry->refused = true;
+        entry->rejection = options_.overruled;
+      }
       if (!is_cancelled && rejects(*entry, update)) {
         entry->has_lost_source = is_outdated;
         if (options_.has_same_ids) entry->reapplied_removals = reapplied_removals(update);
@@ -628,6 +641,7 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     edits.why = group.why;
     out.has_lost_source |= group.has_lost_source;
     if (group.has_lost_source) object::mark_outdated_move(edits.changes);
+    if (group.why == options.overruled) object::mark_replacements(edits.changes);
     if (options.has_same_ids) mark_move_sources(edits.changes, group, queue, out);
     if (group.has_totals)
       std::ranges::move(rebaser->amounts().subtracted(), std::back_inserter(edits.changes));

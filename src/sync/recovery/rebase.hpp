@@ -48,6 +48,8 @@ struct RebaseOptions {
   SharedRejection outdated = nullptr;
   /// The reason for any other edit that the rebase rejects. Both must be set if it may reject one.
   SharedRejection rejection = nullptr;
+  /// Set if `ids` leads across a restore: the reason for the edits that it overrules.
+  SharedRejection overruled = nullptr;
   /// The queued units that an earlier report has listed.
   crdt::IdSet reported = {};
 };

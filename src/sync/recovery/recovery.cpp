@@ -83,9 +83,12 @@ Result<void> Recovery::set_id_map(const Value& reply) {
   const Value* const to = reply.is_object() ? reply.find("incarnation") : nullptr;
   if (to == nullptr || !to->is_string()) return {};
   const Value* const map = reply.find("map");
-  const Value* const restored = reply.find("restored");
-  Compaction compaction{.to = to->string(),
-                        .restored = restored != nullptr && *restored == Value(true)};
+  const auto flag = [&reply](std::string_view name) {
+    const Value* const value = reply.find(name);
+    return value != nullptr && *value == Value(true);
+  };
+  Compaction compaction{
+      .to = to->string(), .restored = flag("restored"), .rolled_back = flag("rolled_back")};
   if (map != nullptr && map->kind() == Value::Kind::kBinary) {
     SYNCLINE_TRY_ASSIGN(ids, crdt::IdMap::decode(map->binary()));
     compaction.ids = std::move(ids);
@@ -180,6 +183,10 @@ RebaseOptions Recovery::rebase_options(const Copy& copy, const bus::Subscribed& 
   if (cause_.is_compacted)
     options.shift = crdt::client_shift(copy.position->incarnation, compaction_->to);
   if (cause_.has_id_map) options.ids = &*compaction_->ids;
+  if (cause_.has_id_map && compaction_->rolled_back)
+    options.overruled = rejection_of(
+        {Code::kConflict, bus::kCompacted,
+         "an edit was undone because a restore of " + copy.url + " has changed the same value"});
   return options;
 }
 

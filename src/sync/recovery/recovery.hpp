@@ -103,6 +103,8 @@ class Recovery {
     std::optional<crdt::IdMap> ids;
     /// The hub was restored from a backup, and never knew the replica's incarnation.
     bool restored = false;
+    /// `ids` leads across a restore of this object.
+    bool rolled_back = false;
   };
 
   /// The result refers to `copy`, `confirmed` and the ID map. `hub` is the state in `answer`.

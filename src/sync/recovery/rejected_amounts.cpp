@@ -15,6 +15,11 @@ crdt::SharedType* counter_of(const auto& part, crdt::Doc& doc) {
 /// REQUIRES: part_of() has a result for `item`.
 double total_in(const crdt::Struct& item) { return item.content().values.back().number(); }
 
+double number_in(const std::optional<crdt::Element>& member) {
+  const Value value = member ? crdt::to_json(*member) : Value();
+  return value.is_number() ? value.number() : 0;
+}
+
 }  // namespace
 
 std::optional<RejectedAmounts::Part> RejectedAmounts::part_of(const crdt::Struct& item) const {
@@ -27,6 +32,12 @@ std::optional<RejectedAmounts::Part> RejectedAmounts::part_of(const crdt::Struct
   return part;
 }
 
+std::optional<double> RejectedAmounts::stored(const Part& part) const {
+  crdt::SharedType* const counter = counter_of(part, doc_);
+  if (counter == nullptr) return std::nullopt;
+  return number_in(crdt::Map(*counter).get(part.key));
+}
+
 void RejectedAmounts::note_removals(const crdt::Update& update) {
   if (amounts_.empty() || update.deletes.empty()) return;
   for (const auto& [client, structs] : update.structs)
@@ -35,8 +46,29 @@ void RejectedAmounts::note_removals(const crdt::Update& update) {
         amounts_[*part].last = {client, item.id.clock + item.length - 1};
   for (auto& [part, amount] : amounts_)
     if (update.deletes.contains(amount.last)) {
-      amount.rejected = 0;
+      amount.rejected = amount.undone = 0;
       amount.is_subtracted = false;
+    }
+}
+
+void RejectedAmounts::note_restore(const crdt::Update& update, const crdt::IdSet& totals,
+                                   const crdt::Doc& base, const crdt::StateVector& known) {
+  // The total that the hub had last, if `item` is that or the first to overwrite it.
+  const auto last_of_hub = [&](const crdt::Struct& item) -> std::optional<double> {
+    if (item.id.clock < known.get(item.id.client)) return total_in(item);
+    const crdt::UnitView unit = *crdt::unit_at(before_, item.id);
+    const std::optional<crdt::UnitView> old = crdt::value_at(base, unit.parent, *unit.key);
+    if (!old || !update.deletes.contains({old->id.client, old->end() - 1})) return std::nullopt;
+    return number_in(crdt::live_element_at(base, {old->id.client, old->end() - 1}));
+  };
+  for (const auto& [client, structs] : update.structs)
+    for (const crdt::Struct& item : structs) {
+      const std::optional<Part> part = totals.contains(item.id) ? part_of(item) : std::nullopt;
+      const std::optional<double> now = part ? stored(*part) : std::nullopt;
+      const std::optional<double> last = now ? last_of_hub(item) : std::nullopt;
+      if (!last) continue;
+      Amount& amount = amounts_[*part];
+      amount.shares[*last] = amount.rejected = amount.undone = *last - *now;
     }
 }
 
@@ -44,12 +76,10 @@ void RejectedAmounts::reject(const crdt::Update& update, const crdt::IdSet& tota
   for (const auto& [client, structs] : update.structs)
     for (const crdt::Struct& item : structs) {
       const std::optional<Part> part = totals.contains(item.id) ? part_of(item) : std::nullopt;
-      crdt::SharedType* const counter = part ? counter_of(*part, doc_) : nullptr;
-      if (counter == nullptr) continue;
-      const std::optional<crdt::Element> stored = crdt::Map(*counter).get(part->key);
-      const Value accepted = stored ? crdt::to_json(*stored) : Value();
+      const std::optional<double> accepted = part ? stored(*part) : std::nullopt;
+      if (!accepted) continue;
       Amount& amount = amounts_[*part];
-      amount.rejected = total_in(item) - (accepted.is_number() ? accepted.number() : 0);
+      amount.rejected = total_in(item) - *accepted;
       amount.is_subtracted = false;
       amount.last = {client, item.id.clock + item.length - 1};
       amount.shares[total_in(item)] = amount.rejected;
@@ -71,7 +101,7 @@ void RejectedAmounts::correct(crdt::Update& update, const crdt::IdSet& totals) {
       std::vector<Value> values = item.content().values;
       values.back() = values.back().number() - share;
       item.set_values(values);
-      amount.is_subtracted = share != 0;
+      amount.is_subtracted = share != amount.undone;
     }
 }
 
@@ -82,7 +112,7 @@ Changes RejectedAmounts::subtracted() const {
   const std::string suffix = "." + std::to_string(doc_.client());
   for (const auto& [part, amount] : amounts_)
     if (crdt::SharedType* const counter = amount.is_subtracted ? counter_of(part, *with) : nullptr)
-      crdt::Map(*counter).set(part.key + suffix, Value(amount.rejected));
+      crdt::Map(*counter).set(part.key + suffix, Value(amount.rejected - amount.undone));
   return object::restorable_difference(doc_, *with);
 }
 

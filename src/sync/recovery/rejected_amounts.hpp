@@ -1,7 +1,8 @@
 // RejectedAmounts: keeps the amounts of rejected edits out of a counter.
 //
 // A writer stores its part of a counter as a running total, so each later addition also contains a
-// rejected amount. docs/internals/decisions/0094-one-rebase-in-cpp.md has the reasons.
+// rejected amount, or one that a restore has undone.
+// docs/internals/decisions/0094-one-rebase-in-cpp.md has the reasons.
 #pragma once
 
 #include <functional>
@@ -26,6 +27,10 @@ class RejectedAmounts {
   /// Call it first for each update. An undo of a writer's first addition deletes its total, so the
   /// next one counts from zero.
   void note_removals(const crdt::Update& update);
+  /// Across a restore, call it next for each update. It notes what the hub's last totals have lost.
+  /// `base` is the state before the updates, and `known` are the old units that the hub had.
+  void note_restore(const crdt::Update& update, const crdt::IdSet& totals, const crdt::Doc& base,
+                    const crdt::StateVector& known);
   /// Notes what a rejected update has added.
   void reject(const crdt::Update& update, const crdt::IdSet& totals);
   /// Subtracts the rejected amounts from the totals in an update that is about to be reapplied.
@@ -45,6 +50,8 @@ class RejectedAmounts {
   };
   struct Amount {
     double rejected = 0;
+    /// The share of `rejected` that a restore has undone. No report has it.
+    double undone = 0;
     bool is_subtracted = false;
     /// The old ID of the latest total.
     crdt::ID last = {};
@@ -53,6 +60,8 @@ class RejectedAmounts {
   };
 
   std::optional<Part> part_of(const crdt::Struct& item) const;
+  /// Returns the total that `doc_` has; nullopt if the counter is gone.
+  std::optional<double> stored(const Part& part) const;
 
   const crdt::Doc& before_;
   crdt::Doc& doc_;

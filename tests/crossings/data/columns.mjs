@@ -4,6 +4,7 @@
 // and continues when every cell has come that far. After "sync" and "reconnect", both copies are equal.
 import assert from "node:assert/strict";
 
+const COMPACTED = "409 compacted";
 const DENIED = "403 denied";
 const OMITTED = "409 created_meanwhile";
 const OVERTAKEN = "409 moved_meanwhile";
@@ -346,7 +347,7 @@ export const COLUMNS = [
   },
   {
     name: "offline beside a restore",
-    async *play({ ann, bob }) {
+    async *play({ ann, bob, row }) {
       await bob.add(1);
       yield "sync";
       yield "back up";
@@ -358,8 +359,56 @@ export const COLUMNS = [
       await ann.note("unsent");
       yield "restore";
       yield "reconnect";
-      await bob.sees([1, 3]);
       await bob.seesNotes("unsent");
+      if (row.isOneValue) {
+        await bob.sees([1]);
+        await ann.hasReport(COMPACTED);
+        await ann.resume();
+      }
+      yield "sync";
+      await bob.sees([1, 3]);
+    },
+  },
+  {
+    name: "offline beside a restore that undoes the user's own work",
+    async *play({ ann, bob, row }) {
+      await ann.add(1);
+      yield "sync";
+      yield "back up";
+      await ann.add(2);
+      yield "sync";
+      yield "disconnect";
+      await ann.add(3);
+      await ann.add(4);
+      yield "restore";
+      yield "reconnect";
+      if (row.isOneValue) {
+        await bob.sees([1]);
+        await ann.resume();
+      }
+      yield "sync";
+      await bob.sees([1, 3, 4]);
+    },
+  },
+  {
+    name: "offline beside a restore of the member that the user removes",
+    takes: (row) => row.initial === undefined,
+    async *play({ ann, bob }) {
+      await bob.add(1);
+      yield "sync";
+      yield "back up";
+      await bob.remove("value");
+      await bob.add(2);
+      yield "sync";
+      yield "disconnect";
+      await ann.remove("value");
+      yield "restore";
+      yield "reconnect";
+      await bob.sees([1]);
+      await ann.hasReport(COMPACTED);
+      await ann.resume();
+      yield "sync";
+      await bob.lacks("value");
     },
   },
   {
@@ -374,7 +423,7 @@ export const COLUMNS = [
       yield "restore";
       yield "reconnect";
       assert.deepEqual(await ann.content(), before);
-      await ann.hasReport("409 compacted");
+      await ann.hasReport(COMPACTED);
       await bob.paste();
       yield "sync";
       await ann.resume();

@@ -80,38 +80,6 @@ export const LIMITS = [
     },
   },
   {
-    cells: /^(hub|host)\/.*\/offline beside a restore\/.*position$/,
-    reason: "a restore that brings a list element back wins over an unsent replacement, as a concurrent replacement does",
-    async *play({ ann, bob }) {
-      await bob.add(1);
-      yield "sync";
-      yield "back up";
-      await bob.add(2);
-      yield "sync";
-      yield "disconnect";
-      await ann.add(3);
-      yield "restore";
-      yield "reconnect";
-      await bob.sees([1]);
-    },
-  },
-  {
-    cells: /^(hub|host)\/.*\/offline beside a restore\/.*Counter$/,
-    reason: "a user's share of a counter is one value, so an unsent change also brings back her changes that a restore has undone",
-    async *play(cell) {
-      const { ann, bob } = cell;
-      yield* COLUMNS.find(({ name }) => name === "offline beside a restore").play(cell);
-      yield "back up";
-      await ann.add(4);
-      yield "sync";
-      yield "disconnect";
-      await ann.add(5);
-      yield "restore";
-      yield "reconnect";
-      await bob.sees([1, 3, 4, 5]);
-    },
-  },
-  {
     cells: /^peers\/.*\/offline beside a restore/,
     reason: "peers cannot back up or restore single objects; the command fails",
     async *play({ setting }) {

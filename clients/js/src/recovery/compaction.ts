@@ -8,6 +8,8 @@ export interface MapAnswer {
   map: Uint8Array | null;
   /** The hub never knew the old incarnation: it was restored from a backup, and may lack any of the content. */
   restored?: boolean;
+  /** The map leads across a restore of this object. */
+  rolled_back?: boolean;
 }
 
 /** By old incarnation, newest first. */
@@ -53,7 +55,7 @@ export class Compactions {
   answered(from: string, answer: MapAnswer): void {
     this.all.set(from, {
       answer,
-      ids: answer.map && new IdMap(answer.map, from, answer.incarnation),
+      ids: answer.map && new IdMap(answer.map, from, answer.incarnation, answer.rolled_back),
     });
   }
 

@@ -46,6 +46,8 @@ export interface Context {
   url: string;
   /** The new document. It begins with the hub's state. */
   doc: Y.Doc;
+  /** The confirmed state on which the edits were made. */
+  base: Uint8Array[];
   made: Made;
   views: Views;
   rules: Pick<Foresight, "judges" | "forbids" | "rejection">;
@@ -69,7 +71,7 @@ export class DocumentPair {
   /** `before` has applied the edits, as far as it can. `map` leads to the new IDs after a compaction. */
   constructor(
     readonly before: Y.Doc,
-    map: IdMap | null,
+    readonly map: IdMap | null,
     readonly context: Context,
   ) {
     this.doc = context.doc;

@@ -37,6 +37,7 @@ export class IdMap {
     bytes: Uint8Array,
     readonly from: string,
     private readonly to: string,
+    readonly crossesRestore = false,
   ) {
     this.shift = shiftOf(from, to);
     const decoder = decoding.createDecoder(bytes);

@@ -27,7 +27,7 @@ export interface Reapplied {
 }
 
 export class Reapplier {
-  private readonly amounts = new RejectedAmounts();
+  private readonly amounts: RejectedAmounts;
   /**
    * Grows whenever an edit leaves state outside the new document, such as a rival or an absent value.
    * A savepoint restores only the document, so it cannot take such an edit back.
@@ -41,6 +41,7 @@ export class Reapplier {
   private readonly writer: EditWriter;
 
   constructor(readonly docs: DocumentPair) {
+    this.amounts = new RejectedAmounts(docs);
     this.absent = new AbsentUnits(docs);
     this.merges = new RivalMerges(docs, this.absent);
     this.checks = new EditChecks(docs, this.absent);
@@ -125,9 +126,7 @@ export class Reapplier {
   private read(edit: Edit, decoded = Y.decodeUpdate(edit.update)): EditContent {
     const structs = inOrder(decoded.structs).filter((struct) => struct instanceof Y.Item);
     this.notes += this.merges.yieldToRivals(edit, structs, decoded.ds);
-    const totals = this.amounts.correct(edit, structs, decoded.ds, (struct) =>
-      this.docs.targetOf(struct, edit),
-    );
+    const totals = this.amounts.correct(edit, structs, decoded.ds);
     this.notes += totals.length;
     return { structs, ds: decoded.ds, totals };
   }

@@ -24,6 +24,7 @@ import { DocumentPair, Made } from "./document_pair.js";
 import type { Context } from "./document_pair.js";
 import type { Crossing } from "./id_map.js";
 import { repeatedInsertion } from "./lost_denials.js";
+import { isOverruled } from "./overruled_edits.js";
 import { Reapplier } from "./reapply.js";
 import type { Reapplied } from "./reapply.js";
 import { contestedIn, reportsOf } from "./report.js";
@@ -144,6 +145,7 @@ export class Rebase {
     const queue = { written: none, values: none, deleted: none, tentative: none, arrived: [] };
     this.context = {
       doc,
+      base: [],
       queue,
       made: new Made(),
       views: { before: viewOfDocument(before), now: viewOfDocument(doc) },
@@ -185,6 +187,7 @@ export class Rebase {
 
   /** Returns the result, or a trial if the hub must first answer some edits. Call it again when the hub has accepted those. */
   proceed({ items, awaited, base }: Queue): Rebased | Trial {
+    this.context.base = base;
     this.catchUp();
     if (items !== this.known?.items || items.length !== this.known.length) this.read(items);
     // A trial needs the hub, and all edits in the old document.
@@ -193,7 +196,7 @@ export class Rebase {
       !this.hub.isStored &&
       this.origin.maps.size === 0 &&
       !items.some(({ unapplied }) => unapplied);
-    return this.reapplyAwaited(mayAsk ? this.lastInDoubt : awaited) ?? this.finish(base);
+    return this.reapplyAwaited(mayAsk ? this.lastInDoubt : awaited) ?? this.finish();
   }
 
   /**
@@ -315,7 +318,7 @@ export class Rebase {
       : null;
   }
 
-  private finish(base: Uint8Array[]): Rebased {
+  private finish(): Rebased {
     this.catchUp();
     const { doc, outcomes } = this;
     const state = this.hub.hasStorage ? [Y.encodeStateAsUpdate(doc)] : this.confirmed;
@@ -358,7 +361,7 @@ export class Rebase {
       doc,
       state,
       queue,
-      rejected: reportsOf(finished, base),
+      rejected: reportsOf(finished),
       contested: contestedIn(finished, this.updates),
       translate: docs.shownAt,
       succession: () =>
@@ -516,7 +519,8 @@ export class Rebase {
     const isOutdated = dropsParts || checks.hasOutdatedMove(item);
     const rejection = isOutdated
       ? { error: this.whyOutdated(), paths: [] }
-      : this.foresees && !item.members && checks.foresee(item);
+      : (this.whyOverruled(item, decoded) ??
+        (this.foresees && !item.members && checks.foresee(item)));
     // A turn holds several edits, and one that fails must not take the others along.
     const mayFail = (): boolean =>
       !!repetition ||
@@ -541,6 +545,16 @@ export class Rebase {
       "hidden",
       `an edit was undone because the value that it moves or replaces in ${url} has parts that its author did not see`,
     );
+  }
+
+  private whyOverruled(
+    item: Queued,
+    decoded: Decoded,
+  ): { error: SynclineError; paths: string[] } | null {
+    const reapplier = this.reapplier(item);
+    if (!reapplier.docs.map?.crossesRestore || !isOverruled(item, decoded, reapplier)) return null;
+    const message = `an edit was undone because a restore of ${this.context.url} has changed the same value`;
+    return { error: new SynclineError(409, "compacted", message), paths: [] };
   }
 
   private add(step: Step): Step {

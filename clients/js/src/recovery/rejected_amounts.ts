@@ -1,11 +1,14 @@
 // Keeps the amounts of rejected edits out of a counter. A writer stores its part as a running total, so
-// each later addition also contains a rejected amount.
+// each later addition also contains a rejected amount, or one that a restore has undone.
 import * as Y from "yjs";
 import { isTotal } from "../document/counter_totals.js";
+import { valueAt } from "../document/insertions.js";
+import { documentOf } from "../document/updates.js";
 import type { Deletions } from "../document/updates.js";
 import { memberOf } from "../writing/tentative/rivals.js";
 import type { Edit } from "../queue/edit.js";
-import type { Target, Type } from "./targets.js";
+import { DocumentPair } from "./document_pair.js";
+import type { Type } from "./targets.js";
 
 /** One writer's member of one counter. */
 interface Part {
@@ -23,22 +26,27 @@ export class RejectedAmounts {
   private readonly parts = new Map<Type, Map<string, Part>>();
   private readonly amounts = new Map<Edit, [Part, number][]>();
 
+  /** From the old document to the state on which the edits were made. */
+  private toBase?: DocumentPair;
+
+  constructor(private readonly docs: DocumentPair) {}
+
   /** Subtracts the rejected amounts from the totals among `structs`, which are decoded from `edit`. Returns those totals. */
-  correct(
-    edit: Edit,
-    structs: Y.Item[],
-    deleted: Deletions,
-    targetOf: (struct: Y.Item) => Target | null,
-  ): Y.Item[] {
+  correct(edit: Edit, structs: Y.Item[], deleted: Deletions): Y.Item[] {
     const isFirst = !this.amounts.has(edit);
     if (isFirst) this.amounts.set(edit, []);
     const totals = structs.filter((struct) => {
       const { content } = struct;
       const total: unknown = content instanceof Y.ContentAny && content.arr.at(-1);
-      const target = typeof total === "number" ? targetOf(struct) : null;
+      const target = typeof total === "number" ? this.docs.targetOf(struct, edit) : null;
       if (!target || !isTotal(target.key)) return false;
       const part = this.partAt(target.parent, target.key);
       if (isFirst) {
+        const last = this.docs.map?.crossesRestore && this.lastOfHub(struct, edit, deleted);
+        if (typeof last === "number") {
+          part.rejected = last - Number(memberOf(target.parent, target.key) ?? 0);
+          part.shares.set((part.total = last), part.rejected);
+        }
         this.amounts.get(edit)!.push([part, (total as number) - part.total]);
         Object.assign(part, { total, id: struct.lastId });
         if (edit.isUndo) part.rejected = part.shares.get(part.total) ?? 0;
@@ -51,6 +59,15 @@ export class RejectedAmounts {
     });
     if (isFirst && deleted.clients.size > 0) this.restart(deleted);
     return totals;
+  }
+
+  /** The total that the hub had last, if `struct` is that or the first to overwrite it. */
+  private lastOfHub(struct: Y.Item, edit: Edit, deleted: Deletions): unknown {
+    const { before, ids, context } = this.docs;
+    if (ids.isDropped(struct.lastId)) return struct.content.getContent().at(-1);
+    this.toBase ??= new DocumentPair(before, null, { ...context, doc: documentOf(context.base) });
+    const old = this.toBase.targetOf(struct, edit)?.left;
+    return old && Y.isDeleted(deleted, old) && valueAt(this.toBase.doc, old);
   }
 
   /** An undo of a writer's first addition deletes its total, so the next one counts from zero. */

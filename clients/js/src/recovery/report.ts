@@ -27,9 +27,8 @@ export interface Contested {
 
 const lostIn = (steps: Step[]): Write[] => steps.flatMap(({ lost }) => lost);
 
-/** `base` is the confirmed state on which the edits were made. */
-export function reportsOf(rebase: Finished, base: Uint8Array[]): Report[] {
-  return [...rejections(rebase), ...lostPlaces(rebase, base)];
+export function reportsOf(rebase: Finished): Report[] {
+  return [...rejections(rebase), ...lostPlaces(rebase)];
 }
 
 /** The edits of one batch or turn that the same rule denies are one report. */
@@ -56,13 +55,16 @@ function rejections({ steps, outcomes }: Finished): Report[] {
 }
 
 /** The writes that were not rejected, but have lost their place. Each cause gets one report. */
-function lostPlaces(rebase: Finished, base: Uint8Array[]): Report[] {
+function lostPlaces(rebase: Finished): Report[] {
   const { docs, losses, merges, origin, outcomes } = rebase;
   const moves = overtakenMoves(rebase);
   const inCopies = new Set(standing(rebase).filter((item) => moves.writesOnlyInCopies(item)));
   const aroundMoves = moves.isEmpty
     ? []
-    : [moves.writesInSources(unsent(rebase), base), moves.writesInCopies([...inCopies])];
+    : [
+        moves.writesInSources(unsent(rebase), docs.context.base),
+        moves.writesInCopies([...inCopies]),
+      ];
   const steps = rebase.steps.filter(
     ({ item, lost }) =>
       lost.length > 0 && outcomes.get(item)?.kind !== "rejected" && !inCopies.has(item),
