@@ -22,8 +22,9 @@ constexpr std::uint64_t kZstdMost = ZSTD_BLOCKSIZE_MAX / 4;
 
 /// The output grows in steps, so that its unused pages are never touched.
 constexpr std::size_t kOutputStep = std::size_t{1} << 20;
-/// LZ4F_max4MB.
-constexpr std::size_t kBlockBytes = std::size_t{4} << 20;
+/// Larger content is sealed in place, in blocks of LZ4F_max1MB.
+constexpr std::size_t kCopiedBytesMax = std::size_t{4} << 20;
+constexpr std::size_t kBlockBytes = std::size_t{1} << 20;
 
 Error damaged(const char* what) {
   return {Code::kMalformed, std::string("a stored document is damaged: ") + what};
@@ -89,6 +90,7 @@ Bytes seal_in_place(Bytes bytes, LZ4F_preferences_t preferences) {
   const std::unique_ptr<LZ4F_cctx, decltype(&LZ4F_freeCompressionContext)> context(
       made, &LZ4F_freeCompressionContext);
   preferences.autoFlush = 1;
+  preferences.frameInfo.blockSizeID = LZ4F_max1MB;
   preferences.frameInfo.blockMode = LZ4F_blockIndependent;
   // The content starts this far ahead, so the frame never reaches what is still to be read.
   std::size_t read = 1 + LZ4F_compressFrameBound(bytes.size(), &preferences) - bytes.size();
@@ -117,7 +119,7 @@ Bytes seal_stored_state(Bytes content) {
   preferences.frameInfo.blockSizeID = LZ4F_max4MB;
   preferences.frameInfo.blockChecksumFlag = LZ4F_blockChecksumEnabled;
   preferences.frameInfo.contentSize = content.size();
-  if (content.size() > kBlockBytes) return seal_in_place(std::move(content), preferences);
+  if (content.size() > kCopiedBytesMax) return seal_in_place(std::move(content), preferences);
   Bytes out(1 + LZ4F_compressFrameBound(content.size(), &preferences));
   out[0] = kFormat;
   const std::size_t size = LZ4F_compressFrame(out.data() + 1, out.size() - 1, content.data(),

@@ -38,7 +38,7 @@ std::uint64_t memory_limit() {
 void return_large_blocks() {
 #ifdef __GLIBC__
   // By default both thresholds rise, until the heap of each thread keeps 64 MiB or more.
-  constexpr int kLargeBlockBytes = 4 << 20;
+  constexpr int kLargeBlockBytes = 1 << 20;
   ::mallopt(M_MMAP_THRESHOLD, kLargeBlockBytes);
   ::mallopt(M_TRIM_THRESHOLD, 2 * kLargeBlockBytes);
 #endif

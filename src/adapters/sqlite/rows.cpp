@@ -14,8 +14,10 @@ namespace {
 constexpr std::int64_t kDamageMark = -1;
 /// Rows of one snapshot. Their keys must not collide with those of the next object.
 constexpr std::int64_t kSnapshotRowsMax = 1024;
-/// SQLite copies a row to write or read it.
+/// Version 0.1 reads only snapshots of one row.
 constexpr std::size_t kSnapshotRowBytes = std::size_t{16} << 20;
+/// The rows of a larger snapshot are small, since SQLite copies a row to write or read it.
+constexpr std::size_t kSnapshotPartBytes = std::size_t{1} << 20;
 /// SQLite's limit applies to the whole row; this leaves room for the other columns.
 constexpr std::size_t kRowOverheadBytes = 64;
 
@@ -62,9 +64,9 @@ Result<void> Snapshots::read(ObjectKey object, storage::Stored& stored) {
       if (checksum == kDamageMark) return storage::damage_error(std::string(select_.text(1)));
     }
     const ByteView bytes = select_.blob(1);
-    if (part == 0 && bytes.size() == row_bytes_max_) stored.snapshot.reserve(size(object));
-    stored.snapshot.insert(stored.snapshot.end(), bytes.begin(), bytes.end());
     so_far = crc32c(so_far, bytes);
+    if (part == 0 && so_far != checksum) stored.snapshot.reserve(size(object));
+    stored.snapshot.insert(stored.snapshot.end(), bytes.begin(), bytes.end());
     if (so_far == checksum) return {};
   }
   return storage::damage_error("the snapshot fails its checksum");
@@ -73,8 +75,12 @@ Result<void> Snapshots::read(ObjectKey object, storage::Stored& stored) {
 Result<void> Snapshots::write(ObjectKey object, std::uint64_t upto, ByteView snapshot) {
   SYNCLINE_TRY(erase(object));
   const std::int64_t checksum = snapshot_checksum(object.url, upto, snapshot);
+  const std::size_t part_bytes =
+      std::max<std::size_t>(kSnapshotPartBytes, snapshot.size() / kSnapshotRowsMax + 1);
+  const std::size_t row_bytes =
+      snapshot.size() <= row_bytes_max_ ? snapshot.size() : std::min(part_bytes, row_bytes_max_);
   for (std::int64_t part = 0; part < kSnapshotRowsMax; ++part) {
-    const ByteView bytes = snapshot.first(std::min(snapshot.size(), row_bytes_max_));
+    const ByteView bytes = snapshot.first(std::min(snapshot.size(), row_bytes));
     snapshot = snapshot.subspan(bytes.size());
     insert_.bind(1, key_of_part(object, part)).bind(2, static_cast<std::int64_t>(upto));
     SYNCLINE_TRY(insert_.bind(3, bytes).bind(4, checksum).run());

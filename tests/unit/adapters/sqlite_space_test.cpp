@@ -155,5 +155,19 @@ TEST_F(SqliteSpaceTest, ASnapshotMayExceedTheLimitForOneValue) {
   }
 }
 
+TEST_F(SqliteSpaceTest, ALargeSnapshotIsReadBackAndReplacedWhole) {
+  constexpr const char* kUrl = "comm://a/x";
+  const auto store = must_open({});
+  std::uint64_t seq = 0;
+  for (const std::size_t size : {5 * kLargeBytes, 4 * kLargeBytes + 1, 4 * kLargeBytes}) {
+    ASSERT_TRUE(append(*store, {record_of(kUrl, ++seq, RecordKind::kUpdate, 10)}).ok());
+    std::string snapshot(size, '\0');
+    for (std::size_t at = 0; at < size; ++at) snapshot[at] = static_cast<char>((at + seq) % 251);
+    ASSERT_TRUE(fold(*store, kUrl, seq, snapshot).ok()) << size;
+    EXPECT_TRUE(text_of(load(*store, kUrl).value().value_or(Stored{}).snapshot) == snapshot)
+        << size;
+  }
+}
+
 }  // namespace
 }  // namespace syncline::adapters
