@@ -68,7 +68,7 @@ test("a role that the rules do not name gets 400, or a warning if they drop it l
   await ann.setAccess(url, "private");
   assert.match((await ann.describe(url)).warnings.join(), /member:commenter/);
   await ann.setMember(url, BOB, "editor");
-  assert.deepEqual(await rolesOf(url), ["editor"]);
+  assert.match((await ann.describe(url)).warnings.join(), /member:editor.*the preset "members"/);
 });
 
 test("members and kicks are listed, and removeMember lifts no ban", async () => {

@@ -39,7 +39,8 @@ constexpr const char* kTables = R"sql(
 Error not_a_database(const std::string& path, const std::string& why) {
   return {Code::kInternal, "not_a_database",
           "storage: " + path + " is not a Syncline database: " + why +
-              ". The file was not changed; choose another path, or run `syncline restore BACKUP`"};
+              ". The file was not changed; choose another path. To replace a hub's damaged "
+              "database, run `syncline restore BACKUP`"};
 }
 
 /// Up to the first 100 bytes of a file (https://www.sqlite.org/fileformat2.html, section 1.3).

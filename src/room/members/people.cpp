@@ -129,7 +129,8 @@ std::optional<std::string> unknown_role_warning(const Head& head, const access::
   for (const Invited& member : head.all_invited())
     if (seen.insert(member.role).second && !is_known_role(member.role, head.rules, policy))
       return "no rule names member:" + member.role + ", the role of " + member.identity +
-             "; check the spelling";
+             "; change that role, or set rules that name it" +
+             (member.role == "editor" ? ", such as the preset \"members\"" : "");
   return std::nullopt;
 }
 
