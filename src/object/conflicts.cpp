@@ -1,8 +1,10 @@
 #include "object/conflicts.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "content/record_match.hpp"
@@ -104,21 +106,23 @@ std::optional<Value> value_at(crdt::SharedType& root, const Path& path) {
 
 void mark_replacements(Changes& edit) {
   const auto size = [](const Value& list) { return list.is_array() ? list.items().size() : 0; };
-  Changes joined;
+  // The removals by their index before the edit, which a replacement has after it.
+  std::map<std::tuple<std::string, Path, std::size_t>, Change*> removals;
+  std::map<std::pair<std::string, Path>, std::size_t> removed;
   for (Change& change : edit) {
-    // A replacement may be described as a removal and an insertion.
-    if (const Change* const last = joined.empty() ? nullptr : &joined.back();
-        last != nullptr && last->root == change.root && last->path == change.path &&
-        last->index == change.index && size(last->inserted) + size(change.removed) == 0 &&
-        size(last->removed) > 0 && size(last->removed) == size(change.inserted)) {
-      change.removed = last->removed;
-      joined.pop_back();
-    }
-    if (size(change.removed) > 0 && size(change.removed) == size(change.inserted))
+    if (size(change.removed) > 0) {
+      std::size_t& earlier = removed[{change.root, change.path}];
+      removals[{change.root, change.path, change.index + earlier}] = &change;
+      earlier += size(change.removed);
+    } else if (const auto old = removals.find({change.root, change.path, change.index});
+               old != removals.end() && size(old->second->removed) == size(change.inserted)) {
+      change.removed = std::exchange(old->second->removed, Value::array());
       set_context(change, kReplaces, true);
-    joined.push_back(std::move(change));
+    }
   }
-  edit = std::move(joined);
+  std::erase_if(edit, [](const Change& change) {
+    return change.removed == Value::array() && change.inserted == Value::array();
+  });
 }
 
 Result<void> remake(const Change& change, content::Tree& tree, std::size_t* index) {

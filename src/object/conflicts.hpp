@@ -20,8 +20,9 @@ std::vector<Path> common_places(const Changes& ours, const Changes& theirs);
 /// What is there; nullopt for nothing. REQUIRES: a map.
 std::optional<Value> value_at(crdt::SharedType& root, const Path& path);
 
-/// Keeps remake() from inserting the replacements among `edit` beside a changed element. It then
-/// overwrites the numbers of a position, and otherwise fails with kNotFound.
+/// Joins each removal of list elements with the insertion in its place. If those elements have
+/// changed, remake() then overwrites the numbers of a position, and otherwise fails with kNotFound.
+/// REQUIRES: `edit` has all its removals before its insertions.
 void mark_replacements(Changes& edit);
 
 /// Makes a change on a tree that may have moved on since: a splice goes to where what it removed is

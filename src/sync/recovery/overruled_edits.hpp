@@ -31,6 +31,8 @@ class OverruledEdits {
   /// their new IDs.
   bool misses_member(const crdt::UnitView& old, const crdt::IdSet& deletes,
                      const crdt::IdSet& reached) const;
+  /// Returns the live value that `doc_` has in the place of `member`.
+  std::optional<crdt::UnitView> value_now(const crdt::UnitView& member) const;
   /// Returns the type of `doc_` that stands for the parent of `old`, if that is live.
   std::optional<crdt::TypeView> parent_now(const crdt::UnitView& old) const;
 

@@ -136,7 +136,8 @@ class Rebaser {
     }
     if (options.has_same_ids) identity_ = crdt::IdMap::identity(known_);
     if (options.has_same_ids || options.ids != nullptr)
-      undone_ = find_undone(queue, before_, doc, options.has_same_ids ? identity_ : *options.ids);
+      undone_ = find_undone(queue, before_, doc, options.has_same_ids ? identity_ : *options.ids,
+                            options.overruled != nullptr);
   }
 
   /// Applies the entries that still fit, and appends them to `out`. Returns the others.
@@ -204,8 +205,10 @@ class Rebaser {
         reapplier_->skip(std::move(update), contents_);
         continue;
       }
-      written.add(units_of(update));
+      if (!precedes_restore(update)) written.add(units_of(update));
       initial_ = entry->tentative.units;
+      deleted_initial_ = options_.has_strict_defaults ? deleted_among(initial_, before_)
+                                                      : common(initial_, undone_.surviving);
       amounts_.correct(update, entry->tentative.totals);
       if (Bytes again = reapplier_->reapply(std::move(update)); !again.empty())
         out.push_back({.update = share(std::move(again)),
@@ -245,8 +248,12 @@ class Rebaser {
     if (!options_.has_same_ids && options_.ids == nullptr) return {};
     if (!undone_.spared.empty())
       for (Outbox::Entry& entry : queue) entry.refused |= undone_.changes(decoded(*entry.update));
+    if (options_.overruled)
+      for (Outbox::Entry& entry : queue) entry.refused |= precedes_restore(decoded(*entry.update));
     const auto is_gone = [&](crdt::ID old) {
       if (rejected_.contains(old) || dropped_.contains(old) || is_live_type(old)) return false;
+      // If a restore has removed the list of an unsent record, its insertion is reported whole.
+      if (options_.overruled && old.clock >= accepted_.get(old.client)) return false;
       // A member may be masked in another view, and a new one may have lost to a concurrent value.
       if (crdt::unit_at(before_, old)->key)
         return view_ == old_view_ && old.clock < accepted_.get(old.client);
@@ -282,6 +289,11 @@ class Rebaser {
   }
 
  private:
+  /// A restore undoes such an edit without a report, as if it had been acknowledged.
+  bool precedes_restore(const crdt::Update& update) const {
+    return options_.overruled && has_reached(update, accepted_);
+  }
+
   /// Takes out of an edit what an undo has cancelled. Returns whether that is all of it, so that
   /// nothing is left to reject. A rejection that the hub has sent is still reported.
   bool leave_out_undone(Outbox::Entry& entry, crdt::Update& update) {
@@ -313,24 +325,24 @@ class Rebaser {
     for (const crdt::Alias& alias : yielded.aliases)
       if (loses_claim(alias, source, rival)) return {};
     dropped_.add(yielded.dropped);
-    if (may_drop && !was_deleted) add_deleted_defaults(ours, rival, yielded.aliases);
+    if (!was_deleted) add_deleted_defaults(ours, rival, yielded.aliases);
     return std::move(yielded.aliases);
   }
 
-  /// Lets the rival's content also stand for the initial units that later edits have deleted, so
-  /// that those edits delete it.
+  /// Lets the rival's content also stand for `deleted_initial_`, so that later edits delete it, and
+  /// their undo does not double it.
   void add_deleted_defaults(crdt::ID ours, crdt::SharedType& rival,
                             std::vector<crdt::Alias>& aliases) {
-    const crdt::IdSet deleted = deleted_among(initial_, before_);
-    if (aliases.empty() || deleted.empty() || deleted.contains(ours)) return;
+    if (aliases.empty() || deleted_initial_.empty() || !crdt::live_type_at(before_, ours)) return;
     const content::Yielded all =
         content::yield_to(rival, as_created(ours), ours, marks_, {}, false);
     for (const auto& [from, length, to, is_container] : all.aliases)
-      for (const crdt::IdSet::Range& part : deleted.intersection({from.client, from.clock, length}))
+      for (const auto& part : deleted_initial_.intersection({from.client, from.clock, length}))
         if (to)
           aliases.push_back({.from = {from.client, part.clock},
                              .length = part.length,
-                             .to = crdt::ID{to->client, to->clock + part.clock - from.clock}});
+                             .to = crdt::ID{to->client, to->clock + part.clock - from.clock},
+                             .is_container = is_container && undone_.surviving.contains(from)});
   }
 
   /// Whether `alias` yields a member that its writer may not change. An equal value is no change,
@@ -588,6 +600,8 @@ class Rebaser {
   crdt::IdSet lost_;
   /// The marked units of the edit that is being reapplied.
   crdt::IdSet initial_;
+  /// Those of them that later edits delete. Without strict defaults, only if an undo restores them.
+  crdt::IdSet deleted_initial_;
   /// The containers that creations have met, and the initial units that those had deleted.
   std::set<crdt::ID> rivals_;
   crdt::IdSet dropped_;

@@ -37,8 +37,9 @@ std::string key_of_element(const crdt::Doc& doc, crdt::ID id) {
 
 class UndoneSearch {
  public:
-  UndoneSearch(const crdt::Doc& before, const crdt::Doc& hub, const crdt::IdMap& ids)
-      : before_(before), hub_(hub), ids_(ids) {
+  UndoneSearch(const crdt::Doc& before, const crdt::Doc& hub, const crdt::IdMap& ids,
+               bool crosses_restore)
+      : before_(before), hub_(hub), ids_(ids), crosses_restore_(crosses_restore) {
     unseen_ = minus(units_below(hub.state_vector()), at_hub(units_below(before.state_vector())));
     crdt::all_parts(hub, unseen_, [this](const crdt::UnitView* unit, const crdt::IdRange&) {
       unseen_keys_.insert(key_of_element(hub_, unit->id));
@@ -86,7 +87,8 @@ class UndoneSearch {
   /// Whether the hub certainly lacks `update`. Only its effect shows that of a mere deletion.
   bool lacks(const crdt::Update& update) const {
     if (!update.structs.empty()) return !overlap(units_of(update), accepted_);
-    return !minus(update.deletes, accepted_).empty() ||
+    // A restore hides that effect. If the hub had the deletion, the restore has undone it.
+    return crosses_restore_ || !minus(update.deletes, accepted_).empty() ||
            !crdt::all_parts(hub_, at_hub(update.deletes), [](const auto* unit, const auto&) {
              return unit == nullptr || unit->deleted;
            });
@@ -165,6 +167,7 @@ class UndoneSearch {
   const crdt::Doc& before_;
   const crdt::Doc& hub_;
   const crdt::IdMap& ids_;
+  const bool crosses_restore_;
   const crdt::IdSet accepted_ = units_below(ids_.clocks());
   /// The units that can stand for a copy. A large queue drops values that it deletes itself.
   crdt::IdSet available_ = accepted_;
@@ -290,9 +293,9 @@ crdt::IdSet UndoneEdits::sources_of(const crdt::IdSet& units) const {
 }
 
 UndoneEdits find_undone(const Queue& queue, const crdt::Doc& before, const crdt::Doc& hub,
-                        const crdt::IdMap& ids) {
+                        const crdt::IdMap& ids, bool crosses_restore) {
   if (!has_undone_edit(queue, ids.clocks())) return {};
-  return UndoneSearch(before, hub, ids).run(queue);
+  return UndoneSearch(before, hub, ids, crosses_restore).run(queue);
 }
 
 }  // namespace syncline::sync

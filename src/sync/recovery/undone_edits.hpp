@@ -50,6 +50,6 @@ struct UndoneEdits {
 
 /// `before` has applied `queue`, and `ids` leads from there to the `hub`'s state.
 UndoneEdits find_undone(const Queue& queue, const crdt::Doc& before, const crdt::Doc& hub,
-                        const crdt::IdMap& ids);
+                        const crdt::IdMap& ids, bool crosses_restore);
 
 }  // namespace syncline::sync

@@ -3,6 +3,7 @@
 // All cells of a column share the two programs. So `play` yields each event that affects them all,
 // and continues when every cell has come that far. After "sync" and "reconnect", both copies are equal.
 import assert from "node:assert/strict";
+import { eventually } from "../../e2e/peer_support.mjs";
 
 const COMPACTED = "409 compacted";
 const DENIED = "403 denied";
@@ -409,6 +410,73 @@ export const COLUMNS = [
       await ann.resume();
       yield "sync";
       await bob.lacks("value");
+    },
+  },
+  {
+    name: "offline beside a restore of the value that the user edits",
+    takes: (row) => row.initial === undefined,
+    async *play({ ann, bob }) {
+      await bob.add(1);
+      yield "sync";
+      yield "back up";
+      await bob.remove("value");
+      await bob.add(2);
+      yield "sync";
+      yield "disconnect";
+      await ann.add(3);
+      yield "restore";
+      yield "reconnect";
+      await bob.sees([1]);
+      await ann.hasReport(COMPACTED);
+      await ann.resume();
+      yield "sync";
+      await bob.sees([1, 3]);
+    },
+  },
+  {
+    name: "offline beside a restore inside the value that the user removes",
+    async *play({ ann, bob }) {
+      await bob.add(1);
+      yield "sync";
+      yield "back up";
+      await bob.add(2);
+      yield "sync";
+      yield "disconnect";
+      await ann.remove("value");
+      yield "restore";
+      yield "reconnect";
+      await bob.lacks("value");
+    },
+  },
+  {
+    name: "offline beside a restore, with an undone removal of a newer value",
+    takes: (row) => row.initial === undefined,
+    async *play({ ann, bob }) {
+      yield "back up";
+      await bob.add(1);
+      yield "sync";
+      yield "disconnect";
+      await ann.remove("value");
+      await ann.undo();
+      yield "restore";
+      yield "reconnect";
+      await bob.lacks("value");
+    },
+  },
+  {
+    name: "offline beside a restore that undoes an unacknowledged edit",
+    async *play({ ann, bob }) {
+      const before = await bob.content();
+      yield "back up";
+      await bob.paste();
+      yield "sync";
+      yield "stall";
+      await ann.inCopy.add(1);
+      await eventually("Ann's edit at the hub", () => bob.inCopy.sees([1]).then(() => true, () => false));
+      yield "disconnect";
+      yield "restore";
+      yield "reconnect";
+      assert.deepEqual(await ann.content(), before);
     },
   },
   {

@@ -94,6 +94,42 @@ TEST(Remake, TextsAreEditedInPlace) {
             Value::object({{"t", "zero \U0001F600 one 2 three"}}));
 }
 
+TEST(Remake, AMarkedReplacementIsNeverInsertedBesideAChangedElement) {
+  const auto replace = [](const Value& old, const Value& next, const char* now) {
+    const auto splice = [](Value removed, Value inserted) {
+      Change change;
+      change.type = Change::Type::kSplice;
+      change.path = {"list"};
+      change.removed = std::move(removed);
+      change.inserted = std::move(inserted);
+      return change;
+    };
+    Changes edit{splice(Value::array({old}), Value::array()),
+                 splice(Value::array(), Value::array({next}))};
+    mark_replacements(edit);
+    EXPECT_EQ(edit.size(), 1U);
+    const auto doc = document({{"list", Value::parse(now)}});
+    content::Tree tree(root_of(*doc));
+    const Result<void> result = remake(edit.front(), tree);
+    return (result.ok() ? "" : "failed: ") + root_of(*doc).to_json()["list"].to_json();
+  };
+  EXPECT_EQ(replace("b", "c", R"(["z","b"])"), R"(["z","c"])");
+  EXPECT_EQ(replace("b", "c", R"(["a","z"])"), R"(failed: ["a","z"])");
+  EXPECT_EQ(replace(2, 3, "[1,50]"), "[3,50]");
+}
+
+TEST(Remake, MarkedReplacementsOverwriteSeveralNumbersOfAPosition) {
+  const Value rest = Value::parse(R"({"at":[20]})");
+  Changes edit = changes(Value::parse(R"({"at":[10,20,30]})"), rest);
+  for (const Change& insertion : changes(rest, Value::parse(R"({"at":[7,20,9]})")))
+    edit.push_back(insertion);
+  mark_replacements(edit);
+  const auto doc = document(Value::parse(R"({"at":[1,2,3]})"));
+  content::Tree tree(root_of(*doc));
+  for (const Change& change : edit) ASSERT_TRUE(remake(change, tree).ok());
+  EXPECT_EQ(root_of(*doc).to_json(), Value::parse(R"({"at":[7,2,9]})"));
+}
+
 TEST(Remake, SaysWhereTheParentIsGone) {
   const auto doc = document({{"b", 1}});
   content::Tree tree(root_of(*doc));

@@ -103,6 +103,26 @@ TEST_F(MaintenanceTest, ARepeatedRestoreFinishesOnEveryKindOfTarget) {
   }
 }
 
+TEST_F(MaintenanceTest, AnIdMapSaysWhetherItLeadsAcrossARestore) {
+  const auto incarnation = [&] { return Head::decode(storage_.stored(kBoard)->head)->incarnation; };
+  const auto is_rolled_back = [&](const std::string& from) {
+    admin_.send(kBoard, bus::IdMapRequest{.request = 5, .url = kBoard, .incarnation = from});
+    run();
+    return admin_.take_one<bus::ValueReply>().value.find("rolled_back") != nullptr;
+  };
+  const storage::Contents backup = storage_.contents();
+  const std::string before = incarnation();
+  EXPECT_FALSE(is_rolled_back(origin().incarnation));
+  put("title", "Mistake");
+  restore(backup);
+  const std::string after = incarnation();
+  compact();
+  ASSERT_NE(incarnation(), after);
+  EXPECT_TRUE(is_rolled_back(origin().incarnation));
+  EXPECT_TRUE(is_rolled_back(before));
+  EXPECT_FALSE(is_rolled_back(after));
+}
+
 TEST_F(MaintenanceTest, ASweepLeavesThePartsThatARestoreHasJustStored) {
   const std::string part = FileKey{origin().incarnation, "file"}.part(0);
   maintain(maintenance_op::kRestorePut, Value::object({{"key", part}}),

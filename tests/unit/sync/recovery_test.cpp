@@ -126,6 +126,28 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
   }
 };
 
+TEST_P(RecoveryTest, AnUndoneDeletionInsideALateDefaultDoublesNothing) {
+  const Value notes =
+      Value::parse(R"({"cards":[{"id":1},{"id":2,"tags":["x"]}],"tags":["a","b"]})");
+  for (const bool is_strict : {false, true}) {
+    strict_defaults_ = is_strict;
+    begin(Value::object());
+    go_offline();
+    (*his_)["notes"] = notes;
+    {
+      UndoHistory history(*his_);
+      for (const char* list : {"/notes/cards", "/notes/tags"}) {
+        his_->at(list).erase(1);
+        ASSERT_TRUE(history.undo());
+      }
+    }
+    (*hers_)["notes"] = notes;
+    go_online();
+    EXPECT_EQ(hers_->at("/notes").get(), notes) << is_strict;
+    EXPECT_EQ(bob_->refused, std::vector<std::string>());
+  }
+}
+
 TEST_P(RecoveryTest, AStrictDefaultThatWasUndoneAndRedoneKeepsItsContent) {
   strict_defaults_ = true;
   begin(Value::object());

@@ -71,7 +71,7 @@ export class DocumentPair {
   /** `before` has applied the edits, as far as it can. `map` leads to the new IDs after a compaction. */
   constructor(
     readonly before: Y.Doc,
-    readonly map: IdMap | null,
+    map: IdMap | null,
     readonly context: Context,
   ) {
     this.doc = context.doc;

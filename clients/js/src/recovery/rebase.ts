@@ -552,7 +552,7 @@ export class Rebase {
     decoded: Decoded,
   ): { error: SynclineError; paths: string[] } | null {
     const reapplier = this.reapplier(item);
-    if (!reapplier.docs.map?.crossesRestore || !isOverruled(item, decoded, reapplier)) return null;
+    if (!reapplier.docs.ids.crossesRestore || !isOverruled(item, decoded, reapplier)) return null;
     const message = `an edit was undone because a restore of ${this.context.url} has changed the same value`;
     return { error: new SynclineError(409, "compacted", message), paths: [] };
   }

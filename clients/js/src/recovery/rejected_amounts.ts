@@ -42,7 +42,7 @@ export class RejectedAmounts {
       if (!target || !isTotal(target.key)) return false;
       const part = this.partAt(target.parent, target.key);
       if (isFirst) {
-        const last = this.docs.map?.crossesRestore && this.lastOfHub(struct, edit, deleted);
+        const last = this.docs.ids.crossesRestore && this.lastOfHub(struct, edit, deleted);
         if (typeof last === "number") {
           part.rejected = last - Number(memberOf(target.parent, target.key) ?? 0);
           part.shares.set((part.total = last), part.rejected);

@@ -67,7 +67,10 @@ function lostPlaces(rebase: Finished): Report[] {
       ];
   const steps = rebase.steps.filter(
     ({ item, lost }) =>
-      lost.length > 0 && outcomes.get(item)?.kind !== "rejected" && !inCopies.has(item),
+      lost.length > 0 &&
+      outcomes.get(item)?.kind !== "rejected" &&
+      !inCopies.has(item) &&
+      !precedesRestore(item, rebase),
   );
   const unrestored = lostIn(steps.filter(({ item }) => item.restores));
   const unplaced = lostIn(steps.filter(({ item }) => !item.restores));
@@ -97,14 +100,21 @@ function lostPlaces(rebase: Finished): Report[] {
   ].filter(({ writes }) => writes.length > 0);
 }
 
+/** A restore undoes such an edit without a report, as if it had been acknowledged. */
+function precedesRestore(item: Queued, { docs, clocks }: Finished): boolean {
+  return docs.ids.crossesRestore && hasReached(item, clocks);
+}
+
 /** The edits of the old document that were not rejected, undone or taken by another tab. */
-function standing({ steps, outcomes, isUndone }: Finished): Queued[] {
+function standing(rebase: Finished): Queued[] {
+  const { steps, outcomes, isUndone } = rebase;
   return steps
     .map(({ item }) => item)
     .filter(
       (item) =>
         !item.unapplied &&
         !isUndone(item) &&
+        !precedesRestore(item, rebase) &&
         (outcomes.get(item)?.kind ?? "accepted") === "accepted",
     );
 }

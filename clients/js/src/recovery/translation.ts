@@ -43,6 +43,10 @@ export class Translation {
     private readonly map: IdMap | null,
   ) {}
 
+  get crossesRestore(): boolean {
+    return this.map?.crossesRestore ?? false;
+  }
+
   /** Makes `theirs` stand for the old unit `ours`, which is not to be reapplied. */
   readonly give = (ours: Y.ID, theirs: Y.ID | null): void => {
     if (!this.yielded.has(ours.client)) this.yielded.set(ours.client, new Map());

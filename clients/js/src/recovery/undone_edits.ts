@@ -178,11 +178,11 @@ export class UndoneEdits {
         unapplied !== undefined &&
         this.atHub(inserted).length === 0 &&
         this.atHub(restored ?? unitsIn(ds)).some((id) => isLive(hub, id));
-      // Only its effect shows whether the hub has a mere deletion.
+      // Only its effect shows whether the hub has a mere deletion. A restore hides that, but has undone the deletion too.
       const isUnsent =
         inserted.length > 0
           ? !hasReached || wasCancelled
-          : unitsIn(ds).some((units) => this.isUndeleted(units));
+          : ids.crossesRestore || unitsIn(ds).some((units) => this.isUndeleted(units));
       effects.push({ inserted: isUnsent ? inserted : [], deleted: ds, isUnsent });
       if (isUnsent && restored) this.cancel(restored, effects, wasCancelled);
     }
