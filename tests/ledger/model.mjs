@@ -368,8 +368,8 @@ export class Ledger {
   #mayRemove(other, edit, { token, place, register }) {
     const replaced = this.#replacedBy(token);
     if (other === edit || precedes(other, edit)) return false;
-    // A restore may win over an unsent edit only with a report.
-    if (other.writer === "operator" && Math.min(edit.delivered, edit.heldUntil ?? Infinity) >= other.time && !isCarried(token, edit)) return false;
+    // A restore may win over an unsent edit only with a report, except over a token that the edit only writes again.
+    if (other.writer === "operator" && Math.min(edit.delivered, edit.heldUntil ?? Infinity) >= other.time && !has(edit.takes, token)) return false;
     // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
     if (!edit.mayBeRejected && !mayCancel(other, edit) && this.#isRejectedAt(other, place)) return false;
     if (replaced.some((old) => has(other.takes, old))) return true;

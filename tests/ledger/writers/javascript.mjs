@@ -153,7 +153,9 @@ export class JavaScriptWriter {
     const { done, error } = this.#flush;
     if (error) throw error;
     if (done) this.#flush = null;
-    return Boolean(done) && this.#syncer.state === "connected" && this.object.pending === 0;
+    // Without edits, a flush also ends in the pause before the next subscription.
+    const isSubscribed = this.object.channel !== 0 || Boolean(this.object.ended);
+    return Boolean(done) && isSubscribed && this.#syncer.state === "connected" && this.object.pending === 0;
   }
 
   wait() {
