@@ -207,8 +207,9 @@ class Rebaser {
       }
       if (!precedes_restore(update)) written.add(units_of(update));
       initial_ = entry->tentative.units;
-      deleted_initial_ = options_.has_strict_defaults ? deleted_among(initial_, before_)
-                                                      : common(initial_, undone_.surviving);
+      deleted_initial_ = deleted_among(initial_, before_);
+      if (!options_.has_strict_defaults && !deleted_initial_.empty())
+        deleted_initial_ = common(deleted_initial_, undone_.surviving);
       amounts_.correct(update, entry->tentative.totals);
       if (Bytes again = reapplier_->reapply(std::move(update)); !again.empty())
         out.push_back({.update = share(std::move(again)),
