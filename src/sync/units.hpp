@@ -61,19 +61,14 @@ inline bool has_reached(const crdt::Update& update, const crdt::StateVector& clo
   });
 }
 
-/// Returns those of `units` that `doc` has as deleted.
-inline crdt::IdSet deleted_among(const crdt::IdSet& units, const crdt::Doc& doc) {
-  crdt::IdSet deleted;
-  crdt::all_parts(doc, units, [&](const crdt::UnitView* unit, const auto& part) {
-    if (unit != nullptr && unit->deleted) deleted.add(part.client, part.clock, part.length);
+/// Returns the units of `update` that `doc` has as deleted.
+inline crdt::IdSet emptied(const crdt::Update& update, const crdt::Doc& doc) {
+  crdt::IdSet units;
+  crdt::all_parts(doc, units_of(update), [&](const crdt::UnitView* unit, const auto& part) {
+    if (unit != nullptr && unit->deleted) units.add(part.client, part.clock, part.length);
     return true;
   });
-  return deleted;
-}
-
-/// The same for the units of `update`.
-inline crdt::IdSet emptied(const crdt::Update& update, const crdt::Doc& doc) {
-  return deleted_among(units_of(update), doc);
+  return units;
 }
 
 }  // namespace syncline::sync

@@ -112,6 +112,20 @@ void mark_move_sources(Changes& changes, const RejectionGroup& group, const Queu
     }
 }
 
+/// Returns the units that `edits` delete without putting another member or element in their place.
+crdt::IdSet removed_by(const std::vector<Outbox::Entry*>& edits) {
+  crdt::IdSet removed;
+  for (const Outbox::Entry* entry : edits) {
+    crdt::Update update = decoded(*entry->update);
+    for (const auto& [client, structs] : update.structs)
+      for (const crdt::Struct& one : structs)
+        if (one.origin && one.kind != crdt::StructKind::kString)
+          update.deletes.remove(one.origin->client, one.origin->clock, 1);
+    removed.add(update.deletes);
+  }
+  return removed;
+}
+
 /// One run of rebase(). It lives as long as the translation of IDs.
 class Rebaser {
  public:
@@ -179,6 +193,10 @@ class Rebaser {
                               : minus(units_below(old_clocks_), units_below(known_));
     OverruledEdits restore(before_, doc_, *reapplier_, known_);
     std::unique_ptr<crdt::Doc> base;
+    if (options_.has_strict_defaults || !undone_.surviving.empty())
+      removed_defaults_ = common(removed_by(rest), marks_.units);
+    if (!options_.has_strict_defaults)
+      removed_defaults_ = common(removed_defaults_, undone_.surviving);
     for (Outbox::Entry* entry : rest) {
       crdt::Update update = decoded(*entry->update);
       amounts_.note_removals(update);
@@ -207,9 +225,6 @@ class Rebaser {
       }
       if (!precedes_restore(update)) written.add(units_of(update));
       initial_ = entry->tentative.units;
-      deleted_initial_ = deleted_among(initial_, before_);
-      if (!options_.has_strict_defaults && !deleted_initial_.empty())
-        deleted_initial_ = common(deleted_initial_, undone_.surviving);
       amounts_.correct(update, entry->tentative.totals);
       if (Bytes again = reapplier_->reapply(std::move(update)); !again.empty())
         out.push_back({.update = share(std::move(again)),
@@ -330,15 +345,15 @@ class Rebaser {
     return std::move(yielded.aliases);
   }
 
-  /// Lets the rival's content also stand for `deleted_initial_`, so that later edits delete it, and
-  /// their undo does not double it.
+  /// Lets the rival's content also stand for `removed_defaults_`, so that later edits delete it,
+  /// and their undo does not double it.
   void add_deleted_defaults(crdt::ID ours, crdt::SharedType& rival,
                             std::vector<crdt::Alias>& aliases) {
-    if (aliases.empty() || deleted_initial_.empty() || !crdt::live_type_at(before_, ours)) return;
+    if (aliases.empty() || removed_defaults_.empty() || !crdt::live_type_at(before_, ours)) return;
     const content::Yielded all =
         content::yield_to(rival, as_created(ours), ours, marks_, {}, false);
     for (const auto& [from, length, to, is_container] : all.aliases)
-      for (const auto& part : deleted_initial_.intersection({from.client, from.clock, length}))
+      for (const auto& part : removed_defaults_.intersection({from.client, from.clock, length}))
         if (to)
           aliases.push_back({.from = {from.client, part.clock},
                              .length = part.length,
@@ -601,8 +616,9 @@ class Rebaser {
   crdt::IdSet lost_;
   /// The marked units of the edit that is being reapplied.
   crdt::IdSet initial_;
-  /// Those of them that later edits delete. Without strict defaults, only if an undo restores them.
-  crdt::IdSet deleted_initial_;
+  /// The marked units that later edits remove. Without strict defaults, only those that an undo
+  /// restores.
+  crdt::IdSet removed_defaults_;
   /// The containers that creations have met, and the initial units that those had deleted.
   std::set<crdt::ID> rivals_;
   crdt::IdSet dropped_;
