@@ -30,7 +30,7 @@ const draft = { author: BOB, state: "draft", sum: 20 };
 const RECIPES = {
   chat: {
     data: { messages: [{ id: "m1", author: BOB, text: "hi" }, { id: "m2", author: EVE, text: "ho" }] },
-    members: { [MIA]: "moderator", [BOB]: "guest" },
+    members: { [MIA]: "moderator", [BOB]: "viewer" },
     allowed: [
       ["bob", ["messages", 2], { id: "m3", author: BOB, text: "again" }],
       ["bob", ["messages", 0, "text"], "hello"],

@@ -49,7 +49,7 @@ test("invite with a role points to member", async () => {
 
 test("member names what is wrong with its arguments", async () => {
   const url = await share();
-  await fails(ann("member", url, BOB, "edtor"), /"edtor".*editor and viewer/);
+  await fails(ann("member", url, BOB, "edtor"), /"edtor".*editor or viewer/);
   assert.match((await run(ann("revert", url, "--at", "1", "--only", ""), hub.env)).stderr, /--only is empty/);
   await fails(ann("member", url, BOB, "owner"), /transfer/);
   for (const more of [[], ["viewer", "--remove"]]) {

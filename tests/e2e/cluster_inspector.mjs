@@ -31,7 +31,7 @@ test("objects, changes, subscribers and rules are the same on every hub", async 
   await view.tab("Subscribers");
   await view.sees("2 subscribers");
   await view.page.getByRole("button", { name: "Act as example.org/alice" }).click();
-  await view.page.getByRole("row", { name: /example.org\/alice Syncer/ }).waitFor();
+  await view.page.getByRole("row", { name: /example.org\/alice Syncer/ }).first().waitFor();
   await view.tab("Access");
   await view.page.getByLabel("Identity").fill(who("bob"));
   await view.press("Enter");
