@@ -11,30 +11,18 @@ import { build, preview } from "vite";
 import { compileScript, parse } from "vue/compiler-sfc";
 import { Tree } from "@syncline/client";
 import { launchChromium } from "./browser.mjs";
-import {
-  DEADLINE,
-  holds,
-  startHub,
-  syncer,
-  temporaryDirectory,
-  unique,
-  within,
-} from "./support.mjs";
+import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
 
 const root = fileURLToPath(new URL("frameworks", import.meta.url));
 const guide = readFileSync(new URL("../../docs/guides/javascript.md", import.meta.url), "utf8");
 const COMPILERS = {
-  ".vue": (source, id) =>
-    compileScript(parse(source).descriptor, { id, inlineTemplate: true }).content,
+  ".vue": (source, id) => compileScript(parse(source).descriptor, { id, inlineTemplate: true }).content,
   ".svelte": (source, filename) => compile(source, { filename, dev: true }).js.code,
 };
 const components = {
   name: "components",
   resolveId: (name) => (name.startsWith("./Guide.") ? join(root, name) : null),
-  load: (id) =>
-    id.startsWith(join(root, "Guide."))
-      ? guide.split(`\`\`\`${extname(id).slice(1)}\n`)[1].split("```")[0]
-      : null,
+  load: (id) => (id.startsWith(join(root, "Guide.")) ? guide.split(`\`\`\`${extname(id).slice(1)}\n`)[1].split("```")[0] : null),
   transform: (source, id) => COMPILERS[extname(id)]?.(source, id),
 };
 
@@ -43,11 +31,7 @@ const config = {
   root,
   logLevel: "error",
   plugins: [components],
-  define: {
-    __VUE_OPTIONS_API__: false,
-    __VUE_PROD_DEVTOOLS__: false,
-    __VUE_PROD_HYDRATION_MISMATCH_DETAILS__: false,
-  },
+  define: { __VUE_OPTIONS_API__: false, __VUE_PROD_DEVTOOLS__: false, __VUE_PROD_HYDRATION_MISMATCH_DETAILS__: false },
   build: { outDir: temporaryDirectory(), emptyOutDir: true, minify: false },
   preview: { host: "127.0.0.1", port: 0 },
 };
@@ -68,14 +52,9 @@ async function withPage(framework, component, body) {
   const complaints = [];
   page.setDefaultTimeout(DEADLINE);
   page.on("pageerror", (error) => complaints.push(error.stack));
-  page.on(
-    "console",
-    (message) => ["error", "warning"].includes(message.type()) && complaints.push(message.text()),
-  );
+  page.on("console", (message) => ["error", "warning"].includes(message.type()) && complaints.push(message.text()));
   try {
-    await page.goto(
-      `${server.resolvedUrls.local[0]}?${new URLSearchParams({ hub: hub.url, framework, component })}`,
-    );
+    await page.goto(`${server.resolvedUrls.local[0]}?${new URLSearchParams({ hub: hub.url, framework, component })}`);
     await body(page);
   } finally {
     await page.close();
@@ -97,20 +76,14 @@ for (const framework of ["vue", "svelte"]) {
       await page.locator("input").fill(framework);
       await holds(board, ({ title }) => title === framework, "the page's title");
       board.value.title = "Plan B";
-      await eventually(
-        async () => (await page.locator("input").inputValue()) === "Plan B",
-        "Bob's title",
-      );
+      await eventually(async () => (await page.locator("input").inputValue()) === "Plan B", "Bob's title");
     }));
 
   test(`${framework}: a bound input keeps its caret while another user edits`, () =>
     withPage(framework, "Field", async (page) => {
       const retitle = (title) => {
         board.value.title = title;
-        return eventually(
-          async () => (await page.locator("input").inputValue()) === title,
-          "Bob's title",
-        );
+        return eventually(async () => (await page.locator("input").inputValue()) === title, "Bob's title");
       };
       await retitle("plan");
       await page.locator("input").press("Home");
@@ -150,18 +123,10 @@ for (const framework of ["vue", "svelte"]) {
   test(`${framework}: the copy follows the component's selection`, () =>
     withPage(framework, "Steps", async (page) => {
       const { url } = await bob.create(unique(), { steps: [], a: 1, b: 2 }, { access: "open" });
-      for (const [label, text, keys] of [
-        ["Only", "/steps", ""],
-        ["URL", url, "steps"],
-        ["Only", "/steps /b", "b,steps"],
-        ["Only", "/a /steps", "a,steps"],
-      ]) {
+      for (const [label, text, keys] of [["Only", "/steps", ""], ["URL", url, "steps"], ["Only", "/steps /b", "b,steps"], ["Only", "/a /steps", "a,steps"]]) {
         await page.getByLabel(label).fill(text);
         await page.getByLabel(label).blur();
-        await eventually(
-          async () => (await page.locator("h1").textContent()) === keys,
-          `the members "${keys}"`,
-        );
+        await eventually(async () => (await page.locator("h1").textContent()) === keys, `the members "${keys}"`);
       }
     }));
 
@@ -178,31 +143,18 @@ for (const framework of ["vue", "svelte"]) {
         object.value.title = "late";
         object.value.plan = await object.upload(new Uint8Array(600_000));
       });
-      await holds(
-        theirs,
-        ({ title, plan }) => title === "late" && plan?.size === 600_000,
-        "the late writes",
-      );
+      await holds(theirs, ({ title, plan }) => title === "late" && plan?.size === 600_000, "the late writes");
     }));
 
   test(`${framework}: useChildren and useNodeValue follow the tree and the component's parent`, () =>
     withPage(framework, "Steps", async (page) => {
       const { url, value } = await bob.create(unique(), { steps: [] }, { access: "open" });
-      const lists = (text) =>
-        eventually(
-          async () => (await page.locator("h2").textContent()) === text,
-          `the children "${text}"`,
-        );
+      const lists = (text) => eventually(async () => (await page.locator("h2").textContent()) === text, `the children "${text}"`);
       await page.getByLabel("URL").fill(url);
       await page.getByLabel("URL").blur();
       await page.getByText("0 done").waitFor();
       const tree = new Tree(value, "nodes");
-      for (const [parent, id] of [
-        [null, "Ann"],
-        ["Ann", "b"],
-        ["Ann", "a"],
-      ])
-        tree.insert(parent, 0, id, id);
+      for (const [parent, id] of [[null, "Ann"], ["Ann", "b"], ["Ann", "a"]]) tree.insert(parent, 0, id, id);
       await lists("Ann:a,b");
       tree.move("a", "b", 0);
       tree.set("Ann", "Anne");
@@ -214,11 +166,7 @@ for (const framework of ["vue", "svelte"]) {
   test(`${framework}: useList follows the objects and the component's glob`, () =>
     withPage(framework, "Steps", async (page) => {
       const [folder, other] = [unique(), unique()];
-      const lists = (text) =>
-        eventually(
-          async () => (await page.locator("nav").textContent()) === text,
-          `the list "${text}"`,
-        );
+      const lists = (text) => eventually(async () => (await page.locator("nav").textContent()) === text, `the list "${text}"`);
       const watch = async (glob) => {
         await page.getByLabel("Glob").fill(glob);
         await page.getByLabel("Glob").blur();
@@ -240,11 +188,7 @@ for (const framework of ["vue", "svelte"]) {
   test(`${framework}: useFileUrl follows the reference and the name, and a click saves the file`, () =>
     withPage(framework, "Steps", async (page) => {
       const object = await bob.create(unique(), { steps: [] }, { access: "open" });
-      const links = (pattern) =>
-        eventually(
-          async () => pattern.test(await page.locator("a").getAttribute("href")),
-          `a link like ${pattern}`,
-        );
+      const links = (pattern) => eventually(async () => pattern.test(await page.locator("a").getAttribute("href")), `a link like ${pattern}`);
       await page.getByLabel("URL").fill(object.url);
       await page.getByLabel("URL").blur();
       for (const text of ["<p>first", "<p>second"]) {
@@ -253,14 +197,8 @@ for (const framework of ["vue", "svelte"]) {
       }
       await page.getByLabel("Name").fill("Plan; 2.html");
       await links(/2\.html$/);
-      const [download] = await Promise.all([
-        page.waitForEvent("download"),
-        page.locator("a").click(),
-      ]);
-      assert.deepEqual(
-        [download.suggestedFilename(), readFileSync(await download.path(), "utf8")],
-        ["Plan; 2.html", "<p>second"],
-      );
+      const [download] = await Promise.all([page.waitForEvent("download"), page.locator("a").click()]);
+      assert.deepEqual([download.suggestedFilename(), readFileSync(await download.path(), "utf8")], ["Plan; 2.html", "<p>second"]);
       delete object.value.plan;
       await links(/^null$/);
     }));
@@ -269,16 +207,8 @@ for (const framework of ["vue", "svelte"]) {
     withPage(framework, "Steps", async (page) => {
       const steps = ["plan", "paint", "sand"].map((what) => ({ id: what, what, done: false }));
       const theirs = await bob.create(unique(), { steps }, { access: "open" });
-      const lists = (text) =>
-        eventually(
-          async () => (await page.locator("li, output").allTextContents()).join() === text,
-          text,
-        );
-      const names = () =>
-        [...theirs.awareness.getStates().values()]
-          .map(({ name }) => name)
-          .sort()
-          .join();
+      const lists = (text) => eventually(async () => (await page.locator("li, output").allTextContents()).join() === text, text);
+      const names = () => [...theirs.awareness.getStates().values()].map(({ name }) => name).sort().join();
       const click = async (...texts) => {
         for (const text of texts) await page.getByText(text, { exact: true }).click();
       };
@@ -302,9 +232,6 @@ for (const framework of ["vue", "svelte"]) {
       await lists("varnish!,sand,1 done");
 
       await page.evaluate(() => window.unmount());
-      await eventually(
-        async () => (await bob.describe(theirs.url)).subscribers === 1 && names() === "Bob",
-        "the page's leaving",
-      );
+      await eventually(async () => (await bob.describe(theirs.url)).subscribers === 1 && names() === "Bob", "the page's leaving");
     }));
 }
