@@ -1,6 +1,7 @@
 // Clients do not undo a restore, and keep or get back their unsent edits.
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
+import { UndoHistory } from "@syncline/client";
 import * as Y from "yjs";
 import { memoryStorage } from "../memory_storage.mjs";
 import { hocuspocus, until, yWebsocket } from "../providers.mjs";
@@ -135,6 +136,22 @@ const provider = (connect, hasTemplate) => async (site, t) => {
 };
 
 export const CLIENT_TESTS = {
+  // This is a documented limit: the hub does not tell clients which deleted elements it has brought back.
+  async "an unsent undo of a removal adds the element beside the restored one"(site) {
+    await site.create("board", SAVED);
+    const backup = await site.backUp();
+    const bob = site.connect("bob");
+    const board = await bob.subscribe("board");
+    const history = new UndoHistory(board);
+    board.value.cards.shift();
+    await board.flush();
+    await bob.setOnline(false);
+    history.undo();
+    await site.replace(backup);
+    await bob.setOnline(true);
+    assert.deepEqual((await settled(site, board)).cards, ["a", "a", "b"]);
+  },
+
   async "a client resends what an exact copy lacks"(site, t) {
     const source = await site.constructor.open(t);
     await source.create("board", SAVED);

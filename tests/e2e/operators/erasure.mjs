@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { until } from "../providers.mjs";
 import { holds, within } from "../support.mjs";
-import { interrupt } from "./maintain.mjs";
+import { interrupt, withClusterFaults } from "./maintain.mjs";
 import { FOLD_BYTES, identity, jsonLines, noise, tokenOf, urlOf } from "./site.mjs";
 
 const ALL = { effect: "allow", actions: ["read", "subscribe", "write", "invite", "transfer", "delete", "administer"], who: "*" };
@@ -105,6 +105,17 @@ export const ERASURE_TESTS = {
     assert.deepEqual(await site.stores([identity("ann")]), []);
     site.receiver.status = 204;
     assert.match((await site.receiver.next("object.deleted", urlOf("hooked"))).data.authors.join(), /^hyperty:\/\/erased\.invalid\/\w+$/);
+  },
+
+  async "erase-identity repeats an object's request once after a cluster fault"(site) {
+    await site.create("plain");
+    await site.bob("PUT", "plain/data/note", 1);
+    const eraseWith = (faults) => withClusterFaults(site.hub, tokenOf("operator"), ["erase-identity", identity("bob")], ({ op }) => op === "erase_identity" && faults-- > 0);
+    const { status, stderr } = await eraseWith(2);
+    assert.deepEqual([status, /the object has moved/.test(stderr)], [1, true]);
+    assert.equal((await site.stores([identity("bob")])).length, 1);
+    assert.deepEqual(await eraseWith(1), { status: 0, stderr: "" });
+    assert.deepEqual(await site.stores([identity("bob")]), []);
   },
 
   async "erase-identity ends a member's copy, and the others write on"(site) {
