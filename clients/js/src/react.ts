@@ -284,7 +284,7 @@ export function usePending(object: MaybeObject): number {
   return useSource(() => pendingSource(object), [object], 0);
 }
 
-/** Undo and redo of this client's edits, from the first use of the hook. A rebuild clears the history. */
+/** Undo and redo of this client's edits, from the first use of the hook. A compaction clears the history. */
 export function useUndo(object: MaybeObject): UndoState {
   return useSource(() => undoSource(object), [object], NO_HISTORY);
 }

@@ -211,7 +211,7 @@ export function usePending(object: MaybeGetter<MaybeObject>): Current<number> {
   return useSource(object, pendingSource);
 }
 
-/** Undo and redo of this client's edits, from the first use. A rebuild clears the history. */
+/** Undo and redo of this client's edits, from the first use. A compaction clears the history. */
 export function useUndo(object: MaybeGetter<MaybeObject>): Current<UndoState> {
   return useSource(object, undoSource);
 }

@@ -211,7 +211,7 @@ export function usePending(object: MaybeRefOrGetter<MaybeObject>): Readonly<Ref<
   return useSource(object, pendingSource);
 }
 
-/** Undo and redo of this client's edits, from the first use. A rebuild clears the history. */
+/** Undo and redo of this client's edits, from the first use. A compaction clears the history. */
 export function useUndo(object: MaybeRefOrGetter<MaybeObject>): Readonly<Ref<UndoState>> {
   return useSource(object, undoSource);
 }

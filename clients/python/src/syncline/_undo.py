@@ -11,8 +11,8 @@ class UndoHistory:
     Given a dict or list of an object, such as `board["rows"]`, it records only the changes in that.
 
     Changes within `capture_timeout` seconds of each other are one step. With `steps_max`, older
-    steps are dropped. The history is in memory, and is cleared when the object is rebuilt: after a
-    rejected write, a schema violation or a compaction, and when two clients created one container.
+    steps are dropped. The history is in memory, and outlasts a rejected write. It is cleared by a
+    compaction, and when a partial copy gets another part of the object.
     """
 
     def __init__(
