@@ -97,7 +97,7 @@ test("an old hub takes over what new hubs have written, and hands it back", asyn
 test("an old hub neither opens nor damages an object whose rules need the new version", async (t) => {
   const { hubs, start, stop } = await startCluster(t, [NEW]);
   const url = "comm://example.org/receipts";
-  const access = { version: 2, rules: [{ effect: "allow", actions: ["read", "write", "delete", "delete_file"], who: "owner" }] };
+  const access = { version: 2, rules: [{ effect: "allow", actions: ["read", "write", "delete", "delete_file"], who: ["owner", "member:editor"] }] };
   await answered(asOwner(hubs[0], "POST", "/api/v1/objects", { url, data: { total: 40 }, access }), 201);
   const send = filesOf(hubs[0], url, "owner");
   const [kept, deleted] = [await postFile(send, "kept"), await postFile(send, "deleted")];
