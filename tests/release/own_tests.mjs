@@ -27,7 +27,7 @@ const isEndless = (reason) => reason.startsWith("It never ends");
 const isRacy = (reason) => reason.startsWith("It has a race");
 
 /** The end-to-end scripts of the command, REST and the JavaScript client that need no browser or build. */
-const END_TO_END = /^(cli_(?!bench|demo)\w+|js_(?!support|todo|kanban|frameworks|reloads)\w+|rest|history|offline|partial|tokens|editor_formats)\.mjs$/;
+const END_TO_END = /^(cli_(?!bench|demo)\w+|js_(?!support|todo|kanban|frameworks|reloads|browsers|nextjs)\w+|rest|history|offline|partial|tokens|editor_formats)\.mjs$/;
 /** A test file that names a module of the client, other than its entry points. */
 const INTERNAL_MODULE = /"\.\.\/dist\/(?!index\.js|react\.js)/;
 
