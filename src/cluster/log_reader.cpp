@@ -13,12 +13,17 @@ namespace {
 /// before the object counts as damaged.
 constexpr int kReadAttempts = 10;
 
+enum class ReadBy { kOwner, kOther };
+
 /// Rebuilds an object from its log entries.
 class Replay {
  public:
-  Replay(std::string url, LogRange range) : url_(std::move(url)), range_(range) {}
+  Replay(std::string url, LogRange range, ReadBy read_by)
+      : url_(std::move(url)), range_(range), read_by_(read_by) {}
 
   Result<void> add_log(const std::vector<StreamEntry>& entries) {
+    if (read_by_ == ReadBy::kOwner && !entries.empty() && entries.back().sequence > range_.position)
+      return Error(Code::kConflict, "another hub has claimed " + url_);
     std::uint64_t previous = range_.obsolete_upto;
     std::uint64_t before_commit = previous;
     Bytes commit;
@@ -98,36 +103,16 @@ class Replay {
 
   const std::string url_;
   const LogRange range_;
+  const ReadBy read_by_;
   LogContent content_;
   std::vector<std::uint64_t> snapshot_;
 };
 
-void read_current(Streams& streams, const std::string& url, int attempts,
-                  const Done<std::optional<storage::Stored>>& done) {
-  const auto on_content = [&streams, url, attempts, done](Result<LogContent> content) {
-    if (content.ok()) return done(std::move(content->stored));
-    if (content.error().reason() != storage::kDamaged || attempts == 1)
-      return done(content.error());
-    read_current(streams, url, attempts - 1, done);
-  };
-  streams.last(streams.topics_of(url).log, [&streams, url, on_content](
-                                               const Result<std::optional<StreamEntry>>& newest) {
-    if (!newest.ok()) return on_content(newest.error());
-    if (!*newest) return on_content(LogContent{});
-    // If this entry cannot be decoded, read_log() reports why.
-    const Result<Chunk> chunk = decode_chunk((*newest)->bytes);
-    read_log(streams, url, {chunk.ok() ? chunk->header.obsolete_upto : 0, (*newest)->sequence},
-             on_content);
-  });
-}
-
-}  // namespace
-
-void read_log(Streams& streams, const std::string& url, LogRange range, Done<LogContent> done,
-              CheckSnapshot check) {
+void read_range(Streams& streams, const std::string& url, LogRange range, ReadBy read_by,
+                Done<LogContent> done, CheckSnapshot check = {}) {
   using Entries = Result<std::vector<StreamEntry>>;
   const ObjectTopics topics = streams.topics_of(url);
-  const auto replay = std::make_shared<Replay>(url, range);
+  const auto replay = std::make_shared<Replay>(url, range, read_by);
   const auto on_snapshot = [replay, done](const Entries& entries) {
     done(replay->finish(entries.ok() ? replay->add_snapshot(*entries) : entries.error()));
   };
@@ -142,6 +127,32 @@ void read_log(Streams& streams, const std::string& url, LogRange range, Done<Log
                      return done(fits.error());
                  streams.read(topics.snapshots, snapshot.front(), snapshot.back(), on_snapshot);
                });
+}
+
+void read_current(Streams& streams, const std::string& url, int attempts,
+                  const Done<std::optional<storage::Stored>>& done) {
+  const auto on_content = [&streams, url, attempts, done](Result<LogContent> content) {
+    if (content.ok()) return done(std::move(content->stored));
+    if (content.error().reason() != storage::kDamaged || attempts == 1)
+      return done(content.error());
+    read_current(streams, url, attempts - 1, done);
+  };
+  streams.last(streams.topics_of(url).log, [&streams, url, on_content](
+                                               const Result<std::optional<StreamEntry>>& newest) {
+    if (!newest.ok()) return on_content(newest.error());
+    if (!*newest) return on_content(LogContent{});
+    // If this entry cannot be decoded, read_range() reports why.
+    const Result<Chunk> chunk = decode_chunk((*newest)->bytes);
+    read_range(streams, url, {chunk.ok() ? chunk->header.obsolete_upto : 0, (*newest)->sequence},
+               ReadBy::kOther, on_content);
+  });
+}
+
+}  // namespace
+
+void read_log(Streams& streams, const std::string& url, LogRange range, Done<LogContent> done,
+              CheckSnapshot check) {
+  read_range(streams, url, range, ReadBy::kOwner, std::move(done), std::move(check));
 }
 
 void read_object(Streams& streams, const std::string& url,

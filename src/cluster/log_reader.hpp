@@ -36,8 +36,8 @@ struct LogRange {
 /// Gets about the size of a snapshot before it is read. An error fails the read.
 using CheckSnapshot = std::function<Result<void>(std::uint64_t bytes)>;
 
-/// Reads `range` of an object that the caller owns. Error {kInternal, "damaged"}: an entry is
-/// missing or malformed.
+/// Reads `range` of an object that the caller has claimed. Errors: kConflict if the log has later
+/// entries, and {kInternal, "damaged"} if an entry is missing or malformed.
 void read_log(Streams& streams, const std::string& url, LogRange range, Done<LogContent> done,
               CheckSnapshot check = {});
 

@@ -222,6 +222,11 @@ void ObjectLog::remove_if_blank() {
 
 void ObjectLog::read(Done<std::optional<storage::Stored>> done) {
   const auto on_content = [this, done](Result<LogContent> content) {
+    // The former owner of an attachment gets no notice of the next claim.
+    if (!content.ok() && content.error().code() == Code::kConflict) {
+      release();
+      return read(done);
+    }
     // An object that is too large still takes the record that deletes it.
     if (!content.ok() && room::is_no_memory(content.error()) &&
         std::exchange(content_, Content::kLoaded) != Content::kLoaded)

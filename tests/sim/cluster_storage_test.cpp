@@ -99,6 +99,25 @@ TEST_F(ClusterLog, AFormerOwnerCannotAppendOrFoldUntilItLoadsAgain) {
   EXPECT_TRUE(append({update(kObject, 3)}).ok());
 }
 
+TEST_F(ClusterLog, ALoadSeesWhatAnotherHubHasWrittenSinceItsOwnClaim) {
+  for (const std::string key : {"~history/a/0", "~files/record/a/f", kObject}) {
+    // A reset purges the earlier entries, and a head leaves them.
+    for (const RecordKind kind : {RecordKind::kHead, RecordKind::kReset}) {
+      ASSERT_TRUE(append({head(key, 0, "before")}).ok());
+      switch_hub();
+      ASSERT_TRUE(load(key).ok());
+      Record record = head(key, 0, "after");
+      record.kind = kind;
+      ASSERT_TRUE(append({record}).ok());
+      backend_->settle();
+      switch_hub();
+      const auto loaded = load(key);
+      ASSERT_TRUE(loaded.ok()) << loaded.error().message();
+      EXPECT_EQ((*loaded)->head, record.bytes) << key;
+    }
+  }
+}
+
 TEST_F(ClusterLog, AnotherHubStopsListingErasedFilesHoweverManyItMissed) {
   for (const std::size_t files : {std::size_t{2}, 2 * cluster::kErasuresKept}) {
     std::vector<Record> records;

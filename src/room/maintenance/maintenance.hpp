@@ -50,6 +50,8 @@ class Maintenance {
   /// Rejects any request to an unfinished restore, except an operator's deletion.
   void receive_while_restoring(const bus::Message& message);
 
+  bool has_task(const std::string& url) const { return tasks_.contains(url); }
+
  private:
   void enqueue(const bus::Message& message, std::shared_ptr<MaintenanceTask> task);
   void start_next(const std::string& url);

@@ -89,6 +89,8 @@ std::vector<std::string> RoomTable::movable() const {
   if (closing_) return urls;
   for (const auto& [url, loaded] : rooms_) {
     const Room& room = *loaded.room;
+    // The task would claim the object's attachments from their new owner.
+    if (maintenance_.has_task(url)) continue;
     // The tables that watch a parent would not hear of its rights any more.
     if (room.unloadable() && room.between_requests() && !families_.is_watched(room.head().origin()))
       urls.push_back(url);

@@ -85,7 +85,9 @@ export class Site {
       const response = await fetch(address, { method, headers, body: body instanceof Uint8Array ? body : JSON.stringify(body) });
       const value = response.headers.get("Content-Type")?.includes("json") ? await response.json() : Buffer.from(await response.arrayBuffer());
       if (response.ok) return value;
-      throw Object.assign(new Error(`${method} ${path}: ${response.status} ${value.error.message}`), { code: response.status, reason: value.error.reason });
+      // Only the log has the cause of an internal error.
+      const logs = response.status === 500 ? this.hubs.map(({ stderr }) => `\n${stderr.slice(-2000)}`).join("") : "";
+      throw Object.assign(new Error(`${method} ${path}: ${response.status} ${value.error.message}${logs}`), { code: response.status, reason: value.error.reason });
     };
   }
 

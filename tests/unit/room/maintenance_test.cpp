@@ -182,6 +182,21 @@ TEST_F(MaintenanceTest, ARepeatedErasureOfAnIdentityKeepsAllVersions) {
   });
 }
 
+TEST_F(MaintenanceTest, AnObjectStaysOnItsHubUntilATaskHasEnded) {
+  const std::vector<std::string> board{kBoard};
+  ASSERT_EQ(table_->movable(), board);
+  // The search for an unknown identity leaves the room open.
+  admin_.send(kBoard, bus::Maintain{3, kBoard, maintenance_op::kEraseIdentity,
+                                    Value::object({{"identity", "hyperty://a/nobody"}})});
+  while (!admin_.has<bus::ValueReply>()) {
+    ASSERT_TRUE(table_->movable().empty());
+    ASSERT_TRUE(executor_.run_one());
+  }
+  run();
+  EXPECT_EQ(admin_.take_one<bus::ValueReply>().value["changed"], false);
+  EXPECT_EQ(table_->movable(), board);
+}
+
 TEST_F(MaintenanceTest, ARepeatedErasureOfTheHistoryLeavesOneVersion) {
   ASSERT_TRUE(stores("secret"));
   with_crashes([&] {
