@@ -21,15 +21,17 @@ export async function servePage() {
   return server;
 }
 
-/** Resolves to `{ tab, stop }`. The pages that `tab()` opens share their IndexedDB. */
+/** Resolves to `{ origin, tab, stop }`. The pages that `tab()` opens share their IndexedDB. */
 export async function startBrowser() {
   const server = await servePage();
   const browser = await launchChromium();
   const context = await browser.newContext();
+  const origin = `http://127.0.0.1:${server.address().port}`;
   return {
+    origin,
     async tab() {
       const page = await context.newPage();
-      await page.goto(`http://127.0.0.1:${server.address().port}/`);
+      await page.goto(origin);
       return page;
     },
     async stop() {

@@ -21,14 +21,14 @@ export function offlineSyncer(hub, name, storage, options) {
   const reach = async (state) => {
     while (syncer.state !== state) await within(syncer.once("state"), `state "${state}"`);
   };
-  syncer.goOnline = async () => {
+  syncer.goOnline = async ({ flush = true } = {}) => {
     online = true;
     syncer.reconnect();
     while (syncer.state !== "connected") {
       await within(syncer.once("state"), "a connection");
       if (syncer.state === "disconnected") queueMicrotask(() => syncer.reconnect());
     }
-    await within(syncer.flush(), "the upload");
+    if (flush) await within(syncer.flush(), "the upload");
   };
   syncer.goOffline = async () => {
     online = false;

@@ -57,3 +57,7 @@ export function logError(error: unknown): void {
 export function unshareable(what: string, at: string, remedy = "use JSON, a Uint8Array or a Yjs type"): SynclineError {
   return new SynclineError(400, "malformed", `cannot share ${what}${at && ` at ${at}`}: ${remedy}`);
 }
+
+export function closedError(): SynclineError {
+  return new SynclineError(503, "unavailable", "the syncer is closed");
+}

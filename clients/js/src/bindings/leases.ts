@@ -1,6 +1,6 @@
 // Tracks the components that use each object. It has the paths that they all select, and stays open until their
 // grace periods have ended (docs/internals/decisions/0117-components-and-servers.md).
-import { logError, undisturbed } from "../base/error.js";
+import { closedError, logError, undisturbed } from "../base/error.js";
 import type { SynclineError } from "../base/error.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
 import { PATHS_MAX } from "../protocol/selection.js";
@@ -12,7 +12,7 @@ import { whenShared } from "./sharing.js";
 
 /** The result of `useObject`. Both fields are null while the object is opening. */
 export interface ObjectState<T extends object> {
-  /** The object. It stays readable after it has ended. */
+  /** The object. It stays readable after it has ended. After a wipe it is null. */
   object: DataObject<T> | null;
   /** Why the object could not be opened, or why it ended. */
   error: SynclineError | null;
@@ -58,7 +58,9 @@ export class Lease {
   private constructor(
     private readonly syncer: Syncer,
     private readonly url: string,
-  ) {}
+  ) {
+    syncer.shown.add(this);
+  }
 
   /** The state that a component which mounts now begins with. An earlier failure is not its own. */
   static stateFor(syncer: Syncer, url: string, only: Only): ObjectState<object> {
@@ -96,6 +98,11 @@ export class Lease {
       user.isKept = false;
       leases.get(syncer)?.get(url)?.remove(user);
     };
+  }
+
+  /** Takes the object from its users, after the syncer's data was wiped. */
+  wiped(): void {
+    for (const user of [...this.users]) update(user, { object: null, error: closedError() });
   }
 
   private add(user: User): void {

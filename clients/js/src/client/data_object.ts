@@ -327,6 +327,12 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.emit("ended", error);
   }
 
+  /** @internal Drops the content. REQUIRES: it has ended. */
+  wiped(): void {
+    this.replica.rights.learn({ owner: "", access: null, schema: null, mayWrite: "none" });
+    this.replaceDocument({ doc: new Y.Doc(), translate: (id) => id, succession: () => null }, "recreated");
+  }
+
   private requireWriter(): void {
     if (this.over) throw this.over;
     this.replica.rights.requireWriter();
@@ -372,7 +378,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     applyAwarenessUpdate(this.presence, update, "remote");
   }
 
-  private replaceDocument({ doc, translate, succession }: Rebased, cause: Cause): void {
+  private replaceDocument({ doc, translate, succession }: Pick<Rebased, "doc" | "translate" | "succession">, cause: Cause): void {
     const before = this.data;
     const presence = this.presence.getLocalState();
     const others = this.presence.encodeOthers();

@@ -58,7 +58,7 @@ export class LiveList<T extends object = Content> extends Emitter<LiveListEvents
     return this.fault;
   }
 
-  /** Stops following the hub. No event comes afterwards. */
+  /** Stops following the hub. No event comes afterwards, unless a wipe empties the list. */
   close(): void {
     this.unwatch();
     this.fault = new SynclineError(503, "closed", "the list was closed");
@@ -83,6 +83,12 @@ export class LiveList<T extends object = Content> extends Emitter<LiveListEvents
     }
     this.page = [...after.values()].sort((a, b) => (a.url < b.url ? -1 : 1));
     [this.hasMore, this.fault] = [more, null];
+    this.emit("changed", this.page);
+  }
+
+  /** @internal Drops the entries. REQUIRES: it is closed. */
+  wiped(): void {
+    [this.page, this.hasMore] = [[], false];
     this.emit("changed", this.page);
   }
 

@@ -1,5 +1,6 @@
 // The life of one local copy: opening it from the hub or the storage, and closing it.
 import { SynclineError } from "../base/error.js";
+import type { WeakList } from "../base/weak_list.js";
 import type { ConnectionState } from "../protocol/connection.js";
 import { atMost } from "../protocol/requests.js";
 import type { Requests } from "../protocol/requests.js";
@@ -10,9 +11,13 @@ import type { AttachmentOwner } from "../replica/attachment.js";
 import type { DataObject } from "./data_object.js";
 import { Tabs } from "./tabs.js";
 
+/** The objects, lists and bindings that hold a user's data, even after they were closed. A wipe empties them. */
+export type Shown = WeakList<{ wiped(): void }>;
+
 /** What a subscription needs from its syncer. */
 export interface Session {
   readonly requests: Requests;
+  readonly shown: Shown;
   state(): ConnectionState;
   /** Resolves when the hub cannot be reached, or when `until` settles. */
   offline(until: Promise<unknown>): Promise<void>;
@@ -40,6 +45,8 @@ export class Subscription implements AttachmentOwner {
   /** Null without a storage. */
   readonly tabs: Tabs | null;
 
+  /** Whether only a `flush` needs the copy, and closes it afterwards. */
+  isBorrowed = false;
   handedOut = false;
   attached: () => void = () => {};
 

@@ -1,15 +1,19 @@
 // The objects that a syncer has open: one copy per URL.
 import * as Y from "yjs";
-import { SynclineError } from "../base/error.js";
+import { closedError, SynclineError } from "../base/error.js";
 import { CREATION, EDIT, OBJECT } from "../base/records.js";
 import { REJECTED } from "../rejected/rejected.js";
 import { Journal } from "../storage/journal.js";
 import type { RecordChange } from "../storage/storage.js";
+import { StorageFailure } from "../storage/store.js";
 import type { Store } from "../storage/store.js";
 import type { Wire } from "../replica/wire.js";
 import { DataObject } from "./data_object.js";
 import { Subscription } from "./subscription.js";
 import type { Intent, Session } from "./subscription.js";
+
+/** Opens a copy with the paths that the storage has for it. */
+const AS_STORED: Intent = { creation: null, patient: false, only: null };
 
 export class Subscriptions {
   private readonly all = new Map<string, Subscription>();
@@ -40,6 +44,7 @@ export class Subscriptions {
     known.onOpen?.(isReused);
     if (isReused) {
       known.keepOpen();
+      known.isBorrowed = false;
       known.fallback ??= intent.creation;
       return known.select(intent.only);
     }
@@ -56,22 +61,29 @@ export class Subscriptions {
   /** Reads the rejected edits from the storage, and opens the objects that have edits to send. */
   async resume(): Promise<void> {
     const keys = (await this.store?.keys()) ?? [];
-    const urlsWith = (...prefixes: string[]): Set<string> =>
-      new Set(
-        keys
-          .filter(([, key]) => prefixes.some((prefix) => key.startsWith(prefix)))
-          .map(([url]) => url),
-      );
-    for (const url of urlsWith(REJECTED)) await this.wire.rejected.read(url);
+    for (const url of urlsOf(keys.filter(([, key]) => key.startsWith(REJECTED))))
+      await this.wire.rejected.read(url);
     if (this.session.state() === "closed") return;
-    const unsent = [...urlsWith(EDIT, CREATION)];
     await Promise.allSettled(
-      unsent.map(
-        (url) =>
-          (this.all.get(url) ?? this.add(url, { creation: null, patient: false, only: null }))
-            .opened,
+      urlsOf(keys.filter(isUnsent)).map(
+        (url) => (this.all.get(url) ?? this.add(url, AS_STORED)).opened,
       ),
     );
+  }
+
+  /** As `Syncer.flush`. The failure of an object that is not open does not end the wait for the others. */
+  async flush(): Promise<void> {
+    const stored = this.store && this.flushStored(this.store);
+    stored?.catch(() => {});
+    await Promise.all(this.objects.map((object) => object.flush()));
+    await stored;
+  }
+
+  /** The URLs of the open objects with edits that the hub lacks. */
+  get unsent(): string[] {
+    return this.objects
+      .filter(({ pending, replica }) => pending > 0 || replica.lineage.creation?.orOpen === false)
+      .map(({ url }) => url);
   }
 
   /** The sorted URLs of the open and the stored objects. */
@@ -134,6 +146,47 @@ export class Subscriptions {
     }
   }
 
+  /** Sends the stored edits that no open copy has queued: those of closed objects, and those of other tabs. */
+  private async flushStored(store: Store): Promise<void> {
+    const left = await this.unqueued(store);
+    if (left.length === 0) return;
+    if (this.session.state() === "closed") throw closedError();
+    const failures = new Map<string, unknown>();
+    await Promise.all(
+      left.map((url) => this.flushCopy(url).catch((error: unknown) => failures.set(url, error))),
+    );
+    if (failures.size === 0) return;
+    if (this.session.state() === "closed") throw closedError();
+    // A copy that has ended for good has turned its edits into rejected ones.
+    for (const url of await this.unqueued(store)) if (failures.has(url)) throw failures.get(url);
+  }
+
+  /** The URLs of the objects with such edits. Objects work on without a storage that fails. */
+  private async unqueued(store: Store): Promise<string[]> {
+    const keys = await store.keys().catch((error: unknown) => {
+      if (!(error instanceof StorageFailure)) throw error;
+      return [];
+    });
+    const isQueued = ([url, key]: [string, string]): boolean =>
+      this.all.get(url)?.object.replica.journal?.lacks(key) === false;
+    return urlsOf(keys.filter((record) => isUnsent(record) && !isQueued(record)));
+  }
+
+  private async flushCopy(url: string): Promise<void> {
+    const known = this.all.get(url);
+    const subscription = known ?? Object.assign(this.add(url, AS_STORED), { isBorrowed: true });
+    const object = await subscription.opened;
+    if (!subscription.tabs)
+      throw new SynclineError(
+        409,
+        "exists",
+        `the stored edits of ${url} cannot be sent while it is open with another Y.Doc`,
+      );
+    if (known) await subscription.tabs.collect();
+    await object.flush();
+    if (subscription.isBorrowed) await subscription.close().catch(() => {});
+  }
+
   private add(url: string, intent: Intent, doc = new Y.Doc()): Subscription {
     const { store, wire } = this;
     const journal = store && !intent.patient ? new Journal(store, url, wire.rejected) : null;
@@ -143,6 +196,15 @@ export class Subscriptions {
       return object;
     });
     this.all.set(url, subscription);
+    this.session.shown.add(subscription.object);
     return subscription;
   }
+}
+
+function isUnsent([, key]: [url: string, key: string]): boolean {
+  return key.startsWith(EDIT) || key === CREATION;
+}
+
+function urlsOf(records: [url: string, key: string][]): string[] {
+  return [...new Set(records.map(([url]) => url))];
 }

@@ -3,8 +3,9 @@ import * as Y from "yjs";
 import { applyPatch } from "../rejected/resume/apply.js";
 import { identityUrl, objectUrl } from "../base/address.js";
 import { Emitter } from "../base/emitter.js";
-import { checkInteger, invalidOption, logError, refuseUnknown, SynclineError } from "../base/error.js";
+import { checkInteger, closedError, invalidOption, logError, refuseUnknown, SynclineError } from "../base/error.js";
 import type { Trace } from "../base/trace.js";
+import { WeakList } from "../base/weak_list.js";
 import { COMPACT } from "../protocol/codec.js";
 import type { EditOp, Entry, Json, JsonInput, Message, MessageName, MessageOf, UnknownMessage } from "../protocol/codec.js";
 import { Connection } from "../protocol/connection.js";
@@ -27,6 +28,8 @@ import { baseOf, stateOf } from "../document/incarnation.js";
 import { fill, withTypedForms } from "../document/json.js";
 import { RejectedEdits } from "../rejected/rejected.js";
 import type { RejectedEdit } from "../rejected/rejected.js";
+import { requireNoLoss } from "../storage/losses.js";
+import type { Losses } from "../storage/losses.js";
 import type { Storage } from "../storage/storage.js";
 import { StorageFailure, Store } from "../storage/store.js";
 import { StoredLists } from "../storage/stored_lists.js";
@@ -41,6 +44,7 @@ import type { LiveList, WatchListOptions } from "./live_list.js";
 import { changeSchema } from "./schema_change.js";
 import type { SetSchemaOptions, SetSchemaResult } from "./schema_change.js";
 import { checkStrictLists } from "./strict_operations.js";
+import type { Shown } from "./subscription.js";
 import { Subscriptions } from "./subscriptions.js";
 
 export interface SyncerOptions {
@@ -83,6 +87,11 @@ export interface SubscribeOptions {
   doc?: Y.Doc;
   /** The paths to subscribe to, such as "/rooms/kitchen". By default the whole object. */
   only?: readonly string[] | null;
+}
+
+export interface SignOutOptions {
+  /** Milliseconds to wait for the hub to take the unsent edits. 5 s by default; may be Infinity. */
+  timeout?: number;
 }
 
 /** The stored size of an object before and after `Syncer.compact`. */
@@ -134,9 +143,13 @@ export class Syncer extends Emitter<SyncerEvents> {
   private readonly wire: Wire;
   /** @internal */
   readonly subscriptions: Subscriptions;
+  /** @internal */
+  readonly shown: Shown = new WeakList();
   private readonly lists: LiveLists;
   /** Resolves when the storage has been searched for unsent and rejected edits. */
   private resumed: Promise<void> = Promise.resolve();
+  /** Whether `close` has ended an object whose edits the hub lacked. */
+  private hasLeftEdits = false;
   private identityNow: string;
   /** The identity of the last connection, unless that was anonymous. */
   private lastUser = "";
@@ -174,7 +187,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
     this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
     this.wire = this.makeWire(trace, { typedForms, strictLists, strictDefaults });
-    const session = { requests: this.requests, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
+    const session = { requests: this.requests, shown: this.shown, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
     this.store?.watch((records) => this.subscriptions.storageChanged(records));
     this.resumeStored();
@@ -464,8 +477,10 @@ export class Syncer extends Emitter<SyncerEvents> {
    * With a storage and offline, it resolves to the page that this query had last.
    * Close the list when it is no longer needed. Errors: 400, 408; 429 for too many lists.
    */
-  watchList<T extends object = Content>(glob = "**", options: WatchListOptions = {}): Promise<LiveList<T>> {
-    return this.lists.open(glob, options) as Promise<LiveList<T>>;
+  async watchList<T extends object = Content>(glob = "**", options: WatchListOptions = {}): Promise<LiveList<T>> {
+    const list = await this.lists.open(glob, options);
+    this.shown.add(list);
+    return list as LiveList<T>;
   }
 
   /**
@@ -492,10 +507,14 @@ export class Syncer extends Emitter<SyncerEvents> {
     return this.requests.ping();
   }
 
-  /** Resolves when the hub has acknowledged or rejected every local change so far, including stored ones. */
+  /**
+   * Resolves when the hub has acknowledged or rejected every edit of this user so far, including the stored ones of
+   * closed objects and other tabs. Rejects if an open copy ends, or if stored edits cannot be sent.
+   */
   async flush(): Promise<void> {
     if (this.store) await this.resumed;
-    await Promise.all(this.subscriptions.objects.map((object) => object.flush()));
+    if (this.state !== "closed") return this.subscriptions.flush();
+    if (this.hasLeftEdits) throw closedError();
   }
 
   /** Resolves when a reload would find the open objects with every local change so far. Errors: 500, 400 without a storage. */
@@ -508,7 +527,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   /** Ends every object and the connection. The objects stay readable. Resolves when the storage is closed. */
   close(): Promise<void> {
     const error = closedError();
-    const { objects } = this.subscriptions;
+    const { objects, unsent } = this.subscriptions;
+    this.hasLeftEdits ||= unsent.length > 0;
     for (const object of objects) object.end(error);
     this.lists.close();
     this.wire.files.disconnected(error);
@@ -518,13 +538,53 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /**
-   * Signs out: closes the syncer, and deletes its user's objects, unsent edits and rejected edits from the
-   * storage, for every hub. That user's other syncers on the storage close too. Errors: 409, 500.
+   * Sends all edits of this user, and then wipes. If that would lose an edit, it deletes nothing and the syncer goes on.
+   * Errors: 409 "unsent_edits" or "rejected_edits"; those of `wipe`.
+   */
+  async signOut({ timeout = 5000, ...rest }: SignOutOptions = {}): Promise<void> {
+    refuseUnknown(rest);
+    if (typeof timeout !== "number" || !(timeout >= 0)) throw invalidOption("timeout", "a number of milliseconds");
+    let stored = await this.storedLosses();
+    let cause: Error | null = null;
+    if (stored.unsent.length + this.subscriptions.unsent.length > 0) {
+      this.reconnect();
+      await atMost(timeout, this.offline(this.flush().catch((error: Error) => (cause = error))));
+      stored = await this.storedLosses();
+    }
+    // The syncer closes in this turn, so no write comes between.
+    requireNoLoss(
+      { unsent: [...this.subscriptions.unsent, ...stored.unsent], rejected: [...stored.rejected, ...this.wire.rejected.list().map(({ url }) => url)] },
+      cause ?? this.failure,
+    );
+    await this.closeAndWipe(requireNoLoss);
+  }
+
+  /**
+   * Closes the syncer, and deletes its user's objects, unsent edits and rejected edits from the storage, for every hub.
+   * That user's other syncers on the storage close too, and all their objects and lists become empty. Errors: 409, 500.
    */
   async wipe(): Promise<void> {
     await this.userStorage?.identified();
+    await this.closeAndWipe();
+  }
+
+  /** `check` may throw to keep the storage as it is. */
+  private async closeAndWipe(check?: (losses: Losses) => void): Promise<void> {
     await this.close();
-    await this.userStorage?.wipe().catch((error: unknown) => Promise.reject(error instanceof SynclineError ? error : new StorageFailure(error)));
+    await this.userStorage?.wipe(check).catch(throwStorageError);
+    this.dropContent();
+  }
+
+  private dropContent(): void {
+    this.wire.rejected.wiped();
+    for (const each of this.shown.take()) each.wiped();
+  }
+
+  /** A closed syncer leaves its storage closed, and finds none. */
+  private async storedLosses(): Promise<Losses> {
+    if (!this.userStorage || this.state === "closed") return { unsent: [], rejected: [] };
+    await this.store!.save().catch(() => {}); // the store reports that itself
+    return this.userStorage.losses().catch(throwStorageError);
   }
 
   /** Sends the stored edits, and reads the rejected ones. */
@@ -555,7 +615,10 @@ export class Syncer extends Emitter<SyncerEvents> {
     };
     return new UserStorage(storage, login, {
       cleared: () => this.subscriptions.storageCleared(),
-      wiped: () => void this.close().catch(logError),
+      wiped: () => {
+        this.close().catch(logError);
+        this.dropContent();
+      },
       signedIn: () => this.resumeStored(),
     });
   }
@@ -641,7 +704,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     const identity = welcome.identity || this.identityNow;
     const earlier = this.lastUser !== identity && this.lastUser;
     const hasObjects = earlier && this.subscriptions.objects.some(({ replica }) => replica.lineage.confirmed || replica.pending > 0);
-    const user = hasObjects ? earlier : this.userStorage?.confirm(identity, this.link.token);
+    const user = hasObjects ? earlier : this.userStorage?.confirm(identity, this.link.token, this.subscriptions.unsent.length > 0);
     if (user) return this.link.refuse(new SynclineError(401, "other_identity", `the objects of ${user} are open, but the hub names ${identity}: use a new Syncer`));
     if (earlier && !this.wasRefused) this.requests.failAll(new SynclineError(401, "other_identity", `the request was made as ${earlier}, but the hub now names ${identity}`), READS);
     this.lastUser = identity === ANONYMOUS ? "" : identity;
@@ -673,8 +736,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 }
 
-function closedError(): SynclineError {
-  return new SynclineError(503, "unavailable", "the syncer is closed");
+function throwStorageError(error: unknown): never {
+  throw error instanceof SynclineError ? error : new StorageFailure(error);
 }
 
 function expect<N extends MessageName>(answer: Message, type: N): MessageOf<N> {

@@ -11,6 +11,7 @@ const ORPHAN_AGE = 3000;
 
 export class Tabs {
   private readonly journal: Journal;
+  private readonly ended: Promise<unknown>;
   /** Whether this tab holds the storage's lock for the object. */
   private hasTurn = false;
   /** Whether other tabs have written since the last read began. */
@@ -29,6 +30,7 @@ export class Tabs {
   ) {
     this.journal = object.replica.journal!;
     object.on("ended", () => clearTimeout(this.search));
+    this.ended = object.once("ended");
   }
 
   /** Whether another tab may have taken this one's edits since it read the storage. */
@@ -73,6 +75,17 @@ export class Tabs {
       if (more) object.replica.rebaseStored(more);
     } finally {
       journal.save().then(release, release);
+    }
+  }
+
+  /** Resolves when the replica has queued the edits that the other tabs have stored so far, or has ended. */
+  async collect(): Promise<void> {
+    const { object } = this;
+    this.hasOrphans = true;
+    while (this.hasOrphans && !object.ended) {
+      const attached = Promise.race([object.once("access"), object.once("synced"), this.ended]);
+      if (object.channel !== 0) object.replica.reopen();
+      await attached;
     }
   }
 

@@ -1,7 +1,7 @@
 // The requests that wait for an answer from the hub. Each ends with its answer or a SynclineError.
 import { objectUrl } from "../base/address.js";
 import { monotonicNow } from "../base/clock.js";
-import { SynclineError } from "../base/error.js";
+import { closedError, SynclineError } from "../base/error.js";
 import { encode } from "./codec.js";
 import type { Message, MessageName, MessageOf } from "./codec.js";
 import type { Connection } from "./connection.js";
@@ -62,8 +62,7 @@ export class Requests {
   send(body: Request, options: RequestOptions = {}): Promise<Message> {
     const id = this.nextId++;
     return new Promise((resolve, reject) => {
-      if (this.link.state === "closed")
-        throw new SynclineError(503, "unavailable", "the syncer is closed");
+      if (this.link.state === "closed") throw closedError();
       if (this.refusal) throw this.refusal;
       const message = { ...checked(body), request: id } as Message;
       this.waiting.set(id, {

@@ -118,23 +118,22 @@ export class RejectedEdits {
   }
 
   put(edit: RejectedEdit): RejectedEdit {
-    const { id, url, time, writes } = edit;
-    const { code, reason, message, rule } = edit.error;
-    this.edits.set(id, edit);
-    this.store?.put(
-      url,
-      REJECTED + id,
-      encodeRecord<Stored>({
-        time,
-        writes,
-        code,
-        reason,
-        message,
-        rule,
-        patch: this.patches.get(edit),
-      }),
-    );
+    this.edits.set(edit.id, edit);
+    this.store?.put(edit.url, REJECTED + edit.id, this.encode(edit));
     return edit;
+  }
+
+  /** The stored record of an edit. */
+  encode(edit: RejectedEdit): Uint8Array {
+    const { time, writes } = edit;
+    const { code, reason, message, rule } = edit.error;
+    const patch = this.patches.get(edit);
+    return encodeRecord<Stored>({ time, writes, code, reason, message, rule, patch });
+  }
+
+  /** Forgets all edits, which the storage no longer has. */
+  wiped(): void {
+    this.edits.clear();
   }
 
   /** Stores all edits again, after the storage has lost them. */

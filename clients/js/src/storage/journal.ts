@@ -152,6 +152,11 @@ export class Journal {
     );
   }
 
+  /** Whether the record `key` is another tab's edit that the replica has not queued. */
+  lacks(key: string): boolean {
+    return key.startsWith(EDIT) && !this.edits.has(key) && writerOf(key) !== this.writer;
+  }
+
   /** Whether the storage still has one of these edits, and the replica has not queued it. */
   async hasAny(keys: Set<string>): Promise<boolean> {
     return (await this.store.keys()).some(
@@ -345,11 +350,7 @@ export class Journal {
       ? rebuiltAt.split("~")
       : [described, describedView];
     prepare?.(records, incarnation, view);
-    const isNew = (key: string): boolean =>
-      key.startsWith(EDIT) &&
-      !known.has(key) &&
-      !this.edits.has(key) &&
-      writerOf(key) !== this.writer;
+    const isNew = (key: string): boolean => !known.has(key) && this.lacks(key);
     const edits = [...records.keys()]
       .filter(isNew)
       .map((key) => ({ key, ...decodeEdit(records.get(key)!) }));

@@ -48,13 +48,19 @@ export async function copiesOf(
   return changes;
 }
 
-/** Whether a part has unsent edits. The initial content of `open` is the program's own, and counts as none. */
-export async function hasEdits(storage: Storage, prefix: string): Promise<boolean> {
+/** The objects of a part that have unsent edits. The initial content of `open` is the program's own, and counts as none. */
+export async function editedIn(storage: Storage, prefix: string): Promise<Set<string>> {
+  const urls = new Set<string>();
   for (const [url, key] of await keysIn(storage, prefix)) {
     const creation = key === CREATION && (await storage.read(prefix + url, key)).get(key);
-    if (key.startsWith(EDIT) || (creation && !decodeRecord<Creation>(creation).orOpen)) return true;
+    if (key.startsWith(EDIT) || (creation && !decodeRecord<Creation>(creation).orOpen))
+      urls.add(url);
   }
-  return false;
+  return urls;
+}
+
+export async function hasEdits(storage: Storage, prefix: string): Promise<boolean> {
+  return (await editedIn(storage, prefix)).size > 0;
 }
 
 /** Whether a part has unsent edits, but no confirmed object by which its hub could be recognized at another address. */

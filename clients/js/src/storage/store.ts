@@ -86,8 +86,13 @@ export class Store {
     return this.last;
   }
 
-  keys(): Promise<[string, string][]> {
-    return repeated(() => this.storage.keys());
+  /** Lists the URL and key of every record, as it will be once the changes so far are written. */
+  async keys(): Promise<[string, string][]> {
+    const unwritten = new Map([...this.writing, ...this.waiting]);
+    const stored = await repeated(() => this.storage.keys());
+    const keys = stored.filter(([url, key]) => !unwritten.has(`${url} ${key}`));
+    for (const { url, key, value } of unwritten.values()) if (value) keys.push([url, key]);
+    return keys;
   }
 
   /** Reads the records of an object, including changes that could not be written. */

@@ -7,6 +7,8 @@ import { SynclineError } from "../base/error.js";
 import { randomId } from "../base/random.js";
 import { decodeRecord, encodeRecord, LISTS, OBJECT } from "../base/records.js";
 import { ANONYMOUS } from "../protocol/rules.js";
+import { lossesIn } from "./losses.js";
+import type { Losses } from "./losses.js";
 import { movesBetween } from "./moved_part.js";
 import {
   copiesOf,
@@ -20,6 +22,9 @@ import {
   urlIn,
 } from "./parts.js";
 import type { RecordChange, Storage } from "./storage.js";
+import { tokenlessEdits } from "./tokenless.js";
+import { authorOf, isNamed, isSameUser, isSignedIn, lacksToken, lastUserOf } from "./user_list.js";
+import type { Entry, User } from "./user_list.js";
 
 /** Where earlier clients have the list. A copy there keeps their users apart after a downgrade. Not every Storage accepts this URL. */
 const EARLIER_LIST = "";
@@ -30,33 +35,14 @@ const PROBES_AT_ONCE = 16;
 /** Claims that differ between two tokens of one user. */
 const PER_TOKEN_CLAIMS = ["exp", "iat", "nbf", "jti", "sid", "nonce", "auth_time", "at_hash"];
 
-interface User {
-  hub: string;
-  /** Empty until the program or the hub has named it. */
-  identity: string;
-  /** The issuer and subject of its token, which name it while the hub is away. */
-  subject: string;
-  /** When it last became the storage's current user. */
-  time: number;
-  /** Random. If it is gone or has changed, the storage has lost the user's records. */
-  mark?: string;
-  /** The part that still has its records from another address of the hub, or UNIDENTIFIED. */
-  earlier?: string | undefined;
-  /** Set if all its edits are from a visitor whom the hub had rejected, on a device that has had a user. No other syncer takes such edits. */
-  isVisitor?: boolean;
-  /** Set in the nameless record that `wipe` leaves. Without it, other tabs would take the storage for cleared, and write their objects again. */
-  wiped?: true;
-}
-
-/** A user with the ID of its part. */
-type Entry = [id: string, user: User];
-
 interface Part {
   id: string;
   user: User;
   prefix: string;
   /** The URL of the list of users. */
   list: string;
+  /** Set if it has no token, and its edits may be sent only as `author`'s. `wasEdited`: it had some when it was chosen. */
+  tokenless?: { author: User; wasEdited: boolean };
   /** Why the user's record could not be stored, or null once it is. */
   failure: { cause: unknown } | null;
 }
@@ -117,14 +103,17 @@ export class UserStorage implements Storage {
     private readonly handlers: UserHandlers,
   ) {}
 
-  /** Notes the identity that the hub has confirmed for `token`. Returns the user's, if that is another one. */
-  confirm(identity: string, token: string): string | null {
-    const user = this.chosen?.user;
+  /** Notes the identity that the hub has confirmed for `token`. Returns the user's, if that is another one. `isEdited`: an open object has unsent edits. */
+  confirm(identity: string, token: string, isEdited: boolean): string | null {
+    const { user, tokenless } = this.chosen ?? {};
     if (user?.identity && user.identity !== identity) return user.identity;
     const subject = subjectOf(token);
     // Until the hub has named a user, only the token tells that user from the next.
     if (user && !user.identity && user.subject && user.subject !== subject)
       return user.subject.trim();
+    const author = (isEdited || tokenless?.wasEdited) && tokenless?.author;
+    if (author && identity !== ANONYMOUS && !isSameUser(author, { identity, subject }))
+      return author.identity || author.subject.trim();
     this.confirmed = { identity, subject };
     if (!user || (user.identity && (!subject || subject === user.subject))) return null;
     const wasNameless = !user.identity;
@@ -141,27 +130,35 @@ export class UserStorage implements Storage {
     await this.part().catch(() => {});
   }
 
-  /** Deletes the user's records at every hub, and closes the storage. REQUIRES: no other call follows. */
-  async wipe(): Promise<void> {
+  /** What `wipe` would lose. */
+  async losses(): Promise<Losses> {
+    return lossesIn(this.storage, prefixesOf(await this.ownParts(await this.part())));
+  }
+
+  /** Deletes the user's records at every hub unless `check` throws, and closes the storage. REQUIRES: no other call follows. */
+  async wipe(check?: (losses: Losses) => void): Promise<void> {
     if (this.isWiped) return;
     try {
-      const { id, user, list } = await this.part();
-      const isSame = (other: User): boolean =>
-        user.identity && other.identity
-          ? user.identity === other.identity
-          : user.subject !== "" && user.subject === other.subject;
+      const part = await this.part();
+      const { list } = part;
       this.storage.rescue?.([]);
       await this.locked(list, async () => {
+        const own = await this.ownParts(part);
+        check?.(await lossesIn(this.storage, prefixesOf(own)));
         const changes: RecordChange[] = [];
-        for (const [each, { mark = "" }] of (await this.users(list)).filter(
-          ([each, other]) => each === id || isSame(other),
-        )) {
-          const marker = recordOf({
-            list,
-            id: each,
-            user: { hub: "", identity: "", subject: "", time: 0, mark, wiped: true },
-          });
-          changes.push(...(await deletionsOf(this.storage, prefixOf(each))), marker);
+        for (const [id, { mark = "" }] of own) {
+          const user: User = {
+            hub: "",
+            identity: "",
+            subject: "",
+            time: Date.now(),
+            mark,
+            wiped: true,
+          };
+          changes.push(
+            ...(await deletionsOf(this.storage, prefixOf(id))),
+            recordOf({ list, id, user }),
+          );
         }
         await this.storage.write(changes);
         await this.copyList(list);
@@ -230,6 +227,14 @@ export class UserStorage implements Storage {
     await this.storage.close();
   }
 
+  /** The user's parts at every hub, with those that were edited after her session had ended. */
+  private async ownParts({ id, user, list }: Part): Promise<Entry[]> {
+    const everyone = await this.users(list);
+    const own = everyone.filter(([each, other]) => each === id || isSameUser(user, other));
+    const ids = own.map(([each]) => each);
+    return [...own, ...everyone.filter(([, { author = "" }]) => ids.includes(author))];
+  }
+
   /** Throws Cleared unless the storage still has `part`, and 503 if it was wiped. */
   private async verify(part: Part): Promise<void> {
     if (part.failure && (this.isWiped || part.failure.cause instanceof Cleared))
@@ -295,10 +300,12 @@ export class UserStorage implements Storage {
   private async claimPart(list: string, claim: Claim): Promise<Part> {
     const { chosen, storage, identity } = this;
     const [everyone, hub] = [await this.users(list), hubOf(this.login.hub)];
-    const all: Entry[] = [];
+    const edited = new Set<string>();
     for (const [id, user] of everyone)
-      if (!user.isVisitor || id === chosen?.id || !(await hasEdits(storage, prefixOf(id))))
-        all.push([id, user]);
+      if (lacksToken(user) && (await hasEdits(storage, prefixOf(id)))) edited.add(id);
+    const all = everyone.filter(
+      (entry) => !edited.has(entry[0]) || this.mayContinue(entry, everyone, claim),
+    );
     const current = all.find(
       ([id, user]) =>
         id === chosen?.id &&
@@ -321,7 +328,12 @@ export class UserStorage implements Storage {
     const [id, stored] = (current?.[1].identity ? current : userAt(hub)) ??
       current ??
       sources[0] ?? [everyone.length === 0 ? FIRST : randomId(), null];
-    if (current && current[0] !== id) await this.handOver(list, current, id);
+    if (current && current[0] !== id)
+      await this.handOver(
+        list,
+        current,
+        await copiesOf(storage, { from: prefixOf(current[0]), to: prefixOf(id) }),
+      );
 
     const subject = [this.confirmed?.subject, claim.subject, stored?.subject].find(Boolean) ?? "";
     const earlier = claim.movedId === UNIDENTIFIED ? UNIDENTIFIED : undefined;
@@ -334,25 +346,42 @@ export class UserStorage implements Storage {
       mark: stored?.mark ?? randomId(),
     };
     const hasHadUser = everyone.some(([, other]) => other.wiped ?? isNamed(other));
-    if (
-      !identity &&
-      claim.isVisitor &&
-      hasHadUser &&
-      (stored?.isVisitor || !(await hasEdits(storage, prefixOf(id))))
-    )
+    if (!identity && claim.isVisitor && hasHadUser && (stored?.isVisitor || !edited.has(id)))
       user.isVisitor = true;
     const part: Part = { id, user, prefix: prefixOf(id), list, failure: null };
-    const isLatest = all.find(([, other]) => other.hub === hub)?.[0] === id;
+    if (lacksToken(user)) {
+      const author = edited.has(id) ? authorOf(stored!, everyone) : lastUserOf(everyone, hub);
+      user.author = author?.[0] ?? "";
+      if (author && !author[1].wiped && !user.isVisitor)
+        part.tokenless = { author: author[1], wasEdited: edited.has(id) };
+    }
+    const left = everyone.filter(
+      ([from]) => edited.has(from) && ![id, current?.[0]].includes(from),
+    );
+    const isLatest = all.find(([, other]) => other.wiped ?? other.hub === hub)?.[0] === id;
     try {
       for (const source of sources.filter(([from]) => from !== id))
         if (!(await this.move(list, source, id)) && source === moved) user.earlier = claim.movedId;
       if (!isLatest || !equalityDeep({ earlier: undefined, ...stored, time: user.time }, user))
         await storage.write([recordOf(part)]);
+      if (isSignedIn(user))
+        for (const entry of left) await this.takeTokenless(entry, part, everyone);
     } catch (cause) {
       // A full storage can still be read.
       part.failure = { cause };
     }
     return part;
+  }
+
+  /** Whether this syncer may use a part whose edits were made without a token. It must not send them as another user's. */
+  private mayContinue([id, user]: Entry, everyone: Entry[], claim: Claim): boolean {
+    const { chosen, identity } = this;
+    if (user.isVisitor) return id === chosen?.id;
+    const author = authorOf(user, everyone);
+    if (!author) return true;
+    if (id === chosen?.id) return !chosen.tokenless || ["", ANONYMOUS].includes(identity);
+    const isOfflineWithoutToken = !identity && !claim.subject && !claim.isVisitor;
+    return isOfflineWithoutToken && author === lastUserOf(everyone, user.hub);
   }
 
   /** Moves the records from another address of the hub into the part `to`. Returns false if some must wait. */
@@ -371,10 +400,25 @@ export class UserStorage implements Storage {
     return isComplete;
   }
 
-  /** Moves what the syncer has stored before its user signed in into that user's part `to`. The new mark tells other tabs. */
-  private async handOver(list: string, [id, user]: Entry, to: string): Promise<void> {
+  /** Moves the edits of a part without a token into `part`, unless they are another user's. Those of an unknown author become rejected edits. */
+  private async takeTokenless([id, user]: Entry, part: Part, everyone: Entry[]): Promise<void> {
+    if (![this.login.hub, ...this.login.formerHubs].map(hubOf).includes(user.hub)) return;
+    // Earlier clients have not noted after which user a visitor came.
+    if (user.isVisitor && user.author === undefined) return;
+    const author = authorOf(user, everyone)?.[1];
+    if (author && !author.wiped && !isSameUser(author, part.user)) return;
+    const maySend = !user.isVisitor && !author?.wiped;
+    const copies = await tokenlessEdits(this.storage, {
+      from: prefixOf(id),
+      to: part.prefix,
+      maySend,
+    });
+    await this.handOver(part.list, [id, user], copies);
+  }
+
+  /** Replaces the records of a part without a user by `copies`, which are in a user's part. The new mark tells other tabs. */
+  private async handOver(list: string, [id, user]: Entry, copies: RecordChange[]): Promise<void> {
     const { storage } = this;
-    const copies = await copiesOf(storage, { from: prefixOf(id), to: prefixOf(to) });
     await storage.write([
       ...copies,
       ...(await deletionsOf(storage, prefixOf(id))),
@@ -500,8 +544,8 @@ export class UserStorage implements Storage {
   }
 }
 
-function isNamed({ identity }: User): boolean {
-  return identity !== "" && identity !== ANONYMOUS;
+function prefixesOf(parts: Entry[]): string[] {
+  return parts.map(([id]) => prefixOf(id));
 }
 
 function wipedError(): SynclineError {

@@ -1,0 +1,45 @@
+// What deleting a user's data would lose.
+import { SynclineError } from "../base/error.js";
+import { REJECTED } from "../rejected/rejected.js";
+import { editedIn, keysIn } from "./parts.js";
+import type { Storage } from "./storage.js";
+
+/** The URLs of the objects that have such edits. */
+export interface Losses {
+  unsent: string[];
+  rejected: string[];
+}
+
+const NAMED_URLS_MAX = 3;
+
+export async function lossesIn(storage: Storage, prefixes: string[]): Promise<Losses> {
+  const losses: Losses = { unsent: [], rejected: [] };
+  for (const prefix of prefixes) {
+    losses.unsent.push(...(await editedIn(storage, prefix)));
+    for (const [url, key] of await keysIn(storage, prefix))
+      if (key.startsWith(REJECTED)) losses.rejected.push(url);
+  }
+  return losses;
+}
+
+/** Throws the error of `Syncer.signOut` if there is a loss. `cause` is why sending has failed. */
+export function requireNoLoss({ unsent, rejected }: Losses, cause?: Error | null): void {
+  if (unsent.length > 0)
+    throw new SynclineError(
+      409,
+      "unsent_edits",
+      `cannot sign out: the hub lacks edits of ${listOf(unsent)}${cause ? ` (${cause.message})` : ""}; try again later, or delete them with wipe()`,
+    );
+  if (rejected.length > 0)
+    throw new SynclineError(
+      409,
+      "rejected_edits",
+      `cannot sign out: edits of ${listOf(rejected)} were rejected; resume or discard them, or delete them with wipe()`,
+    );
+}
+
+function listOf(urls: string[]): string {
+  const all = [...new Set(urls)];
+  const more = all.splice(NAMED_URLS_MAX).length;
+  return all.join(", ") + (more > 0 ? ` and ${more} more` : "");
+}

@@ -1,0 +1,81 @@
+// Passes the edits that were made without a token to the user who signs in.
+import * as Y from "yjs";
+import { SynclineError } from "../base/error.js";
+import { CREATION, decodeRecord, EDIT, OBJECT } from "../base/records.js";
+import type { Creation } from "../document/creation.js";
+import { Notices } from "../rejected/notices.js";
+import { REJECTED, RejectedEdits } from "../rejected/rejected.js";
+import { writesOf } from "../rejected/writes.js";
+import { BASE } from "./base.js";
+import { decodeEdit } from "./edit_record.js";
+import { editedIn } from "./parts.js";
+import type { RecordChange, Storage } from "./storage.js";
+
+type Records = Map<string, Uint8Array>;
+
+/**
+ * The changes that add the edits of the part `from`, which has never reached a hub, to the part `to`. Unless `maySend`,
+ * they become rejected edits. So do those of an object whose copy in `to` has another beginning.
+ */
+export async function tokenlessEdits(
+  storage: Storage,
+  { from, to, maySend }: { from: string; to: string; maySend: boolean },
+): Promise<RecordChange[]> {
+  const changes: RecordChange[] = [];
+  for (const url of await editedIn(storage, from)) {
+    const [records, present] = [await storage.read(from + url), await storage.read(to + url)];
+    const bytes = records.get(CREATION);
+    const creation = bytes && decodeRecord<Creation>(bytes);
+    const isTaken = present.has(OBJECT) || present.has(CREATION);
+    const fits = maySend && (!isTaken || (creation?.orOpen && beginsWith(present, creation)));
+    if (isTaken) records.delete(CREATION);
+    for (const [key, value] of fits ? records : asRejected(url, creation, records))
+      if (!present.has(key)) changes.push({ url: to + url, key, value });
+  }
+  return changes;
+}
+
+/** Whether a stored copy has the initial content of `creation`, under the same IDs. */
+function beginsWith(copy: Records, creation: Creation): boolean {
+  const clientsOf = (update: Uint8Array): number[] => [...Y.parseUpdateMeta(update).to.keys()];
+  const known = [...copy].flatMap(([key, bytes]) => {
+    if (key === CREATION) return clientsOf(decodeRecord<Creation>(bytes).state);
+    return key.startsWith(BASE) ? clientsOf(decodeRecord(bytes)) : [];
+  });
+  return clientsOf(creation.state).every((client) => known.includes(client));
+}
+
+function asRejected(url: string, creation: Creation | undefined, records: Records): Records {
+  const result = new Map([...records].filter(([key]) => key.startsWith(REJECTED)));
+  const kept = new RejectedEdits(null);
+  const confirmed = creation ? [creation.state] : [];
+  const queue = [...records.keys()]
+    .filter((key) => key.startsWith(EDIT))
+    .sort()
+    .map((key) => decodeEdit(records.get(key)!).edit);
+  const doc = new Y.Doc();
+  for (const update of [...confirmed, ...queue.map((edit) => edit.update)])
+    Y.applyUpdate(doc, update);
+
+  const error = new SynclineError(
+    401,
+    "signed_out",
+    `${url} was edited while no user was signed in`,
+  );
+  const notices = new Notices(
+    url,
+    kept,
+    () => ({ confirmed, queue }),
+    (writes) => writes,
+  );
+  if (creation?.orOpen)
+    notices.add(
+      error,
+      [],
+      queue.flatMap(({ update }) => writesOf(update, doc)),
+    );
+  else notices.addCopy(error, doc);
+  for (const notice of notices.take()) if (notice.edit) notices.warn(notice);
+  for (const edit of kept.list()) result.set(REJECTED + edit.id, kept.encode(edit));
+  return result;
+}
