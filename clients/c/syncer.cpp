@@ -104,6 +104,16 @@ int syncline_descriptor(syncline_syncer* syncer, intptr_t* descriptor, char** ou
   });
 }
 
+int syncline_sign_out(syncline_syncer* syncer, const char* options, char** out) {
+  return guarded(out, [&] {
+    Options given(options);
+    std::chrono::milliseconds timeout{};
+    const bool has_timeout = given.read("timeout", timeout);
+    given.reject_others();
+    has_timeout ? held(syncer).sign_out(timeout) : held(syncer).sign_out();
+  });
+}
+
 int syncline_wipe(syncline_syncer* syncer, char** out) {
   return guarded(out, [&] { held(syncer).wipe(); });
 }

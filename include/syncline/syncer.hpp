@@ -455,7 +455,11 @@ class Syncer {
   /// Returns the sorted URLs of the subscribed objects, including those in `data`. A hosting syncer
   /// returns all hosted objects that it may read.
   Pending<std::vector<std::string>> objects();
-  /// Signs out: ends this syncer as its destructor does, and deletes the data file with its unsent
+  /// Waits at most `timeout` for the hub to take all edits, and then calls wipe(). If that would
+  /// lose an edit, it throws kConflict "unsent_edits" or "rejected_edits" instead, deletes nothing,
+  /// and the syncer goes on. It also throws as wipe() does.
+  void sign_out(std::chrono::milliseconds timeout = std::chrono::seconds(5));
+  /// Ends this syncer as its destructor does, and deletes the data file with its unsent
   /// and parked edits. Later calls throw kUnavailable. Throws kMalformed without a hub, kConflict
   /// "inside" in a callback or transaction, and kInternal "not_writable" if a file stays.
   void wipe();

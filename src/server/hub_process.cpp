@@ -85,17 +85,16 @@ void HubProcess::open_data(const std::string& directory, bool is_peer) {
       threads_[i].storage = storage->share_with(threads_[i].runtime.executor());
     threads_.front().storage = std::move(storage);
   }
-  std::optional<std::string> owner;
+  std::optional<sync::StoreOwner> owner;
   try {
-    owner = wait_for<std::optional<std::string>>(first(), [&](auto done) {
-      sync::read_identity(*threads_.front().storage, std::move(done));
-    });
+    owner = wait_for<std::optional<sync::StoreOwner>>(
+        first(), [&](auto done) { sync::read_owner(*threads_.front().storage, std::move(done)); });
   } catch (const Error& error) {
     if (error.reason() != "other_use") throw;  // It is a host's: what it has to be.
   }
   if (owner)
     throw Error(Code::kConflict, "other_use",
-                directory + " holds the client data file of " + *owner +
+                directory + " holds the client data file of " + owner->identity +
                     ": choose another directory for the hub's data");
 }
 

@@ -6,6 +6,7 @@ syncline_layer(sync SOURCES
   queue/kept.cpp
   flushes.cpp
   link.cpp
+  losses.cpp
   queue/outbox.cpp
   queue/pending_edits.cpp
   parked_edits.cpp
@@ -33,6 +34,7 @@ syncline_layer(sync SOURCES
   syncer_talks.cpp
   talk.cpp
   talks.cpp
+  token_subject.cpp
   transfer_window.cpp
   transfers.cpp
   value_updates.cpp

@@ -12,6 +12,7 @@
 #include "bus/app_version.hpp"
 #include "bus/codec.hpp"
 #include "bus/tuning.hpp"
+#include "sync/token_subject.hpp"
 #include "sync/tuning.hpp"
 #include "transport/tuning.hpp"
 
@@ -126,6 +127,7 @@ void Link::ask_token(TokenAnswer then) {
 void Link::greet_first(const Result<std::string>& token) {
   if (!token.ok()) return down(token.error());
   state_ = State::kGreeting;
+  subject_ = subject_of(*token);
   host_clock_ = {};
   clock_asked_ = clock_.now();
   greet(*token);

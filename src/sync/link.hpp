@@ -82,6 +82,8 @@ class Link final : public transport::ConnectionEvents {
   }
   /// The grants that the host reported, or else those that the token lists.
   const std::vector<access::Grant>& grants() const { return grants_; }
+  /// The subject_of() the token with which the last connection began.
+  const std::string& subject() const { return subject_; }
   std::size_t queued_bytes() const { return connection_ ? connection_->queued_bytes() : 0; }
 
  private:
@@ -111,6 +113,7 @@ class Link final : public transport::ConnectionEvents {
   const LinkOptions options_;
   LinkEvents& events_;
   std::vector<access::Grant> grants_;
+  std::string subject_;
 
   State state_ = State::kStopped;
   std::unique_ptr<transport::Connection> connection_;

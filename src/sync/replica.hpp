@@ -127,6 +127,10 @@ class Replica final : public object::LiveObjectEvents,
   /// Whether the first `made` local changes are settled, and the room has what it was found to
   /// lack.
   bool settled(std::uint64_t made) const { return edits_.has_settled(made) && !room_lacks_; }
+  /// Whether it has content that the hub lacks. The initial value of open() does not count.
+  bool has_unsent() const {
+    return !settled(edits_.made()) || (creation_.is_open() && !creation_.merges());
+  }
 
   /// Whether it is the same here and in the room, with the first `made` local changes settled.
   /// Errors: why it will not be for now: it is followed no more, waits for a decision, or the host

@@ -13,27 +13,29 @@ namespace {
 
 constexpr std::uint64_t kStoreFormat = 1;
 
-Bytes encode_owner(const std::string& identity) {
+Bytes encode_owner(const StoreOwner& owner) {
   encoding::Writer writer;
-  writer.var_uint(kStoreFormat);
-  writer.var_string(identity);
+  writer.var_uint(owner.subject.empty() ? kStoreFormat : kSubjectStoreFormat);
+  writer.var_string(owner.identity);
+  if (!owner.subject.empty()) writer.var_string(owner.subject);
   return writer.take();
 }
 
-Result<std::string> decode_owner(ByteView bytes) {
+Result<StoreOwner> decode_owner(ByteView bytes) {
   encoding::Reader reader(bytes);
   const std::uint64_t format = reader.var_uint();
-  std::string identity(reader.var_string());
+  StoreOwner owner{.identity = std::string(reader.var_string())};
+  if (format == kSubjectStoreFormat) owner.subject = reader.var_string();
   if (!reader.failed() && format == kEncryptedStoreFormat)
     return Error(Code::kConflict, "wrong_key",
                  "the data file is encrypted: give its key in data_key or --data-key-file");
-  if (!reader.failed() && format > kStoreFormat)
+  if (!reader.failed() && format > kSubjectStoreFormat)
     return Error(Code::kUnavailable,
                  "the data was written by a newer version of Syncline: run that version");
   if (reader.failed() || !reader.at_end())
     return Error(Code::kInternal, "storage",
                  "the data file is damaged: its identity cannot be read");
-  return identity;
+  return owner;
 }
 
 /// Programs know damage in a data file by the reason "storage".
@@ -48,19 +50,19 @@ std::string stored_name_of(const StorageHooks& hooks, const std::string& url) {
 
 }  // namespace
 
-void read_identity(storage::Storage& storage,
-                   std::function<void(Result<std::optional<std::string>>)> done) {
+void read_owner(storage::Storage& storage,
+                std::function<void(Result<std::optional<StoreOwner>>)> done) {
   storage.load(kOwnerRecord, [&storage, done = std::move(done)](
                                  Result<std::optional<storage::Stored>> stored) {
     if (!stored.ok()) return done(load_error(stored.error()));
     if (stored->has_value()) {
-      Result<std::string> identity = decode_owner((*stored)->head);
-      if (!identity.ok()) return done(identity.error());
-      return done(std::optional(std::move(*identity)));
+      Result<StoreOwner> owner = decode_owner((*stored)->head);
+      if (!owner.ok()) return done(owner.error());
+      return done(std::optional(std::move(*owner)));
     }
     storage.list("", "", 1, [done](const Result<std::vector<storage::ListEntry>>& entries) {
       if (!entries.ok()) return done(entries.error());
-      if (entries->empty()) return done(std::optional<std::string>());
+      if (entries->empty()) return done(std::optional<StoreOwner>());
       done(Error(Code::kConflict, "other_use",
                  "the data file belongs to a hub or a hosting syncer, so a client cannot use it: "
                  "choose another file"));
@@ -71,30 +73,41 @@ void read_identity(storage::Storage& storage,
 void ReplicaStore::open(std::string identity, std::function<void(Result<Objects>)> done) {
   auto opening = std::make_shared<Opening>();
   opening->done = std::move(done);
-  read_identity(ports_.storage, scope_.bind([this, identity,
-                                             opening](Result<std::optional<std::string>> found) {
+  read_owner(ports_.storage, scope_.bind([this, identity,
+                                          opening](Result<std::optional<StoreOwner>> found) {
     if (!found.ok()) return opening->done(found.error());
-    if (!*found) return claim(identity, opening);
-    if (**found != identity)
+    if (!*found)
+      return write_owner({.identity = identity}, [opening](const Result<void>& claimed) {
+        opening->done(claimed.ok() ? Result<Objects>(Objects()) : claimed.error());
+      });
+    owner_ = **found;
+    if (owner_.identity != identity)
       return opening->done(Error(Code::kConflict, "other_identity",
-                                 "the data file belongs to " + **found + ", not to " + identity +
-                                     ": use that identity, or choose another file"));
+                                 "the data file belongs to " + owner_.identity + ", not to " +
+                                     identity + ": use that identity, or choose another file"));
     list_next(opening);
   }));
 }
 
-void ReplicaStore::claim(const std::string& identity, std::shared_ptr<Opening> opening) {
-  storage::Record owner{.object = kOwnerRecord,
-                        .seq = 0,
-                        .kind = storage::RecordKind::kHead,
-                        .author = {},
-                        .time_ms = ports_.clock.wall_ms(),
-                        .bytes = encode_owner(identity)};
-  ports_.storage.append({std::move(owner)},
-                        scope_.bind([opening](const Result<storage::Ticket>& claimed) {
-                          if (!claimed.ok()) return opening->done(claimed.error());
-                          opening->done(Objects());
-                        }));
+void ReplicaStore::note_subject(const std::string& subject) {
+  if (!subject.empty() && subject != owner_.subject)
+    write_owner({.identity = owner_.identity, .subject = subject}, [](const Result<void>&) {});
+}
+
+void ReplicaStore::write_owner(const StoreOwner& owner, std::function<void(Result<void>)> done) {
+  storage::Record record{.object = kOwnerRecord,
+                         .seq = 0,
+                         .kind = storage::RecordKind::kHead,
+                         .author = {},
+                         .time_ms = ports_.clock.wall_ms(),
+                         .bytes = encode_owner(owner)};
+  ports_.storage.append(
+      {std::move(record)},
+      scope_.bind([this, owner, done = std::move(done)](const Result<storage::Ticket>& written) {
+        if (!written.ok()) return done(written.error());
+        owner_ = owner;
+        done({});
+      }));
   if (ports_.hooks.hurry) ports_.hooks.hurry();
 }
 

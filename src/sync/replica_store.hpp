@@ -19,12 +19,20 @@ namespace syncline::sync {
 inline constexpr const char* kOwnerRecord = "syncline:replicas";
 /// The format of that record in an encrypted file.
 inline constexpr std::uint64_t kEncryptedStoreFormat = 2;
+/// Its format if it has a subject. This is the newest one.
+inline constexpr std::uint64_t kSubjectStoreFormat = 3;
 
-/// The identity that a storage belongs to; nullopt for one that holds nothing yet. Error:
+struct StoreOwner {
+  std::string identity;
+  /// The subject_of() the last provider's token that a hub has accepted for it, or empty.
+  std::string subject = {};
+};
+
+/// The user that a storage belongs to; nullopt for one that holds nothing yet. Error:
 /// {kConflict, "other_use"} for one that holds the objects of a host instead of replicas;
 /// {kConflict, "wrong_key"} for an encrypted one.
-void read_identity(storage::Storage& storage,
-                   std::function<void(Result<std::optional<std::string>>)> done);
+void read_owner(storage::Storage& storage,
+                std::function<void(Result<std::optional<StoreOwner>>)> done);
 
 /// Identity. Thread: the executor.
 class ReplicaStore {
@@ -36,6 +44,9 @@ class ReplicaStore {
   /// if it is nobody's yet. Errors: {kConflict, "other_identity" or "other_use"}, and whatever
   /// concerns the whole storage. Call once; `done` comes in a later turn.
   void open(std::string identity, std::function<void(Result<Objects>)> done);
+
+  /// Stores the owner's subject, unless it is empty. If that fails, the next call tries again.
+  void note_subject(const std::string& subject);
 
   /// Why what is kept of an object could not be read; nullptr where it could.
   const Error* damaged(const std::string& url) const;
@@ -54,11 +65,13 @@ class ReplicaStore {
     Objects objects;
     std::function<void(Result<Objects>)> done;
   };
-  void claim(const std::string& identity, std::shared_ptr<Opening> opening);
+  void write_owner(const StoreOwner& owner, std::function<void(Result<void>)> done);
   void list_next(std::shared_ptr<Opening> opening);
   void load_next(std::shared_ptr<Opening> opening, std::vector<std::string> urls);
 
   const JournalPorts ports_;
+  /// As it is stored.
+  StoreOwner owner_;
   std::map<std::string, std::shared_ptr<Journal>> journals_;
   std::map<std::string, Error> damaged_;
   /// Storage callbacks hold a weak one.

@@ -109,6 +109,7 @@ void Syncer::on_up(const bus::Welcome& welcome) {
   trace(true, bus::Hello{});
   trace(false, welcome);
   down_.reset();
+  if (store_) store_->note_subject(link_.subject());
   if (options_.hooks.on_connection) options_.hooks.on_connection(nullptr);
   requests_.on_up();
   // Subscribing calls nobody back, so the map stays as it is.

@@ -18,6 +18,7 @@
 #include "bus/edit_operations.hpp"
 #include "sync/flushes.hpp"
 #include "sync/link.hpp"
+#include "sync/losses.hpp"
 #include "sync/parked_edits.hpp"
 #include "sync/replica.hpp"
 #include "sync/replica_store.hpp"
@@ -260,6 +261,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::vector<Parked> parked() const;
   void resume(const std::string& url, std::uint64_t id, Done<void> done);
   void drop(const std::string& url, std::uint64_t id, Done<void> done);
+  /// Returns what would be lost if the storage were deleted now.
+  Losses losses() const;
 
  private:
   // LinkEvents

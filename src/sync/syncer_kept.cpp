@@ -151,6 +151,14 @@ std::vector<Parked> Syncer::parked() const {
   return all;
 }
 
+Losses Syncer::losses() const {
+  Losses losses;
+  for (const auto& [url, replica] : replicas_)
+    if (replica->has_unsent()) losses.unsent.insert(url);
+  for (const Parked& edit : parked()) losses.rejected.insert(edit.url);
+  return losses;
+}
+
 void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {
   later([this, url, id, done = std::move(done)] {
     const Result<std::string> canonical = own_url(url, identity_);

@@ -4,6 +4,7 @@ syncline_layer(syncline SOURCES
   conditional_writes.cpp
   data_cipher.cpp
   encrypted_storage.cpp
+  file_user.cpp
   hub_route.cpp
   late_shutdown.cpp
   live_list.cpp

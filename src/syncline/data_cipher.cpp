@@ -110,8 +110,8 @@ Result<std::string> DataCipher::decrypt(const std::string& name, storage::Stored
 Result<void> DataCipher::decrypt_owner(Bytes& head) const {
   encoding::Reader reader(head);
   const std::uint64_t format = reader.var_uint();
-  if (format > sync::kEncryptedStoreFormat) return {};  // sync::read_identity() reports it.
-  if (format < sync::kEncryptedStoreFormat)
+  if (format > sync::kSubjectStoreFormat) return {};  // sync::read_owner() reports it.
+  if (format != sync::kEncryptedStoreFormat)
     return Error(
         Code::kConflict, "not_encrypted",
         "the data file is not encrypted: open it without a key, or convert it with rekey_data");

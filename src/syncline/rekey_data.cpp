@@ -29,8 +29,8 @@ class BlockingDataFile {
 
   /// Waits for all writes, and checks that this is a client's file with the given key.
   void verify() {
-    wait_for<std::optional<std::string>>(
-        runtime_, [&](auto done) { sync::read_identity(*storage_, std::move(done)); });
+    wait_for<std::optional<sync::StoreOwner>>(
+        runtime_, [&](auto done) { sync::read_owner(*storage_, std::move(done)); });
     runtime_.wait([this] { return open_writes_ == 0; }, Duration::max());
     if (failure_) throw Error(*failure_);
   }

@@ -30,8 +30,8 @@ namespace {
 /// everyone to leave.
 constexpr Duration kFlushTimeout = std::chrono::seconds(2);
 constexpr Duration kStopTimeout = std::chrono::seconds(20);
-/// How long the hub may delay a start that the data file could serve.
-constexpr Duration kUserCheckTimeout = std::chrono::seconds(3);
+/// A longer timeout of sign_out() would overflow the clock.
+constexpr std::chrono::milliseconds kSignOutTimeoutMax = std::chrono::years(100);
 constexpr std::chrono::hours kSaveIntervalMax{24};
 
 HubRoute route_of(const SyncerOptions& options) { return {options.proxy, options.headers}; }
@@ -84,28 +84,6 @@ std::string identity_of(const SyncerOptions& options) {
   return access::bearer_of(token);
 }
 
-/// Returns the identity that opens a data file of `owner`, if the options name none. It is the
-/// owner unless the token shows otherwise, so that offline starts and expired tokens work.
-std::string user_of_file(const SyncerOptions& options, const std::string& owner) {
-  std::string token = options.token;
-  try {
-    if (options.new_token) token = options.new_token();
-  } catch (...) {
-    return owner;
-  }
-  if (std::string bearer = access::bearer_of(token); bus::identity_url(bearer).ok()) return bearer;
-  if (token.empty() && !options.new_token) return owner;
-  try {
-    const std::string named =
-        ask_identity(options.hub, route_of(options), token, kUserCheckTimeout);
-    return named == bus::kAnonymous ? owner : named;
-  } catch (const Error& error) {
-    // A token with claims may be the owner's, and have expired.
-    if (error.code() == Code::kUnauthenticated && access::payload_of(token).is_null()) throw;
-    return owner;
-  }
-}
-
 }  // namespace
 
 Syncer::Impl::Impl(SyncerOptions options)
@@ -127,7 +105,7 @@ Syncer::Impl::Impl(SyncerOptions options)
   }
 }
 
-void Syncer::Impl::open_data(const SyncerOptions& options) {
+void Syncer::Impl::open_data(SyncerOptions& options) {
   const std::shared_ptr<DataCipher> cipher = DataCipher::for_key(options.data_key);
   {
     const Executor::Guard guard = runtime->executor().enter();
@@ -144,19 +122,20 @@ void Syncer::Impl::open_data(const SyncerOptions& options) {
     }
   }
   const bool hosts = options.hub.empty();
-  std::optional<std::string> known;
+  std::optional<sync::StoreOwner> known;
   try {
-    known = wait_for<std::optional<std::string>>(
-        *runtime, [&](auto done) { sync::read_identity(*storage, std::move(done)); });
+    known = wait_for<std::optional<sync::StoreOwner>>(
+        *runtime, [&](auto done) { sync::read_owner(*storage, std::move(done)); });
   } catch (const Error& error) {
     if (!hosts || error.reason() != "other_use") throw;
   }
   if (hosts && known)
     throw Error(Code::kConflict, "other_use",
-                options.data + " is the client data file of " + *known +
+                options.data + " is the client data file of " + known->identity +
                     ": set hub, or choose another file");
   if (identity.empty() && !options.peer)
-    identity = checked_identity(known ? user_of_file(options, *known) : identity_of(options));
+    identity =
+        checked_identity(known ? file_user_.identify(options, *known) : identity_of(options));
 }
 
 void Syncer::Impl::start_peer(const SyncerOptions& options) {
@@ -302,13 +281,40 @@ void Syncer::Impl::finish_deletions() {
   }
 }
 
-void Syncer::Impl::wipe() {
+void Syncer::Impl::require_wipeable(const std::string& call) const {
   if (!has_hub_)
     throw Error(Code::kMalformed,
-                "wipe() needs a hub: the data of a hosting syncer or a peer may be the only copy");
+                call + " needs a hub: the data of a hosting syncer or a peer may be the only copy");
   if (runtime->inside())
     throw Error(Code::kConflict, "inside",
-                "wipe() cannot be called inside a callback or transaction: call it afterwards");
+                call + " cannot be called inside a callback or transaction: call it afterwards");
+}
+
+void Syncer::Impl::sign_out(std::chrono::milliseconds timeout) {
+  require_wipeable("sign_out()");
+  const auto flushed = std::make_shared<std::optional<Result<void>>>();
+  Executor::Guard guard = runtime->enter();
+  require_open();
+  if (!syncer->losses().unsent.empty()) {
+    syncer->flush([flushed](const Result<void>& result) { *flushed = result; });
+    guard.reset();
+    runtime->wait([flushed] { return flushed->has_value(); },
+                  std::min(timeout, kSignOutTimeoutMax));
+    guard = runtime->enter();
+    require_open();
+  }
+  std::string cause = connection && connection->error ? connection->error->message() : "";
+  if (*flushed && !(*flushed)->ok()) cause = (*flushed)->error().message();
+  syncer->losses().require_none(cause).or_throw();
+  // Under the same guard, so that no other thread writes after the check.
+  closed = true;
+  syncer->abandon();
+  guard.reset();
+  wipe();
+}
+
+void Syncer::Impl::wipe() {
+  require_wipeable("wipe()");
   if (is_wiped_.exchange(true)) throw Error(Code::kUnavailable, "the syncer was wiped");
   stop();
   if (!data_file_.empty()) adapters::wipe_database(data_file_).or_throw();
@@ -482,6 +488,11 @@ void Syncer::wipe() {
   // A copy, because a callback may destroy this syncer meanwhile.
   const Pointer impl = impl_;
   impl->wipe();
+}
+
+void Syncer::sign_out(std::chrono::milliseconds timeout) {
+  const Pointer impl = impl_;  // As in wipe().
+  impl->sign_out(timeout);
 }
 
 std::vector<Parked> Syncer::parked() const {

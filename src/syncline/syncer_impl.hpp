@@ -17,6 +17,7 @@
 #include "storage/storage.hpp"
 #include "sync/syncer.hpp"
 #include "syncline/conditional_writes.hpp"
+#include "syncline/file_user.hpp"
 #include "syncline/local_peer.hpp"
 #include "syncline/message_trace.hpp"
 #include "syncline/runtime.hpp"
@@ -100,7 +101,8 @@ class Syncer::Impl {
   /// Deletes `impl`: at once, or after the callback or transaction that the calling thread is in.
   static void destroy(Impl* impl);
 
-  /// As Syncer::wipe().
+  /// As Syncer::sign_out() and Syncer::wipe().
+  void sign_out(std::chrono::milliseconds timeout);
   void wipe();
   /// Throws kUnavailable once the syncer is closed.
   void require_open() const;
@@ -160,10 +162,11 @@ class Syncer::Impl {
   void warn_of_idle_save();
 
  private:
-  void open_data(const SyncerOptions& options);
+  void open_data(SyncerOptions& options);
   void start_peer(const SyncerOptions& options);
   void open(const SyncerOptions& options);
   void host_objects(const SyncerOptions& options);
+  void require_wipeable(const std::string& call) const;
   void flush_until(Duration deadline);
   void finish_deletions();
   void stop();
@@ -175,6 +178,7 @@ class Syncer::Impl {
   /// An absolute path, or empty.
   const std::string data_file_;
   sync::StorageHooks storage_hooks_;
+  FileUser file_user_;
   std::atomic<bool> is_wiped_ = false;
   bool has_warned_of_save_ = false;
 };

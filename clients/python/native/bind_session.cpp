@@ -1,6 +1,7 @@
 // Binds Session: starting a syncer with its hooks, polling it, and delivering its events.
 #include "arguments.hpp"
 #include "bindings.hpp"
+#include "syncline/file_user.hpp"
 
 namespace syncline::python {
 namespace {
@@ -102,9 +103,12 @@ void start(Session& session, const nb::kwargs& keywords) {
   if (given.has("peer"))
     options.peer = peer_options(Arguments(nb::cast<nb::dict>(given.object("peer"))));
   if (given.flag("asks_for_tokens")) {
-    options.new_token = [&session] {
-      return call_hook(session, "new_token", {}, Code::kUnauthenticated).string();
-    };
+    options.new_token =
+        TimedTokenFunction{[&session](std::optional<std::chrono::milliseconds> timeout) {
+          const Value seconds =
+              timeout ? Value(std::chrono::duration<double>(*timeout).count()) : Value();
+          return call_hook(session, "new_token", seconds, Code::kUnauthenticated).string();
+        }};
     options.async_token = std::bind_front(request_token, std::ref(session));
   }
   if (given.flag("resolves_conflicts"))

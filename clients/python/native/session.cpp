@@ -48,16 +48,16 @@ void Session::close() {
   end();
 }
 
-void Session::wipe() {
+void Session::wipe(bool spares_edits) {
   require_own_process();
   require_outside();
   const Entry entry(*this);
   Syncer& wiped = syncer();
   try {
-    without_gil([&] { wiped.wipe(); });
+    without_gil([&] { spares_edits ? wiped.sign_out({}) : wiped.wipe(); });
   } catch (const Error& error) {
-    // Only a syncer without a hub is still running.
-    if (error.code() != Code::kMalformed) end();
+    // A syncer without a hub, or with edits to spare, is still running.
+    if (error.code() != Code::kMalformed && !error.reason().ends_with("_edits")) end();
     throw;
   }
   end();

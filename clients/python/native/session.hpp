@@ -48,7 +48,8 @@ class Session {
   /// Destroys the syncer, if there is one. Throws kConflict "inside" under the lock.
   void close();
   /// Wipes the syncer and closes the session. Throws as close(), syncer() and Syncer::wipe() do.
-  void wipe();
+  /// With `spares_edits` it is a Syncer::sign_out() that does not wait.
+  void wipe(bool spares_edits);
   bool is_closed() const { return is_closed_; }
   /// Throws kUnavailable "closed". REQUIRES: the lock.
   Syncer& syncer();

@@ -11,7 +11,7 @@ import subprocess
 from datetime import datetime, timedelta, timezone
 
 import pytest
-from support import COMMAND, Hub, Inbox, absent_hub, identity, raises, run_python
+from support import COMMAND, PATIENCE, Hub, Inbox, absent_hub, identity, raises, run_python
 
 import syncline
 
@@ -345,6 +345,23 @@ def test_wipe_closes_the_syncer_and_deletes_its_data_file(connect, tmp_path, url
     with pytest.raises(syncline.MalformedError, match="needs a hub"):
         host.wipe()
     assert host.objects() == []
+
+
+def test_sign_out_keeps_the_edits_of_an_object_that_was_closed_offline(connect, tmp_path, url):
+    with connect("ann", data=tmp_path / "ann.db") as ann:
+        ann.create(url, {"n": 0})
+        ann.flush()
+    with connect("ann", hub="ws://127.0.0.1:1", data=tmp_path / "ann.db") as ann:
+        ann.subscribe(url)["n"] = 1
+        ann.unsubscribe(url)
+    ann = connect("ann", data=tmp_path / "ann.db")
+    with raises(syncline.ConflictError, "rejected_edits"):
+        ann.sign_out()
+    ann.subscribe(url)
+    ann.resume(*ann.parked())
+    ann.sign_out(timeout=PATIENCE)
+    assert (ann.closed, os.listdir(tmp_path)) == (True, [])
+    assert connect("ann").subscribe(url)["n"] == 1
 
 
 def test_an_async_syncer_is_wiped(hub, tmp_path, url):

@@ -1,6 +1,8 @@
 """Slow and async token functions, and the options for office networks."""
 
 import asyncio
+import base64
+import json
 import socket
 import threading
 
@@ -8,6 +10,59 @@ import pytest
 from support import PATIENCE, Inbox, identity
 
 import syncline
+
+NO_HUB = "ws://127.0.0.1:1"
+
+
+def unsigned_token(claims):
+    return f"e30.{base64.urlsafe_b64encode(json.dumps(claims).encode()).decode().rstrip('=')}."
+
+
+@pytest.mark.parametrize(
+    ("first", "renewed", "other"),
+    [
+        ({"sub": "a", "exp": 1}, {"exp": 2, "sub": "a", "roles": "x"}, {"sub": "b", "exp": 1}),
+        ({"sub": "a", "iss": "x"}, {"iss": "x", "sub": "a"}, {"sub": "a", "iss": "y"}),
+        ({"sub": 2**53 + 1}, {"sub": 2**53 + 1, "jti": "2"}, {"sub": 2**53}),
+        ({"uid": "a", "exp": 1}, {"exp": 2, "uid": "a"}, {"uid": "b", "exp": 1}),
+    ],
+)
+def test_a_data_file_tells_provider_tokens_apart_offline(
+    connect, url, tmp_path, first, renewed, other
+):
+    data, key = tmp_path / "ann.db", bytes(32)
+    with connect("ann", data=data, token=unsigned_token(first)) as ann:
+        ann.create(url, {"n": 1})
+        ann.flush()
+    with pytest.raises(syncline.ConflictError, match="not encrypted"):
+        syncline.Syncer(hub=NO_HUB, data=data, data_key=key)
+    syncline.rekey_data(data, None, key)
+    with pytest.raises(syncline.ConflictError, match="another user's"):
+        syncline.Syncer(hub=NO_HUB, data=data, data_key=key, token=unsigned_token(other))
+    with syncline.Syncer(hub=NO_HUB, data=data, data_key=key, token=unsigned_token(renewed)) as ann:
+        assert ann.subscribe(url)["n"] == 1
+
+
+@pytest.mark.parametrize("is_online", [False, True])
+def test_a_stored_copy_opens_while_the_user_signs_in(connect, hub, url, tmp_path, is_online):
+    with connect("ann", data=tmp_path / "ann.db") as first:
+        first.create(url, {"n": 0})
+    dialogs, signed_in = [], threading.Event()
+
+    def token():
+        if not signed_in.is_set():
+            dialogs.append(threading.current_thread())
+        signed_in.wait()
+        return ""
+
+    address = hub.url if is_online else NO_HUB
+    with syncline.Syncer(hub=address, data=tmp_path / "ann.db", token=token) as ann:
+        ann.subscribe(url)["n"] = 1
+        if is_online:
+            signed_in.set()
+            ann.flush()
+    signed_in.set()
+    assert len(dialogs) == 1
 
 
 def test_a_slow_token_function_blocks_no_write_and_no_save(connect, url, tmp_path):

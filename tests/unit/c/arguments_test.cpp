@@ -76,6 +76,7 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(address, "h", ann);
   SPOIL(poll, "h", ann);
   SPOIL(descriptor, "hr", ann, &descriptor);
+  SPOIL(sign_out, "ho", ann, "{}");
   SPOIL(wipe, "h", ann);
   SPOIL(rekey_data, "r..", file.c_str(), nullptr, nullptr);
   SPOIL(on, "hhrrr", ann, board, "event", callback, &listener);

@@ -70,7 +70,7 @@ TEST_F(DataCipherTest, RejectsTheRecordsOfAnotherObject) {
 
 TEST_F(DataCipherTest, RejectsEveryChangeToTheOwnerRecord) {
   const Bytes owner = sealed_head(sync::kOwnerRecord);
-  // The first byte is the format, which read_identity() checks.
+  // The first byte is the format, which read_owner() checks.
   for (std::size_t at = 1; at < owner.size(); ++at) {
     sealed_.head = owner;
     sealed_.head[at] ^= 1U;

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <map>
 #include <set>
 #include <thread>
@@ -167,6 +168,28 @@ TEST_F(OfflineFile, AHostIsNotWiped) {
   host.create(kBoard).get();
   EXPECT_EQ(reason([&] { host.wipe(); }), "malformed");
   EXPECT_EQ(host.objects().get(), std::vector<std::string>{kBoard});
+}
+
+TEST_F(OfflineFile, SigningOutKeepsACreatedObjectButNotTheInitialValueOfOpen) {
+  Syncer alice(options());
+  alice.open("comm://example.org/opened", Value::object({{"title", "Plan"}})).get();
+  const DataObject board = alice.create(kBoard).get();
+  EXPECT_EQ(reason([&] { alice.sign_out(0ms); }), "unsent_edits");
+  board["title"] = "Plan B";
+  alice.remove(kBoard).get();
+  alice.sign_out();
+  EXPECT_FALSE(std::filesystem::exists(file_));
+  EXPECT_EQ(reason([&] { alice.sign_out(); }), "unavailable");
+}
+
+TEST_F(OfflineFile, OpensWhileTheTokenFunctionWaitsForTheUser) {
+  Syncer(options()).create(kBoard).get();
+  std::promise<std::string> token;
+  const std::shared_future<std::string> signed_in = token.get_future();
+  Syncer alice(
+      {.hub = kNoHub, .data = file_, .new_token = [signed_in] { return signed_in.get(); }});
+  EXPECT_EQ(alice.subscribe(kBoard).get().url(), kBoard);
+  token.set_value("");
 }
 
 TEST_F(OfflineFile, OpensOfflineWhileThereIsNoToken) {

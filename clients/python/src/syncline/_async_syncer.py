@@ -7,7 +7,7 @@ import math
 import time
 import weakref
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from ._calls import Calls
 from ._errors import Error
@@ -18,6 +18,8 @@ from ._updates import Update
 
 if TYPE_CHECKING:
     from typing_extensions import Self
+
+_Result = TypeVar("_Result")
 
 
 class AsyncSyncer(Calls, Awaiting):
@@ -38,19 +40,31 @@ class AsyncSyncer(Calls, Awaiting):
         """Waits up to 2 seconds for acknowledgements, and ends all objects. They stay readable."""
         await self._end(self._close_session)
 
+    async def sign_out(self, *, timeout: float = 5) -> None:
+        """Waits at most `timeout` seconds for the hub to take all edits, and then wipes.
+
+        If that would lose an edit, it raises ConflictError with the reason "unsent_edits" or
+        "rejected_edits" instead, deletes nothing, and the syncer goes on.
+        """
+        if await self._end(self._try_sign_out):
+            return
+        with contextlib.suppress(Error):
+            await self.flush(timeout=timeout)
+        await self._end(lambda: self._wipe_session(spares_edits=True))
+
     async def wipe(self) -> None:
-        """Signs out: closes the syncer, and deletes the data file with its unsent edits.
+        """Closes the syncer, and deletes the data file with its unsent edits.
 
         It needs a hub, and a syncer that is still open.
         """
         await self._end(self._wipe_session)
 
-    async def _end(self, end_session: Callable[[], None]) -> None:
+    async def _end(self, end_session: Callable[[], _Result]) -> _Result:
         self._session.require_outside()
         loop = asyncio.get_running_loop()
         closing = loop.run_in_executor(None, end_session)
         closing.add_done_callback(lambda _: self._dispatcher.deliver())
-        await asyncio.shield(closing)
+        return await asyncio.shield(closing)
 
     async def __aenter__(self) -> "Self":
         return self

@@ -300,9 +300,19 @@ class Connection(ABC):
             self._dispatcher.deliver()
         report_log_records()
 
-    def _wipe_session(self) -> None:
+    def _try_sign_out(self) -> bool:
+        """Wipes, or returns False if edits are still to be sent."""
         try:
-            self._session.wipe()
+            self._wipe_session(spares_edits=True)
+        except Error as error:
+            if error.reason == "unsent_edits":
+                return False
+            raise
+        return True
+
+    def _wipe_session(self, *, spares_edits: bool = False) -> None:
+        try:
+            self._session.wipe(spares_edits)
         finally:
             if self.closed:
                 self._close_session()

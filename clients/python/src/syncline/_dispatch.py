@@ -159,9 +159,9 @@ class Dispatcher:
         else:
             self.session.announce()
 
-    def new_token(self, _: None) -> str:
+    def new_token(self, timeout: float | None) -> str:
         assert self.tokens is not None
-        return self.tokens.get()
+        return self.tokens.get(timeout)
 
     def request_token(self, request: _native.TokenRequest) -> None:
         assert self.tokens is not None

@@ -1,5 +1,6 @@
 """Syncer: the client whose requests block."""
 
+import contextlib
 import threading
 import time
 from typing import TYPE_CHECKING, Any
@@ -40,8 +41,20 @@ class Syncer(Calls, Blocking):
         """Waits up to 2 seconds for acknowledgements, and ends all objects. They stay readable."""
         self._close_session()
 
+    def sign_out(self, *, timeout: float = 5) -> None:
+        """Waits at most `timeout` seconds for the hub to take all edits, and then wipes.
+
+        If that would lose an edit, it raises ConflictError with the reason "unsent_edits" or
+        "rejected_edits" instead, deletes nothing, and the syncer goes on.
+        """
+        if self._try_sign_out():
+            return
+        with contextlib.suppress(Error):
+            self.flush(timeout=timeout)
+        self._wipe_session(spares_edits=True)
+
     def wipe(self) -> None:
-        """Signs out: closes the syncer, and deletes the data file with its unsent edits.
+        """Closes the syncer, and deletes the data file with its unsent edits.
 
         It needs a hub, and a syncer that is still open.
         """

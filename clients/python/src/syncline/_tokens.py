@@ -22,6 +22,19 @@ def _checked(token: object) -> str:
     return token
 
 
+class _FirstRequest:
+    """The request of a starting syncer, which may stop waiting for it."""
+
+    def __init__(self) -> None:
+        self.token: Future[str] = Future()
+
+    def answer(self, token: str) -> None:
+        self.token.set_result(token)
+
+    def refuse(self, reason: str) -> None:
+        self.token.set_exception(RuntimeError(reason))
+
+
 class TokenSource:
     """Makes one call at a time, whose result answers the newest request. Thread: any."""
 
@@ -33,7 +46,7 @@ class TokenSource:
         # With a loop or with polling, a plain function may rely on running in the program's thread.
         self._uses_thread = loop is None and not poll
         self._lock = threading.Lock()
-        self._request: _native.TokenRequest | None = None
+        self._request: _native.TokenRequest | _FirstRequest | None = None
         self._task: Future[None] | None = None
         self._thread: threading.Thread | None = None
 
@@ -41,11 +54,18 @@ class TokenSource:
     def is_pending(self) -> bool:
         return self._request is not None
 
-    def get(self) -> str:
-        """Blocks. A starting syncer finds its identity with it."""
-        return _checked(self._function())
+    def get(self, timeout: float | None) -> str:
+        """Blocks. A starting syncer finds its identity with it.
 
-    def request(self, request: _native.TokenRequest) -> None:
+        It raises after `timeout` seconds, unless the function must run in the program's thread.
+        """
+        if timeout is None or not self._uses_thread:
+            return _checked(self._function())
+        first = _FirstRequest()
+        self.request(first)
+        return first.token.result(timeout)
+
+    def request(self, request: _native.TokenRequest | _FirstRequest) -> None:
         with self._lock:
             running, self._request = self._request, request
         if running is not None:
@@ -60,8 +80,8 @@ class TokenSource:
         self._call()
 
     def wait(self, timeout: float) -> None:
-        """Waits for a call that runs on its own thread."""
-        if self._thread is not None:
+        """Waits for a call that runs on its own thread, if a connection needs its result."""
+        if self._thread is not None and not isinstance(self._request, _FirstRequest):
             with contextlib.suppress(RuntimeError):  # it is this thread, or has not started
                 self._thread.join(min(timeout, threading.TIMEOUT_MAX))
 
