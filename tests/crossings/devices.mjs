@@ -1,14 +1,13 @@
 // Each kind of storage, against each way in which a user leaves a device. README.md explains the table.
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
+import { createHmac, randomUUID } from "node:crypto";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { keyFile, tokenOf } from "../e2e/hub_key.mjs";
 import { DEADLINE, startHub, temporaryDirectory, unique } from "../e2e/support.mjs";
 import { Cable } from "./data/cable.mjs";
 import { patterns } from "./data/options.mjs";
@@ -59,6 +58,19 @@ const COLUMNS = {
     await cell.expectReturn({ hasNote: !!cell.row.storage });
   },
 
+  async "another user's offline start"(cell) {
+    await cell.leave();
+    cell.cable.refuse();
+    if (cell.row.hasOneUser) await assert.rejects(cell.start(tokenOf("bob")), { code: "409 other_identity" });
+    else assert.deepEqual(await cell.start(tokenOf("bob")).then(() => cell.call("objects")), []);
+    await cell.leave();
+    cell.cable.refuse();
+    await cell.start(tokenOf("ann", -600));
+    await cell.call("subscribe");
+    assert.equal(await cell.call("read", { path: ["note"] }), cell.note);
+    await cell.expectReturn({ hasNote: true });
+  },
+
   async kick(cell) {
     await carl.kick(cell.url, ANN);
     cell.cable.plug();
@@ -82,12 +94,61 @@ const COLUMNS = {
 
   async wipe(cell) {
     await cell.call("wipe");
-    await assert.rejects(cell.call("objects"), { code: /^503/ });
-    await cell.expectGone(cell.secret, cell.note, cell.url, ANN);
-    await cell.leave();
+    await cell.expectWiped();
     await cell.expectReturn({ hasNote: false });
   },
+
+  async "safe sign-out"(cell) {
+    await assert.rejects(cell.call("sign out", { value: 10 }), { code: "409 unsent_edits" });
+    assert.equal(await cell.call("read", { path: ["note"] }), cell.note);
+    cell.cable.plug();
+    await cell.call("sign out", { value: DEADLINE });
+    assert.equal(await cell.noteOnHub(), cell.note);
+    await cell.expectWiped();
+  },
+
+  async "safe sign-out on a dead link"(cell) {
+    cell.cable.plug();
+    await eventually(() => cell.call("connected"), true);
+    await cell.call("catch up");
+    cell.cable.stall();
+    await cell.call("assign", { path: ["note"], value: "later" });
+    await assert.rejects(cell.call("sign out", { value: 10 }), { code: "409 unsent_edits" });
+    cell.cable.plug();
+    await cell.call("catch up");
+    // With no edit left, it needs no hub.
+    cell.cable.unplug();
+    await cell.call("sign out", { value: DEADLINE });
+    assert.equal(await cell.noteOnHub(), "later");
+    await cell.expectWiped();
+  },
+
+  async "safe sign-out before an upgrade"(cell) {
+    await carl.setSchema(cell.url, {}, { minAppVersion: 2 });
+    cell.cable.plug();
+    for (let attempt = 0; attempt < 2; attempt++) await assert.rejects(cell.call("sign out", { value: DEADLINE }), { code: "409 unsent_edits" });
+    await cell.leave();
+    await carl.setSchema(cell.url, {}, { minAppVersion: 0 });
+    await cell.expectReturn({ hasNote: true });
+  },
+
+  async "safe sign-out of a rejected edit"(cell) {
+    await carl.setAccess(cell.url, "owner");
+    cell.cable.plug();
+    await assert.rejects(cell.call("sign out", { value: DEADLINE }), { code: "409 rejected_edits" });
+    assert.deepEqual(await cell.call("reports"), ["403 denied"]);
+  },
 };
+
+/** These columns are about what a storage keeps. */
+const NEED_STORAGE = ["another user's offline start", "safe sign-out before an upgrade", "safe sign-out of a rejected edit"];
+
+/** A token as an identity provider issues it. Only the hub knows the identity for its subject. */
+function tokenOf(name, seconds = 3600) {
+  const claims = { iss: "https://login.example.org/", sub: name, exp: Math.floor(Date.now() / 1000) + seconds, jti: randomUUID() };
+  const text = [{ alg: "HS256" }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
+  return `${text}.${createHmac("sha256", auth.secret).update(text).digest("base64url")}`;
+}
 
 class Cell {
   url = unique();
@@ -149,6 +210,12 @@ class Cell {
     assert.equal(await this.noteOnHub(), hasNote ? this.note : undefined);
   }
 
+  async expectWiped() {
+    await assert.rejects(this.call("objects"), { code: /^503/ });
+    await this.expectGone(this.secret, this.note, this.url, ANN);
+    await this.leave();
+  }
+
   async expectGone(...texts) {
     if (this.row.storage) assert.deepEqual(await this.#stored(...texts), []);
   }
@@ -167,8 +234,11 @@ async function eventually(read, expected) {
   assert.deepEqual(await read(), expected);
 }
 
-const hub = await startHub({ more: ["--auth", keyFile] });
-const carl = new Syncer({ url: hub.url, token: tokenOf("carl", 3600), WebSocket });
+const auth = { secret: randomUUID(), domain: "example.org", grants: [{ who: "*", object: "**", role: "writer" }] };
+const config = join(temporaryDirectory(), "hub.json");
+writeFileSync(config, JSON.stringify({ auth }));
+const hub = await startHub({ more: ["--config", config] });
+const carl = new Syncer({ url: hub.url, token: tokenOf("carl"), WebSocket, appVersion: 2 });
 const programs = Object.fromEntries(ROWS.map(({ language }) => [language, new Program("Ann", language)]));
 test.after(async () => {
   for (const program of Object.values(programs)) program.close();
@@ -179,7 +249,7 @@ test.after(async () => {
 for (const row of ROWS) {
   for (const [column, play] of Object.entries(COLUMNS)) {
     const name = `${column}: ${row.language}, ${row.storage ?? "no storage"}`;
-    if (!patterns.every((pattern) => pattern.test(name))) continue;
+    if (!patterns.every((pattern) => pattern.test(name)) || (!row.storage && NEED_STORAGE.includes(column))) continue;
     test(name, async (t) => {
       const cell = new Cell(row, programs[row.language]);
       t.after(() => cell.leave().finally(() => cell.cable.close()));

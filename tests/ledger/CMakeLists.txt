@@ -23,6 +23,7 @@ syncline_ledger(defaults defaults)
 syncline_ledger(releases releases)
 syncline_ledger(members members)
 syncline_ledger(restores restores)
+syncline_ledger(sign_outs sign_outs)
 syncline_ledger(devices devices)
 # Its seeds wait real seconds.
 set_property(TEST ledger.devices APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=12)

@@ -56,6 +56,8 @@ class Session:
                     call("resume", self.syncer, self.url, one["id"], None)
                 call("undo_end_step", self.history)
                 return describe(newest)
+            case "sign out":
+                return self.sign_out(value)
             case "catch up":
                 return self.flush()
             case "read":
@@ -76,6 +78,14 @@ class Session:
             case _:
                 raise ValueError(op)
         return call("undo_end_step", self.history)
+
+    def sign_out(self, timeout_ms):
+        """Returns the reason why it has failed, or an empty string."""
+        try:
+            call("sign_out", self.syncer, {"timeout": timeout_ms})
+        except Failure as failure:
+            return failure.args[0]["reason"]
+        return ""
 
     def flush(self):
         """Returns whether an earlier call's `flush` has succeeded. C has no `catch_up`."""

@@ -13,6 +13,7 @@ import { withValue } from "./edit.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
 import { Fault } from "./model.mjs";
 import { someMigration } from "./releases.mjs";
+import { signOut } from "./sign_outs.mjs";
 import { clock } from "./world/clock.mjs";
 
 const isClient = (writer) => writer.link;
@@ -255,6 +256,9 @@ export const EVENTS = {
     perform: ({ releases, setup }, _writer, [name, killAfterMs]) => releases.release(name, { killAfterMs, isRequired: setup.features.includes("minimum versions") }),
   },
   kill: { needs: "kills", ...KILL },
+
+  "sign out": { needs: "sign-outs", weight: 10, for: (writer) => writer.file || isTab(writer), perform: (run, writer) => signOut(run, writer, { hasNetwork: true }) },
+  "sign out on a dead link": { needs: "sign-outs", isLocal: true, weight: 10, for: (writer) => writer.file || isTab(writer), perform: (run, writer) => signOut(run, writer, { hasNetwork: false }) },
 
   "lose power": { needs: "device options", ...KILL },
   // After a real second without an acknowledgement, a program holds its next edits back.

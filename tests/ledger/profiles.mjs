@@ -60,6 +60,12 @@ export const PROFILES = {
     // An assignment of two places can make a row unrecognisable, for which the model has no excuse.
     members: ALL_MEMBERS.filter((name) => name !== "rows"),
   },
+  sign_outs: {
+    steps: 40,
+    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.5], ...WRITERS, cat: ["cpp", 0.5], pam: ["python", 0.5], cid: ["c", 0.5] },
+    features: { "two places": 0.5, "sign-outs": 1, stalls: 0.5, offline: 0.8, reloads: 0.4, restarts: 0.4, undo: 0.2, compaction: 0.2, schema: 0.2, rules: 0.2, resuming: 0.3 },
+    members: ALL_MEMBERS,
+  },
   devices: {
     steps: 60,
     writers: { ann: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 1], pam: ["python", 0.6], cid: ["c", 0.7] },

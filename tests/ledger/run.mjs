@@ -145,7 +145,7 @@ export class Run {
     let isOpen = false;
     const opening = Promise.resolve(writer.open()).finally(() => (isOpen = true));
     opening.catch(() => {}); // awaited below
-    await this.#until(`${writer.name} does not open the object`, async () => {
+    await this.until(`${writer.name} does not open the object`, async () => {
       await writer.settle();
       if (!isOpen && !(online && (await this.#exchange(writer)))) await writer.wait();
       return isOpen;
@@ -189,7 +189,7 @@ export class Run {
     let own, stored;
     const difference = () => Object.keys({ ...own, ...stored }).filter((key) => !isDeepStrictEqual(own[key], stored[key]))
       .map((key) => `; it has ${key} = ${JSON.stringify(own[key])}, and the hub ${JSON.stringify(stored[key])}`);
-    await this.#until(() => `${writer.name} does not catch up${difference().join("")}`, async () => {
+    await this.until(() => `${writer.name} does not catch up${difference().join("")}`, async () => {
       if (!writer.link) return true;
       let caughtUp = await writer.hasCaughtUp();
       while (await this.#exchange(writer)) caughtUp = false;
@@ -242,7 +242,7 @@ export class Run {
     }
   }
 
-  async #until(problem, attempt) {
+  async until(problem, attempt) {
     const end = realNow() + PATIENCE_MS;
     for (let round = 0; !(await attempt()); round++) {
       if (realNow() > end) throw new Fault("stuck", typeof problem === "string" ? problem : problem());

@@ -173,6 +173,7 @@ class Session {
     if (op == "save") return save();
     if (op == "notices") return std::exchange(notices_, {});
     if (op == "resume") return resume();
+    if (op == "sign out") return sign_out(request["value"].as<std::int64_t>());
     if (op == "catch up") return catch_up();
     if (op == "end reason") return end_reason();
     if (op == "read") return object_.get();
@@ -290,6 +291,14 @@ class Session {
     return reports;
   }
 
+  /// Returns the reason why it has failed, or "".
+  std::string sign_out(std::int64_t timeout_ms) try {
+    syncer_.sign_out(std::chrono::milliseconds(timeout_ms));
+    return "";
+  } catch (const syncline::Error& error) {
+    return std::string(error.reason());
+  }
+
   /// Returns whether the `catch_up` that an earlier call started has succeeded.
   bool catch_up() {
     if (!catching_up_) catching_up_ = syncer_.catch_up(object_.url());
@@ -338,8 +347,11 @@ class Session {
 
 Value answer(std::unique_ptr<Session>& session, const Value& request) try {
   const std::string& op = request["op"].string();
-  if (op != "start" && op != "stop")
-    return Value::object({{"result", session->perform(op, request)}});
+  if (op != "start" && op != "stop") {
+    const Value result = session->perform(op, request);
+    if (op == "sign out" && result.string().empty()) session.reset();
+    return Value::object({{"result", result}});
+  }
   session.reset();
   if (op == "start") session = std::make_unique<Session>(request);
   return Value::object();

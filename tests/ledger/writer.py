@@ -62,6 +62,8 @@ class Session:
                 return self.write(request)
             case "transaction":
                 return self.transaction(request["writes"])
+            case "sign out":
+                return await self.sign_out(request["value"])
             case "set presence":
                 return self.syncer.set_presence(self.board.url, request["value"])
             case "presence":
@@ -126,6 +128,14 @@ class Session:
             await self.syncer.resume(one)
         self.history.end_step()
         return describe(newest)
+
+    async def sign_out(self, timeout_ms):
+        """Returns the reason why it has failed, or an empty string."""
+        try:
+            await self.syncer.sign_out(timeout=timeout_ms / 1000)
+        except syncline.ConflictError as error:
+            return error.reason
+        return ""
 
     def catch_up(self):
         """Returns whether the `catch_up` that an earlier call started has succeeded."""

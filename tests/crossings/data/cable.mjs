@@ -8,6 +8,7 @@ export class Cable {
   #server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
   #sockets = new Set();
   #isPlugged = true;
+  #isRefusing = false;
 
   async listen() {
     await once(this.#server.listen(0, "127.0.0.1"), "listening");
@@ -21,12 +22,19 @@ export class Cable {
     this.#sockets.clear();
   }
 
+  /** Breaks all connections, and ends new ones at once, until `plug`. */
+  refuse() {
+    this.unplug();
+    this.#isRefusing = true;
+  }
+
   /** Holds back what Ann would receive, until `plug`. She can still send. */
   stall() {
     for (const socket of this.#sockets) socket.cork();
   }
 
   plug() {
+    this.#isRefusing = false;
     if (this.#isPlugged) return this.#sockets.forEach((socket) => socket.uncork());
     this.#isPlugged = true;
     for (const socket of this.#sockets) this.#forward(socket);
@@ -38,6 +46,7 @@ export class Cable {
   }
 
   #accept(socket) {
+    if (this.#isRefusing) return void socket.destroy();
     this.#sockets.add(socket);
     socket.on("error", () => {}).on("close", () => this.#sockets.delete(socket));
     if (this.#isPlugged) this.#forward(socket);

@@ -130,6 +130,12 @@ export class JavaScriptWriter {
     return newest.flatMap(describe);
   }
 
+  /** Resolves to the reason why it has failed, or to "". */
+  signOut(timeout) {
+    this.disk.resume();
+    return this.#syncer.signOut({ timeout }).then(() => "", ({ reason }) => reason);
+  }
+
   endReason() {
     return this.#endReason;
   }

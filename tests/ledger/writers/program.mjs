@@ -116,6 +116,11 @@ class ProgramWriter {
     return this.call("resume");
   }
 
+  /** Resolves to the reason why it has failed, or to "". */
+  signOut(timeout) {
+    return this.call("sign out", { value: timeout });
+  }
+
   undo(direction) {
     return this.#process.call(direction);
   }

@@ -95,6 +95,8 @@ class Session:
                     self.subscribe(f"{url}-missing")
             case "set token":
                 self.token = value
+            case "sign out":
+                call("sign_out", self.syncer, {"timeout": value})
             case "wipe":
                 call("wipe", self.syncer)
             case "forget":

@@ -190,6 +190,8 @@ class Session {
       token_.set(value.string());
     } else if (op == "forget") {
       forget(url);
+    } else if (op == "sign out") {
+      syncer_.sign_out(std::chrono::milliseconds(value.as<std::int64_t>()));
     } else if (op == "wipe") {
       syncer_.wipe();
     } else if (op == "save and die") {

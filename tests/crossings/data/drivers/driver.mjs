@@ -104,6 +104,7 @@ class Session {
       case "set token": return void (this.token = value);
       case "objects": return syncer.objects();
       case "forget": return syncer.forget(url);
+      case "sign out": return syncer.signOut({ timeout: value });
       case "wipe": return syncer.wipe();
       case "stored": return contentOf(this.storage);
       case "warnings": return this.#warnings;

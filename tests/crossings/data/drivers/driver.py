@@ -132,6 +132,8 @@ class Session:
                 return self.warnings.messages
             case "execute":
                 return self.syncer.execute(url, *value)
+            case "sign out":
+                return self.syncer.sign_out(timeout=value / 1000)
             case "objects" | "wipe":
                 return getattr(self.syncer, op)()
             case "reports":
