@@ -13,7 +13,7 @@ const exempt = readFileSync(new URL("tools/lint/exempt.txt", import.meta.url), "
   .filter((line) => line && !line.startsWith("#"));
 
 export default defineConfig(
-  globalIgnores(["**/build/", "**/dist/", "**/.next/", ".cache/", "tests/release/*/stored.mjs", ...exempt]),
+  globalIgnores(["**/build/", "**/dist/", "**/.next/", ".cache/", "tests/release/*/{client,stored}.mjs", ...exempt]),
   js.configs.recommended,
   typescript.configs.recommended,
   { files: ["examples/**/*.{ts,tsx}"], extends: [reactHooks.configs.flat.recommended] },
