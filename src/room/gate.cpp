@@ -201,6 +201,9 @@ Result<void> RoomGate::judge(const bus::Message& message, const Question& asked)
         "a room does not accept the message \"" + std::string(bus::name_of(message.body)) + "\"");
   // That an object was deleted is told by the room, once that is stored.
   if (asked.free || head_.deleted_ms) return {};
+  if (!write_only_.empty() && message.from == write_only_ &&
+      std::holds_alternative<bus::Update>(message.body))
+    return {};
   const access::Decision decision = decide(message, asked);
   if (decision.allow) return {};
   if (asked.write) ++counters_.updates_refused;

@@ -48,6 +48,8 @@ class RoomGate final : public bus::Gate {
   /// Whether the sender of `message`, which is another request, may subscribe.
   Result<void> judge_as_subscriber(const bus::Message& message) const;
   std::string rule(const bus::Message& message) const override;
+  /// Lets the updates of one session pass without the right to subscribe. Empty: of none.
+  void pass_updates_of(bus::Address session) { write_only_ = std::move(session); }
 
   access::Circumstances circumstances() const;
   access::WriteVerdict write_verdict(const std::string& identity, const access::Token* token) const;
@@ -79,6 +81,7 @@ class RoomGate final : public bus::Gate {
   const Clock& clock_;
   Counters& counters_;
   const access::Policy* const policy_;
+  bus::Address write_only_;
 };
 
 }  // namespace syncline::room

@@ -238,7 +238,7 @@ void Room::answer_created(const bus::Message& message) {
                                             .owner = state_.head.owner,
                                             .position = created});
   if (!gate_.may(access::Action::kSubscribe, message.identity, message.token.get()))
-    return subscribers_.add_denied_creator(message.from);
+    return join_write_only(message);
   const Member& member = join(message);
   // The creator has the whole first state, which the rules may not let it keep.
   if (end_if_view_changed(member)) return;
@@ -348,6 +348,20 @@ Member& Room::join(const bus::Message& message) {
   return member;
 }
 
+void Room::join_write_only(const bus::Message& message) {
+  Member& creator = join(message);
+  creator.sight = views_.share(gate_.sight(message.identity, message.token.get()));
+  subscribers_.set_write_only(creator);
+  gate_.pass_updates_of(message.from);
+}
+
+void Room::end_unused_creation(const ChangeOutput& change) {
+  Member* const creator = subscribers_.write_only();
+  if (creator == nullptr || creator->has_sent_update || change.seq <= creator->position) return;
+  if (!std::exchange(creator->outdated, true))
+    end_subscription(*creator, {.reason = bus::kViewChanged});
+}
+
 void Room::activate(MemberId id) {
   log_.outputs().push(ActionOutput{[this, id, position = state_.seq] {
     Member* const member = subscribers_.find(id);
@@ -358,9 +372,9 @@ void Room::activate(MemberId id) {
 }
 
 void Room::leave(const bus::Address& session) {
-  subscribers_.remove_denied_creator(session);
   Member* const member = subscribers_.find(session);
   if (member == nullptr) return;
+  if (member->write_only) gate_.pass_updates_of({});
   writes_.drop_pending(*member);
   const MemberId id = member->id;
   subscribers_.remove(*member);
@@ -370,7 +384,7 @@ void Room::leave(const bus::Address& session) {
 
 void Room::flow(const bus::Message& message, const bus::Flow& request) {
   Member* member = subscribers_.find(message.from);
-  if (member == nullptr) return;
+  if (member == nullptr || member->write_only) return;
   if (request.congested) {
     member->congested = true;
     member->catching_up = false;

@@ -82,6 +82,11 @@ void Room::renew_rights() {
     const access::Verdict before = member.verdict.verdict;
     member.verdict = gate_.write_verdict(member.identity, member.token.get());
     const access::Verdict now = member.verdict.verdict;
+    if (member.write_only) {
+      // The client subscribes again, and the gate decides.
+      end_subscription(member, {.reason = bus::kViewChanged});
+      continue;
+    }
     if (!gate_.may(access::Action::kSubscribe, member.identity, member.token.get())) {
       shut_out(member);
       continue;
@@ -99,8 +104,6 @@ void Room::renew_rights() {
       services_.send(session, bus::Lacks{.state_vector = state_.doc->state_vector().encode()});
     member.epoch = head.epoch;
   }
-  if (subscribers_.has_denied_creator())
-    log_.outputs().push(ActionOutput{[this] { subscribers_.end_denied_creator(); }});
   calls_.drop_former_owners();
   watch_the_clock();
 }

@@ -105,3 +105,35 @@ test("a creator's copy becomes live once it may read", async () => {
   await until(() => his.value.note === "shared", "the change");
   assert.equal(his.value.text, "a");
 });
+
+test("a creator that may not read can edit and attach a file, and receives nothing of others", async () => {
+  const his = await bob.create(unique(), { text: "a" }, { access: DROP_BOX });
+  his.value.photo = await his.upload(Uint8Array.of(1, 2, 3));
+  await his.flush();
+  const hers = await owner.subscribe(his.url);
+  hers.value.note = "internal";
+  await hers.flush();
+  his.value.text = "b";
+  await his.flush();
+  await until(() => hers.value.text === "b", "the second edit");
+  assert.equal((await hers.download(hers.value.photo)).size, 3);
+  assert.deepEqual([Object.keys(his.value), his.rejected, his.ended], [["text", "photo"], [], null]);
+  await assert.rejects(bob.read(his.url), { code: 403 });
+});
+
+test("such a creator's edits obey the rules, and end with its right to write", async () => {
+  const [reads] = DROP_BOX.rules;
+  const manages = { effect: "allow", actions: ["write", "administer"], who: id("owner") };
+  const access = { rules: [reads, manages, { effect: "allow", actions: "write", who: "*", path: "/text" }] };
+  const forced = await bob.create(unique(), { text: "a" }, { access });
+  forced.on("refused", () => {});
+  forced.data.set("verdict", "innocent");
+  await assert.rejects(forced.flush(), { code: 403 });
+  assert.deepEqual([await owner.read(forced.url), forced.rejected.length], [{ text: "a" }, 1]);
+
+  const his = await bob.create(unique(), { text: "a" }, { access });
+  his.value.text = "b";
+  await his.flush();
+  await Promise.all([within(his.once("ended"), "the end of the copy"), owner.setAccess(his.url, { rules: [reads, manages] })]);
+  assert.deepEqual([his.ended.code, await owner.read(his.url)], [403, { text: "b" }]);
+});

@@ -8,7 +8,7 @@ namespace syncline::room {
 
 void PresenceRelay::receive(const bus::Message& message, const bus::Presence& frame) {
   const Member* const member = room_.subscribers.find(message.from);
-  if (member == nullptr) return;
+  if (member == nullptr || member->write_only) return;
   // A frame without content is a Yjs client's query.
   if (!frame.awareness) return member->congested ? void() : send_to(*member);
   const Result<std::vector<crdt::PresenceState>> states = crdt::decode_presence(*frame.awareness);

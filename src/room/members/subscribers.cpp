@@ -82,18 +82,14 @@ void Subscribers::remove(const Member& member) {
 void Subscribers::remove_all(const bus::Body& farewell) {
   by_id_.clear();
   for (const auto& [session, member] : std::exchange(members_, {}))
-    if (member.active) send(session, farewell);
-  if (const auto creator = std::exchange(denied_creator_, std::nullopt))
-    send(creator->session, farewell);
+    if (member.active || member.write_only) send(session, farewell);
 }
 
-void Subscribers::end_denied_creator() {
-  if (const auto creator = std::exchange(denied_creator_, std::nullopt))
-    send(creator->session, bus::Unsubscribed{.reason = bus::kViewChanged});
-}
-
-void Subscribers::remove_denied_creator(const bus::Address& session) {
-  if (denied_creator_ && denied_creator_->session == session) denied_creator_.reset();
+void Subscribers::set_write_only(Member& creator) {
+  write_only_ = creator.id;
+  creator.write_only = true;
+  // Its acknowledgements name only this position, so they do not count the changes of others.
+  creator.position = creator.told = state_.seq;
 }
 
 Member* Subscribers::find(const bus::Address& session) {
@@ -108,7 +104,6 @@ Member* Subscribers::find(MemberId id) const {
 
 void Subscribers::acknowledge(const ChangeOutput& change) {
   if (change.seq != 0) released_ = change.seq;
-  if (denied_creator_ && change.seq > denied_creator_->seq) end_denied_creator();
   Member* const author = find(change.author);
   if (author == nullptr || change.sequence == 0) return;
   author->acks.done(change.sequence);

@@ -26,17 +26,13 @@ class Subscribers {
   /// Adds the sender of `message` as an inactive member. REQUIRES: it is not a member.
   Member& add(const bus::Message& message);
   void remove(const Member& member);
-  /// Removes all members, and sends `farewell` to the active ones.
+  /// Removes all members, and sends `farewell` to those that know their channel.
   void remove_all(const bus::Body& farewell);
 
-  /// Notes the session that has just created the object, but may not subscribe. It is no member and
-  /// gets nothing. Its channel stays open while its copy is current, so that `create` succeeds.
-  void add_denied_creator(const bus::Address& session) { denied_creator_ = {session, state_.seq}; }
-  bool has_denied_creator() const { return denied_creator_.has_value(); }
-  /// Ends that channel, if it is open. The client subscribes again, and the gate decides.
-  void end_denied_creator();
-  /// Forgets the denied creator if it is `session`.
-  void remove_denied_creator(const bus::Address& session);
+  /// Makes `creator` the one write-only member. REQUIRES: it is not active.
+  void set_write_only(Member& creator);
+  /// Null if there is none.
+  Member* write_only() const { return find(write_only_); }
 
   /// Both return null if there is no such member. An id is never reused, so it tells a member from
   /// an earlier or later subscription of the same session.
@@ -45,7 +41,7 @@ class Subscribers {
   Members::iterator begin() { return members_.begin(); }
   Members::iterator end() { return members_.end(); }
   std::size_t size() const { return members_.size(); }
-  bool empty() const { return members_.empty() && !denied_creator_; }
+  bool empty() const { return members_.empty(); }
 
   /// The newest sequence number that members may see.
   std::uint64_t released() const { return released_; }
@@ -92,12 +88,6 @@ class Subscribers {
     std::size_t bytes = 0;
   };
 
-  struct DeniedCreator {
-    bus::Address session;
-    /// Of the object's first state.
-    std::uint64_t seq = 0;
-  };
-
   /// Sends the changes after `base` in one message to all members that stand there.
   void fan_out(std::uint64_t base);
   /// The same for partial members. Those who get equal parts share a message.
@@ -111,7 +101,7 @@ class Subscribers {
   Members members_;
   std::map<MemberId, Member*> by_id_;
   MemberId last_id_ = 0;
-  std::optional<DeniedCreator> denied_creator_;
+  MemberId write_only_ = 0;
   std::uint64_t released_;
   /// The value of `released_` at the last deliver().
   std::uint64_t delivered_;

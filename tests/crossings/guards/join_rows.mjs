@@ -38,6 +38,18 @@ async function nameSubdocument({ ann, guarded, room, url }) {
 
 export const JOIN_ROWS = {
   creation: { creates: true, prepare: (cell) => create(cell.bob, cell) },
+  "creation, and an update": {
+    creates: true,
+    async prepare(cell) {
+      const { channel } = await create(cell.bob, cell);
+      const doc = new Y.Doc();
+      doc.getMap("data").set("answer", 1);
+      const session = await cell.bob.session();
+      const acknowledged = session.next(({ type }) => type === "ack");
+      session.send("update", { channel, sequence: 1, relayed: false, update: Y.encodeStateAsUpdate(doc) });
+      await acknowledged;
+    },
+  },
   "creation, repeated on a new connection": {
     creates: true,
     async prepare(cell) {
