@@ -65,13 +65,10 @@ Result<void> LiveLists::validate(const bus::Address& session, bus::WatchList& re
   if (ports_.replicator != nullptr)
     return Error(Code::kMalformed, "unsupported", "a peer has no live lists: they need a hub");
   if (is_outdated_) return outdated_cluster();
-  SYNCLINE_TRY_ASSIGN(named, bus::named_glob(request.glob));
-  SYNCLINE_TRY_ASSIGN(glob, list_glob(named));
-  if (!request.after.empty() && !bus::is_object(request.after)) {
-    SYNCLINE_TRY_ASSIGN(url, bus::named_object(request.after));
-    request.after = std::move(url);
-  }
+  SYNCLINE_TRY_ASSIGN(glob, list_glob(request.glob));
+  SYNCLINE_TRY_ASSIGN(after, list_start(request.after));
   request.glob = std::move(glob);
+  request.after = std::move(after);
   SYNCLINE_TRY(parse_list_selection(request.only));
   if (request.limit == 0 || request.limit > kListEntries)
     return Error(Code::kMalformed, "invalid limit " + std::to_string(request.limit) +

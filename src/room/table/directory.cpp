@@ -76,29 +76,35 @@ void add_entry(const Head& head, const std::string& identity, const access::Toke
 }
 
 Result<std::string> list_glob(const std::string& text) {
-  Result<std::string> glob = bus::url_glob(text);
+  Result<std::string> glob = bus::named_glob(text);
   if (!glob.ok() || glob->size() <= kGlobBytes) return glob;
   return Error(Code::kTooLarge, "the glob has " + std::to_string(glob->size()) +
                                     " bytes; the limit is " + std::to_string(kGlobBytes));
 }
 
+Result<std::string> list_start(const std::string& after) {
+  return after.empty() || bus::is_object(after) ? after : bus::named_object(after);
+}
+
 void Directory::list(const bus::Message& message, const bus::List& request) {
   const Result<std::string> glob = list_glob(request.glob);
   if (!glob.ok()) return ports_.bus.refuse(message, glob.error());
+  const Result<std::string> after = list_start(request.after);
+  if (!after.ok()) return ports_.bus.refuse(message, after.error());
   const std::uint64_t limit =
       std::min(request.limit == 0 ? kListEntries : request.limit, kListEntries);
   const std::uint64_t id = ++last_listing_;
   const std::vector<bus::Address> tables = all_tables(ports_.bus);
   listings_.emplace(id, Listing{.request = message,
                                 .glob = *glob,
-                                .after = request.after,
+                                .after = *after,
                                 .limit = static_cast<std::size_t>(limit),
                                 .tables_left = tables.size()});
   for (const bus::Address& table : tables)
     send_internal(ports_.bus, table,
                   ListVolatile{.listing = id,
                                .glob = *glob,
-                               .after = request.after,
+                               .after = *after,
                                .identity = message.identity,
                                .token = message.token});
 }

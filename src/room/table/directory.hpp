@@ -20,8 +20,10 @@ namespace syncline::room {
 void add_entry(const Head& head, const std::string& identity, const access::Token* token,
                const Ports& ports, std::vector<bus::Entry>& entries);
 
-/// The canonical form of the glob of a list. Errors: kMalformed, kTooLarge.
+/// The canonical form of a list's glob of URLs or room names. Errors: kMalformed, kTooLarge.
 Result<std::string> list_glob(const std::string& text);
+/// The URL behind which a page begins. `after` may be a room name, or empty. Errors: kMalformed.
+Result<std::string> list_start(const std::string& after);
 
 /// The receiver at bus::kRooms; one per hub. Identity. Thread: the executor of its ports.
 class Directory final : private bus::Gate {
