@@ -260,6 +260,7 @@ struct SetSchema {
   std::string file;
   std::optional<std::string> operations;
   std::optional<std::string> min_app_version;
+  bool only_older = false;
   bool dry_run = false;
 };
 struct Log {

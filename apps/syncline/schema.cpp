@@ -19,24 +19,58 @@ Error without_prefix(const Error& error, const std::string& prefix) {
   return {error.code(), std::string(error.reason()), error.message().substr(prefix.size())};
 }
 
+/// Returns 0 if the description lacks the member, as that of an older hub may.
+std::uint64_t number_in(const Value& description, std::string_view name) {
+  const Value* const member = description.is_object() ? description.find(name) : nullptr;
+  return member != nullptr && member->is_number() ? member->as<std::uint64_t>() : 0;
+}
+
 class BulkMigration final : public BulkRun {
  public:
   /// `request` lacks the URL. It and `objects` must outlive the run.
   BulkMigration(Client& client, const std::vector<bus::Entry>& objects,
-                const bus::SetSchema& request)
-      : BulkRun(client, objects.size(), "object"), objects_(objects), request_(request) {}
+                const bus::SetSchema& request, bool only_older)
+      : BulkRun(client, objects.size(), "object"),
+        objects_(objects),
+        request_(request),
+        only_older_(only_older) {}
 
  private:
   bool start(std::size_t index) override {
-    bus::SetSchema request = request_;
-    request.url = objects_[index].url;
     send(index, [&](sync::Syncer& syncer, const Report& report) {
-      syncer.set_schema(std::move(request),
-                        [this, index, report](const Result<SetSchemaResult>& result) {
-                          report([this, index, result] { return finish(index, result); });
-                        });
+      only_older_ ? migrate_if_older(syncer, index, report) : migrate(syncer, index, 0, report);
     });
     return true;
+  }
+
+  /// Thread: the syncer's executor.
+  void migrate_if_older(sync::Syncer& syncer, std::size_t index, const Report& report) {
+    syncer.describe(
+        objects_[index].url, [this, &syncer, index, report](const Result<Value>& about) {
+          if (!about.ok())
+            return report([this, index, about] { return finish(index, about.error()); });
+          if (number_in(*about, "min_app_version") >= request_.min_app_version.as<std::uint64_t>())
+            return report([this] { return skip(); });
+          // The epoch keeps this request from undoing a newer migration that has come in between.
+          migrate(syncer, index, number_in(*about, "epoch"), report);
+        });
+  }
+
+  /// Thread: the syncer's executor.
+  void migrate(sync::Syncer& syncer, std::size_t index, std::uint64_t if_epoch,
+               const Report& report) {
+    bus::SetSchema request = request_;
+    request.url = objects_[index].url;
+    request.if_epoch = if_epoch;
+    syncer.set_schema(std::move(request),
+                      [this, index, report](const Result<SetSchemaResult>& result) {
+                        report([this, index, result] { return finish(index, result); });
+                      });
+  }
+
+  Result<void> skip() {
+    ++skipped_;
+    return {};
   }
 
   Result<void> finish(std::size_t index, const Result<SetSchemaResult>& result) {
@@ -53,13 +87,16 @@ class BulkMigration final : public BulkRun {
 
   std::string successes() const override {
     return std::to_string(migrated_) + (request_.dry_run ? " would be migrated, " : " migrated, ") +
-           std::to_string(unchanged_) + " unchanged";
+           std::to_string(unchanged_) + " unchanged" +
+           (only_older_ ? ", " + std::to_string(skipped_) + " skipped" : "");
   }
 
   const std::vector<bus::Entry>& objects_;
   const bus::SetSchema& request_;
+  const bool only_older_;
   std::size_t migrated_ = 0;
   std::size_t unchanged_ = 0;
+  std::size_t skipped_ = 0;
   /// Each is printed for the first object that has it.
   std::set<std::string> warnings_;
 };
@@ -96,7 +133,7 @@ int run(const SetSchema& arguments) {
     if (objects.empty())
       throw Error(Code::kNotFound,
                   "no object that " + hub.identity() + " may read matches " + glob);
-    status = BulkMigration(hub, objects, request).run();
+    status = BulkMigration(hub, objects, request, arguments.only_older).run();
   });
   return status;
 }

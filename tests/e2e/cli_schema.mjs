@@ -7,7 +7,7 @@ import { decode } from "../../clients/js/dist/protocol/codec.js";
 import { writeTemporary } from "./identity_provider.mjs";
 import { until } from "./providers.mjs";
 import { objectPath, restClient } from "./rest_client.mjs";
-import { as, asking, run, Running, startHub, unique } from "./support.mjs";
+import { as, asking, run, Running, startHub, syncer, unique } from "./support.mjs";
 
 const hub = await startHub();
 test.after(() => hub.stop());
@@ -34,8 +34,8 @@ async function createAll(contents, on = hub) {
   return { urls, words: (...more) => ["schema", `${prefix}/*`, ...more, ...as("ann")], states: () => Promise.all(urls.map(stateOf)) };
 }
 
-/** Starts a proxy that passes only the first `count` changes of schema to the hub. Returns its URL. */
-async function proxyFor(t, count) {
+/** Starts a proxy that passes only the first `count` changes of schema to the hub, each after `before`. Returns its URL. */
+async function proxyFor(t, count, before = () => {}) {
   const proxy = new WebSocketServer({ host: "127.0.0.1", port: 0 });
   t.after(() => proxy.close());
   proxy.on("connection", (near, { url }) => {
@@ -43,7 +43,8 @@ async function proxyFor(t, count) {
     const opened = once(far, "open");
     near.on("error", () => {}).on("close", () => far.terminate());
     near.on("message", (frame) => {
-      if (decode(new Uint8Array(frame)).type !== "set_schema" || count-- > 0) opened.then(() => far.send(frame));
+      if (decode(new Uint8Array(frame)).type !== "set_schema") opened.then(() => far.send(frame));
+      else if (count-- > 0) opened.then(before).then(() => far.send(frame));
     });
   });
   await once(proxy, "listening");
@@ -102,6 +103,36 @@ test("raising the minimum of an object that has the schema warns that the operat
   assert.equal(status, 0, stderr);
   assert.match(stderr, /warning: .*operations were skipped/);
   assert.deepEqual(await states(), [{ ...MIGRATED, data: { title: "Plan" } }]);
+});
+
+test("--only-older migrates only the objects below the given minimum", async () => {
+  const { urls, words, states } = await createAll([PLAN, PLAN, PLAN, PLAN]);
+  const none = writeTemporary(null, "none.json");
+  for (const minimum of [1, 2, 3]) await ok(["schema", urls[minimum], none, "--min-app-version", `${minimum}`, ...as("ann")]);
+  const before = await states();
+  assert.equal(await ok(words(...MIGRATION, "--only-older", "--dry-run")), "4 objects: 2 would be migrated, 0 unchanged, 2 skipped, 0 failed");
+  assert.deepEqual(await states(), before);
+  assert.equal(await ok(words(...MIGRATION, "--only-older")), "4 objects: 2 migrated, 0 unchanged, 2 skipped, 0 failed");
+  assert.deepEqual(await states(), [MIGRATED, MIGRATED, before[2], before[3]]);
+  const { status, stderr } = await run(words(schemaFile, "--only-older"), hub.env);
+  assert.deepEqual([status, stderr.includes("--min-app-version")], [2, true]);
+});
+
+test("--only-older does not undo a newer migration that overtakes it", async (t) => {
+  const { urls, words, states } = await createAll([PLAN]);
+  const newer = () => ok(["schema", urls[0], writeTemporary(null, "none.json"), "--min-app-version", "3", ...as("ann")]);
+  const { status } = await run(words(...MIGRATION, "--only-older"), { SYNCLINE_HUB: await proxyFor(t, 1, newer) });
+  assert.deepEqual([status, await states()], [1, [{ ...untouched(PLAN), minimum: 3 }]]);
+});
+
+test("a program's list takes room names, as the command does", async (t) => {
+  const ann = syncer(hub, "ann");
+  t.after(() => ann.close());
+  for (const name of ["my docs/1", "my docs/2", "my docs/3/notes"]) await ann.create(name);
+  const list = async (...all) => (await ann.list(...all)).map(({ url }) => url.replace("yjs://local/my%20docs/", ""));
+  assert.deepEqual(await list("my docs/*"), ["1", "2"]);
+  assert.deepEqual(await list("my docs/**", { after: "my docs/1" }), ["2", "3/notes"]);
+  assert.deepEqual(await list("yjs://local/my%20docs/*"), ["1", "2"]);
 });
 
 test("create sets a minimum version", async () => {

@@ -213,6 +213,8 @@ void add_schema(CommandLine& line) {
       ->type_name("FILE");
   sub.add_option("--min-app-version", to.min_app_version, "Turn away programs of a lower version")
       ->type_name("N");
+  sub.add_flag("--only-older", to.only_older, "Skip objects whose minimum version is N or higher")
+      ->needs("--min-app-version");
   sub.add_flag("--dry-run", to.dry_run, "Name the objects that would fail, and change nothing");
   add_caller(sub, to.caller);
 }
