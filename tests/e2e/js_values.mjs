@@ -1,4 +1,4 @@
-// Values in events and methods: each fails with 400, or arrives as a released client sends it.
+// Values in events and methods: each arrives as a released client sends it, or fails with 400.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Syncer } from "@syncline/client";
@@ -16,18 +16,17 @@ class Point {
 const point = new Point();
 const cycle = {};
 cycle.self = cycle;
-const LOST = [
+const EMPTIED = [
   new Map([[1, 2]]),
   new Set([1]),
   new ArrayBuffer(1),
   new Error("no"),
   /a/,
   Promise.resolve(),
-  1n << 63n,
-  cycle,
   new Date(0),
   new URL("https://example.org/"),
 ];
+const UNSENDABLE = [1n << 63n, cycle];
 const KEPT = {
   points: [point, point],
   bytes: [new Uint8Array(), Buffer.from("a"), new Float32Array([1]), new Float32Array()],
@@ -61,15 +60,26 @@ async function waysOf(t, Client) {
 }
 
 for (const way of ["event", "argument", "result"]) {
-  test(`${way}: a value that would lose its content fails with 400`, async (t) => {
+  test(`${way}: a cycle or a huge bigint fails with 400`, async (t) => {
     const send = (await waysOf(t, Syncer))[way];
-    for (const due of LOST)
+    for (const due of UNSENDABLE)
       await assert.rejects(send([{ due }]), {
         code: 400,
         reason: "malformed",
         message: /\/0\/due/,
       });
     assert.equal(await send(1), 1);
+  });
+
+  test(`${way}: a built-in object arrives empty beside the other members, and is logged`, async (t) => {
+    const logged = t.mock.method(console, "error", () => {});
+    const send = (await waysOf(t, Syncer))[way];
+    for (const due of EMPTIED) {
+      logged.mock.resetCalls();
+      assert.deepEqual(await send([{ id: 1, due }]), [{ id: 1, due: {} }]);
+      assert.equal(logged.mock.callCount(), 1);
+      assert.match(logged.mock.calls[0].arguments[0].message, /\/0\/due/);
+    }
   });
 
   test(`${way}: other values arrive as from a released client`, { skip }, async (t) => {

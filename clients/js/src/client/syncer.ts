@@ -378,15 +378,15 @@ export class Syncer extends Emitter<SyncerEvents> {
     await this.requests.send({ type: "decline", url, what, reason }, REPEATABLE);
   }
 
-  /** Calls a method of the object's owner. Errors: 400 (a value such as a Date), 403, 503 (no handler), 408, and the method's own. */
+  /** Calls a method of the object's owner. Errors: 400 (a cycle), 403, 503 (no handler), 408, and the method's own. */
   async execute(url: string, method: string, parameters: JsonInput = null): Promise<Json> {
-    checkSendable(parameters);
+    checkSendable(parameters, `the parameters of ${method}`);
     return expect(await this.requests.send({ type: "execute", url, method, parameters: parameters as Json }), "value").value;
   }
 
-  /** Sends an event to the other subscribers of an object that is open here. It is not stored. Errors: 400 (a value such as a Date), 503. */
+  /** Sends an event to the other subscribers of an object that is open here. It is not stored. Errors: 400 (a cycle), 503. */
   async sendEvent(url: string, name: string, value: JsonInput = null): Promise<void> {
-    checkSendable(value);
+    checkSendable(value, `the event ${name}`);
     url = objectUrl(url);
     const object = this.subscriptions.get(url)?.object;
     if (object?.replica.compacted) await atMost(this.requests.timeout, this.offline(object.once("rebuilt")));

@@ -1,5 +1,5 @@
 // Questions that a copy answers in its object's name, while its identity owns it.
-import { logError, SynclineError, unshareable } from "../base/error.js";
+import { SynclineError } from "../base/error.js";
 import type { Json, JsonInput, Message, MessageOf } from "./codec.js";
 import { checkSendable } from "./sendable.js";
 
@@ -42,10 +42,8 @@ export class Questions {
       const answerer = this.answerers.get(action);
       if (!answerer) throw new SynclineError(503, "no_handler", `no handler is registered for "${action}"`);
       const result = (await answerer({ by, value })) ?? null;
-      // A handler such as `() => map.set(key, value)` has worked, so its call must not fail.
-      if (result instanceof Map || result instanceof Set) logError(unshareable("a Map or Set", `the result of ${action}`, "use JSON"));
       // The result of a join request is passed to no program.
-      else if (action !== "subscribe") checkSendable(result);
+      if (action !== "subscribe") checkSendable(result, `the result of ${action}`);
       this.reply({ ...answer, ...nothing, ok: true, value: result as Json });
     } catch (error) {
       const { code, reason } = error instanceof SynclineError ? error : { code: 403, reason: "refused" };

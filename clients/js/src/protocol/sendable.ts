@@ -1,22 +1,30 @@
 // Checks the values of events and methods, which travel outside the document.
-import { unshareable } from "../base/error.js";
+import { logError, unshareable } from "../base/error.js";
 
 /**
- * Throws 400 for a cycle, a bigint beyond 64 bits, and a built-in object that would arrive as `{}`, such as a Date.
- * Unlike a write, it accepts class instances and their methods: released programs send those for their data members.
+ * Throws 400 for a cycle, or a bigint beyond 64 bits. Logs the first built-in object that will arrive as `{}`,
+ * such as a Date. Released programs send those, and class instances, in members that no receiver reads.
+ * `name` says in messages what the value is.
  */
-export function checkSendable(value: unknown, at = "", ancestors: unknown[] = []): void {
-  const fail = (what: string): never => {
-    throw unshareable(`the ${what}`, at, "use JSON");
+export function checkSendable(value: unknown, name: string): void {
+  const ancestors: unknown[] = [];
+  let isLogged = false;
+  const check = (part: unknown, at: string): void => {
+    const error = (what: string): Error =>
+      unshareable(`the ${what}`, at ? `${at} of ${name}` : name, "use JSON");
+    if (typeof part === "bigint" && BigInt.asIntN(64, part) !== part) throw error("bigint");
+    if (typeof part !== "object" || part === null) return;
+    if (ArrayBuffer.isView(part) && "length" in part) return;
+    if (ancestors.includes(part)) throw error("cycle");
+    const members = Object.entries(part);
+    const kind = Object.prototype.toString.call(part).slice(8, -1);
+    if (members.length === 0 && kind !== "Object" && kind !== "Array" && !isLogged) {
+      isLogged = true;
+      logError(error(kind === "Map" || kind === "Set" ? "Map or Set" : kind));
+    }
+    ancestors.push(part);
+    for (const [key, member] of members) check(member, `${at}/${key}`);
+    ancestors.pop();
   };
-  if (typeof value === "bigint" && BigInt.asIntN(64, value) !== value) fail("bigint");
-  if (typeof value !== "object" || value === null) return;
-  if (ArrayBuffer.isView(value) && "length" in value) return;
-  if (ancestors.includes(value)) fail("cycle");
-  const members = Object.entries(value);
-  const kind = Object.prototype.toString.call(value).slice(8, -1);
-  if (members.length === 0 && kind !== "Object" && kind !== "Array") fail(kind);
-  ancestors.push(value);
-  for (const [key, member] of members) checkSendable(member, `${at}/${key}`, ancestors);
-  ancestors.pop();
+  check(value, "");
 }
