@@ -13,6 +13,7 @@ import type { DataObject } from "../client/data_object.js";
 import { History } from "../undo/history.js";
 import { Field } from "./field.js";
 import type { Range, TextElement } from "./field.js";
+import { preventRefills } from "./refill.js";
 import { TextReading } from "./text_reading.js";
 import type { Mapping } from "./text_reading.js";
 
@@ -102,6 +103,7 @@ class Binding {
     this.cleanups = [
       watchPlace(node, this.showSoon),
       this.object.on("rebuilt", this.showSoon),
+      preventRefills(element, () => this.isComposing || this.show()),
       ...(["keydown", "beforeinput", "compositionstart"] as const).map((name) =>
         listen(element, name, this.revertReset),
       ),
