@@ -233,7 +233,10 @@ export class Lease {
   private async unsubscribe(): Promise<void> {
     const { syncer, url, object } = this;
     this.release();
-    while (object && !object.ended && object.pending > 0) await object.flush().catch(() => {});
+    while (object && !object.ended && object.pending > 0)
+      await (object.waiting
+        ? Promise.race([object.once("waiting"), object.once("ended")])
+        : object.flush().catch(() => {}));
     if (leases.get(syncer)!.has(url) || object?.ended) return;
     await syncer.unsubscribe(url).catch(logFailure);
   }

@@ -181,6 +181,10 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   get ended(): SynclineError | null {
     return this.over;
   }
+  /** Why the copy waits for the owner of an object that the hub has lost, or null. */
+  get waiting(): SynclineError | null {
+    return this.over ? null : this.replica.ownerWait.error;
+  }
   /** A copy of the content. */
   toJSON(): T {
     return plain(this.data) as T;
@@ -268,15 +272,16 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     return this.wire.files.list(this);
   }
 
-  /** Resolves when the hub has acknowledged or rejected every local change so far. Rejects if the copy ends. */
+  /** Resolves when the hub has acknowledged or rejected every local change so far. Rejects if the copy ends or is `waiting`. */
   flush(): Promise<void> {
     if (this.over) return Promise.reject(this.over);
     this.seal();
+    if (this.waiting) return Promise.reject(this.waiting);
     const isSettled = this.replica.watchQueue();
     if (isSettled()) return Promise.resolve();
     return new Promise((resolve, reject) => {
       const check = (): unknown => isSettled() && finish();
-      const off = [this.on("pending", check), this.on("synced", check), this.on("ended", (error) => finish(error))];
+      const off = [this.on("pending", check), this.on("synced", check), this.on("ended", (error) => finish(error)), this.on("waiting", (error) => error && finish(error))];
       const finish = (error?: SynclineError): void => {
         off.forEach((end) => end());
         if (error) reject(error);

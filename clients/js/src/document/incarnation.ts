@@ -46,6 +46,9 @@ export function mark(doc: Y.Doc, url: string, incarnation: string, origin: unkno
   Y.applyUpdate(doc, emptied(clients.map((client) => ({ client, from: 0, to: 1 }))), origin);
 }
 
+/** The mark in the first state of an object that was created from a copy of this incarnation. Only this mark is sent to the hub. */
+export const successorMark = (url: string, incarnation: string): number => markOf(`${url} successor`, incarnation);
+
 /** A compaction changes the incarnation from `BASE` or `BASE.TAG` to `BASE.` and a new tag. */
 export const baseOf = (incarnation: string): string => incarnation.split(".", 1)[0]!;
 

@@ -102,6 +102,13 @@ export class Rules {
   }
 }
 
+/** Whether every identity may replace these rules, and so has every right. */
+export function letsAnyoneAdminister(access: Json): boolean {
+  const { rules = [] } = (access ?? {}) as { rules?: Written[] };
+  const opens = ({ actions, who, when, path }: Written): boolean => actions.includes("administer") && who.includes("*") && !when && !path;
+  return rules.some(opens) && rules.every(({ effect }) => effect === "allow");
+}
+
 /** Whether a partial copy may lack a part of `place`, in the root "data". Its document has no trace of where absent content belongs. */
 export function mayLackPartOf(place: Place, only: Only, readPaths: readonly string[]): boolean {
   const selects = (path: string): boolean => /^(data:)?(\/|$)/.test(path) && along(patternOf(path), place).some((row) => row.at(-1));

@@ -31,6 +31,8 @@ export type DataObjectEvents = {
   access: null;
   /** Somebody told everybody else who is here. */
   event: { name: string; value: Json; by: string };
+  /** The hub has lost the object, and this copy waits for its owner to create it again. Null when it has returned. */
+  waiting: SynclineError | null;
   /** The object was deleted; `ended` follows. */
   deleted: SynclineError;
   /** The copy follows no longer: deleted, unsubscribed, or the right to read withdrawn. */

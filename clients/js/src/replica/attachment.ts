@@ -6,7 +6,7 @@ import type { ConnectionState } from "../protocol/connection.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
 import type { Request, RequestOptions, Requests } from "../protocol/requests.js";
 import type { Creation } from "../document/creation.js";
-import { clocksOf, stateOf } from "../document/incarnation.js";
+import { clocksOf } from "../document/incarnation.js";
 import { unitsOfView, viewOfDocument } from "../document/view_mark.js";
 import type { MapAnswer } from "../recovery/compaction.js";
 import type { Want } from "./plan.js";
@@ -74,6 +74,7 @@ export class Attachment {
       await this.negotiate({});
     } catch (error) {
       this.phase = "idle";
+      if (this.waitsAfter(error as SynclineError)) return;
       // A stored copy outlives a rejected token.
       const staysOffline = replica.journal && owner.handedOut && session.state() === "refused";
       if (!isTransient(error as SynclineError) && !staysOffline) owner.fail(error as SynclineError);
@@ -144,9 +145,19 @@ export class Attachment {
     if (replica.lineage.creation) return true;
     // A deleted object is not revived from a copy, but one that the hub has lost is.
     if (!fallback || (replica.lineage.confirmed && code === 410)) return false;
-    replica.lineage.propose(
-      replica.lineage.confirmed ? { ...fallback, state: stateOf(object.doc) } : fallback,
-    );
+    const creation = replica.lineage.confirmed ? replica.lineage.recreation(fallback) : fallback;
+    if (creation) replica.lineage.propose(creation);
+    return creation !== null;
+  }
+
+  /** Asks again later and returns true, if `error` only means that the owner is yet to bring a lost object back. */
+  private waitsAfter(error: SynclineError): boolean {
+    const { object, fallback } = this.owner;
+    const { lineage, ownerWait, channel, rights } = this.replica;
+    if (object.ended || !fallback || !lineage.confirmed || !ownerWait.continuesAfter(error))
+      return false;
+    const pause = ownerWait.note(error, rights.metadata.owner);
+    if (!object.ended) channel.retryLater(pause);
     return true;
   }
 
@@ -190,6 +201,7 @@ export class Attachment {
       } else if (answer.type === "created") replica.created(answer, repeated || createSent);
       else if (answer.type === "subscribed") replica.subscribed(answer, owner.fallback);
       owner.attached();
+      replica.ownerWait.end();
     };
     await session.requests.send(request, { ...options, answered });
   }

@@ -107,8 +107,8 @@ export class Channel {
     this.retries = 0;
   }
 
-  retryLater(): void {
-    this.retry ??= setTimeout(() => this.owner.reopen(), RETRY_PAUSE);
+  retryLater(pause = RETRY_PAUSE): void {
+    this.retry ??= setTimeout(() => this.owner.reopen(), pause);
   }
 
   cancelRetry(): void {

@@ -1,10 +1,19 @@
 // Which object a replica's document belongs to: one that began here, or an incarnation of the hub's.
-import type * as Y from "yjs";
+import * as Y from "yjs";
 import { undisturbed } from "../base/error.js";
+import type { Metadata, Subscribed } from "../protocol/metadata.js";
+import { ANONYMOUS, letsAnyoneAdminister } from "../protocol/rules.js";
 import type { Creation } from "../document/creation.js";
-import { baseOf, clocksOf, mark, markedIncarnation } from "../document/incarnation.js";
+import {
+  baseOf,
+  clocksOf,
+  mark,
+  markedIncarnation,
+  stateOf,
+  successorMark,
+} from "../document/incarnation.js";
 import { Remote } from "../document/remote.js";
-import { idsOf } from "../document/updates.js";
+import { emptied, idsOf } from "../document/updates.js";
 import { creationsIn } from "../writing/tentative/marks.js";
 import { plainEdit } from "../queue/edit.js";
 import type { Outbox } from "../queue/outbox.js";
@@ -13,6 +22,12 @@ import type { Inbox } from "./inbox.js";
 import type { Replica } from "./replica.js";
 import type { Wire } from "./wire.js";
 
+/** Whether any copy may create the object again, with any settings (docs/internals/decisions/0137-lost-objects.md). */
+function hasNoRightsToKeep({ owner, access, durable }: Metadata): boolean {
+  const isPublic = access === "open" && ["", ANONYMOUS].includes(owner);
+  return !durable || isPublic || letsAnyoneAdminister(access);
+}
+
 export class Lineage {
   /** Set while the hub has not confirmed that the object exists. */
   creation: Creation | null = null;
@@ -20,7 +35,10 @@ export class Lineage {
   incarnation = "";
 
   constructor(
-    private readonly copy: Pick<Replica, "doc" | "rights" | "journal">,
+    private readonly copy: Pick<
+      Replica,
+      "doc" | "confirmedDoc" | "rights" | "journal" | "selection"
+    >,
     private readonly wire: Wire,
     private readonly url: string,
     private readonly inbox: Inbox,
@@ -39,6 +57,31 @@ export class Lineage {
     this.copy.rights.learn({ owner: this.wire.identity, access, schema, durable, mayWrite: "all" });
     this.inbox.apply([creation.state]);
     this.copy.journal?.proposed(creation);
+  }
+
+  /** The request that creates a lost object from this copy. Null if the copy must wait for the owner's. */
+  recreation(wanted: Creation): Creation | null {
+    const { doc, rights, selection } = this.copy;
+    const { identity } = this.wire;
+    const { owner, access, schema, durable } = rights.metadata;
+    if (hasNoRightsToKeep(rights.metadata)) return { ...wanted, state: stateOf(doc) };
+    if ((owner || ANONYMOUS) !== (identity || ANONYMOUS) || selection.view !== "") return null;
+    const mark = emptied([{ client: successorMark(this.url, this.incarnation), from: 0, to: 1 }]);
+    // The queued edits follow one by one, so that an invalid one does not fail the creation.
+    const state = Y.mergeUpdates([stateOf(this.copy.confirmedDoc), mark]);
+    // The owner may have removed the identities that `open` would invite.
+    return { ...wanted, access, schema, durable, invite: [], state };
+  }
+
+  /** Whether the owner has created the hub's object from another copy of this incarnation, so that both have the same IDs. */
+  hasReturned({ owner, position }: Subscribed, clocks: Map<number, number>): boolean {
+    const { incarnation } = position;
+    return (
+      incarnation !== this.incarnation &&
+      incarnation === baseOf(incarnation) &&
+      owner === this.copy.rights.metadata.owner &&
+      clocks.has(successorMark(this.url, this.incarnation))
+    );
   }
 
   /** False if the document began with content of its own, which the hub's object never had. */

@@ -40,6 +40,7 @@ import { findingsFor } from "./divergence.js";
 import { Inbox } from "./inbox.js";
 import { takeIn } from "./intake.js";
 import { Lineage } from "./lineage.js";
+import { OwnerWait } from "./owner_wait.js";
 import { planAnswer, planCatchUp, planReader } from "./plan.js";
 import type { CatchUp, Want } from "./plan.js";
 import { Rights } from "./rights.js";
@@ -74,6 +75,7 @@ export class Replica {
   position: Position | null = null;
   readonly lineage: Lineage;
   readonly selection = new Selection();
+  readonly ownerWait: OwnerWait;
 
   private readonly sender: Sender;
   private readonly outbox: Outbox;
@@ -93,6 +95,7 @@ export class Replica {
     this.channel = new Channel(wire, this);
     this.attachment = new Attachment(this, owner);
     this.trace = tracerFor(wire, url);
+    this.ownerWait = new OwnerWait(url, (error) => host.emit("waiting", error));
     this.sender = new Sender(this, {
       pending: () => host.emit("pending", this.pending),
       provisionalIsDue: () => this.rebuild({ wait: false }),
@@ -130,6 +133,15 @@ export class Replica {
   /** The position from which a rebuild needs the log. Null if it needs the whole state. */
   get basePosition(): Position | null {
     return this.recovery.base.position;
+  }
+
+  /** The document without the queued edits, if that is known, and otherwise with them. */
+  get confirmedDoc(): Y.Doc {
+    // Another tab may have stored a base with other IDs.
+    if (this.rebuilding) return this.doc;
+    const { base } = this.recovery;
+    const updates = this.unqueued.stored?.() ?? (base.isComplete ? base.updates : null);
+    return updates ? documentOf(updates) : this.doc;
   }
 
   get pending(): number {
@@ -262,15 +274,33 @@ export class Replica {
   ): void {
     // This message does not say how much the session may write.
     this.rights.learn({ owner, access, epoch, mayWrite: "all" }, !this.wire.privileged);
-    this.lineage.mark(this.doc, position.incarnation);
-    this.journal?.described(this.rights.metadata, position.incarnation);
-    this.journal?.received(this.lineage.creation!.state);
-    if (!earlier) this.recovery.created(this.lineage.creation!.state, position);
+    const { state } = this.lineage.creation!;
+    if (this.lineage.confirmed) {
+      this.continueAs(position.incarnation);
+      // The subscription shows what else the hub lacks.
+      earlier = true;
+    } else {
+      this.lineage.mark(this.doc, position.incarnation);
+      this.journal?.described(this.rights.metadata, position.incarnation);
+      this.journal?.received(state);
+    }
+    if (!earlier) this.recovery.created(state, position);
     this.lineage.creation = null;
     this.attachment.want = "changes";
     if (earlier || this.rebuilding || this.selection.wanted) return void this.attachment.attach();
     this.position = position;
     this.openChannel(channel);
+  }
+
+  /** Makes this a copy of the object that has replaced the lost one with the same IDs. */
+  private continueAs(incarnation: string): void {
+    const { doc, rights, outbox } = this;
+    this.lineage.mark(doc, incarnation);
+    this.journal?.replace(
+      { metadata: rights.metadata, incarnation, state: stateOf(doc), maps: [] },
+      outbox.items,
+      doc,
+    );
   }
 
   /** Carries out the decisions of plan.ts. `wanted`: what `open` would have created. */
@@ -280,10 +310,14 @@ export class Replica {
     this.closeChannel();
     this.channel.open(message.channel);
     const { doc } = this;
-    const { creation } = this.lineage;
     const { want } = this.attachment;
     const clocks = Y.decodeStateVector(message.state_vector);
     const to = message.position.incarnation;
+    if (this.lineage.hasReturned(message, clocks)) {
+      this.lineage.creation = null;
+      this.continueAs(to);
+    }
+    const { creation } = this.lineage;
     const from = this.lineage.incarnationAt(to);
     const compaction = from === to ? null : this.compactions.get(from, to);
     const isSameObject = this.lineage.beganAsHubObject(compaction, clocks);
