@@ -73,7 +73,7 @@ def test_a_restored_data_file_repeats_no_edit(site):
         site.expect(hub, "in the backup", "after the restore", "Bob's")
 
 
-def test_unsubscribing_replaces_a_damaged_copy(site):
+def test_unsubscribing_replaces_a_damaged_copy(site, caplog):
     site.note_offline("bob", "Bob's")
     with contextlib.closing(sqlite3.connect(site.file("ann"))) as database:
         database.executescript("UPDATE log SET bytes = x'00'; UPDATE snapshot SET bytes = x'00'")
@@ -82,6 +82,7 @@ def test_unsubscribing_replaces_a_damaged_copy(site):
             with raises(syncline.Error, "storage"):
                 ann.subscribe(URL)
             ann.unsubscribe(URL)
+        assert "damaged" in caplog.text
         site.sync(hub, "ann")
         site.note_offline("ann", "Ann's")
         site.sync(hub, "ann", "bob")
