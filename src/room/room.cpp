@@ -351,15 +351,10 @@ Member& Room::join(const bus::Message& message) {
 void Room::join_write_only(const bus::Message& message) {
   Member& creator = join(message);
   creator.sight = views_.share(gate_.sight(message.identity, message.token.get()));
-  subscribers_.set_write_only(creator);
+  creator.write_only = true;
+  // Its acknowledgements name only this position, so they do not count the changes of others.
+  creator.position = creator.told = state_.seq;
   gate_.pass_updates_of(message.from);
-}
-
-void Room::end_unused_creation(const ChangeOutput& change) {
-  Member* const creator = subscribers_.write_only();
-  if (creator == nullptr || creator->has_sent_update || change.seq <= creator->position) return;
-  if (!std::exchange(creator->outdated, true))
-    end_subscription(*creator, {.reason = bus::kViewChanged});
 }
 
 void Room::activate(MemberId id) {

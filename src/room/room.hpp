@@ -155,11 +155,9 @@ class Room final : public std::enable_shared_from_this<Room>,
                          std::shared_ptr<const access::Sight> sight);
   void unsubscribe(const bus::Message& message, const bus::Unsubscribe& unsubscribe);
   Member& join(const bus::Message& message);
-  /// Starts the fan-out to a member once its first reply has left.
-  /// For a creator that may not subscribe.
+  /// Adds a creator that may not subscribe. It gets only the answers to its own updates.
   void join_write_only(const bus::Message& message);
-  /// Ends the channel of such a creator if `change` outdates a copy that it has not written to.
-  void end_unused_creation(const ChangeOutput& change);
+  /// Starts the fan-out to a member once its first reply has left.
   void activate(MemberId id);
   void leave(const bus::Address& session);
   void flow(const bus::Message& message, const bus::Flow& flow);

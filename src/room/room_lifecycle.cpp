@@ -75,7 +75,6 @@ void Room::flush() {
     Output output = log_.outputs().pop();
     if (const ChangeOutput* change = std::get_if<ChangeOutput>(&output)) {
       subscribers_.acknowledge(*change);
-      end_unused_creation(*change);
       continue;
     }
     subscribers_.deliver();

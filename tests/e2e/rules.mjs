@@ -82,15 +82,14 @@ test("the check route and the command say what at: has read", async () => {
 
 const DROP_BOX = { rules: [{ effect: "allow", actions: ["read", "subscribe"], who: [id("owner"), "invited"] }, { effect: "allow", actions: ["write", "invite"], who: "*" }] };
 
-test("a creator that may not read can create, and its copy ends at the next change", async () => {
+test("a creator that may not read can create, and can still edit after another user's change", async () => {
   for (const make of [(url) => bob.create(url, { text: "a" }, { access: DROP_BOX }), (url) => bob.open(url, { initial: { text: "a" }, access: DROP_BOX })]) {
     const his = await make(unique());
     await his.flush();
-    const ended = his.once("ended");
-    (await owner.subscribe(his.url)).value.note = "internal";
-    await within(ended, "the end of the copy");
-    assert.equal(his.ended.code, 403);
-    assert.deepEqual(his.toJSON(), { text: "a" });
+    await owner.edit(his.url, [{ op: "set", pointer: "/note", value: "internal" }]);
+    his.value.text = "b";
+    await his.flush();
+    assert.deepEqual([his.toJSON(), await owner.read(his.url)], [{ text: "b" }, { text: "b", note: "internal" }]);
   }
   const rulesFile = join(temporaryDirectory(), "rules.json");
   writeFileSync(rulesFile, JSON.stringify(DROP_BOX));

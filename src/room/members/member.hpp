@@ -75,7 +75,6 @@ struct Member {
   /// It has created the object, but may not subscribe. It never becomes active, so it gets only the
   /// answers to its own updates.
   bool write_only = false;
-  bool has_sent_update = false;
   /// Takes nothing now; what it misses comes when it does again.
   bool congested = false;
   bool catching_up = false;  ///< and is about to, with the object's whole state

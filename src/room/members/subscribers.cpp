@@ -85,13 +85,6 @@ void Subscribers::remove_all(const bus::Body& farewell) {
     if (member.active || member.write_only) send(session, farewell);
 }
 
-void Subscribers::set_write_only(Member& creator) {
-  write_only_ = creator.id;
-  creator.write_only = true;
-  // Its acknowledgements name only this position, so they do not count the changes of others.
-  creator.position = creator.told = state_.seq;
-}
-
 Member* Subscribers::find(const bus::Address& session) {
   const auto found = members_.find(session);
   return found == members_.end() ? nullptr : &found->second;

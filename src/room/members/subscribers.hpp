@@ -29,11 +29,6 @@ class Subscribers {
   /// Removes all members, and sends `farewell` to those that know their channel.
   void remove_all(const bus::Body& farewell);
 
-  /// Makes `creator` the one write-only member. REQUIRES: it is not active.
-  void set_write_only(Member& creator);
-  /// Null if there is none.
-  Member* write_only() const { return find(write_only_); }
-
   /// Both return null if there is no such member. An id is never reused, so it tells a member from
   /// an earlier or later subscription of the same session.
   Member* find(const bus::Address& session);
@@ -101,7 +96,6 @@ class Subscribers {
   Members members_;
   std::map<MemberId, Member*> by_id_;
   MemberId last_id_ = 0;
-  MemberId write_only_ = 0;
   std::uint64_t released_;
   /// The value of `released_` at the last deliver().
   std::uint64_t delivered_;

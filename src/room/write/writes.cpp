@@ -439,7 +439,6 @@ void Writes::update(const bus::Message& message, const bus::Update& update) {
   Member* const member = room_.subscribers.find(message.from);
   if (member == nullptr || member->outdated)
     return room_.refuse(message, unsubscribed(room_.url()));
-  member->has_sent_update = true;
   renew_verdict(*member, room_);
   const std::size_t bytes = bytes_of(update).size();
   const bool large = bytes >= room_.ports.offload_bytes;
