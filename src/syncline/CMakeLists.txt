@@ -9,7 +9,7 @@ syncline_layer(syncline SOURCES
   live_list.cpp
   local_files.cpp
   local_peer.cpp
-  moves_back.cpp
+  moved_in.cpp moves_back.cpp
   object_files.cpp
   peer_commands.cpp
   rekey_data.cpp

@@ -8,6 +8,24 @@
 
 namespace syncline {
 
+void spare_containers(const crdt::Doc& doc, crdt::StackItem& step,
+                      FunctionRef<bool(crdt::ID)> stays) {
+  std::vector<crdt::UnitView> spared;
+  crdt::all_parts(doc, step.insertions.ids(), [&](const crdt::UnitView* unit, const auto&) {
+    if (unit != nullptr && stays(unit->id)) spared.push_back(*unit);
+    return true;
+  });
+  while (!spared.empty()) {
+    const crdt::UnitView unit = spared.back();
+    spared.pop_back();
+    step.insertions.remove(unit.id.client, unit.id.clock, unit.length);
+    step.deletions.remove(unit.id.client, unit.id.clock, unit.length);
+    if (unit.kind == crdt::StructKind::kType)
+      crdt::each_struct_in(doc, {.holder = unit.id},
+                           [&](const crdt::UnitView& inner) { spared.push_back(inner); });
+  }
+}
+
 void SharedRecords::note(std::span<const crdt::ID> made, const crdt::StackItem& step) {
   records_.insert(made.begin(), made.end());
   if (records_.empty()) return;
@@ -20,22 +38,9 @@ void SharedRecords::note(const crdt::Restoration& restoration) {
 
 void SharedRecords::spare(crdt::Doc& doc, crdt::StackItem& step) const {
   if (records_.empty()) return;
-  std::vector<crdt::UnitView> spared;
-  crdt::all_parts(doc, step.insertions.ids(), [&](const crdt::UnitView* unit, const auto&) {
-    if (unit != nullptr && records_.contains(unit->id) &&
-        holds_foreign(doc, crdt::latest_copy(doc, unit->id)))
-      spared.push_back(*unit);
-    return true;
+  spare_containers(doc, step, [&](crdt::ID made) {
+    return records_.contains(made) && holds_foreign(doc, crdt::latest_copy(doc, made));
   });
-  while (!spared.empty()) {
-    const crdt::UnitView unit = spared.back();
-    spared.pop_back();
-    step.insertions.remove(unit.id.client, unit.id.clock, unit.length);
-    step.deletions.remove(unit.id.client, unit.id.clock, unit.length);
-    if (unit.kind == crdt::StructKind::kType)
-      crdt::each_struct_in(doc, {.holder = unit.id},
-                           [&](const crdt::UnitView& inner) { spared.push_back(inner); });
-  }
 }
 
 bool SharedRecords::holds_foreign(const crdt::Doc& doc, crdt::ID type) const {

@@ -6,11 +6,16 @@
 #include <set>
 #include <span>
 
+#include "base/function_ref.hpp"
 #include "crdt/restoration.hpp"
 #include "crdt/succession.hpp"
 #include "crdt/undo_manager.hpp"
 
 namespace syncline {
+
+/// Takes the containers that `step` has made and that must stay out of it, with their content.
+void spare_containers(const crdt::Doc& doc, crdt::StackItem& step,
+                      FunctionRef<bool(crdt::ID)> stays);
 
 /// For one document. Thread: its object's executor.
 class SharedRecords {

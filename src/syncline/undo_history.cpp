@@ -12,6 +12,7 @@
 #include "object/located.hpp"
 #include "syncline/carried_steps.hpp"
 #include "syncline/collection_maps.hpp"
+#include "syncline/moved_in.hpp"
 #include "syncline/moves_back.hpp"
 #include "syncline/shared_records.hpp"
 
@@ -99,6 +100,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
       created_empty_ = {};
       collection_maps_ = {};
       shared_records_ = {};
+      moved_in_ = {};
     }
     if (earlier && !live->is_rolling_back())
       has_changed_ = has_changed_ || earlier->can_undo() || earlier->can_redo();
@@ -106,8 +108,11 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
         .now_ms = now_ms,
         .capture_timeout_ms = options_.capture_timeout.count(),
         .capture_transaction =
-            [this](const crdt::Transaction& transaction) {
-              return is_local_change(transaction) && !live->discards_transaction();
+            [this](crdt::Transaction& transaction) {
+              if (!is_local_change(transaction) || live->discards_transaction()) return false;
+              if (!all_roots_ && transaction.undone_by() == nullptr)
+                moved_in_.note(transaction, *scope_);
+              return true;
             },
         .delete_filter = [this](const crdt::UndoneRun& run) { return may_delete(run); },
         .keeps_one_value = true,
@@ -117,6 +122,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
             [this](crdt::StackItem& step, FunctionRef<bool()> take_back) {
               leave_out_forgotten(step);
               shared_records_.spare(live->doc(), step);
+              moved_in_.spare(live->doc(), step);
               collection_maps_.give_way(live->doc(), step);
               const bool changed = step.moves.empty() ? take_back() : move_back(step, take_back);
               note_restorations(step);
@@ -130,7 +136,8 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
       SYNCLINE_TRY_ASSIGN(found, tree.require(node_.current_path().value_or(node_.path())));
       if (found.type() == nullptr)
         return content::wrong_kind(found.path, found.element, "a map, list, live text or XML");
-      manager = std::make_unique<crdt::UndoManager>(std::vector{found.type()}, std::move(options));
+      scope_ = found.type();
+      manager = std::make_unique<crdt::UndoManager>(std::vector{scope_}, std::move(options));
     }
     if (earlier && succession != nullptr) carry_over(*earlier, *succession);
     added_ = manager->on_item_added([this](crdt::StackEvent& event) {
@@ -149,6 +156,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
     manager->set_steps(crdt::UndoStack::kRedo, carried_steps(earlier.redo_stack(), succession));
     collection_maps_.carry_over(succession);
     shared_records_.carry_over(succession);
+    moved_in_.carry_over(succession);
     const crdt::IdSet containers = std::exchange(created_empty_, {});
     for (const auto& [client, ranges] : containers.ranges())
       for (const crdt::IdSet::Range& range : ranges)
@@ -227,6 +235,9 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
   crdt::IdSet created_empty_;
   CollectionMaps collection_maps_;
   SharedRecords shared_records_;
+  /// Unless `all_roots_`: the type that `manager` covers.
+  crdt::SharedType* scope_ = nullptr;
+  MovedIn moved_in_;
   /// Set while a step with moves is undone.
   std::optional<MovesBack> moves_back_;
   Handle replaced_;

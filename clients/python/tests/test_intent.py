@@ -1,5 +1,7 @@
 """Collections beside undo and other users, and writes that are no moves."""
 
+import contextlib
+
 import pytest
 from support import absent_hub, identity, local, raises
 
@@ -56,6 +58,88 @@ def test_the_history_of_a_member_leaves_the_rest(rows, key):
     assert history.undo()
     assert board == {"rows": rows, "archived": True}
     assert not history.can_undo
+
+
+def move_member(board):
+    board["rows"]["a"] = board["inbox"].pop("a")
+
+
+def move_changed_member(board):
+    board["rows"]["a"] = {**board["inbox"].pop("a"), "done": True}
+
+
+def move_under_another_name(board):
+    board["rows"]["b"] = board["inbox"].pop("a")
+
+
+def copy_and_delete(board):
+    board["rows"]["b"] = board["inbox"]["a"].copy()
+    del board["inbox"]["a"]
+
+
+def move_into_a_new_group(board):
+    board["rows"]["group"] = {"cards": [board["inbox"].pop("a")]}
+
+
+def move_member_into_a_list(board):
+    board["rows"]["list"].append(board["inbox"].pop("a"))
+
+
+def move_changed_element(board):
+    board["rows"]["list"].append({**board["queue"].pop(), "done": True})
+
+
+def move_out_of_a_removed_dict(board):
+    board["rows"].update(board.pop("inbox"))
+
+
+@pytest.mark.parametrize("in_transaction", [True, False])
+@pytest.mark.parametrize(
+    "move",
+    [
+        move_member,
+        move_changed_member,
+        move_under_another_name,
+        copy_and_delete,
+        move_into_a_new_group,
+        move_member_into_a_list,
+        move_changed_element,
+        move_out_of_a_removed_dict,
+    ],
+)
+def test_the_history_of_a_member_leaves_a_record_that_was_moved_into_it(move, in_transaction):
+    card = {"title": "Saw", "tags": ["oak"]}
+    board = local(inbox={"a": card}, queue=[{"id": 7, **card}], rows={"list": []})
+    history = UndoHistory(board["rows"], capture_timeout=0)
+    with board.transaction() if in_transaction else contextlib.nullcontext():
+        move(board)
+    moved = board.to_py()
+    board["rows"]["later"] = {"title": "Cut"}
+    while history.undo():
+        pass
+    assert board == moved
+
+
+def test_the_history_of_a_member_leaves_the_list_that_a_record_was_moved_into():
+    board = local(inbox={"a": {"title": "Saw"}}, rows={})
+    history = UndoHistory(board["rows"], capture_timeout=0)
+    board["rows"]["list"] = []
+    move_member_into_a_list(board)
+    board["rows"]["list"][0]["title"] = "Cut"
+    del board["rows"]["list"][0]
+    while history.undo():
+        pass
+    assert board == {"inbox": {}, "rows": {"list": [{"title": "Saw"}]}}
+
+
+def test_the_history_of_a_member_removes_a_new_record_beside_another_removal():
+    board = local(inbox={"a": {"title": "Saw", "tags": ["oak"]}}, rows={})
+    history = UndoHistory(board["rows"])
+    with board.transaction():
+        del board["inbox"]["a"]
+        board["rows"]["b"] = {"title": "Cut", "tags": ["oak"]}
+    assert history.undo()
+    assert board == {"inbox": {}, "rows": {}}
 
 
 def test_a_history_needs_a_shared_subject():
