@@ -234,8 +234,11 @@ class Comparison {
       set_context(changes.front(), "base",
                   Value::object({{"up", changes.front().path.size() - path_.size()},
                                  {"content", content::to_typed(&type)}}));
-    if (holder == TypeKind::kArray || type.kind() == TypeKind::kMap)
+    if (holder == TypeKind::kArray || type.kind() == TypeKind::kMap) {
       marker_->mark(changes, type, path_.size(), is_gone);
+    } else if (is_gone && (path_.size() == 1 || !is_gone_(type.parent()->id()))) {
+      RecordMarker::mark_removed_member(changes, type, path_.size());
+    }
   }
 
   /// Compares the members of maps, or the attributes of XML nodes.

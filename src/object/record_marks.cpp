@@ -36,6 +36,15 @@ void RecordMarker::mark(std::span<Change> changes, crdt::SharedType& record, std
   prepend_mark(changes.front(), mark);
 }
 
+void RecordMarker::mark_removed_member(std::span<Change> changes, const crdt::SharedType& member,
+                                       std::size_t depth) {
+  Value mark = mark_at(member.id(), depth);
+  mark.set("gone", true);
+  const auto is_gone = [](const Value& inner) { return inner.find("gone") != nullptr; };
+  for (Change& change : changes)
+    if (std::ranges::none_of(marks_of(change), is_gone)) prepend_mark(change, mark);
+}
+
 Change RecordMarker::removal_of(const ListedElement& element, crdt::ID id) {
   Change change = change_at(element.list->path(), Change::Type::kSplice);
   change.index = element.index;

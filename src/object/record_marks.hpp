@@ -27,6 +27,10 @@ class RecordMarker {
   /// Marks `changes` as being inside `record`, whose path has `depth` steps. Call it for inner
   /// records first.
   void mark(std::span<Change> changes, crdt::SharedType& record, std::size_t depth, bool is_gone);
+  /// Marks the `changes` in a removed list or text that is a map's member, except those in a record
+  /// that has such a mark itself. RecordFinder does not put the member back for them.
+  static void mark_removed_member(std::span<Change> changes, const crdt::SharedType& member,
+                                  std::size_t depth);
   /// Returns the change that removes the element `id` wherever it has moved.
   Change removal_of(const ListedElement& element, crdt::ID id);
 

@@ -37,11 +37,16 @@ def operate(board, operation, pointer, value=None):
 def perform(writer, name, url, argument):
     writer.on_refused(lambda *_: None)
     board = writer.subscribe(url)
-    if name == "edit":
+    if name.startswith("edit"):
+        history = None if name == "edit" else syncline.UndoHistory(board)
         for edit in argument:
             with board.transaction():
                 for operation in edit:
                     operate(board, *operation)
+            if history and edit:
+                history.undo()
+                history.redo()
+                history.end_step()
         return None
     writer.flush()
     writer.catch_up(url)
@@ -65,7 +70,8 @@ with socket.socket() as closed:
     closed.bind(("127.0.0.1", 0))
     for line in sys.stdin:
         name, file, url, argument = json.loads(line)
-        hub = f"ws://127.0.0.1:{closed.getsockname()[1]}" if name == "edit" else sys.argv[1]
+        is_offline = name.startswith("edit")
+        hub = f"ws://127.0.0.1:{closed.getsockname()[1]}" if is_offline else sys.argv[1]
         with syncline.Syncer(hub=hub, identity=WRITER, data=file, poll=True) as writer:
             result = perform(writer, name, url, argument)
         print(json.dumps(result), flush=True)

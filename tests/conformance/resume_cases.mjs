@@ -10,6 +10,7 @@
 //   error     the reason with which resuming fails
 //   deny      a path that the writer may not write until it resumes
 //   forbid    a path that the writer may not write when it resumes; the hub rejects one edit for that
+//   redo      the writer undoes and redoes each of `ours`
 //   whole     `ours` and `theirs` are one transaction each
 const text = (insert) => ({ $type: "text", delta: [{ insert, attributes: { link: "here" } }, { insert: " it" }] });
 const body = { $type: "xml-fragment", children: [{ $type: "xml-element", name: "p", attributes: { level: "1" }, children: [{ $type: "xml-text", text: "draft" }] }] };
@@ -106,6 +107,23 @@ export const CASES = {
   "denied typing keeps its place": {
     ours: [["type", "/todo/0/notes", TYPING]], theirs: [["type", "/todo/0/notes", [{ insert: "do " }]]], deny: "/todo", needsIds: true, then: [["type", "/todo/0/notes", [{ retain: 3 }, ...TYPING]]],
   },
+  "a record is put back with a member that was changed before its removal": {
+    ours: [["push", "/todo/2/tags", "t"]], theirs: [["set", "/todo/2/done", true], ["remove", "/todo/2"]], then: [["push", "/todo", card("c")], ["push", "/todo/2/tags", "t"]],
+  },
+  "an insertion into a removed list is kept as a report": { ours: [["push", "/words", "z"]], theirs: [["remove", "/words"]], records: [null], types: ["splice"], error: "not_found" },
+  "a removal from a removed list is kept as a report": { ours: [["remove", "/words/0"]], theirs: [["remove", "/words"]], records: [null], error: "not_found" },
+  "typing in a removed text is kept as a report": { ours: [["type", "/plain", [{ insert: "do " }]]], theirs: [["remove", "/plain"]], records: [null], error: "not_found" },
+  "formats in a removed text are kept as a report": { ours: [["type", "/rich", BOLD]], theirs: [["remove", "/rich"]], records: [null], error: "not_found" },
+  "typing in a record's removed XML is kept as a report": { ours: [["type in XML", "/todo/0/body", [{ insert: "a " }]]], theirs: [["remove", "/todo/0/body"]], records: [["a", "body", 0, 0]], error: "not_found" },
+  "typing does not enter another text with the name": {
+    ours: [["type", "/plain", [{ insert: "do " }]]], theirs: [["remove", "/plain"], ["set", "/plain", text("new")]], records: [null], error: "text_changed",
+  },
+  "an insertion enters another list with the name": {
+    ours: [["push", "/words", "z"]], theirs: [["remove", "/words"], ["set", "/words", ["w"]]], records: [null], then: [["push", "/words", "z"]],
+  },
+  "an edit of a removed list blocks none of its records": {
+    ours: [["remove", "/todo/2"], TICK], theirs: [["remove", "/todo"]], later: [["set", "/todo", []]], then: [["push", "/todo", card("a")], TICK],
+  },
   "a write is reported once if its edit is also denied": {
     ours: [["push", "/todo/0/tags", "t"], ["set", "/locked", 1]], whole: true, theirs: [MOVE], deny: "/locked", records: [["a", "tags"], null], then: [["push", "/done/0/tags", "t"], ["set", "/locked", 1]],
   },
@@ -132,4 +150,24 @@ for (const kind of Object.keys(texts)) {
   const denied = { ours: [typing(6, { delete: 1 })], theirs: [], deny: `/${kind}` };
   CASES[`${kind} text: a denied removal follows its letter`] = { ...denied, later: theirs, then: [typing(14, { delete: 1 })] };
   CASES[`${kind} text: a denied removal takes no other letter`] = { ...denied, later: denied.ours };
+}
+
+// An edit that was undone and redone has one report, which repeats it once.
+const REDONE = {
+  typing: [(at) => ["type", `${at}/notes`, [{ insert: "do ", attributes: { bold: true } }]], "notes"],
+  "an insertion": [(at) => ["push", `${at}/tags`, "urgent"], "tags"],
+  "a new member": [(at) => ["set", `${at}/summary`, text("new")], "summary"],
+  "an overwrite": [(at) => ["set", `${at}/done`, true], "done"],
+  "a removal": [(at) => ["remove", `${at}/tags/0`], "tags"],
+};
+for (const name of ["denied work keeps its kinds", "a removed record is put back", "a record is removed from a moved one", "a removal from a removed list is kept as a report"])
+  CASES[`${name}, also if it was redone`] = { ...CASES[name], redo: true };
+for (const [name, [editIn, member]] of Object.entries(REDONE)) {
+  const [edit, records] = [editIn("/todo/2"), [["c", member]]];
+  const redone = { ours: [edit], redo: true, records };
+  CASES[`${name} that was redone puts a removed record back`] = {
+    ...redone, theirs: [["remove", "/todo/2"], ["push", "/words", "z"]], then: [["push", "/todo", card("c")], edit],
+  };
+  CASES[`${name} that was redone is denied`] = { ...redone, theirs: [], deny: "/todo", then: [edit] };
+  CASES[`${name} that was redone is denied beside another's edit`] = { ...redone, theirs: [["push", "/words", "z"]], deny: "/todo", needsIds: true, then: [edit] };
 }

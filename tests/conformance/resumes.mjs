@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
-import { Counter } from "@syncline/client";
+import { Counter, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
 import { denying, offlineSyncer } from "../e2e/js_support.mjs";
@@ -54,6 +54,15 @@ function javaScriptWriter(t, url, file) {
   t.after(() => writer.close());
   const calls = {
     edit: (object, edits) => edits.forEach((edit) => makeEdit(object, edit)),
+    "edit, undo and redo"(object, edits) {
+      const history = new UndoHistory(object);
+      for (const edit of edits.filter(({ length }) => length > 0)) {
+        makeEdit(object, edit);
+        history.undo();
+        history.redo();
+        history.endStep();
+      }
+    },
     sync: (object) => object.rejected.flatMap(({ error, writes }) => writes.map(({ record }) => [error.reason, record ? [record.key, ...record.path] : null])),
     async resume(object) {
       const errors = [];
@@ -69,10 +78,11 @@ function javaScriptWriter(t, url, file) {
     if (isFirst) await writer.goOnline();
     const object = await writer.subscribe(url);
     object.on("refused", () => {});
-    if (name !== "edit" && !isFirst) await Promise.all([object.once("synced"), writer.goOnline()]);
+    const isOffline = name.startsWith("edit");
+    if (!isOffline && !isFirst) await Promise.all([object.once("synced"), writer.goOnline()]);
     const result = await calls[name](object, argument);
     if (file) await writer.close();
-    else if (name !== "edit") await writer.goOffline();
+    else if (!isOffline) await writer.goOffline();
     return result;
   };
 }
@@ -87,7 +97,7 @@ const WRITERS = {
   },
 };
 
-async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, deny, forbid, records, types, error }) {
+async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, deny, forbid, records, types, error }) {
   const url = unique();
   const create = (at) => owner.create(at, INITIAL, { access: "open" });
   const [first, expected] = await Promise.all([url, unique()].map(create));
@@ -96,7 +106,7 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
   const rival = recovery === "rebuild" ? [["set", "/new", {}]] : [];
   await call("sync");
   const editsOf = (operations) => [rival, ...(whole ? [operations] : operations.map((operation) => [operation]))];
-  await call("edit", editsOf(ours));
+  await call(redo ? "edit, undo and redo" : "edit", editsOf(ours));
   const object = recovery === "recreation" ? await owner.delete(url).then(() => create(url)) : first;
   for (const edit of editsOf(theirs)) makeEdit(object, edit);
   await object.flush();

@@ -43,8 +43,8 @@ std::vector<std::string> removal_warnings(const crdt::Update& update, const Obje
       break;
     }
     warnings.push_back("the operations remove the container " + path +
-                       ", so unsent edits inside it can be lost: copy it instead, and deny writes "
-                       "to the original by a rule");
+                       ": unsent edits inside it are reported to their authors as rejected, but "
+                       "Yjs clients and earlier releases can lose them");
   }
   return warnings;
 }

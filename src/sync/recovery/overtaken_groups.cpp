@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "crdt/inspect.hpp"
 #include "object/record_finder.hpp"
 #include "object/record_marks.hpp"
 #include "sync/trees.hpp"
@@ -41,8 +42,17 @@ class RecordGroups {
       const auto end = leaders_.lower_bound({part.client, part.clock + part.length});
       for (auto at = leaders_.lower_bound({part.client, part.clock}); at != end; ++at)
         records.push_back(at->first);
-      for (auto at = unit->parent.holder; at; at = crdt::unit_at(doc, *at)->parent.holder)
-        if (leaders_.contains(*at)) records.push_back(*at);
+      bool is_in_record = false;
+      for (auto at = unit->parent.holder; at;) {
+        const crdt::UnitView holder = *crdt::unit_at(doc, *at);
+        // The records of a removed list stay apart.
+        const bool is_member_sequence = holder.key && holder.type != crdt::TypeKind::kMap;
+        if (leaders_.contains(*at) && !(is_member_sequence && is_in_record)) {
+          records.push_back(*at);
+          is_in_record = true;
+        }
+        at = holder.parent.holder;
+      }
       return true;
     });
     for (const crdt::ID record : records) leaders_.at(leader_of(record)) = leader_of(records[0]);

@@ -16,18 +16,18 @@
 namespace syncline::sync {
 namespace {
 
-bool is_live_record(const crdt::UnitView& unit, const crdt::Doc& doc) {
-  if (unit.deleted || unit.kind != crdt::StructKind::kType) return false;
-  return unit.key ? crdt::live_type_at(doc, unit.id)->kind() == crdt::TypeKind::kMap
-                  : unit.parent.kind == crdt::TypeKind::kArray;
+/// Here a record is any shared type in a list or map, so also a list or text that is a member.
+bool is_live_record(const crdt::UnitView& unit) {
+  return !unit.deleted && unit.kind == crdt::StructKind::kType &&
+         (unit.key || unit.parent.kind == crdt::TypeKind::kArray);
 }
 
-/// Returns the records of `doc` that `update` removes: shared types in lists, and maps in maps.
+/// Returns the records of `doc` that `update` removes.
 crdt::IdSet records_removed_by(const crdt::Update& update, const crdt::Doc& doc, Removals which) {
   crdt::IdSet records;
   if (which == Removals::kPossibleMoves && update.structs.empty()) return records;
   crdt::all_parts(doc, update.deletes, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
-    if (unit != nullptr && (which == Removals::kAll || !unit->key) && is_live_record(*unit, doc))
+    if (unit != nullptr && (which == Removals::kAll || !unit->key) && is_live_record(*unit))
       records.add(unit->id.client, unit->id.clock, 1);
     return true;
   });
@@ -208,7 +208,7 @@ Overtaken in_doubt(const Queue& reached, const Kept& confirmed, const crdt::IdSe
   for (const Outbox::Entry& entry : reached) doc->apply(decoded(*entry.update));
   Overtaken found = find_overtaken(
       *doc, [&] { return confirmed; }, reached,
-      [&](crdt::ID record) { return records.contains(record); }, {}, initial);
+      [&](crdt::ID record) { return records.contains(record); }, {}, {initial});
   mark_groups(found.changes, reached, *doc);
   return {.changes = {},
           .units = std::move(found.units),
@@ -245,14 +245,14 @@ crdt::IdSet initial_content(const Queue& queue, const crdt::Doc& local,
 
 Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
                          FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted,
-                         const crdt::IdSet& initial) {
+                         const NoWrites& ignored) {
   std::map<crdt::ID, bool> verdicts;
   const auto is_overtaken = [&](crdt::ID holder) {
     const auto [verdict, is_new] = verdicts.try_emplace(holder, false);
     for (std::optional<crdt::ID> at = holder; is_new && at && !verdict->second;) {
       const std::optional<crdt::UnitView> unit = crdt::unit_at(local, *at);
       if (!unit || unit->deleted) break;
-      verdict->second = is_live_record(*unit, local) && is_gone(*at);
+      verdict->second = is_live_record(*unit) && is_gone(*at);
       at = unit->parent.holder;
     }
     return verdict->second;
@@ -274,7 +274,8 @@ Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const 
     add_overtaken(units_of(update), inserted);
     add_overtaken(update.deletes, deleted);
   }
-  inserted = minus(std::move(inserted), initial);
+  inserted = minus(std::move(inserted), ignored.inserted);
+  deleted = minus(std::move(deleted), ignored.deleted);
   if (inserted.empty() && deleted.empty()) return {};
   const auto before = without_writes(local, confirmed(), queue, inserted, deleted);
   return {object::restorable_difference(*before, local, is_overtaken), std::move(inserted)};
@@ -310,7 +311,8 @@ Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
   for (const Stage& stage : stages_of(records, parts, queue, accepted)) {
     Overtaken found = find_overtaken(
         local, [&] { return edits.confirmed(); }, queue,
-        [&](crdt::ID record) { return stage.records.contains(record); }, stage.accepted, left_out);
+        [&](crdt::ID record) { return stage.records.contains(record); }, stage.accepted,
+        {left_out});
     std::ranges::move(found.changes, std::back_inserter(overtaken.changes));
     overtaken.units.add(found.units);
     left_out.add(found.units);

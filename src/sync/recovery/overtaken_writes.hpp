@@ -38,12 +38,18 @@ struct Overtaken {
 crdt::IdSet initial_content(const Queue& queue, const crdt::Doc& local,
                             FunctionRef<bool(crdt::ID)> has_seen);
 
+/// The insertions and deletions of a queue that do not count as writes.
+struct NoWrites {
+  crdt::IdSet inserted = {};
+  crdt::IdSet deleted = {};
+};
+
 /// Returns the writes of `queue` inside the live records of `local` that are `gone`. `local` is the
 /// `confirmed` state with `queue`. Rejected entries do not count, nor do those that a hub with the
-/// clocks `accepted` has, nor the `initial` content.
+/// clocks `accepted` has.
 Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
                          FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted,
-                         const crdt::IdSet& initial = {});
+                         const NoWrites& ignored = {});
 
 /// Returns the queued writes and removals that `parts`, which `local` lacks, overtake. The
 /// hub's deletion of a record that it has rejected overtakes nothing. Neither does a removal that

@@ -74,11 +74,12 @@ void mark_denied(Queue& queue, const crdt::Doc& hub, const RebaseOptions& option
 
 /// Returns one description for each group. It changes the marks in `queue`.
 std::vector<RejectedEdits> describe_groups(const std::vector<RejectionGroup>& groups, Queue& queue,
-                                           crdt::Doc* hub, const RebaseOptions& options) {
+                                           crdt::Doc* hub, const UndoneEdits& redone,
+                                           const RebaseOptions& options) {
   const auto describe = [&](const std::vector<std::size_t>& entries, RejectedDetail detail) {
     for (Outbox::Entry& entry : queue) entry.refused = false;
     for (const std::size_t index : entries) queue[index].refused = true;
-    return describe_rejected(options.confirmed, queue, hub, options.reported, detail);
+    return describe_rejected(options.confirmed, queue, hub, options.reported, detail, redone);
   };
   std::vector<RejectedEdits> all(groups.size());
   // Each description reads the object and the queue, so the foreseen edits share one.
@@ -262,8 +263,6 @@ class Rebaser {
 
   Overtaken overtaken(Queue queue) const {
     if (!options_.has_same_ids && options_.ids == nullptr) return {};
-    if (!undone_.spared.empty())
-      for (Outbox::Entry& entry : queue) entry.refused |= undone_.changes(decoded(*entry.update));
     if (options_.overruled)
       for (Outbox::Entry& entry : queue) entry.refused |= precedes_restore(decoded(*entry.update));
     const auto is_gone = [&](crdt::ID old) {
@@ -284,9 +283,21 @@ class Rebaser {
       const std::optional<crdt::ID> holder = crdt::unit_at(before_, old)->parent.holder;
       return old.clock < accepted_.get(old.client) && (!holder || is_live_type(*holder));
     };
+    NoWrites ignored = cancelled_writes(queue);
+    ignored.inserted.add(initial_content(queue, before_, has_seen));
     return find_overtaken(
-        before_, [this] { return options_.confirmed; }, queue, is_gone, {},
-        initial_content(queue, before_, has_seen));
+        before_, [this] { return options_.confirmed; }, queue, is_gone, {}, ignored);
+  }
+
+  /// Returns the undone edits with only the `copies` that were neither made nor rejected.
+  UndoneEdits redone_for(const Queue& queue) const {
+    if (!reapplier_) return {};
+    UndoneEdits redone = undone_;
+    redone.copies = common(undone_.copies, reapplier_->yielded());
+    for (const Outbox::Entry& entry : queue)
+      if (entry.refused && !redone.copies.empty())
+        redone.copies = minus(std::move(redone.copies), units_of(decoded(*entry.update)));
+    return redone;
   }
 
   std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }
@@ -305,6 +316,28 @@ class Rebaser {
   }
 
  private:
+  /// Returns the removals and copies that cancel out. The others count as they were made: a copy of
+  /// what `queue` has written, and a removal that was redone.
+  NoWrites cancelled_writes(const Queue& queue) const {
+    if (undone_.spared.empty()) return {};
+    crdt::IdSet in_place;
+    crdt::all_parts(before_, undone_.copies, [&](const crdt::UnitView* unit, const auto& part) {
+      if (unit == nullptr || unit->is_gc()) return true;
+      const std::optional<crdt::ID>& holder = unit->parent.holder;
+      if (!unit->deleted ||
+          (is_among(holder, undone_.copies) && crdt::live_type_at(before_, *holder) != nullptr))
+        in_place.add(part.client, part.clock, part.length);
+      return true;
+    });
+    crdt::IdSet units = undone_.sources_of(in_place);
+    for (const Outbox::Entry& entry : queue)
+      if (!entry.refused && !entry.relayed)
+        units = minus(std::move(units), units_of(decoded(*entry.update)));
+    const crdt::IdSet copies = undone_.copies_of(units);
+    units.add(copies);
+    return {copies, common(undone_.spared, units)};
+  }
+
   /// A restore undoes such an edit without a report, as if it had been acknowledged.
   bool precedes_restore(const crdt::Update& update) const {
     return options_.overruled && has_reached(update, accepted_);
@@ -317,6 +350,9 @@ class Rebaser {
     for (const crdt::Restoration& restoration : undone_.restorations_in(update))
       cancelled_.add(reapplier_->cancel(restoration));
     if (entry.rejection) return false;
+    // The hub would deny a copy of a denied write too, but only after the reports of later edits.
+    const crdt::IdSet copies = common(units_of(update), undone_.copies);
+    if (entry.refused && !minus(copies, reapplier_->yielded()).empty()) return false;
     std::erase_if(entry.tentative.moves, [this](const crdt::Move& move) {
       return reapplier_->yielded().contains(move.to) || undone_.withdrawn.contains(move.from);
     });
@@ -664,8 +700,8 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
   out.succession = rebaser->succession();
   rebaser->describe_losses(queue, out);
   const std::vector<RejectionGroup> groups = group_rejected(queue, before, options.rejection);
-  out.rejected =
-      describe_groups(groups, queue, options.has_same_ids ? out.doc.get() : nullptr, options);
+  out.rejected = describe_groups(groups, queue, options.has_same_ids ? out.doc.get() : nullptr,
+                                 rebaser->redone_for(queue), options);
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const RejectionGroup& group = groups[i];
     RejectedEdits& edits = out.rejected[i];

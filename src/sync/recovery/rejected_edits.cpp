@@ -257,7 +257,8 @@ std::unique_ptr<crdt::Doc> base_before(const Kept& confirmed, const Queue& queue
 }
 
 RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub,
-                                const crdt::IdSet& reported, RejectedDetail detail) {
+                                const crdt::IdSet& reported, RejectedDetail detail,
+                                const UndoneEdits& redone) {
   const std::unique_ptr<crdt::Doc> base = hub == nullptr ? base_document(confirmed, 0) : nullptr;
   crdt::Doc& room = base ? *base : *hub;
   Untaken untaken;
@@ -272,6 +273,7 @@ RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt:
       base->apply(std::move(update));
     }
   }
+  untaken.units.add(redone.copies_of(untaken.units));
   crdt::IdSet taken = untaken.units;
   for (const Outbox::Entry& entry : queue) taken.add(emptied(decoded(*entry.update), room));
   untaken.units = minus(std::move(untaken.units), reported);

@@ -6,6 +6,7 @@
 
 #include "sync/queue/kept.hpp"
 #include "sync/queue/outbox.hpp"
+#include "sync/recovery/undone_edits.hpp"
 #include "syncline/changes.hpp"
 
 namespace syncline::sync {
@@ -33,10 +34,11 @@ struct RejectedEdits {
 
 /// Describes the entries of `queue` that are marked as refused. `confirmed` is the state on which
 /// the queue was made. `hub` is the hub's newer state under the same IDs, or null. The
-/// `reported` units are left out.
+/// `reported` units are left out. The copies in `redone` count as the writes of their sources.
 RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub,
                                 const crdt::IdSet& reported = {},
-                                RejectedDetail detail = RejectedDetail::kNone);
+                                RejectedDetail detail = RejectedDetail::kNone,
+                                const UndoneEdits& redone = {});
 
 /// Returns the state on which `queue` was made. It leaves out the deletions of queued units, and
 /// all that has arrived under the `taken` IDs, which would hide the queued writes.

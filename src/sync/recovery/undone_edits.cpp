@@ -292,6 +292,14 @@ crdt::IdSet UndoneEdits::sources_of(const crdt::IdSet& units) const {
   return sources;
 }
 
+crdt::IdSet UndoneEdits::copies_of(const crdt::IdSet& sources) const {
+  crdt::IdSet found;
+  for (const auto& [first, whole] : restorations)
+    for (const crdt::IdSet::Range& range : sources.intersection(whole.sources()))
+      add_range(found, whole.slice(range.clock - whole.source.clock, range.length).copies());
+  return common(found, copies);
+}
+
 UndoneEdits find_undone(const Queue& queue, const crdt::Doc& before, const crdt::Doc& hub,
                         const crdt::IdMap& ids, bool crosses_restore) {
   if (!has_undone_edit(queue, ids.clocks())) return {};

@@ -46,6 +46,8 @@ struct UndoneEdits {
   /// Returns the parts of `range` as copies of their sources. Any other unit is its own source.
   std::vector<crdt::Restoration> sources_of(const crdt::IdRange& range) const;
   crdt::IdSet sources_of(const crdt::IdSet& units) const;
+  /// Returns the `copies` of these units.
+  crdt::IdSet copies_of(const crdt::IdSet& sources) const;
 };
 
 /// `before` has applied `queue`, and `ids` leads from there to the `hub`'s state.

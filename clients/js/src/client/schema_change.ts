@@ -22,7 +22,7 @@ export interface SetSchemaResult {
   /** Whether the schema, the content or the minimum version has changed, or would in a dry run. */
   changed: boolean;
   epoch: number;
-  /** Ignored schema keywords, and removed containers, whose offline edits can be lost. They are also logged. */
+  /** Ignored schema keywords, and removed containers, whose offline edits will be rejected. They are also logged. */
   warnings: string[];
 }
 

@@ -4,14 +4,12 @@ import { rangeOf, structsIn, unitsIn } from "./updates.js";
 
 export const holderOf = (item: Y.Item): Y.Item | null =>
   (item.parent as Y.AbstractType<unknown>)._item;
-/** A shared type in a list, or a map in a map. */
+/** A shared type in a list or map. So here a list or text that is a member counts as a record too. */
 export const isRecord = (struct: unknown): struct is Y.Item =>
   struct instanceof Y.Item &&
   !struct.deleted &&
   struct.content instanceof Y.ContentType &&
-  (struct.parentSub === null
-    ? struct.parent instanceof Y.Array
-    : struct.content.type instanceof Y.Map);
+  (struct.parentSub !== null || struct.parent instanceof Y.Array);
 
 /** By document and update: the IDs of the records that it writes in. */
 const known = new WeakMap<Y.Doc, WeakMap<Uint8Array, Y.ID[]>>();

@@ -7,6 +7,7 @@ import type { Units } from "../document/updates.js";
 import { memberOf } from "../writing/tentative/rivals.js";
 import type { Edit, Queued } from "../queue/edit.js";
 import { writesOvertaken } from "../rejected/overtaken.js";
+import type { Effect } from "../rejected/resume/timeline.js";
 import { isRemoval, writesOf } from "../rejected/writes.js";
 import type { Write, WriteFilter } from "../rejected/writes.js";
 import type { AbsentUnits } from "./absent_units.js";
@@ -130,7 +131,7 @@ export class LostWrites {
   }
 
   /** The writes of `edits` inside records that another client has moved or removed. */
-  overtaken(edits: Queued[]): Write[] {
+  overtaken(edits: Queued[], cancelled: Effect): Write[] {
     const { before, ids, targets, context } = this.docs;
     const { views } = context;
     const wasAccepted = (id: Y.ID): boolean =>
@@ -153,6 +154,7 @@ export class LostWrites {
       edits.filter(({ unapplied }) => !unapplied),
       before,
       (id) => isGone(id) && counts(id),
+      cancelled,
     );
   }
 

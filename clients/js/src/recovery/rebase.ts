@@ -356,6 +356,7 @@ export class Rebase {
       outcomes,
       clocks,
       isUndone: (item: Queued) => this.isUndone(item),
+      undone: [...this.undone.values()],
     };
     return {
       doc,
@@ -483,6 +484,8 @@ export class Rebase {
     if (!item.members && this.isUndone(item)) {
       const rest = this.undone.get(authorOf(item))!.leaveOut(item);
       reapplier.merges.mergedEdits.add(item);
+      // If the hub denies the rest of this edit, its report must precede those of the later edits.
+      if (!outcome) this.foresees = false;
       if (!outcome) return this.add({ ...reapplier.reapply(rest), gaveWay: false, item });
     }
     const treatment: Treatment = outcome

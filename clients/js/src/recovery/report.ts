@@ -10,6 +10,7 @@ import { OvertakenMoves } from "../rejected/overtaken_moves.js";
 import { removedElements } from "../rejected/overtaken_removals.js";
 import type { Write } from "../rejected/writes.js";
 import { droppedWrites } from "./dropped_defaults.js";
+import { withRedoneWrites } from "./redone_writes.js";
 import type { Finished, Step } from "./steps.js";
 
 export interface Report {
@@ -28,7 +29,7 @@ export interface Contested {
 const lostIn = (steps: Step[]): Write[] => steps.flatMap(({ lost }) => lost);
 
 export function reportsOf(rebase: Finished): Report[] {
-  return [...rejections(rebase), ...lostPlaces(rebase)];
+  return [...withRedoneWrites(rejections(rebase), rebase), ...lostPlaces(rebase)];
 }
 
 /** The edits of one batch or turn that the same rule denies are one report. */
@@ -56,7 +57,7 @@ function rejections({ steps, outcomes }: Finished): Report[] {
 
 /** The writes that were not rejected, but have lost their place. Each cause gets one report. */
 function lostPlaces(rebase: Finished): Report[] {
-  const { docs, losses, merges, origin, outcomes } = rebase;
+  const { docs, merges, origin, outcomes } = rebase;
   const moves = overtakenMoves(rebase);
   const inCopies = new Set(standing(rebase).filter((item) => moves.writesOnlyInCopies(item)));
   const aroundMoves = moves.isEmpty
@@ -74,7 +75,7 @@ function lostPlaces(rebase: Finished): Report[] {
   );
   const unrestored = lostIn(steps.filter(({ item }) => item.restores));
   const unplaced = lostIn(steps.filter(({ item }) => !item.restores));
-  const overtaken = origin.initial ? [] : losses.overtaken(standing(rebase));
+  const overtaken = origin.initial ? [] : overtakenWrites(rebase);
   const units = deletionsFrom(overtakenUnits(overtaken));
   const placeless = unplaced.filter((write) => !isAmong(write, units));
   // A place that a compaction has dropped has a reason of its own.
@@ -98,6 +99,16 @@ function lostPlaces(rebase: Finished): Report[] {
       report(movedMeanwhile("writes were", docs.context.url), writes),
     ),
   ].filter(({ writes }) => writes.length > 0);
+}
+
+/** An edit that an undo has cancelled in part may still have writes, such as a redo. */
+function overtakenWrites(rebase: Finished): Write[] {
+  const edits = standing({ ...rebase, isUndone: () => false });
+  const cancelled = rebase.undone.map((each) => each.cancelledIn(edits));
+  return rebase.losses.overtaken(edits, {
+    inserted: cancelled.flatMap(({ inserted }) => inserted),
+    deleted: cancelled.flatMap(({ deleted }) => deleted),
+  });
 }
 
 /** A restore undoes such an edit without a report, as if it had been acknowledged. */

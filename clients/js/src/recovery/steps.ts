@@ -7,6 +7,7 @@ import type { IdMap } from "./id_map.js";
 import type { LostWrites } from "./lost_writes.js";
 import type { Reapplied } from "./reapply.js";
 import type { RivalMerges } from "./rival_merges.js";
+import type { UndoneEdits } from "./undone_edits.js";
 
 /** How the old document's IDs relate to the hub's. */
 export interface Origin {
@@ -46,4 +47,6 @@ export interface Finished {
   clocks: Map<number, number>;
   /** Whether an undo has cancelled a part of `item`. */
   isUndone(item: Queued): boolean;
+  /** What the undos of each author have cancelled. */
+  undone: UndoneEdits[];
 }

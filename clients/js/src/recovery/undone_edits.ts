@@ -6,6 +6,7 @@ import * as Y from "yjs";
 import { identityOf } from "../document/element_index.js";
 import { clocksOf } from "../document/incarnation.js";
 import { idKey, idsIn, insertionsOf, isLive, placeKey, placeOf } from "../document/insertions.js";
+import { holderOf } from "../document/records_around.js";
 import {
   deletionsFrom,
   documentOf,
@@ -17,6 +18,7 @@ import {
   tailsSince,
   unitAt,
   unitsIn,
+  unitsInserted,
   updateOf,
 } from "../document/updates.js";
 import type { Deletions, Units } from "../document/updates.js";
@@ -24,6 +26,7 @@ import { CURRENT } from "../document/version.js";
 import { viewOf } from "../document/view_mark.js";
 import type { Restoration } from "../writing/restorations.js";
 import type { Edit, Queued } from "../queue/edit.js";
+import type { Effect } from "../rejected/resume/timeline.js";
 import type { Context } from "./document_pair.js";
 import type { Targets } from "./targets.js";
 import type { Translation } from "./translation.js";
@@ -106,7 +109,7 @@ export function meetsUnsentTombstone(
   );
 }
 
-interface Effect {
+interface QueuedEffect {
   /** Empty if the hub may have the edit. */
   inserted: Units[];
   deleted: Deletions;
@@ -115,6 +118,9 @@ interface Effect {
 
 const setOf = (ids: Iterable<Y.ID>): Deletions =>
   deletionsFrom(Array.from(ids, (id) => ({ ...id, len: 1 })));
+
+const unitsWith = (set: Deletions, test: (id: Y.ID) => boolean): Units[] =>
+  unitsIn(setOf(unitsIn(set).flatMap(idsIn).filter(test)));
 
 function keyOfElement(struct: unknown): string | undefined {
   const record: unknown =
@@ -168,7 +174,7 @@ export class UndoneEdits {
             unapplied: edit.unapplied,
           })),
     );
-    const effects: Effect[] = [];
+    const effects: QueuedEffect[] = [];
     for (const { structs, ds, restored, unapplied } of edits) {
       const inserted = structs.filter((struct) => struct instanceof Y.Item).map(rangeOf);
       const hasReached = inserted.some((units) => ids.hasReached(units));
@@ -235,6 +241,40 @@ export class UndoneEdits {
     );
   }
 
+  /** The copies of `units` that were not made. */
+  copiesOf(units: Units[]): Units[] {
+    const set = deletionsFrom(units);
+    return unitsWith(
+      this.copies,
+      (id) => this.ids.cancelled.has(idKey(id)) && Y.isDeleted(set, this.sourceOf(id)),
+    );
+  }
+
+  /**
+   * The removals and copies that are no writes, since they cancel out. The others count as they were made:
+   * a copy of what `edits` have written, and a removal that was redone.
+   */
+  cancelledIn(edits: Edit[]): Effect {
+    const written = deletionsFrom(edits.flatMap(({ update }) => unitsInserted(update)));
+    const isInPlace = (copy: Y.ID): boolean => {
+      const item = itemAt(this.before, copy);
+      const holder = item && holderOf(item);
+      return (
+        item?.deleted === false ||
+        (holder?.deleted === false && Y.isDeleted(this.copies, holder.id))
+      );
+    };
+    const sources = setOf(
+      unitsIn(this.copies)
+        .flatMap(idsIn)
+        .filter(isInPlace)
+        .map((id) => this.sourceOf(id))
+        .filter((id) => !Y.isDeleted(written, id)),
+    );
+    const cancels = (id: Y.ID): boolean => Y.isDeleted(sources, this.sourceOf(id));
+    return { inserted: unitsWith(this.copies, cancels), deleted: unitsWith(this.spared, cancels) };
+  }
+
   private give(old: Y.ID, now: Y.ID | null): void {
     this.ids.give(old, now);
     this.ids.cancelled.add(idKey(old));
@@ -253,7 +293,7 @@ export class UndoneEdits {
   }
 
   /** Cancels the restorations of the last of `effects`. */
-  private cancel(restored: Restoration[], effects: Effect[], wasCancelled: boolean): void {
+  private cancel(restored: Restoration[], effects: QueuedEffect[], wasCancelled: boolean): void {
     const copyOf = new Map(
       restored.flatMap((each) =>
         idsIn(each).map(
@@ -296,7 +336,7 @@ export class UndoneEdits {
   }
 
   /** Withdraws what these edits both insert and delete. */
-  private withdraw(effects: Effect[]): void {
+  private withdraw(effects: QueuedEffect[]): void {
     const deleted = outside(
       effects.flatMap((each) => unitsIn(each.deleted)),
       this.spared,

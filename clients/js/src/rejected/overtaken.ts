@@ -10,6 +10,7 @@ import {
   idsOf,
   inside,
   itemAt,
+  outside,
   rangeOf,
   structsIn,
   unitsIn,
@@ -20,7 +21,7 @@ import type { QueueIndex } from "../queue/queue_index.js";
 import { copiedBy } from "./copied_records.js";
 import { RecordGroups } from "./overtaken_groups.js";
 import { ContestedRemovals, isRemovedElement, removedElements } from "./overtaken_removals.js";
-import type { History } from "./resume/timeline.js";
+import type { Effect, History } from "./resume/timeline.js";
 import { writesOf } from "./writes.js";
 import type { TracedWrite } from "./writes.js";
 
@@ -37,11 +38,12 @@ export function movedMeanwhile(
   );
 }
 
-/** The writes of `edits`, which `doc` has applied, inside the live records of `doc` that are gone. */
+/** The writes of `edits`, which `doc` has applied, inside the live records of `doc` that are gone. The `cancelled` ones do not count. */
 export function writesOvertaken(
   edits: readonly Edit[],
   doc: Y.Doc,
   isGone: (element: Y.ID) => boolean,
+  cancelled: Effect = { inserted: [], deleted: [] },
 ): TracedWrite[] {
   const own = edits.filter(({ relayed }) => !relayed).map(({ update }) => update);
   const gone = new Set(
@@ -59,11 +61,22 @@ export function writesOvertaken(
   };
   const isShown = (id: Y.ID, len: number): boolean =>
     structsIn(doc, { ...id, len }).some(({ deleted }) => !deleted);
+  const decoded = own.map((update) => Y.decodeUpdate(update));
+  const written = decoded.flatMap(({ structs }) => structs.map(rangeOf));
+  // An edit that was undone and redone is listed once, by what the redo has inserted or deleted.
+  const restorations = edits.flatMap(({ restored }) => restored ?? []);
+  const redone = [
+    ...inside(restorations, deletionsFrom(written)),
+    ...restorations.filter(({ copy, len }) => !isShown(copy, len)),
+  ];
+  const [copies, spared] = [deletionsFrom(cancelled.inserted), deletionsFrom(cancelled.deleted)];
+  const restored = deletionsFrom([...cancelled.deleted, ...redone]);
   const touching = own.filter((update) => recordsAround(update, doc).some(isGone));
   const writes = touching.flatMap((update) =>
     writesOf(update, doc, {
-      inserted: (id, len) => isInside(id) && isShown(id, len),
-      deleted: isInside,
+      inserted: (id, len) =>
+        isInside(id) && isShown(id, len) && outside([{ ...id, len }], copies).length > 0,
+      deleted: (id) => isInside(id) && !Y.isDeleted(restored, id),
     }),
   );
   // The edits are resumed as their net change, which includes what they have overwritten themselves.
@@ -78,10 +91,14 @@ export function writesOvertaken(
           .map(rangeOf),
       ),
     );
-  const decoded = own.map((update) => Y.decodeUpdate(update));
   const [inserted, deleted] = [
-    within(decoded.flatMap(({ structs }) => structs.map(rangeOf))),
-    within(decoded.flatMap(({ ds }) => unitsIn(ds))),
+    within(outside(written, copies)),
+    within(
+      outside(
+        decoded.flatMap(({ ds }) => unitsIn(ds)),
+        spared,
+      ),
+    ),
   ];
   const source = {
     doc,
@@ -124,6 +141,8 @@ export interface Accepted {
   clocks: Map<number, number>;
   /** Otherwise the update is a state-vector difference, and its removals may precede those edits. */
   isLog: boolean;
+  /** The edits up to this number were compared with the update already, except for their removals. */
+  compared?: number;
 }
 
 /**
@@ -171,7 +190,7 @@ export function overtakenBy(
   const deleted = removing.flatMap(({ ds }) => unitsIn(ds));
   const removed = deleted.flatMap((units) => structsIn(doc, units));
   const records = new Set(
-    removed
+    (accepted?.compared === queue.at(-1)!.number ? [] : removed)
       .filter(isRecord)
       .filter(({ parentSub }) => accepted || parentSub === null)
       .map(({ id }) => idKey(id)),

@@ -4,6 +4,7 @@ import * as Y from "yjs";
 import { idKey } from "../document/insertions.js";
 import { deletionsFrom, inside, itemAt, rangeOf, structsIn, unitsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
+import { valueOf } from "../document/version.js";
 import type { Type } from "../document/version.js";
 import type { Edit, Member } from "../queue/edit.js";
 
@@ -38,6 +39,10 @@ export function groupBy<T>(values: T[], keyOf: (value: T) => unknown): T[][] {
   return [...groups.values()];
 }
 
+/** A list, text or XML that is a map's member. */
+const isMemberSequence = (item: Y.Item | null): boolean =>
+  item !== null && item.parentSub !== null && !(valueOf(item) instanceof Y.Map);
+
 /** Disjoint sets of records. */
 export class RecordGroups {
   private readonly leaders = new Map<string, string>();
@@ -59,16 +64,18 @@ export class RecordGroups {
       );
       const around = whole
         .flatMap((units) => structsIn(doc, units))
-        .flatMap(({ id }) => holdersOf(id, doc));
+        .flatMap(({ id }) => holdersOf(id, doc).slice(-1));
       const groups = [...removed, ...around].flatMap((id) => this.groupOf(id) ?? []);
       for (const group of groups) this.leaders.set(group, groups[0]!);
     }
   }
 
-  /** Names the group of the outermost record that is or has the unit `id`. */
+  /** Names the group of the outermost record that is or has the unit `id`. The records of a removed list stay apart. */
   groupOf(id: Y.ID): string | undefined {
     const { leaders } = this;
-    let key = [...holdersOf(id, this.doc), id].map(idKey).find((each) => leaders.has(each));
+    const around = [...holdersOf(id, this.doc), id].filter((each) => leaders.has(idKey(each)));
+    const record = around.find((each) => !isMemberSequence(itemAt(this.doc, each))) ?? around[0];
+    let key = record && idKey(record);
     while (key && leaders.get(key) !== key)
       key = leaders.set(key, leaders.get(leaders.get(key)!)!).get(key);
     return key;

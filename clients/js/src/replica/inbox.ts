@@ -3,6 +3,7 @@
 import * as Y from "yjs";
 import { undisturbed } from "../base/error.js";
 import type { Selection } from "../protocol/selection.js";
+import { unmarked } from "../document/incarnation.js";
 import { Remote } from "../document/remote.js";
 import { deleteUnits, unitsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
@@ -13,6 +14,7 @@ import type { Outbox } from "../queue/outbox.js";
 import type { Notices } from "../rejected/notices.js";
 import { overtakenBy } from "../rejected/overtaken.js";
 import type { Accepted } from "../rejected/overtaken.js";
+import { groupBy } from "../rejected/overtaken_groups.js";
 import type { Recovery } from "../recovery/recovery.js";
 import type { ReplicaHost } from "./replica.js";
 
@@ -28,6 +30,22 @@ export class Inbox {
     private readonly selection: Selection,
     private readonly enqueue: (edit: Edit) => void,
   ) {}
+
+  /**
+   * Reports the writes that the `log` of a catch-up overtakes, before any of it is applied. The hub sends no content
+   * for a removed record, so an earlier overwrite in that record would only delete a member from the report.
+   */
+  compareAhead(log: Uint8Array[], accepted: Accepted[]): void {
+    const last = this.outbox.items.at(-1)?.number;
+    if (last === undefined || accepted.length < 2) return;
+    const index = this.outbox.indexIn(this.host.doc());
+    for (const stage of groupBy([...log.keys()], (at) => accepted[at]!.clocks)) {
+      const updates = stage.map((at) => unmarked(log[at]!));
+      const found = overtakenBy(updates, index, this.recovery.history, accepted[stage[0]!]);
+      if (found) this.notices.addOvertaken(found.inDoubt, found.writes);
+    }
+    for (const each of accepted) each.compared = last;
+  }
 
   /** Applies updates that the hub has, and deletes the local replacements that lose to them. `accepted`: the hub's clocks, at a catch-up. */
   applyRemote(updates: Uint8Array[], by = "", accepted?: Accepted): void {

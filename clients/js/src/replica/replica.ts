@@ -351,11 +351,10 @@ export class Replica {
     this.journal?.described(this.rights.metadata, position.incarnation);
     const log = missing.map(({ update }) => update);
     // The hub rejects all edits of a reader, who would be told twice.
-    const accepted = this.mayWrite ? clocksAlong(log, clocks, this.outbox.items) : [];
-    this.apply(
-      missing,
-      accepted.map((each) => ({ clocks: each, isLog: complete })),
-    );
+    const along = this.mayWrite ? clocksAlong(log, clocks, this.outbox.items) : [];
+    const accepted = along.map((each) => ({ clocks: each, isLog: complete }));
+    this.inbox.compareAhead(log, accepted);
+    this.apply(missing, accepted);
   }
 
   private resumeAsReader(message: Subscribed, mayDelete: boolean, want: Want): void {
