@@ -61,7 +61,14 @@ export const LAYOUT = map({
   price: versioned(guarded(field)),
   cost: versioned(field),
   draft: versioned(guarded(map({ label: field, tags: list(tag), notes: text }))),
+  chores: versioned(guarded(list(tag))),
+  prefs: versioned(guarded(dictionary)),
+  diary: versioned(guarded(text)),
+  caption: versioned(guarded({ type: "string" })),
 });
+
+/** The members that a release may move or delete. */
+export const RETIRED = ["draft", "chores", "prefs", "diary", "caption"];
 
 /** Makes a record whose tokens all start with `name`. */
 export function newRecord(layout, name) {

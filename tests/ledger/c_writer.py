@@ -37,6 +37,7 @@ class Session:
             return
         self.history = self.handles.new("undo_new", board, "", {"capture_timeout": 60_000})
         self.presence = self.handles.notices(self.syncer, board, "presence")
+        self.endings = self.handles.notices(self.syncer, board, "ended")
         self.board = board
 
     def perform(self, op, value=None, calls=()):
@@ -58,6 +59,8 @@ class Session:
                 return describe(newest)
             case "catch up":
                 return self.flush()
+            case "end reason":
+                return self.board and self.endings and self.endings[0]["reason"] or None
             case "read":
                 return call("get", self.board, "")
             case "undo" | "redo":

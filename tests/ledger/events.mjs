@@ -251,7 +251,7 @@ export const EVENTS = {
   "release and kill the hub": {
     needs: ["releases", "kills"],
     weight: 7,
-    choose: (chance) => [someMigration(chance), chance.pick([0, 0.2, 0.5, 1, 2, 5])],
+    choose: (chance, setup) => [someMigration(chance, setup), chance.pick([0, 0.2, 0.5, 1, 2, 5])],
     perform: ({ releases, setup }, _writer, [name, killAfterMs]) => releases.release(name, { killAfterMs, isRequired: setup.features.includes("minimum versions") }),
   },
   kill: { needs: "kills", ...KILL },

@@ -66,6 +66,8 @@ export class Ledger {
   hasRestores = false;
   /** The writers whose identity was erased. An alias now holds their client IDs. */
   erased = new Set();
+  /** The containers that a release has moved or deleted. An edit's writes elsewhere arrive, and those in them are reported. */
+  retired = new Set();
   /** The hub has forgotten what was deleted. */
   wasCompacted = false;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
@@ -266,6 +268,15 @@ export class Ledger {
     }
   }
 
+  /** Checks that each writer who has removed one of these tokens, which a release has moved to another member, was told. */
+  auditMoved(tokens) {
+    for (const { token, place } of tokens) {
+      const { puts, takes } = this.#entries.get(token);
+      const untold = puts.length === 1 && takes.find(({ edit }) => !edit.isByOwner && !edit.mayBeLost && !this.#wasTold(edit.writer, place));
+      if (untold) throw new Fault("removal lost", `a release has moved ${token} from ${place}, and its remover ${untold.edit.writer} got no report`);
+    }
+  }
+
   /** Checks that the hub's content has no value that the schema or the rules forbid. This holds at any time. */
   auditDenied(copy) {
     for (const { token, place } of tokensOf(copy)) {
@@ -287,7 +298,7 @@ export class Ledger {
     const undone = puts.find((entry) => isGone(entry, edit) && !isCarried(entry.token, edit)) ?? takes.find((entry) => !has(edit.puts, entry.token) && isThere(entry));
     if (!done || !undone) return;
     const spansRestore = this.hasRestores && this.editsOf("operator").some(({ time }) => edit.basis < time && time < edit.delivered);
-    if (spansRestore && this.#wasTold(edit.writer, undone.place)) return;
+    if ((spansRestore || this.retired.has(undone.place.split("/")[0])) && this.#wasTold(edit.writer, undone.place)) return;
     const describe = ({ token, place }) => `${present.has(token) ? "" : "no "}${token} at ${place}`;
     throw new Fault("half an edit", `${whose} has ${describe(done)}, but ${describe(undone)}`);
   }
@@ -407,7 +418,7 @@ function mayCancel(undo, edit) {
 
 /** Whether the rejected `content`, whose JSON text is `words`, has the token. */
 function mentions(words, token, content) {
-  if (token.length === 1) return typeof content === "string" ? content.includes(token) : new RegExp(`"(notes|memo|summary)":"[^"]*${token}`).test(words);
+  if (token.length === 1) return typeof content === "string" ? content.includes(token) : new RegExp(`"(notes|memo|summary|diary|caption)":"[^"]*${token}`).test(words);
   if (token.startsWith("vote")) return (words.match(/(?<!["\w])\d+(?!["\w])/g) ?? []).some((part) => (BigInt(part) >> BigInt(token.slice(4))) & 1n);
   if (token.startsWith("(")) return words.includes(token.slice(1, -1));
   return words.includes(`"${token}"`) || (isInvalid(token) && words.includes(`"id":"${token.slice(1)}"`));

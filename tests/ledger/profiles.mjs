@@ -3,7 +3,7 @@
 // A run uses only a few of the writers, members and features, so that its edits meet. Each writer and
 // feature has the probability with which a run has it. A member that is listed twice is drawn twice as often.
 import { Chance } from "../property/support.mjs";
-import { LAYOUT } from "./board.mjs";
+import { LAYOUT, RETIRED } from "./board.mjs";
 
 const ALL_MEMBERS = Object.keys(LAYOUT.members).filter((name) => name !== "archive" && !LAYOUT.members[name].versioned);
 /** Every profile draws these, beside its JavaScript writers. */
@@ -43,7 +43,7 @@ export const PROFILES = {
   },
   releases: {
     steps: 60,
-    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.3], bob: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 0.6], pam: ["python", 0.6] },
+    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.3], bob: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 0.6], pam: ["python", 0.6], cid: ["c", 0.4] },
     features: { ...FEATURES, releases: 1, "minimum versions": 0.6, kills: 0.5, stalls: 0.7, offline: 0.8, reloads: 0.4, restarts: 0.4, undo: 0.2, compaction: 0.2, "hub restarts": 0.2, schema: 0.2, resuming: 0.3 },
     members: ALL_MEMBERS,
   },
@@ -81,7 +81,7 @@ export function setupOf(profile, seed, without = []) {
   const members = [
     ...Array.from({ length: chance.from(1, 3) }, () => chance.pick(profile.members)),
     ...features.filter((name) => name in MEMBERS_OF).map((name) => chance.pick(MEMBERS_OF[name])),
-    ...(features.includes("releases") ? ["price", "cost", "draft"] : []),
+    ...(features.includes("releases") ? ["price", "cost", "draft", chance.pick(RETIRED), chance.pick(RETIRED)] : []),
   ];
   return { seed, features, members, steps: profile.steps, writers: Object.fromEntries(writers.map(([name, [kind]]) => [name, kind])) };
 }

@@ -2,21 +2,39 @@
 //
 // Release N writes N to the member `release`, and its schema allows no other value there.
 import { isDeepStrictEqual } from "node:util";
+import { RETIRED, tokensOf } from "./board.mjs";
 import { effectsOf } from "./effects.mjs";
 import { Fault } from "./model.mjs";
 import { realNow, turn } from "./world/clock.mjs";
 
 const set = (pointer, value) => ({ op: "set", pointer, value });
 const DRAFT = { label: "draft.label", tags: ["draft1", "draft2"], notes: "=" };
+const FIRST = { price: "price0", draft: DRAFT, chores: ["chore1", "chore2"], prefs: { pref1: "pref1", pref2: "pref2" }, diary: "@&", caption: "%~" };
+const liveText = (text) => ({ $type: "text", text });
+const newName = (member) => `${member}2`;
+
+/** The migrations that take `member` away, and forbid its name. */
+const retiring = (member) => ({
+  [`move ${member}`]: (content) => member in content && {
+    operations: [{ op: "move", from: `/${member}`, pointer: `/${newName(member)}` }],
+    members: { [member]: undefined, [newName(member)]: content[member] },
+    properties: { [member]: false },
+  },
+  [`delete ${member}`]: (content) => member in content && {
+    operations: [{ op: "delete", pointer: `/${member}` }],
+    members: { [member]: undefined },
+    properties: { [member]: false },
+  },
+});
 
 /**
  * Each takes the hub's content. It returns its `operations`, the `members` that they leave, and the
  * schema's changed `properties`. It returns false if it does not apply.
  */
 const MIGRATIONS = {
-  "the first shape": ({ draft }) => !draft && {
-    operations: [set("/price", "price0"), set("/draft", { ...DRAFT, notes: { $type: "text", text: DRAFT.notes } })],
-    members: { price: "price0", draft: DRAFT },
+  "the first shape": ({ release }) => !release && {
+    operations: Object.entries({ ...FIRST, draft: { ...DRAFT, notes: liveText(DRAFT.notes) }, diary: liveText(FIRST.diary) }).map(([name, value]) => set(`/${name}`, value)),
+    members: FIRST,
     properties: { cost: false },
   },
   "only the number": () => ({}),
@@ -25,16 +43,19 @@ const MIGRATIONS = {
     members: { price: undefined, lastPrice: price, cost: "cost0" },
     properties: { price: false, cost: { type: "string" } },
   },
-  // A schema sees no edit inside a removed container, so the old one stays.
-  "retire the draft": ({ draft, final }) => !final && {
+  "retire the draft": ({ draft, final }) => draft && !final && {
     operations: [{ op: "copy", from: "/draft", pointer: "/final" }],
     members: { final: draft },
     properties: { draft: { const: draft } },
   },
   "a misfit": () => ({ operations: [set("/title", "!misfit")], properties: { point: false }, status: 422 }),
+  ...Object.assign({}, ...RETIRED.map(retiring)),
 };
 
-export const someMigration = (chance) => chance.weighted([[3, "replace the price"], [3, "retire the draft"], [1, "only the number"], [1, "a misfit"]]);
+export function someMigration(chance, { members }) {
+  const member = chance.pick(members.filter((name) => RETIRED.includes(name)));
+  return chance.weighted([[2, "replace the price"], [2, "retire the draft"], [6, `move ${member}`], [3, `delete ${member}`], [1, "only the number"], [1, "a misfit"]]);
+}
 
 export class Releases {
   /** The `{ schema, minimum, content }` after the last release. */
@@ -63,8 +84,9 @@ export class Releases {
     const after = (this.#released = await this.#state());
     const allowed = [expected === 200 && wanted, answer?.status !== 200 && before];
     if (!allowed.some((state) => isDeepStrictEqual(after, state))) throw new Fault("half a release", `the hub has ${JSON.stringify(after)}`);
+    for (const member of RETIRED) if (!(member in after.content)) ledger.retired.add(member);
     ledger.synced("releaser");
-    // The removal of the price excuses no silent loss of a later write to it.
+    // The removal of a member excuses no silent loss of a later write to it, or in it.
     const effects = { ...effectsOf(before.content, after.content), destroyed: [] };
     Object.assign(ledger.record("releaser", effects), { isByOwner: true, mayBeRejected: false });
     ledger.synced("releaser");
@@ -116,9 +138,13 @@ export class Releases {
   async audit() {
     const old = this.run.writers.find((writer) => writer.link && this.#isTooOld(writer));
     if (old) throw new Fault("old program accepted", `${old.name} is in sync`);
-    const fixedPart = ({ schema, minimum, content: { release, lastPrice, final, price, draft } }) =>
-      ({ schema, minimum, release, lastPrice, final, price: lastPrice && price, draft: final && draft });
+    const fixedPart = ({ schema, minimum, content: { release, lastPrice, final, price, draft, ...rest } }) =>
+      ({ schema, minimum, release, lastPrice, final, price: lastPrice && price, draft: final && draft, moved: RETIRED.map((member) => rest[newName(member)]) });
     const [now, released] = [await this.#state(), this.#released].map(fixedPart);
     if (!isDeepStrictEqual(now, released)) throw new Fault("release undone", `the hub has ${JSON.stringify(now)}, not ${JSON.stringify(released)}`);
+    const { content } = await this.#state();
+    const back = RETIRED.find((member) => member in content && !(member in this.#released.content));
+    if (back) throw new Fault("release undone", `the hub has ${back} again`);
+    this.run.ledger.auditMoved(tokensOf(Object.fromEntries(RETIRED.map((member) => [member, content[newName(member)]]))));
   }
 }
