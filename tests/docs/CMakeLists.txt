@@ -20,6 +20,8 @@ syncline_docs_test(files page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/file
 syncline_docs_test(offline offline ${SYNCLINE_RELEASE_TREE}/syncline)
 syncline_docs_test(design page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/design.md)
 syncline_docs_test(new_version page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/new-version.md)
+syncline_docs_test(new_version_situations new_version ${SYNCLINE_RELEASE_TREE}/syncline)
+set_tests_properties(docs.new_version_situations PROPERTIES FIXTURES_REQUIRED client_js)
 syncline_docs_test(production production ${SYNCLINE_RELEASE_TREE}/syncline)
 syncline_docs_test(presence presence ${SYNCLINE_RELEASE_TREE}/syncline)
 syncline_docs_test(migration migration ${SYNCLINE_RELEASE_TREE}/syncline)
