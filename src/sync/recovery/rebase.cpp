@@ -514,6 +514,8 @@ class Rebaser {
         removed.add(part.client, part.clock, part.length);
       return true;
     });
+    // A redone removal names the copy that its undo has made.
+    removed.add(minus(common(update.deletes, cancelled_), undone_.spared));
     return reapplier_->translate(removed);
   }
 

@@ -5,7 +5,7 @@ import { undisturbed } from "../base/error.js";
 import type { Selection } from "../protocol/selection.js";
 import { unmarked } from "../document/incarnation.js";
 import { Remote } from "../document/remote.js";
-import { deleteUnits, unitsIn } from "../document/updates.js";
+import { deleteUnits, idsOf, unitsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
 import { WriteLog } from "../writing/write_log.js";
 import { deletionOf } from "../queue/edit.js";
@@ -17,6 +17,13 @@ import type { Accepted } from "../rejected/overtaken.js";
 import { groupBy } from "../rejected/overtaken_groups.js";
 import type { Recovery } from "../recovery/recovery.js";
 import type { ReplicaHost } from "./replica.js";
+
+function clocksAfter(updates: Uint8Array[]): Map<number, number> {
+  const clocks = new Map<number, number>();
+  for (const { client, to } of updates.flatMap((update) => idsOf(update)))
+    clocks.set(client, Math.max(to, clocks.get(client) ?? 0));
+  return clocks;
+}
 
 export class Inbox {
   /** Whether updates are being applied, or their observers run. */
@@ -69,6 +76,22 @@ export class Inbox {
     });
     if (overtaken?.removals) notices.addRemovals(overtaken.removals.returnedIn(doc));
     if (losers.length > 0) this.enqueue(deletionOf(losers));
+  }
+
+  /** Applies the hub's updates that another tab has stored. That tab may not know this one's edits, so this is a catch-up. */
+  applyStoredBase(updates: Uint8Array[]): void {
+    const { outbox, recovery } = this;
+    let known: Map<number, number> | undefined;
+    const accepted = {
+      // Few updates remove a record with queued writes, and only those need the whole state read.
+      get clocks() {
+        return (known ??= clocksAfter([...recovery.history().confirmed, ...updates]));
+      },
+      isLog: true,
+    };
+    const found = overtakenBy(updates, outbox.indexIn(this.host.doc()), recovery.history, accepted);
+    if (found) this.notices.addOvertaken(found.inDoubt, found.writes);
+    this.applyRemote(updates);
   }
 
   /** Applies the stored edits of this user, who is `by`. */

@@ -180,7 +180,7 @@ export class Replica {
       this.lineage.mark(this.doc, copy.incarnation);
     }
     const apply = (updates: Uint8Array[], own: boolean): void =>
-      own ? inbox.applyStored(updates, this.wire.identity) : inbox.applyRemote(updates);
+      own ? inbox.applyStored(updates, this.wire.identity) : inbox.applyStoredBase(updates);
     const { recovery, doc } = this;
     const { incarnation } = this.lineage;
     const recipient = { outbox, recovery, journal: this.journal!, doc, incarnation, apply };
