@@ -364,6 +364,8 @@ void YSession::settle_upto(std::uint64_t sequence) {
   while (settled_ < acknowledged_) {
     ++settled_;
     const bool taken = !rare_.made() || rare_.make().refused.erase(settled_) == 0;
+    // A step 2 repeats all that the room lacks, so it makes up for earlier rejections.
+    if (!taken || settled_ == last_step2_) left_out_ = !taken;
     if (request_.on_settled) request_.on_settled(taken);
   }
   answer_checks();
@@ -373,10 +375,7 @@ void YSession::refused(const bus::UpdateRefused& refused) {
   const auto repeat = repeats_.extract(refused.sequence);
   // Another author's content reaches the room through that author's own connection.
   const bool foreign = repeat && relays_ && refused.reason == "client_id_taken";
-  if (!foreign) {
-    left_out_ = true;
-    rare_.make().refused.insert(refused.sequence);
-  }
+  if (!foreign) rare_.make().refused.insert(refused.sequence);
   // Told at once: an acknowledgement may be long in coming.
   if (refused.sequence == acknowledged_ + 1) settle_upto(refused.sequence);
   if (foreign) {

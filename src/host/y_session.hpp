@@ -137,7 +137,7 @@ class YSession final : public Session, private transport::ConnectionEvents {
   bool had_nothing_ = false;
   /// Whether it has sent all that it had then. Its last check waits for that.
   bool answered_ = false;
-  /// Whether something of what it sent was not taken.
+  /// Whether the room lacks a part of what it has sent, up to `settled_`.
   bool left_out_ = false;
   /// How far the room has answered, and how far the client was told.
   std::uint64_t acknowledged_ = 0;

@@ -46,3 +46,15 @@ test("what a client wrote, offline too, is saved when it says so", async () => {
   const bob = join("notes");
   await when(() => bob.doc.getMap("data").get("title") === "Plan", (check) => bob.doc.on("update", check), "Ann's title");
 });
+
+test("an edit that was left out counts as saved once wider rights have let it in", async () => {
+  await run(["create", "locked"], hub.env);
+  const doc = new Y.Doc();
+  const ann = join("locked", doc);
+  doc.getMap("data").set("title", "Draft");
+  await hub.until(({ stderr }) => /locked: left out/.test(stderr), "the rejection");
+  assert.ok(ann.hasLocalChanges);
+  await run(["access", "locked", "open"], hub.env);
+  await saved(ann);
+  assert.equal((await run(["get", "locked", "/title"], hub.env)).stdout, '"Draft"');
+});
