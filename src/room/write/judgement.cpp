@@ -48,6 +48,28 @@ bool tidies_up(const crdt::Update& update, const crdt::Doc& doc) {
          });
 }
 
+/// Whether an update only adds XML elements without text, as a read-only editor does by itself.
+/// Tiptap's StarterKit appends a paragraph to a document that ends with a list.
+bool adds_only_empty_elements(const crdt::Update& update, const crdt::Doc& doc) {
+  bool has_element = false;
+  for (const auto& [client, structs] : update.structs) {
+    const crdt::Clock known = crdt::clock_of(doc, client);
+    for (const crdt::Struct& one : structs) {
+      if (!one.is_item() || one.kind == crdt::StructKind::kDeleted ||
+          one.id.clock + one.length <= known)
+        continue;
+      const bool is_element = one.type == crdt::TypeKind::kXmlElement;
+      const bool is_new_attribute = one.has_key && one.holder && !crdt::unit_at(doc, *one.holder);
+      if (!is_element && one.type != crdt::TypeKind::kXmlText && !is_new_attribute) return false;
+      has_element = has_element || is_element;
+    }
+  }
+  return has_element &&
+         crdt::all_parts(doc, update.deletes, [](const crdt::UnitView* unit, const auto&) {
+           return unit == nullptr || unit->deleted || unit->kind == crdt::StructKind::kFormat;
+         });
+}
+
 Judgement refused(Code code, std::string reason, std::string message, std::string rule) {
   Judgement out;
   out.outcome = Outcome::kRefused;
@@ -563,8 +585,11 @@ Judgement judge(crdt::Update update, const crdt::Doc& doc, const Head& head,
                 const access::Authors& authors, const Writer& writer) {
   const crdt::IdSet again = refused_again(update, head);
   const bool tidies = writer.plain && tidies_up(update, doc);
+  // A verdict by path would delete the elements, and the editor would add them again.
+  const bool pads = writer.plain && writer.verdict.verdict == access::Verdict::kNone &&
+                    adds_only_empty_elements(update, doc);
   Judgement out = UpdateChecks(update, doc, head, authors, writer).run(again);
-  if (tidies && out.refusal) {
+  if (out.refusal && (tidies || (pads && out.refusal->code == Code::kDenied))) {
     out.refusal.reset();
     out.left_out = true;
     if (out.outcome == Outcome::kRefused) out.outcome = Outcome::kNothingNew;
