@@ -334,6 +334,7 @@ class Comparison {
       if (splice(index, std::move(removed), std::move(inserted))) {
         changes_.back().rich = true;
         anchor(changes_.back(), from.type(), old_index);
+        note_bound(changes_.back(), to.type());
       }
       ++i;
       ++j;
@@ -357,6 +358,7 @@ class Comparison {
     std::size_t removed = 0;
     for (Change& splice : std::span(changes_).subspan(first)) {
       anchor(splice, from.type(), splice.index + removed - added, "after");
+      note_bound(splice, to.type());
       added += encoding::utf16_length(splice.inserted.string());
       removed += encoding::utf16_length(splice.removed.string());
     }
@@ -436,6 +438,7 @@ class Comparison {
         change.delta = std::move(inserted);
       change.rich = is_xml(from.kind()) || change.removed == change.inserted;
       anchor(change, from, i);
+      note_bound(change, to);
       i += encoding::utf16_length(change.removed.string());
       j += length;
     }
@@ -465,6 +468,21 @@ class Comparison {
                index + encoding::utf16_length(change.removed.string()) == crdt::Text(from).size()) {
       set_context(change, "last", true);
     }
+  }
+
+  /// Notes what was behind an insertion when it was made. Unlike its right neighbour in `to`, that
+  /// is never a key that was typed later.
+  void note_bound(Change& splice, SharedType& to) const {
+    const auto length_of = [](const Value& units) {
+      return units.is_string() ? encoding::utf16_length(units.string()) : units.items().size();
+    };
+    if (detail_ != Detail::kRestorable || length_of(splice.removed) > 0) return;
+    const std::size_t end = splice.index + length_of(splice.inserted);
+    const std::optional<crdt::ID> last = crdt::RelativePosition::at(to, end, -1).item;
+    if (!last) return;
+    crdt::RelativePosition bound;
+    bound.item = crdt::origins_at(to.doc(), *last).right_origin;
+    set_context(splice, "bound", bound.item ? bound.to_json() : Value("end"));
   }
 
   /// `index`: where the first element of `after` is in its list.

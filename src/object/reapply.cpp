@@ -79,7 +79,8 @@ Result<void> reapply_to_rich_text(const Change& change, const Changes& edit, con
 Result<void> reapply_to_children(const Change& change, const Target& target, content::Tree& tree) {
   SYNCLINE_TRY_ASSIGN(found, tree.require_xml(target.path));
   const crdt::Array children(*found.type());
-  const std::size_t index = std::min(target.index, children.size());
+  const std::size_t index =
+      behind_own_run(change, *found.type(), std::min(target.index, children.size()));
   const Value::Array& removed = change.removed.items();
   std::size_t count = 0;
   while (count < removed.size() && index + count < children.size() &&

@@ -1,7 +1,9 @@
 #include "object/text_place.hpp"
 
 #include <algorithm>
+#include <vector>
 
+#include "content/writer.hpp"
 #include "crdt/doc.hpp"
 #include "crdt/relative_position.hpp"
 #include "encoding/utf16.hpp"
@@ -44,12 +46,22 @@ bool may_search_for(const Change& change, const Changes& edit, crdt::Text text) 
 
 }  // namespace
 
+std::size_t behind_own_run(const Change& change, crdt::SharedType& sequence, std::size_t index) {
+  const Value* const bound = change.context.find("bound");
+  if (bound == nullptr) return index;
+  const std::vector<crdt::ID> ids = content::element_ids(sequence);
+  const std::size_t end = *bound == "end" ? ids.size() : index_in_text(bound, sequence).value_or(0);
+  while (index < end && ids[index].client == sequence.doc().client()) ++index;
+  return index;
+}
+
 Result<TextPlace> place_in_text(const Change& change, const Changes& edit, crdt::SharedType& text) {
   const Value* const plain = change.context.find("after");
   const Value* const anchor = plain != nullptr ? plain : change.context.find("anchor");
-  for (const Value* const position : {anchor, change.context.find("right")})
-    if (const auto index = index_in_text(position, text))
-      return TextPlace{.index = *index, .is_exact = true};
+  if (const auto index = index_in_text(anchor, text))
+    return TextPlace{.index = behind_own_run(change, text, *index), .is_exact = true};
+  if (const auto index = index_in_text(change.context.find("right"), text))
+    return TextPlace{.index = *index, .is_exact = true};
   if (appends(change, edit)) return TextPlace{.index = crdt::Text(text).size(), .is_exact = true};
 
   const TextPlace recorded{.index = change.index};

@@ -205,6 +205,44 @@ export const COLUMNS = [
     },
   },
   {
+    name: "two denied insertions at one place",
+    takes: (row) => ["text", "XML", "string"].includes(row.name),
+    async *play({ ann, bob }) {
+      await bob.add(1);
+      yield "sync";
+      for (const work of [2, 3]) {
+        yield "disconnect";
+        await ann.add(work);
+        await bob.lock();
+        yield "reconnect";
+        await ann.sees([1]);
+        await bob.unlock();
+        yield "sync";
+      }
+      await ann.resume();
+      yield "sync";
+      await bob.sees([1, 2, 3]);
+    },
+  },
+  {
+    name: "denied insertions on their way",
+    takes: (row) => ["text", "XML", "string"].includes(row.name),
+    async *play({ ann, bob }) {
+      await bob.add(1);
+      yield "sync";
+      yield "stall";
+      for (const work of [2, 3, 4]) await ann.add(work);
+      await bob.lock();
+      yield "reconnect";
+      await ann.sees([1]);
+      await bob.unlock();
+      yield "sync";
+      await ann.resume();
+      yield "sync";
+      await bob.sees([1, 2, 3, 4]);
+    },
+  },
+  {
     name: "offline beside a move",
     needs: (holder) => "move" in holder,
     async *play({ ann, bob, holder }) {

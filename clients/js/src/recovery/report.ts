@@ -8,6 +8,7 @@ import type { Queued } from "../queue/edit.js";
 import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../rejected/overtaken.js";
 import { OvertakenMoves } from "../rejected/overtaken_moves.js";
 import { removedElements } from "../rejected/overtaken_removals.js";
+import { joinTypingRuns } from "../rejected/typing_runs.js";
 import type { Write } from "../rejected/writes.js";
 import { droppedWrites } from "./dropped_defaults.js";
 import type { Finished, Step } from "./steps.js";
@@ -28,7 +29,10 @@ export interface Contested {
 const lostIn = (steps: Step[]): Write[] => steps.flatMap(({ lost }) => lost);
 
 export function reportsOf(rebase: Finished): Report[] {
-  return [...rejections(rebase), ...lostPlaces(rebase)];
+  const lost = lostPlaces(rebase);
+  // Keys that were typed into a rejected paragraph have lost their place, and belong to its run.
+  const unplaced = lost[0]?.error === rebase.origin.whyLost ? lost.splice(0, 1) : [];
+  return [...joinTypingRuns([...rejections(rebase), ...unplaced]), ...lost];
 }
 
 /** The edits of one batch or turn that the same rule denies are one report. */

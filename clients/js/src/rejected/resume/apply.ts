@@ -10,7 +10,7 @@ import { itemAt, structsIn } from "../../document/updates.js";
 import { CURRENT, hashOf, valueOf } from "../../document/version.js";
 import type { Element, Type } from "../../document/version.js";
 import { WriteLog } from "../../writing/write_log.js";
-import type { MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
+import type { Bound, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
 import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
 
 /** The new IDs of both halves of each move. */
@@ -91,16 +91,34 @@ function indexAt(type: Type, unit: StoredId, side: "before" | "behind"): number 
     : undefined;
 }
 
+/**
+ * The index of an insertion, or undefined if `type` lacks its left neighbour. It goes behind what this document has
+ * inserted there, up to its bound. Keys that were rejected one by one have the same neighbours, and so keep their order.
+ */
+function indexBehind(type: Type, left: StoredId | null, bound: Bound): number | undefined {
+  const start = left ? indexAt(type, left, "behind") : 0;
+  const end = bound === "end" ? type._length : bound && indexAt(type, bound, "before");
+  if (start === undefined || end === undefined) return start;
+  let index = 0;
+  for (let item = type._start; item && index < end; item = item.right) {
+    if (item.deleted || !item.countable) continue;
+    if (index + item.length > start && item.id.client !== type.doc!.clientID) break;
+    index += item.length;
+  }
+  return Math.max(start, Math.min(index, end));
+}
+
 /** A splice goes to where its removed elements are now, nearest to where they were. An element that has changed stays. */
 function editList(
-  { index, left, removed, inserted }: Splice,
+  { index, left, bound, removed, inserted }: Splice,
   target: Target,
   halves: Halves,
 ): void {
   const list = target.require() as Y.Array<unknown>;
   const isXml = (list as Type) instanceof Y.XmlFragment;
   let at =
-    (isXml && left ? indexAt(list, left, "behind") : undefined) ?? Math.min(index, list.length);
+    (isXml ? indexBehind(list, left, removed.length > 0 ? undefined : bound) : undefined) ??
+    Math.min(index, list.length);
   const elements = removed.length > 0 ? CURRENT.elements(list) : [];
   const replaces = removed.length === inserted.length && !isXml;
   // The numbers of a position are overwritten, whatever they are now.
@@ -155,12 +173,11 @@ const isAlone = (edit: TextEdit, all: TextEdit[]): boolean =>
 function editText(edit: TextEdit, all: TextEdit[], target: Target): void {
   const text = target.require() as Y.Text;
   if ("inserted" in edit) {
-    const { left, right } = edit;
-    const anchored =
-      !left || target.isCopy
-        ? undefined
-        : (indexAt(text, left, "behind") ??
-          (appends(edit, all) ? text.length : right && indexAt(text, right, "before")));
+    const { left, right, bound } = edit;
+    const anchored = target.isCopy
+      ? undefined
+      : (indexBehind(text, left, bound) ??
+        (appends(edit, all) ? text.length : right && indexAt(text, right, "before")));
     const runs = edit.inserted.map(({ insert, attributes }) => ({
       insert: fromTyped(insert, target.pointer),
       attributes: { ...attributes },

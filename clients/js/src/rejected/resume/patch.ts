@@ -5,6 +5,9 @@ import type { Kind, Run } from "../../document/version.js";
 
 export type StoredId = [client: number, clock: number];
 
+/** What was behind an insertion when it was made. Older patches lack it. */
+export type Bound = StoredId | "end" | undefined;
+
 export interface Patch {
   roots: PatchNode[];
   /** It has a move that another client's change has overtaken. */
@@ -58,13 +61,14 @@ export interface Splice {
   index: number;
   /** The element before it. */
   left: StoredId | null;
+  bound?: Bound;
   /** `hash` is that of the JSON. `move` is equal in both halves of a move, and `moved` has the hashes of their typed forms. */
   removed: { hash: string; move?: string | undefined; moved?: string[] }[];
   inserted: { value: unknown; move?: string | undefined }[];
 }
 
 export type TextEdit = { index: number } & (
-  | { inserted: Run[]; left: StoredId | null; right: StoredId | null }
+  | { inserted: Run[]; left: StoredId | null; right: StoredId | null; bound?: Bound }
   /** Removes the characters `old`, which begin at `id`, unless it has `formats` for them. */
   | { id: StoredId; old: string; formats?: Members }
 );

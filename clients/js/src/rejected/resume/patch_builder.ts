@@ -14,7 +14,16 @@ import { itemAt } from "../../document/updates.js";
 import { formatsAfter, hashOf, kindOf, textOf, valueOf } from "../../document/version.js";
 import type { Element, Type, Version } from "../../document/version.js";
 import type { Move } from "../../writing/move_log.js";
-import type { Lookup, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
+import type {
+  Bound,
+  Lookup,
+  MemberEdit,
+  Patch,
+  PatchNode,
+  Splice,
+  StoredId,
+  TextEdit,
+} from "./patch.js";
 
 /** What the edits of one timeline share. */
 export interface Surroundings {
@@ -55,6 +64,9 @@ export function surroundingsOf(
 
 export const rootOf = (type: Type): Type => (type.parent ? rootOf(type.parent) : type);
 const stored = ({ client, clock }: Y.ID): StoredId => [client, clock];
+
+/** Unlike the current right neighbour, it is never a key that was typed later. */
+const boundOf = ({ rightOrigin }: Y.Item): Bound => (rightOrigin ? stored(rightOrigin) : "end");
 
 /** The indexes of the elements of each list, from its second search on. The patches of one version share them. */
 const positions = new WeakMap<Version, Map<Type, Map<unknown, number> | null>>();
@@ -261,6 +273,7 @@ export class PatchBuilder {
         if (isShown) {
           open.inserted.push({ value: this.after.typed(value), move: this.noteMove(id) });
           ++index;
+          open.bound = boundOf(item);
         } else {
           open.removed.push({ hash: hashOf(this.before.json(value)) });
           this.removed.set(idKey(id), open.removed.at(-1)!);
@@ -305,6 +318,7 @@ export class PatchBuilder {
           edits.push(
             (open = { index, inserted: [], left: left && stored(left.lastId), right: null }),
           );
+        open.bound = boundOf(item);
         this.after.addRun(open.inserted, item, now);
       }
       if (isShown && item.countable) index += item.length;
