@@ -17,6 +17,7 @@ const LAYERS = [
   "client",
   "collections",
   "undo",
+  "editors",
   "input",
   "bindings",
   "commonjs",

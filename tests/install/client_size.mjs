@@ -36,7 +36,7 @@ test("the smallest program stays within its size", async (t) => {
   assert.ok(gzipped(code) <= GZIPPED_BYTES_MAX, `${kB(gzipped(code))} gzipped exceeds ${kB(GZIPPED_BYTES_MAX)}`);
 });
 
-for (const [name, inner] of [["UndoHistory", "UndoManager"], ["Tree", "PositionRuns"], ["indexedDbStorage", "indexedDB"]]) {
+for (const [name, inner] of [["UndoHistory", "UndoManager"], ["editorDocument", "StaleSteps"], ["Tree", "PositionRuns"], ["indexedDbStorage", "indexedDB"]]) {
   test(`only a program that imports ${name} contains ${inner}`, async () => {
     const contains = async (program) => new RegExp(`\\b${inner}\\b`).test((await bundle(program, { minify: false, minifyWhitespace: true })).code);
     assert.equal(await contains(PROGRAM), false);

@@ -11,7 +11,7 @@ import { output, repository } from "./support.mjs";
 
 const { peerDependencies } = JSON.parse(readFileSync(join(repository, "clients/js/package.json")));
 const version = process.argv[3] ?? /^\^([\d.]+)$/.exec(peerDependencies.yjs)[1];
-const END_TO_END = ["client", "compaction", "edits", "intent", "moves", "offline", "resume", "rewind", "tabs", "tentative", "views"];
+const END_TO_END = ["client", "compaction", "editor_document", "editor_rebuilds", "edits", "intent", "moves", "offline", "resume", "rewind", "tabs", "tentative", "typing", "views"];
 
 const cwd = realpathSync(temporaryDirectory());
 output("tar", ["-xzf", output("npm", ["pack", "--silent", `yjs@${version}`], { cwd }).trim()], { cwd });

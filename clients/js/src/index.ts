@@ -1,6 +1,8 @@
 // @syncline/client: live data objects in browsers and Node.
 // Bundlers emit modules in the order of these lines, and this one compresses well.
 export { UndoHistory } from "./undo/undo_history.js";
+export { editorDocument } from "./editors/editor_document.js";
+export type { EditorDocument } from "./editors/editor_document.js";
 export { bindInput } from "./input/binding.js";
 export type { InputOptions, StringKey } from "./input/binding.js";
 export type { TextElement } from "./input/field.js";

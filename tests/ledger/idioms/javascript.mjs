@@ -1,5 +1,5 @@
 // The ways to write through a JavaScript view. `view` is the node's view, which is `parent[key]`.
-import { Counter, OrderedList, replace, SharedSet, Tree, writeBack } from "@syncline/client";
+import { Counter, editorDocument, OrderedList, replace, SharedSet, Tree, writeBack } from "@syncline/client";
 import { Immer, produce } from "immer";
 import _ from "lodash";
 import * as Y from "yjs";
@@ -23,6 +23,10 @@ function editAsText({ object, parent, key, next }) {
 }
 
 const typeInField = dependent(({ parent, key, next }) => enter(parent, key, next));
+
+/** Makes an idiom that runs `change` on the node's text in the editor document. */
+const inEditor = (change) =>
+  alone((edit) => change(edit.path.reduce((type, step) => type.get(step), editorDocument(edit.object).doc.getMap("data")), edit));
 
 export const IDIOMS = {
   any: {
@@ -115,6 +119,8 @@ export const IDIOMS = {
     delete: ({ view, name }) => delete view[name],
     "_.omit": assigning(({ view, name }) => _.omit(view, name)),
   },
+  type: { editorDocument: inEditor((text, { index, letter }) => text.insert(index, letter)) },
+  erase: { editorDocument: inEditor((text, { index }) => text.delete(index, 1)) },
   "type in string": { "new Y.Text": editAsText, bindInput: typeInField },
   "erase in string": { "new Y.Text": editAsText, bindInput: typeInField },
   "create list": {

@@ -20,7 +20,7 @@ import { Remote } from "../document/remote.js";
 import { openTransaction, unfinishedTransactions } from "../document/transactions.js";
 import { Draft } from "../writing/draft.js";
 import { LocalUpdates } from "../writing/local_updates.js";
-import { restoredBy } from "../writing/restorations.js";
+import { isUndoManager, restoredBy } from "../writing/restorations.js";
 import { WITHOUT_UNDO } from "../writing/without_undo.js";
 import { WriteLog } from "../writing/write_log.js";
 import { Swaps } from "../view/assign/swaps.js";
@@ -52,6 +52,8 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   readonly valueUpdates: ValueUpdates;
   /** @internal Called for a rebuilt document, before the program can write to it. */
   onReplaced: ((succession: Succession | null) => void) | null = null;
+  /** @internal Called after that. It runs the program's observers. */
+  onReplacedForEditor: ((translate: Rebased["translate"], keepsIds: boolean) => void) | null = null;
 
   private document!: Y.Doc;
   private updates!: LocalUpdates;
@@ -129,7 +131,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.tree.refreshOpen();
     return this.tree.root.object as T;
   }
-  /** The Yjs document. It is replaced at `rebuilt`. */
+  /** The Yjs document. It is replaced at `rebuilt`, so bind editors to `editorDocument(object).doc`. */
   get doc(): Y.Doc {
     this.tree?.settle();
     return this.document;
@@ -380,8 +382,10 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     undisturbed(() => this.presence.destroy());
     this.adopt(doc, presence);
     this.tree?.reload(doc, translate);
-    this.onReplaced?.(cause === "recreated" ? null : succession());
+    const carried = cause !== "recreated" && (this.onReplaced || this.onReplacedForEditor) ? succession() : null;
+    this.onReplaced?.(carried);
     let changes = this.reporting ? difference(before, this.data, cause) : null;
+    this.onReplacedForEditor?.(translate, carried !== null);
     this.emit("rebuilt", doc);
     // A listener of that event may have added the first one for changes.
     changes ??= this.reporting ? difference(before, this.data, cause) : [];
@@ -403,8 +407,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
           clients,
           wholes: transaction ? undefined : this.tree!.edits.take(),
           knowsMoves: !transaction || transaction === this.viewed,
-          // `instanceof Y.UndoManager` would add that class to every bundle.
-          isUndo: transaction && Array.isArray(transaction.origin?.undoStack) && transaction.origin.trackedOrigins instanceof Set,
+          isUndo: transaction && isUndoManager(transaction.origin),
           restored: transaction && restoredBy(transaction),
         }),
     });

@@ -2,6 +2,7 @@
 import * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
 import { CREATION, EDIT, OBJECT } from "../base/records.js";
+import { editorDocuments } from "../document/duplicates.js";
 import { REJECTED } from "../rejected/rejected.js";
 import { Journal } from "../storage/journal.js";
 import type { RecordChange } from "../storage/storage.js";
@@ -28,12 +29,23 @@ export class Subscriptions {
     return this.all.get(url);
   }
 
+  /** Whether a second object on `doc` would share its edits with the first. */
+  isInUse(doc: Y.Doc): boolean {
+    return editorDocuments.has(doc) || this.objects.some((object) => object.doc === doc);
+  }
+
   /**
    * Returns the copy of `url`, and opens it if necessary. `doc` is the document to use. With
    * `intent.patient` the program persists that document itself, so the storage leaves it alone.
    */
   async open(url: string, intent: Intent, doc?: Y.Doc): Promise<DataObject> {
     const known = this.all.get(url);
+    if (doc && doc !== known?.object.doc && this.isInUse(doc))
+      throw new SynclineError(
+        409,
+        "exists",
+        `the Y.Doc for ${url} belongs to an open object or to its editor: pass a new one, or copy it with create()`,
+      );
     if (!known) return this.add(url, intent, doc).select(intent.only);
     const creates = intent.creation?.orOpen === false;
     const isReused = !creates && (!doc || doc === known.object.doc);

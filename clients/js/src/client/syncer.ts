@@ -23,6 +23,7 @@ import { versionArgument, versionFrom, versionListFrom } from "../protocol/versi
 import type { RevertOptions, RevertResult, Version, VersionId, VersionList, VersionQuery } from "../protocol/versions.js";
 import { creationOf, initialState } from "../document/creation.js";
 import type { CreateOptions, Initial } from "../document/creation.js";
+import { duplicateOf } from "../document/duplicates.js";
 import { baseOf, stateOf } from "../document/incarnation.js";
 import { fill, withTypedForms } from "../document/json.js";
 import { RejectedEdits } from "../rejected/rejected.js";
@@ -209,13 +210,13 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /**
-   * Creates an object that this identity owns. `initial` is its content, or a Y.Doc. With a storage
-   * this works offline. Errors: 409 (it exists), 400, 403, 408, 422 (it violates its schema).
+   * Creates an object that this identity owns. `initial` is its content, or a Y.Doc. The document of an open object
+   * or of an editor is copied, and any other is adopted. With a storage this works offline. Errors: 409 (it exists), 400, 403, 408, 422 (it violates its schema).
    */
   async create<T extends object = Content>(url: string, initial?: Initial<T> | Y.Doc, options: CreateOptions = {}): Promise<DataObject<T>> {
     url = objectUrl(url);
-    const doc = initial instanceof Y.Doc ? initial : new Y.Doc();
-    if (initial !== undefined && initial !== doc) doc.transact(() => withTypedForms(this.wire.typedForms, () => fill(doc.getMap("data"), initial as object)));
+    const doc = !(initial instanceof Y.Doc) ? new Y.Doc() : this.subscriptions.isInUse(initial) ? duplicateOf(initial) : initial;
+    if (initial !== undefined && !(initial instanceof Y.Doc)) doc.transact(() => withTypedForms(this.wire.typedForms, () => fill(doc.getMap("data"), initial as object)));
     const creation = creationOf(stateOf(doc), options, false);
     this.wire.trace?.({ from: "hyperty", to: "object", message: "new", url, by: this.identity });
     this.wire.trace?.({ from: "syncer", to: "bus", message: "post shared object", url, by: this.identity });
@@ -226,7 +227,7 @@ export class Syncer extends Emitter<SyncerEvents> {
    * Opens an object that exists. The same URL gives the same copy, and a stored copy is returned at
    * once. With `doc`, a document that the program persists itself, the call waits for the hub without
    * a timeout. Each call of `subscribe` or `open` sets the paths of the one copy, and waits for their
-   * content unless the hub is out of reach. Errors: 400, 404, 403, 408, 410; 409 if the object is open with another `doc`.
+   * content unless the hub is out of reach. Errors: 400, 404, 403, 408, 410; 409 if the object is open with another `doc`, or `doc` belongs to another object.
    */
   async subscribe<T extends object = Content>(url: string, { doc, only = null, ...rest }: SubscribeOptions = {}): Promise<DataObject<T>> {
     url = objectUrl(url);

@@ -28,6 +28,8 @@ export class HotKeys {
   readonly singleWrites: SingleWrites;
   /** Null unless `deriveFirstUses` was called. */
   derived: DerivedContainers | null = null;
+  /** The writer of the object's editor document, whose updates count as this document's own. */
+  editor: { readonly clientID: number } | null = null;
 
   /** The main ID at the time of each hot-key ID. A program that sets `doc.clientID` writes under that ID. */
   private readonly ids = new Map<number, number>();
@@ -51,7 +53,10 @@ export class HotKeys {
   /** Whether this document writes under `client`. */
   owns(client: number): boolean {
     return (
-      client === this.doc.clientID || this.ids.has(client) || this.derived?.has(client) === true
+      client === this.doc.clientID ||
+      client === this.editor?.clientID ||
+      this.ids.has(client) ||
+      this.derived?.has(client) === true
     );
   }
 

@@ -26,3 +26,9 @@ export function latestCopy(doc: Y.Doc, id: Y.ID): Y.ID {
     id = Y.createID(item.redone.client, item.redone.clock + id.clock - item.id.clock);
   return id;
 }
+
+/** `instanceof Y.UndoManager` would add that class to every bundle. */
+export function isUndoManager(origin: unknown): origin is Y.UndoManager {
+  const { undoStack, trackedOrigins } = (origin ?? {}) as Partial<Y.UndoManager>;
+  return Array.isArray(undoStack) && trackedOrigins instanceof Set;
+}
