@@ -1,7 +1,7 @@
 // A CodeMirror editor on a shared text, with the other users' cursors.
 import { defaultKeymap } from "@codemirror/commands";
 import { EditorView, keymap } from "@codemirror/view";
-import { Syncer, SynclineError, type DataObject } from "@syncline/client";
+import { editorDocument, Syncer, SynclineError, type DataObject } from "@syncline/client";
 import { yCollab, yUndoManagerKeymap } from "y-codemirror.next";
 import * as Y from "yjs";
 
@@ -22,9 +22,10 @@ async function openNotes(syncer: Syncer): Promise<DataObject> {
 }
 
 function createEditor(notes: DataObject): EditorView {
-  const text: unknown = notes.data.get("text");
+  const { doc, awareness } = editorDocument(notes);
+  const text = doc.getMap("data").get("text");
   if (!(text instanceof Y.Text)) throw new Error(`/text of ${NOTES} is not a live text`);
-  notes.awareness.setLocalStateField("user", { name });
+  awareness.setLocalStateField("user", { name });
   return new EditorView({
     parent: document.querySelector("#editor")!,
     doc: text.toString(),
@@ -32,7 +33,7 @@ function createEditor(notes: DataObject): EditorView {
       keymap.of([...yUndoManagerKeymap, ...defaultKeymap]),
       EditorView.lineWrapping,
       EditorView.contentAttributes.of({ "aria-label": "Notes" }),
-      yCollab(text, notes.awareness),
+      yCollab(text, awareness),
     ],
   });
 }
@@ -45,13 +46,7 @@ async function main(): Promise<void> {
   });
   syncer.on("state", ({ state }) => (status.textContent = `${name}: ${state} (${hub})`));
 
-  const notes = await openNotes(syncer);
-  let editor = createEditor(notes);
-  // After the hub rejects a write, the client replaces the Yjs document.
-  notes.on("rebuilt", () => {
-    editor.destroy();
-    editor = createEditor(notes);
-  });
+  createEditor(await openNotes(syncer));
 }
 
 main().catch((error: Error) => (status.textContent = error.message));

@@ -1,11 +1,11 @@
 // The parts of a card: votes, a photo, and the panel that edits it.
-import { SharedSet, Tree } from "@syncline/client";
+import { editorDocument, SharedSet, Tree } from "@syncline/client";
 import type { DataObject, FileReference } from "@syncline/client";
 import { useFileUrl, useInput, useWrite } from "@syncline/client/react";
 import { Editor } from "@tiptap/core";
 import { Collaboration } from "@tiptap/extension-collaboration";
 import { StarterKit } from "@tiptap/starter-kit";
-import { useEffect, useRef } from "react";
+import { useEffect, useRef, useSyncExternalStore } from "react";
 import type { ChangeEvent } from "react";
 import type * as Y from "yjs";
 import { cardIn, me, useOnline } from "./model";
@@ -44,6 +44,7 @@ interface DetailsProps extends CardProps {
 export function Details({ board, id, card, canEdit, onError, onClose }: DetailsProps) {
   const write = useWrite(board.value);
   const titleRef = useInput(card, "title", { onError });
+  const description = useDescription(board, id);
   const online = useOnline();
   const upload = ({ target }: ChangeEvent<HTMLInputElement>) => {
     const file = target.files?.[0];
@@ -53,7 +54,7 @@ export function Details({ board, id, card, canEdit, onError, onClose }: DetailsP
   return (
     <aside aria-label="Card" onKeyDown={(event) => event.key === "Escape" && onClose()}>
       <input autoFocus className="title" aria-label="Card title" readOnly={!canEdit} ref={titleRef} />
-      <Description fragment={card.description} editable={canEdit} />
+      {description && <Description fragment={description} editable={canEdit} />}
       {canEdit && <label><small>Photo</small> <input type="file" accept="image/*" disabled={!online} onChange={upload} /></label>}
       <footer>
         {canEdit && <button onClick={() => write(({ nodes }) => new Tree(nodes).delete(id))}>Delete card</button>}
@@ -63,14 +64,24 @@ export function Details({ board, id, card, canEdit, onError, onClose }: DetailsP
   );
 }
 
-/** A rejected edit replaces the Yjs document, and so `fragment`. The effect then binds a new editor. */
+/** The fragment outlasts rejected edits and merges. Only undoing the card's deletion makes a new one. */
+function useDescription(board: DataObject<Board>, id: string) {
+  const { doc } = editorDocument(board);
+  const subscribe = (changed: () => void) => {
+    doc.on("update", changed);
+    return () => doc.off("update", changed);
+  };
+  const data = doc.getMap<Y.Map<Y.Map<Y.Map<Y.XmlFragment>>>>("data");
+  return useSyncExternalStore(subscribe, () => data.get("nodes")?.get(id)?.get("value")?.get("description"));
+}
+
 function Description({ fragment, editable }: { fragment: Y.XmlFragment; editable: boolean }) {
   const element = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const editor = new Editor({
       element: element.current,
       editable,
-      extensions: [StarterKit.configure({ undoRedo: false, trailingNode: false }), Collaboration.configure({ fragment })],
+      extensions: [StarterKit.configure({ undoRedo: false }), Collaboration.configure({ fragment })],
       editorProps: { attributes: { role: "textbox", "aria-label": "Description", "aria-readonly": String(!editable) } },
     });
     return () => editor.destroy();
