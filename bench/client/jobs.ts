@@ -1,9 +1,9 @@
 // Jobs that a page would feel. Each is compared with plain Yjs, or with a simpler case in Syncline.
-import { Tree } from "@syncline/client";
+import { editorDocument, Tree } from "@syncline/client";
 import * as hooks from "@syncline/client/react";
 import { createElement, memo } from "react";
 import type { ReactNode } from "react";
-import type * as Y from "yjs";
+import * as Y from "yjs";
 import { Author, onClose, openSyncline, openYjs } from "./clients.js";
 import type { SynclineClient } from "./clients.js";
 import { attach, columns, mount } from "./columns.js";
@@ -166,6 +166,22 @@ async function renaming(hub: string, size: number): Promise<Side> {
   };
 }
 
+/** Ann types in the middle of a page as Tiptap stores it, with paragraphs of 100 characters. */
+async function typingInPage(hub: string, bytes: number, docOf: (ann: SynclineClient) => Y.Doc): Promise<Side> {
+  const bob = await Author.create(hub, {});
+  const paragraphs = Array.from({ length: bytes / 100 }, () => new Y.XmlElement("paragraph"));
+  for (const paragraph of paragraphs) paragraph.insert(0, [new Y.XmlText("word ".repeat(20))]);
+  await bob.write(1, () => bob.object.doc.getXmlFragment("default").insert(0, paragraphs));
+  const ann = await openSyncline(bob);
+  const textIn = (doc: Y.Doc): Y.XmlText => (doc.getXmlFragment("default").get(paragraphs.length / 2) as Y.XmlElement).get(0) as Y.XmlText;
+  const text = textIn(docOf(ann));
+  return async () => {
+    const cost = await bob.measure(ann, () => inTurns(1000, () => text.insert(text.length - 50, "x")));
+    expect("Bob's characters", textIn(bob.object.doc).length, text.length);
+    return cost;
+  };
+}
+
 export function jobsFor({ hub, records }: Options): Record<string, Job> {
   const [half, bulk, backlog] = [records / 2, records / 5, records / 20];
   const toggle = (all: Board["tasks"]): void => all.forEach((one) => (one.done = !one.done));
@@ -176,6 +192,7 @@ export function jobsFor({ hub, records }: Options): Record<string, Job> {
     const bob = await Author.create(hub, { tasks: records });
     return [openSyncline, openYjs].map((open) => opening(bob, open, stores ? `copy${unique()}` : undefined));
   };
+  const inEditor = (bytes: number): Promise<Side> => typingInPage(hub, bytes, ({ object }) => editorDocument(object).doc);
   return {
     open: { title: `open ${shown(records)} records`, against: "Yjs", sides: openings(false) },
     stored: { title: "open them from IndexedDB", against: "Yjs", sides: openings(true) },
@@ -184,6 +201,8 @@ export function jobsFor({ hub, records }: Options): Record<string, Job> {
     saved: { title: "200 offline, awaiting each write", target: 3, ...besideYjs(hub, { tasks: records }, offline(200, { awaitsEach: true }), { stores: true }) },
     "catch-up": { title: `catch up on ${shown(backlog)} appends`, target: 3, ...besideYjs(hub, { tasks: records }, reconnecting(0, backlog, (edits) => edits.push())) },
     keystroke: { title: "type 1,000 characters", target: 3, ...besideYjs(hub, { notes: records }, local(1000, (edits) => edits.keystroke())) },
+    editor: { title: "type 1,000 characters through `editorDocument`", against: "`object.doc`", target: 1.5, sides: async () => [await inEditor(10_000), await typingInPage(hub, 10_000, ({ object }) => object.doc)] },
+    "editor-large": { title: "the same in a page of 1 MB", against: "10 kB", target: 1.5, sides: () => each([1_000_000, 10_000], inEditor) },
     undo: { title: "push and undo 200 records", target: 3, ...besideYjs(hub, { tasks: records }, local(400, (edits, index) => (index % 2 ? edits.undo() : edits.undoablePush()))) },
     hook: { title: `edit ${shown(bulk)} records under \`useValue\``, target: 1.5, ...under("React", hub, { tasks: bulk }, ({ tasks }) => toggle(tasks)) },
     observer: { title: `edit ${shown(bulk)} under a deep observer`, target: 2, ...under("observer", hub, { byId: bulk }, ({ byId }) => toggle(Object.values(byId))) },
