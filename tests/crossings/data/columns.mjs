@@ -10,6 +10,25 @@ const DENIED = "403 denied";
 const OMITTED = "409 created_meanwhile";
 const OVERTAKEN = "409 moved_meanwhile";
 
+/** Ann's works 2 and 3 are rejected one after the other, behind Bob's work 1. She then resumes both. */
+export async function* denyTwoInsertions({ ann, bob }) {
+  await bob.add(1);
+  yield "sync";
+  for (const work of [2, 3]) {
+    yield "disconnect";
+    await ann.add(work);
+    await bob.lock();
+    yield "reconnect";
+    await ann.sees([1]);
+    await bob.unlock();
+    yield "sync";
+  }
+  await ann.resume();
+  yield "sync";
+}
+
+const isSequence = (row) => ["text", "XML", "string"].includes(row.name);
+
 /** `needs(holder)` and `takes(row)` tell whether the column can be played there. Both syncers get its `options`. */
 export const COLUMNS = [
   {
@@ -206,33 +225,21 @@ export const COLUMNS = [
   },
   {
     name: "two denied insertions at one place",
-    takes: (row) => ["text", "XML", "string"].includes(row.name),
-    async *play({ ann, bob }) {
-      await bob.add(1);
-      yield "sync";
-      for (const work of [2, 3]) {
-        yield "disconnect";
-        await ann.add(work);
-        await bob.lock();
-        yield "reconnect";
-        await ann.sees([1]);
-        await bob.unlock();
-        yield "sync";
-      }
-      await ann.resume();
-      yield "sync";
-      await bob.sees([1, 2, 3]);
+    takes: isSequence,
+    async *play(cell) {
+      yield* denyTwoInsertions(cell);
+      await cell.bob.sees([1, 2, 3]);
     },
   },
   {
     name: "denied insertions on their way",
-    takes: (row) => ["text", "XML", "string"].includes(row.name),
+    takes: isSequence,
     async *play({ ann, bob }) {
       await bob.add(1);
       yield "sync";
       yield "stall";
-      for (const work of [2, 3, 4]) await ann.add(work);
       await bob.lock();
+      for (const work of [2, 3, 4]) await ann.add(work);
       yield "reconnect";
       await ann.sees([1]);
       await bob.unlock();

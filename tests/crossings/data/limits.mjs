@@ -1,6 +1,6 @@
 // The cells that cannot hold. Each limit names its reason, and its `play` checks what the users get instead.
 import assert from "node:assert/strict";
-import { COLUMNS } from "./columns.mjs";
+import { COLUMNS, denyTwoInsertions } from "./columns.mjs";
 
 const USE_ANOTHER_KIND = /OrderedList or a map/;
 const RESTORED_A_COPY = /undo has restored a copy/;
@@ -66,6 +66,14 @@ export const LIMITS = [
       yield "sync";
       await ann.sees([1, 2]);
       await ann.seesNotes("before");
+    },
+  },
+  {
+    cells: /^peers\/.*\/two denied insertions at one place\//,
+    reason: "a peer resumes the original updates, so the insertions that two demotions have undone count as concurrent",
+    async *play(cell) {
+      yield* denyTwoInsertions(cell);
+      await cell.bob.sees([1, 2, 3], [1, 3, 2]);
     },
   },
   {
