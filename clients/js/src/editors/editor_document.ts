@@ -119,6 +119,7 @@ export class EditorDocument {
     adoptStore(doc, next, pairs);
     this.isFollowing = this.hasStrayWrite = false;
     this.writer.renew();
+    this.staleSteps.correctKnown();
     this.incoming.flush();
     undisturbed(() => this.presence.connect());
   }

@@ -23,18 +23,33 @@ export function withinDocument(units: Units, doc: Y.Doc): Units[] {
 export class StaleSteps {
   /** The clients whose IDs may stand for other content than the steps mean. */
   private readonly renumbered = new Set<number>();
+  /** Those that may have steps to redo. */
+  private readonly managers = new Set<Y.UndoManager>();
 
   constructor(private readonly doc: Y.Doc) {
     doc.on("beforeTransaction", ({ origin }) => {
       if (!isUndoManager(origin)) return;
-      for (const stack of [origin.undoStack, origin.redoStack])
-        stack.splice(0, stack.length, ...stack.filter((step) => this.trim(step)));
+      this.managers.add(origin);
+      this.correct(origin);
     });
+  }
+
+  /** Call it after a rebuild. The next edit clears the steps to redo, and older Yjs versions then throw for a missing ID. */
+  correctKnown(): void {
+    for (const manager of this.managers) {
+      this.correct(manager);
+      if (manager.redoStack.length === 0) this.managers.delete(manager);
+    }
   }
 
   /** Ends the steps so far. Call it before the document gets new IDs, as after a compaction. */
   forget(): void {
     for (const client of this.doc.store.clients.keys()) this.renumbered.add(client);
+  }
+
+  private correct({ undoStack, redoStack }: Y.UndoManager): void {
+    for (const stack of [undoStack, redoStack])
+      stack.splice(0, stack.length, ...stack.filter((step) => this.trim(step)));
   }
 
   /** Leaves in `step` what the document still has of it. Returns false if it must be dropped. */
