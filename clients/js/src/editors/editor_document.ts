@@ -53,11 +53,11 @@ export class EditorDocument {
     this.awareness = this.presence as unknown as Awareness;
     Y.applyUpdate(doc, Y.encodeStateAsUpdate(object.doc));
     this.connect();
-    // By the time of "update", Yjs has collected the deleted content.
+    // By the time of the cleanup, Yjs has collected the deleted content.
     doc.on("afterTransaction", (transaction) => this.inspect(transaction));
-    doc.on("update", (update, origin) => {
-      if (origin instanceof Remote || this.isFollowing) return;
-      this.outgoing.add(update, origin);
+    doc.on("afterTransactionCleanup", (transaction) => {
+      if (transaction.origin instanceof Remote || this.isFollowing) return;
+      this.outgoing.add(transaction, transaction.origin);
       if (!this.withholdsUpdate) this.outgoing.flush();
     });
     object.on("access", () => this.sendWithheld());
@@ -91,10 +91,11 @@ export class EditorDocument {
     const shared = this.object.doc;
     const outgoing = (this.outgoing = new Pipe(shared));
     WriteLog.of(shared).hot.editor = this.writer;
-    shared.on("update", (update, origin, _doc, transaction) => {
+    shared.on("afterTransactionCleanup", (transaction) => {
       if (outgoing !== this.outgoing || outgoing.hasMade(transaction)) return;
       // An editor's undo tracks local transactions without an origin.
-      this.incoming.add(update, origin instanceof Remote ? origin : new Remote(null));
+      const { origin } = transaction;
+      this.incoming.add(transaction, origin instanceof Remote ? origin : new Remote(null));
       if (!this.isFollowing) this.incoming.flush();
     });
   }

@@ -2,16 +2,23 @@
 import * as Y from "yjs";
 import { undisturbed } from "../base/error.js";
 import { Remote } from "../document/remote.js";
+import { clientsOf } from "../document/single_writes.js";
 import { openTransaction } from "../document/transactions.js";
+import { tailsSince, updateOfTails } from "../document/updates.js";
 
 export class Pipe {
   private readonly waiting: { update: Uint8Array; origin: unknown }[] = [];
 
   constructor(private readonly target: Y.Doc) {}
 
-  /** Queues an update until the next `flush`. It will be a local change of the target, unless `origin` is a `Remote`. */
-  add(update: Uint8Array, origin: unknown): void {
-    this.waiting.push({ update, origin });
+  /**
+   * Queues the changes of another document's ending transaction until the next `flush`. They will be local in the
+   * target, unless `origin` is a `Remote`. With a listener of "update", Yjs would encode each echo too.
+   */
+  add(transaction: Y.Transaction, origin: unknown): void {
+    const { doc, beforeState, deleteSet } = transaction;
+    const update = updateOfTails(tailsSince(doc, beforeState, clientsOf(transaction)), deleteSet);
+    if (update) this.waiting.push({ update, origin });
   }
 
   hasMade(transaction: Y.Transaction): boolean {
