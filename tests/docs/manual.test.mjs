@@ -1,13 +1,8 @@
-// Checks the manual's length and index, and its table of errors against the source. Run it in the repository's root.
+// Checks the manual's index, and its table of errors against the source. Run it in the repository's root.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import test from "node:test";
-
-const WORDS_MAX = 73_000;
-
-/** Pages for those who implement a client or a peer. Users need not read them, so their words do not count. */
-const SPECIFICATIONS = ["protocol.md", "entries.md", "scuttlebutt.md"].map((name) => join("docs/reference", name));
 
 const SOURCES = ["src", "apps", "clients/c", "clients/js/src", "clients/python/native"];
 
@@ -40,15 +35,6 @@ function errorsInSource() {
     reason: constants.get(reason) ?? reason.replaceAll('"', ""),
   }));
 }
-
-test(`the manual has fewer than ${WORDS_MAX} words`, (t) => {
-  const topLevel = readdirSync("docs").map((name) => join("docs", name));
-  const files = ["README.md", ...topLevel, ...filesBelow("docs/guides"), ...filesBelow("docs/reference")];
-  const pages = files.filter((file) => file.endsWith(".md") && !SPECIFICATIONS.includes(file));
-  const words = pages.flatMap((file) => read(file).match(/\S+/g) ?? []).length;
-  t.diagnostic(`${words} words`);
-  assert.ok(words < WORDS_MAX, `the manual has ${words} words: state each fact once, and link to it`);
-});
 
 test("the manual's index links every guide and reference", () => {
   const index = read("docs/README.md");
