@@ -65,11 +65,11 @@ export class EditorDocument {
   }
 
   /**
-   * True if `mayWrite` is "none", or if the program has set it, as for a commenter. A change that
+   * True if `mayWrite` is "none", if the object has ended, or if the program has set it, as for a commenter. A change that
    * types or deletes no characters then stays in `doc`, since some editors write while read-only.
    */
   get readOnly(): boolean {
-    return this.isLocked || this.object.mayWrite === "none";
+    return this.isLocked || this.object.mayWrite === "none" || this.object.ended !== null;
   }
   set readOnly(value: boolean) {
     this.isLocked = value;
