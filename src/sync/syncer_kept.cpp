@@ -153,8 +153,11 @@ std::vector<Parked> Syncer::parked() const {
 
 Losses Syncer::losses() const {
   Losses losses;
-  for (const auto& [url, replica] : replicas_)
-    if (replica->has_unsent()) losses.unsent.insert(url);
+  for (const auto& [url, replica] : replicas_) {
+    // This may be the last copy of an object that the hub has lost.
+    const bool is_lost = !replica->awaits_upgrade() && replica->unknown() != nullptr;
+    if (is_lost || replica->has_unsent()) losses.unsent.insert(url);
+  }
   for (const Parked& edit : parked()) losses.rejected.insert(edit.url);
   return losses;
 }

@@ -16,6 +16,7 @@
 #include "host/loopback_connector.hpp"
 #include "storage/memory.hpp"
 #include "sync/queue/delayed_storage.hpp"
+#include "sync/token_subject.hpp"
 #include "syncline/ask_identity.hpp"
 #include "syncline/create_request.hpp"
 #include "syncline/encrypted_storage.hpp"
@@ -76,12 +77,12 @@ ConflictHook guarded(const Runtime& runtime, ConflictHook hook) {
 }
 
 /// Whoever the token is for, where the program does not say who it is.
-std::string identity_of(const SyncerOptions& options) {
-  if (!options.identity.empty()) return options.identity;
+sync::StoreOwner user_of(const SyncerOptions& options) {
+  if (!options.identity.empty()) return {options.identity};
   const std::string token = options.new_token ? options.new_token() : options.token;
   if (!options.hub.empty() && access::has_foreign_subject(token))
-    return ask_identity(options.hub, route_of(options), token);
-  return access::bearer_of(token);
+    return {ask_identity(options.hub, route_of(options), token), sync::subject_of(token)};
+  return {access::bearer_of(token)};
 }
 
 }  // namespace
@@ -89,7 +90,7 @@ std::string identity_of(const SyncerOptions& options) {
 Syncer::Impl::Impl(SyncerOptions options)
     : identity(options.peer || (options.identity.empty() && !options.data.empty())
                    ? std::string()
-                   : checked_identity(identity_of(options))),
+                   : checked_identity(user_of(options).identity)),
       runtime(std::make_shared<Runtime>(options.poll)),
       has_hub_(!options.hub.empty()),
       data_file_(options.data.empty() ? "" : adapters::absolute_path(options.data)) {
@@ -133,9 +134,21 @@ void Syncer::Impl::open_data(SyncerOptions& options) {
     throw Error(Code::kConflict, "other_use",
                 options.data + " is the client data file of " + known->identity +
                     ": set hub, or choose another file");
-  if (identity.empty() && !options.peer)
-    identity =
-        checked_identity(known ? file_user_.identify(options, *known) : identity_of(options));
+  if (!identity.empty() || options.peer) return;
+  const sync::StoreOwner user =
+      known ? sync::StoreOwner{file_user_.identify(options, *known)} : user_of(options);
+  identity = checked_identity(user.identity);
+  if (user.subject.empty()) return;
+  // The syncer may end before its first connection, which would store the subject.
+  std::optional<sync::ReplicaStore> store;
+  wait_for<sync::ReplicaStore::Objects>(*runtime, [&](auto done) {
+    store.emplace(
+        sync::JournalPorts{runtime->executor(), runtime->executor(), *storage, storage_hooks_});
+    store->open(identity, std::move(done));
+  });
+  const Executor::Guard guard = runtime->enter();
+  store->note_subject(user.subject);
+  store.reset();
 }
 
 void Syncer::Impl::start_peer(const SyncerOptions& options) {

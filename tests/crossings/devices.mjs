@@ -71,6 +71,16 @@ const COLUMNS = {
     await cell.expectReturn({ hasNote: true });
   },
 
+  async "another user's offline start after a short run"(cell) {
+    await cell.call("wipe");
+    await cell.leave();
+    await cell.start(tokenOf("ann"));
+    await cell.leave();
+    cell.cable.refuse();
+    if (cell.row.hasOneUser) await assert.rejects(cell.start(tokenOf("bob")), { code: "409 other_identity" });
+    else assert.deepEqual(await cell.start(tokenOf("bob")).then(() => cell.call("objects")), []);
+  },
+
   async kick(cell) {
     await carl.kick(cell.url, ANN);
     cell.cable.plug();
@@ -141,7 +151,7 @@ const COLUMNS = {
 };
 
 /** These columns are about what a storage keeps. */
-const NEED_STORAGE = ["another user's offline start", "safe sign-out before an upgrade", "safe sign-out of a rejected edit"];
+const NEED_STORAGE = ["another user's offline start", "another user's offline start after a short run", "safe sign-out before an upgrade", "safe sign-out of a rejected edit"];
 
 /** A token as an identity provider issues it. Only the hub knows the identity for its subject. */
 function tokenOf(name, seconds = 3600) {

@@ -355,3 +355,41 @@ test("an object that was created without a token is reported if its user has ano
   const ann = await openTab(storage);
   assert.deepEqual([await ann.read(url), (await ann.rejected())[0].writes[0].value], [{ text: "old" }, "new"]);
 });
+
+for (const isOnline of [false, true]) {
+  test(`signOut() without a token, ${isOnline ? "online" : "offline"}, wipes the last user's data unless she has unsent edits`, async () => {
+    const [storage, url] = [STORAGES.IndexedDB(), await newNote()];
+    const first = await openTab(storage);
+    await typeOffline(first, url);
+    await first.close();
+    const blocked = tokenlessPage(storage, { isOnline });
+    await assert.rejects(blocked.signOut(), { code: 401, reason: "signed_out" });
+    await blocked.close();
+    const ann = await openTab(storage);
+    assert.deepEqual(await linesOf(url), ["typed"]);
+    await ann.save();
+    await tokenlessPage(storage, { isOnline }).signOut();
+    await becomes(() => ann.state, "closed");
+    assert.deepEqual(await (await openTab(storage)).objects(), []);
+  });
+}
+
+test("a tab learns that a wipe has deleted its unsent edits", async () => {
+  const storage = STORAGES.IndexedDB();
+  const [tab, url] = [await openTab(storage), await newNote()];
+  await typeOffline(tab, url);
+  const told = tab.once("storageError");
+  await start({ storage: storage(), token: tokenOf("ann"), WebSocket: NoNetwork }).wipe();
+  assert.match((await told).message, new RegExp(url));
+});
+
+test("a token function that does not answer delays a stored copy by one wait of 3 s", async (t) => {
+  const [storage, url] = [STORAGES["a storage without notices"](), await newNote()];
+  const first = await openTab(storage);
+  await first.subscribe(url);
+  await first.close();
+  const { setTimeout } = globalThis;
+  const timers = t.mock.method(globalThis, "setTimeout", (run, ms, ...rest) => setTimeout(run, ms === 3000 ? 0 : ms, ...rest));
+  assert.deepEqual(await start({ storage: storage(), token: () => new Promise(() => {}) }).objects(), [url]);
+  assert.equal(timers.mock.calls.filter((call) => call.arguments[1] === 3000).length, 1);
+});

@@ -112,6 +112,8 @@ def test_a_lost_object_waits_until_its_owner_publishes_it(site):
                 board = user.open(URL, {"notes": []}, access="open")
                 with pytest.raises(syncline.NotFoundError):
                     user.flush()
+                with raises(syncline.ConflictError, "unsent_edits"):
+                    user.sign_out()
                 if board.owner == identity(name):
                     content, schema = board.to_py(), board.schema
                     user.unsubscribe(URL)

@@ -91,10 +91,13 @@ export class Subscriptions {
     await stored;
   }
 
-  /** The URLs of the open objects with edits that the hub lacks. */
+  /** The URLs of the open objects with edits that the hub lacks, or which it has lost. */
   get unsent(): string[] {
     return this.objects
-      .filter(({ pending, replica }) => pending > 0 || replica.lineage.creation?.orOpen === false)
+      .filter(
+        ({ pending, waiting, replica }) =>
+          pending > 0 || waiting || replica.lineage.creation?.orOpen === false,
+      )
       .map(({ url }) => url);
   }
 

@@ -540,7 +540,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /**
    * Sends all edits of this user, and then wipes. If that would lose an edit, it deletes nothing and the syncer goes on.
-   * Errors: 409 "unsent_edits" or "rejected_edits"; those of `wipe`.
+   * Without a token, it signs out the device's last user. Errors: 409 "unsent_edits" or "rejected_edits"; 401; those of `wipe`.
    */
   async signOut({ timeout = 5000, ...rest }: SignOutOptions = {}): Promise<void> {
     refuseUnknown(rest);
@@ -554,7 +554,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     }
     // The syncer closes in this turn, so no write comes between.
     requireNoLoss(
-      { unsent: [...this.subscriptions.unsent, ...stored.unsent], rejected: [...stored.rejected, ...this.wire.rejected.list().map(({ url }) => url)] },
+      { ...stored, unsent: [...this.subscriptions.unsent, ...stored.unsent], rejected: [...stored.rejected, ...this.wire.rejected.list().map(({ url }) => url)] },
       cause ?? this.failure,
     );
     await this.closeAndWipe(requireNoLoss);
@@ -598,16 +598,19 @@ export class Syncer extends Emitter<SyncerEvents> {
   /** The part of `storage` that belongs to this syncer's identity and hub. */
   private partOf(storage: Storage, { hub, formerHubs }: Pick<Login, "hub" | "formerHubs">, token: NonNullable<SyncerOptions["token"]>): UserStorage {
     if (typeof storage?.write !== "function") throw invalidOption("storage", "indexedDbStorage(name) or fileStorage(path)");
+    let isTokenLate = false;
     const login: Login = {
       hub,
       formerHubs,
       identity: this.identityNow,
       token: async () => {
         let fetched: string | null = null;
-        await atMost(CONNECT_WAIT, (async () => (fetched = typeof token === "function" ? ((await token()) ?? "") : token || (new URL(hub).searchParams.get("token") ?? "")))());
+        const fetching = (async () => (fetched = typeof token === "function" ? ((await token()) ?? "") : token || (new URL(hub).searchParams.get("token") ?? "")))();
+        isTokenLate = true;
+        await atMost(CONNECT_WAIT, fetching.finally(() => (isTokenLate = false)));
         return fetched;
       },
-      isRejected: () => this.offline(this.once("state")).then(() => this.failure?.code === 401),
+      isRejected: async () => !isTokenLate && this.offline(this.once("state")).then(() => this.failure?.code === 401),
       has: async (url, incarnation) => {
         let has: boolean | null = null;
         await this.offline(this.describe(url).then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) || error.code === 401 ? null : false)));
@@ -617,6 +620,8 @@ export class Syncer extends Emitter<SyncerEvents> {
     return new UserStorage(storage, login, {
       cleared: () => this.subscriptions.storageCleared(),
       wiped: () => {
+        const { unsent } = this.subscriptions;
+        if (unsent.length > 0) this.store?.failed(new SynclineError(503, "unavailable", `another tab has wiped the user's data, with this tab's unsent edits of ${unsent.join(", ")}`));
         this.close().catch(logError);
         this.dropContent();
       },

@@ -8,6 +8,8 @@ import type { Storage } from "./storage.js";
 export interface Losses {
   unsent: string[];
   rejected: string[];
+  /** Set if some of them are those of a user whose token the syncer lacks. */
+  needSignIn?: boolean;
 }
 
 const NAMED_URLS_MAX = 3;
@@ -23,7 +25,17 @@ export async function lossesIn(storage: Storage, prefixes: string[]): Promise<Lo
 }
 
 /** Throws the error of `Syncer.signOut` if there is a loss. `cause` is why sending has failed. */
-export function requireNoLoss({ unsent, rejected }: Losses, cause?: Error | null): void {
+export function requireNoLoss(
+  { unsent, rejected, needSignIn }: Losses,
+  cause?: Error | null,
+): void {
+  // Not 409, which makes pages offer a wipe. That would leave this user's data.
+  if (needSignIn)
+    throw new SynclineError(
+      401,
+      "signed_out",
+      `cannot sign out without a token: the last user must sign in again to send her edits of ${listOf([...unsent, ...rejected])}`,
+    );
   if (unsent.length > 0)
     throw new SynclineError(
       409,

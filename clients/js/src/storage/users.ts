@@ -130,12 +130,12 @@ export class UserStorage implements Storage {
     await this.part().catch(() => {});
   }
 
-  /** What `wipe` would lose. */
+  /** What a sign-out would lose. */
   async losses(): Promise<Losses> {
-    return lossesIn(this.storage, prefixesOf(await this.ownParts(await this.part())));
+    return (await this.partsToSignOut(await this.part()))[1];
   }
 
-  /** Deletes the user's records at every hub unless `check` throws, and closes the storage. REQUIRES: no other call follows. */
+  /** Deletes the user's records at every hub, and closes the storage. A sign-out passes `check`, which may throw. REQUIRES: no other call follows. */
   async wipe(check?: (losses: Losses) => void): Promise<void> {
     if (this.isWiped) return;
     try {
@@ -143,8 +143,8 @@ export class UserStorage implements Storage {
       const { list } = part;
       this.storage.rescue?.([]);
       await this.locked(list, async () => {
-        const own = await this.ownParts(part);
-        check?.(await lossesIn(this.storage, prefixesOf(own)));
+        const [own, losses] = check ? await this.partsToSignOut(part) : [await this.ownParts(part)];
+        if (losses) check?.(losses);
         const changes: RecordChange[] = [];
         for (const [id, { mark = "" }] of own) {
           const user: User = {
@@ -228,11 +228,24 @@ export class UserStorage implements Storage {
   }
 
   /** The user's parts at every hub, with those that were edited after her session had ended. */
-  private async ownParts({ id, user, list }: Part): Promise<Entry[]> {
+  private async ownParts({ id, user, list }: Pick<Part, "id" | "user" | "list">): Promise<Entry[]> {
     const everyone = await this.users(list);
     const own = everyone.filter(([each, other]) => each === id || isSameUser(user, other));
     const ids = own.map(([each]) => each);
     return [...own, ...everyone.filter(([, { author = "" }]) => ids.includes(author))];
+  }
+
+  /** The parts that a sign-out deletes, and what it would lose. Without a token, they include the last user's. */
+  private async partsToSignOut(part: Part): Promise<[Entry[], Losses]> {
+    const { list, user } = part;
+    const author = lacksToken(user) && authorOf(user, await this.users(list));
+    const last = author && !author[1].wiped && { id: author[0], user: author[1], list };
+    const parts = await this.ownParts(last || part);
+    const losses = await lossesIn(this.storage, prefixesOf(parts));
+    return [
+      parts,
+      { ...losses, needSignIn: !!last && losses.unsent.length + losses.rejected.length > 0 },
+    ];
   }
 
   /** Throws Cleared unless the storage still has `part`, and 503 if it was wiped. */
