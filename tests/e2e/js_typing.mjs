@@ -166,3 +166,53 @@ test("typing in two texts is two reports", async (t) => {
   await page.flush();
   assert.deepEqual(page.rejected.map(({ writes }) => writes.map(({ inserted }) => inserted)), [["a"], ["b"]]);
 });
+
+const backspace = (page) => page.get(1).get(0).delete(page.get(1).get(0).length - 1, 1);
+const typeKey = (key) => (page) => page.get(1).get(0).insert(page.get(1).get(0).length, key);
+const removeText = (page) => page.get(1).delete(0);
+const removeParagraph = (page) => page.delete(1);
+const turnInto = (name) => (page) => {
+  const block = new Y.XmlElement(name);
+  block.insert(0, [new Y.XmlText(String(page.get(1).get(0)))]);
+  page.delete(1);
+  page.insert(1, [block]);
+};
+const joinWithPrevious = (page) => {
+  page.get(0).get(0).insert("intro".length, String(page.get(1).get(0)));
+  page.delete(1);
+};
+
+/** The edits of the second paragraph of `intro | two | last`, and what they leave before the last one. */
+const REMOVALS = {
+  "shortened and removed": [[backspace, removeParagraph], "<p>intro</p>"],
+  "emptied and removed": [[backspace, backspace, removeText, removeParagraph], "<p>intro</p>"],
+  "shortened and joined": [[backspace, joinWithPrevious], "<p>introtw</p>"],
+  "shortened and made a heading": [[backspace, turnInto("h1")], "<p>intro</p><h1>tw</h1>"],
+  "extended, emptied and removed": [[typeKey("X"), typeKey("Y"), ...Array(5).fill(backspace), removeParagraph], "<p>intro</p>"],
+  "extended and made a list": [[...[..." more"].map(typeKey), turnInto("li")], "<p>intro</p><li>two more</li>"],
+};
+
+for (const [what, [edits, expected]] of Object.entries(REMOVALS)) {
+  test(`a paragraph that was ${what} is one report, which is resumed whole`, async (t) => {
+    for (const variant of VARIANTS) {
+      const { role, stores, inEditor } = variant;
+      const { hers, bob, page, setRole } = await openPage(t, stores ? fileStorage(join(temporaryDirectory(), "bob.db")) : undefined);
+      const fragment = () => (inEditor ? editorDocument(page) : page).doc.getXmlFragment("page");
+      hers.doc.getXmlFragment("page").insert(0, ["intro", "two", "last"].map(paragraphOf));
+      await until(() => fragment().length === 3, "the paragraphs");
+      await bob.goOffline();
+      for (const edit of edits) await Promise.resolve(fragment().doc.transact(() => edit(fragment()), "editor"));
+      await setRole(role);
+      await bob.goOnline();
+      await page.flush();
+      const [note, reports] = [JSON.stringify(variant), page.rejected];
+      assert.equal(String(fragment()), "<p>intro</p><p>two</p><p>last</p>", note);
+      await setRole("editor");
+      for (const report of reports) await bob.resume(report);
+      await page.flush();
+      assert.equal(String(fragment()), `${expected}<p>last</p>`, note);
+      assert.equal(reports.length, 1, note);
+      await until(() => String(hers.doc.getXmlFragment("page")) === String(fragment()), "Ann's copy");
+    }
+  });
+}

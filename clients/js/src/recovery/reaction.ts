@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { CORRECTION } from "../protocol/codec.js";
 import type { MessageOf } from "../protocol/codec.js";
 import { itemsIn } from "../document/insertions.js";
-import { contains, idsOf, structsIn, unitsInserted } from "../document/updates.js";
+import { contains, deleteSetOf, idsOf, structsIn, unitsInserted } from "../document/updates.js";
 import type { Queued } from "../queue/edit.js";
 
 /** An edit is rejected if this many rebuilds have not removed the cause that the hub names. */
@@ -29,7 +29,7 @@ export interface Situation {
   /** Given if the update needs content that other clients must restore: whether to go on waiting for them. */
   waitsForOthers?: boolean | undefined;
   hasStorage: boolean;
-  /** Whether a later edit has written into what the update inserts, or moved it. Deleting that would leave too little to report. */
+  /** Whether a later edit has written into what the update inserts, moved it, or removed its container. Deleting that would leave too little to report. */
   hasDependents(): boolean;
   rebuilding: boolean;
   /** The hub accepts or rejects an update whole. */
@@ -41,19 +41,21 @@ export interface Situation {
 export const meetsRival = (reason: string): boolean =>
   reason === "created_meanwhile" || reason === "deletion_rejected";
 
-/** Whether `doc` has other content inside a container that `update` inserts, or the `queue` moves one of its elements. */
+/** Whether `doc` has other content inside a container that `update` inserts, or the `queue` moves one of its elements or removes their container. */
 export function hasDependents(update: Uint8Array, doc: Y.Doc, queue: readonly Queued[]): boolean {
   const own = idsOf(update);
   if (queue.some(({ declared }) => declared?.moves.some(({ from }) => contains(own, from))))
     return true;
-  return unitsInserted(update)
-    .flatMap((units) => structsIn(doc, units))
-    .some(
-      (struct) =>
-        struct instanceof Y.Item &&
-        struct.content instanceof Y.ContentType &&
-        [...itemsIn(struct.content.type)].some(({ lastId }) => !contains(own, lastId)),
-    );
+  const isRemovedLater = (id: Y.ID): boolean =>
+    queue.some((edit) => edit.update !== update && Y.isDeleted(deleteSetOf(edit.update), id));
+  return unitsInserted(update).some(({ client, clock, len }) =>
+    structsIn(doc, { client, clock, len }).some((struct) =>
+      struct instanceof Y.Item
+        ? struct.content instanceof Y.ContentType &&
+          [...itemsIn(struct.content.type)].some(({ lastId }) => !contains(own, lastId))
+        : isRemovedLater(Y.createID(client, Math.max(clock, struct.id.clock))),
+    ),
+  );
 }
 
 export function reactionTo(

@@ -11,6 +11,7 @@ import { removedElements } from "../rejected/overtaken_removals.js";
 import { joinTypingRuns } from "../rejected/typing_runs.js";
 import type { Write } from "../rejected/writes.js";
 import { droppedWrites } from "./dropped_defaults.js";
+import { enclosedRemovals } from "./enclosed_removals.js";
 import { withRedoneWrites } from "./redone_writes.js";
 import type { Finished, Step } from "./steps.js";
 
@@ -38,7 +39,7 @@ export function reportsOf(rebase: Finished): Report[] {
 }
 
 /** The edits of one batch or turn that the same rule denies are one report. */
-function rejections({ steps, outcomes }: Finished): Report[] {
+function rejections({ steps, outcomes, docs }: Finished): Report[] {
   const groups: { error: SynclineError; steps: Step[]; paths: Set<string> }[] = [];
   for (const step of steps) {
     const outcome = outcomes.get(step.item);
@@ -56,7 +57,7 @@ function rejections({ steps, outcomes }: Finished): Report[] {
   return groups.map(({ error, steps, paths }) => ({
     error,
     paths: [...paths],
-    writes: lostIn(steps),
+    writes: steps.flatMap(({ item, lost }) => [...lost, ...enclosedRemovals(item, docs)]),
   }));
 }
 

@@ -35,10 +35,12 @@ const follows = (error: SynclineError, first: SynclineError): boolean =>
   (error.reason === first.reason && error.rule === first.rule);
 
 /** The outermost text or XML around a write, which is the document of one editor. */
-function textOf({ origin }: TracedWrite): Type | null {
+function textOf({ origin, root }: TracedWrite): Type | null {
   let text: Type | null = null;
   const item = origin && itemAt(origin.source.doc, origin.id);
-  for (let type = (item?.parent ?? null) as Type | null; type; type = type.parent)
+  // Yjs forgets the items of a removed paragraph, but the write still names its root.
+  const innermost = item ? item.parent : origin?.source.doc.share.get(root);
+  for (let type = (innermost ?? null) as Type | null; type; type = type.parent)
     if (!["map", "array"].includes(kindOf(type))) text = type;
   return text;
 }
