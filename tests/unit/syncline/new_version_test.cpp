@@ -63,7 +63,7 @@ TEST_F(NewVersion, WarnsOnceOfARemovedContainer) {
   const SetSchemaOptions removal{.operations = {{.op = "delete", .pointer = "/todos"}}};
   const SetSchemaResult result = alice_.set_schema(kBoard, first_, removal).get();
   ASSERT_EQ(result.warnings.size(), 1U);
-  EXPECT_NE(result.warnings[0].find("/todos,"), std::string::npos);
+  EXPECT_NE(result.warnings[0].find("/todos:"), std::string::npos);
 }
 
 TEST_F(NewVersion, TheUpgradedProgramSendsWhatTheOldOneCouldNot) {
