@@ -236,3 +236,12 @@ test("an observer's write to the editor document during a rebuild is undone with
   assert.deepEqual([await stored(), String(body), shown], ["Plan", "Plan", "Plan"]);
   assert.match(warn.mock.calls[0].arguments[0], /has written during a rebuild/);
 });
+
+test("a write by index through the object lands in the right place after the editor has typed", async (t) => {
+  const { page, body, stored } = await openPage(t);
+  const shared = page.doc.getText("body");
+  for (const key of "12") shared.insert(shared.length - 1, key);
+  body.insert(1, "--");
+  shared.insert(shared.length - 1, "3");
+  assert.deepEqual([body.toString(), await stored()], ["P--la123n", "P--la123n"]);
+});

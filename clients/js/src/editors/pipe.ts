@@ -36,6 +36,8 @@ export class Pipe {
         transaction.meta.set(this, true);
         Y.applyUpdate(target, update);
         transaction.local = !(origin instanceof Remote);
+        // Yjs drops its cached indexes only after a remote transaction, and `applyUpdate` does not correct them.
+        for (const type of transaction.changed.keys()) type._searchMarker?.splice(0);
       };
       undisturbed(() => target.transact(apply, origin));
     }

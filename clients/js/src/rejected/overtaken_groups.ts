@@ -75,7 +75,7 @@ export class RecordGroups {
     const { leaders } = this;
     const around = [...holdersOf(id, this.doc), id].filter((each) => leaders.has(idKey(each)));
     const record = around.find((each) => !isMemberSequence(itemAt(this.doc, each))) ?? around[0];
-    let key = record && idKey(record);
+    let key: string | undefined = record && idKey(record);
     while (key && leaders.get(key) !== key)
       key = leaders.set(key, leaders.get(leaders.get(key)!)!).get(key);
     return key;
