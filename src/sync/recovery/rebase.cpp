@@ -269,9 +269,14 @@ class Rebaser {
       if (rejected_.contains(old) || dropped_.contains(old) || is_live_type(old)) return false;
       // If a restore has removed the list of an unsent record, its insertion is reported whole.
       if (options_.overruled && old.clock >= accepted_.get(old.client)) return false;
-      // A member may be masked in another view, and a new one may have lost to a concurrent value.
-      if (crdt::unit_at(before_, old)->key)
+      if (const crdt::UnitView member = *crdt::unit_at(before_, old); member.key) {
+        // The edits of a list or text that a restore has dropped are resumed in the restored one.
+        if (options_.overruled && member.type != crdt::TypeKind::kMap && reapplier_ && !new_id(old))
+          return false;
+        // A member may be masked in another view, and a new one may have lost to a concurrent
+        // value.
         return view_ == old_view_ && old.clock < accepted_.get(old.client);
+      }
       if (view_ == old_view_) return true;
       // Another view may lack the whole list. A hidden element stays in it.
       if (const auto list = crdt::unit_at(before_, old)->parent.holder) return is_live_type(*list);

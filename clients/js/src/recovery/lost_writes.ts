@@ -7,6 +7,7 @@ import type { Units } from "../document/updates.js";
 import { memberOf } from "../writing/tentative/rivals.js";
 import type { Edit, Queued } from "../queue/edit.js";
 import { writesOvertaken } from "../rejected/overtaken.js";
+import { isMemberSequence } from "../rejected/overtaken_groups.js";
 import type { Effect } from "../rejected/resume/timeline.js";
 import { isRemoval, writesOf } from "../rejected/writes.js";
 import type { Write, WriteFilter } from "../rejected/writes.js";
@@ -150,10 +151,13 @@ export class LostWrites {
       itemAt(before, id)?.parentSub === null
         ? views.before === views.now || hasList(id)
         : views.before === views.now && !Y.isDeleted(context.queue.written, id);
+    // The edits of a list or text that a restore has dropped are resumed in the restored one.
+    const isRolledBack = (id: Y.ID): boolean =>
+      ids.crossesRestore && isMemberSequence(itemAt(before, id)) && ids.find(id) === null;
     return writesOvertaken(
       edits.filter(({ unapplied }) => !unapplied),
       before,
-      (id) => isGone(id) && counts(id),
+      (id) => isGone(id) && counts(id) && !isRolledBack(id),
       cancelled,
     );
   }

@@ -40,7 +40,7 @@ export function groupBy<T>(values: T[], keyOf: (value: T) => unknown): T[][] {
 }
 
 /** A list, text or XML that is a map's member. */
-const isMemberSequence = (item: Y.Item | null): boolean =>
+export const isMemberSequence = (item: Y.Item | null): boolean =>
   item !== null && item.parentSub !== null && !(valueOf(item) instanceof Y.Map);
 
 /** Disjoint sets of records. */
