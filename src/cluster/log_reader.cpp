@@ -13,17 +13,12 @@ namespace {
 /// before the object counts as damaged.
 constexpr int kReadAttempts = 10;
 
-enum class ReadBy { kOwner, kOther };
-
 /// Rebuilds an object from its log entries.
 class Replay {
  public:
-  Replay(std::string url, LogRange range, ReadBy read_by)
-      : url_(std::move(url)), range_(range), read_by_(read_by) {}
+  Replay(std::string url, LogRange range) : url_(std::move(url)), range_(range) {}
 
   Result<void> add_log(const std::vector<StreamEntry>& entries) {
-    if (read_by_ == ReadBy::kOwner && !entries.empty() && entries.back().sequence > range_.position)
-      return Error(Code::kConflict, "another hub has claimed " + url_);
     std::uint64_t previous = range_.obsolete_upto;
     std::uint64_t before_commit = previous;
     Bytes commit;
@@ -103,16 +98,15 @@ class Replay {
 
   const std::string url_;
   const LogRange range_;
-  const ReadBy read_by_;
   LogContent content_;
   std::vector<std::uint64_t> snapshot_;
 };
 
-void read_range(Streams& streams, const std::string& url, LogRange range, ReadBy read_by,
-                Done<LogContent> done, CheckSnapshot check = {}) {
+void read_range(Streams& streams, const std::string& url, LogRange range, Done<LogContent> done,
+                CheckSnapshot check = {}) {
   using Entries = Result<std::vector<StreamEntry>>;
   const ObjectTopics topics = streams.topics_of(url);
-  const auto replay = std::make_shared<Replay>(url, range, read_by);
+  const auto replay = std::make_shared<Replay>(url, range);
   const auto on_snapshot = [replay, done](const Entries& entries) {
     done(replay->finish(entries.ok() ? replay->add_snapshot(*entries) : entries.error()));
   };
@@ -144,7 +138,7 @@ void read_current(Streams& streams, const std::string& url, int attempts,
     // If this entry cannot be decoded, read_range() reports why.
     const Result<Chunk> chunk = decode_chunk((*newest)->bytes);
     read_range(streams, url, {chunk.ok() ? chunk->header.obsolete_upto : 0, (*newest)->sequence},
-               ReadBy::kOther, on_content);
+               on_content);
   });
 }
 
@@ -152,7 +146,21 @@ void read_current(Streams& streams, const std::string& url, int attempts,
 
 void read_log(Streams& streams, const std::string& url, LogRange range, Done<LogContent> done,
               CheckSnapshot check) {
-  read_range(streams, url, range, ReadBy::kOwner, std::move(done), std::move(check));
+  const auto confirm = [&streams, url, range, done = std::move(done)](Result<LogContent> read) {
+    if (!read.ok() && read.error().reason() != storage::kDamaged) return done(std::move(read));
+    // A replica that lags has no later entries, so only the stream's leader can tell.
+    streams.last(
+        streams.topics_of(url).log,
+        [url, range, done, content = std::make_shared<Result<LogContent>>(std::move(read))](
+            const Result<std::optional<StreamEntry>>& newest) {
+          if (!newest.ok()) return done(newest.error());
+          if (*newest && (*newest)->sequence > range.position)
+            return done(Error(Code::kConflict, "another hub has claimed " + url));
+          done(std::move(*content));
+        });
+  };
+  if (range.obsolete_upto == range.position) return confirm(LogContent{});
+  read_range(streams, url, range, confirm, std::move(check));
 }
 
 void read_object(Streams& streams, const std::string& url,

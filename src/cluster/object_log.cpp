@@ -251,7 +251,6 @@ void ObjectLog::read(Done<std::optional<storage::Stored>> done) {
       return on_content(LogContent{});
     }
     if (!owned_) return done(owner.ok() ? taken_over(url_) : owner.error());
-    if (blank_) return on_content(LogContent{});
     read_log(streams_, url_, range_, scope_.bind(on_content), context_.check_snapshot);
   });
 }
