@@ -245,3 +245,16 @@ test("a write by index through the object lands in the right place after the edi
   shared.insert(shared.length - 1, "3");
   assert.deepEqual([body.toString(), await stored()], ["P--la123n", "P--la123n"]);
 });
+
+test("an observer's keystrokes arrive once, and a listener that throws stops no typing", async (t) => {
+  const { page, editor, body, stored } = await openPage(t);
+  // The first transaction ends after the observer's, and so carries both insertions.
+  const closeBracket = () => String(body).endsWith("(") && body.insert(body.length, ")");
+  body.observe(closeBracket);
+  body.insert(4, " (");
+  editor.doc.once("beforeObserverCalls", () => assert.fail("a plugin's fault"));
+  assert.throws(() => body.insert(6, "a"), /a plugin's fault/);
+  body.insert(7, "😀");
+  assert.equal(String(page.doc.getText("body")), "Plan (a😀)");
+  assert.equal(await stored(), "Plan (a😀)");
+});

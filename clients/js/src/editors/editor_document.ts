@@ -5,6 +5,7 @@ import * as Y from "yjs";
 import { undisturbed } from "../base/error.js";
 import { editorDocuments } from "../document/duplicates.js";
 import { Remote } from "../document/remote.js";
+import { isolateListeners } from "../document/transactions.js";
 import { deletionsFrom } from "../document/updates.js";
 import { WriteLog } from "../writing/write_log.js";
 import type { DataObject } from "../client/data_object.js";
@@ -49,6 +50,7 @@ export class EditorDocument {
   constructor(private readonly object: DataObject<object>) {
     const { doc } = this;
     editorDocuments.add(doc);
+    isolateListeners(doc);
     this.presence = new StableAwareness(object, doc);
     this.awareness = this.presence as unknown as Awareness;
     Y.applyUpdate(doc, Y.encodeStateAsUpdate(object.doc));

@@ -1,13 +1,14 @@
 // Carries updates into a document, each in a transaction of its own.
 import * as Y from "yjs";
 import { undisturbed } from "../base/error.js";
+import { applyKeystroke, keystrokeIn } from "../document/keystrokes.js";
 import { Remote } from "../document/remote.js";
 import { clientsOf } from "../document/single_writes.js";
 import { openTransaction } from "../document/transactions.js";
 import { tailsSince, updateOfTails } from "../document/updates.js";
 
 export class Pipe {
-  private readonly waiting: { update: Uint8Array; origin: unknown }[] = [];
+  private readonly waiting: { update: Uint8Array | Y.Item; origin: unknown }[] = [];
 
   constructor(private readonly target: Y.Doc) {}
 
@@ -17,7 +18,8 @@ export class Pipe {
    */
   add(transaction: Y.Transaction, origin: unknown): void {
     const { doc, beforeState, deleteSet } = transaction;
-    const update = updateOfTails(tailsSince(doc, beforeState, clientsOf(transaction)), deleteSet);
+    const tails = tailsSince(doc, beforeState, clientsOf(transaction));
+    const update = keystrokeIn(tails, deleteSet) ?? updateOfTails(tails, deleteSet);
     if (update) this.waiting.push({ update, origin });
   }
 
@@ -34,7 +36,8 @@ export class Pipe {
       const { update, origin } = waiting.shift()!;
       const apply = (transaction: Y.Transaction): void => {
         transaction.meta.set(this, true);
-        Y.applyUpdate(target, update);
+        if (update instanceof Y.Item) applyKeystroke(update, transaction);
+        else Y.applyUpdate(target, update);
         transaction.local = !(origin instanceof Remote);
         // Yjs drops its cached indexes only after a remote transaction, and `applyUpdate` does not correct them.
         for (const type of transaction.changed.keys()) type._searchMarker?.splice(0);

@@ -3,11 +3,11 @@
 // It encodes them itself instead of listening to "update", because Yjs would then encode every write
 // of a view, although all writes of a turn leave as one update.
 import * as Y from "yjs";
-import { logError } from "../base/error.js";
 import { collectInBulk, collectInBulkAfter } from "../document/bulk_deletions.js";
 import type { Container } from "../document/json.js";
 import { followSequences } from "../document/sequences.js";
 import { clientsOf, SingleWrites } from "../document/single_writes.js";
+import { isolateListeners } from "../document/transactions.js";
 import { idsOfTail, tailsSince, updateOfTails } from "../document/updates.js";
 import type { Deletions, Ids, Tail } from "../document/updates.js";
 import type { HotKeys } from "./hot_keys.js";
@@ -194,28 +194,4 @@ export class LocalUpdates {
 
 function tailsOf(transaction: Y.Transaction): Tail[] {
   return tailsSince(transaction.doc, transaction.beforeState, clientsOf(transaction));
-}
-
-/**
- * Makes the document call all listeners of an event, and throw the first error only when its
- * transactions are finished. Yjs would skip the other listeners and never finish a transaction again.
- */
-function isolateListeners(doc: Y.Doc): void {
-  const errors: unknown[] = [];
-  doc.emit = (name, args) => {
-    const listeners = doc._observers.get(name);
-    if (listeners) {
-      for (const listener of [...listeners]) {
-        try {
-          listener(...args);
-        } catch (error) {
-          errors.push(error);
-        }
-      }
-    }
-    if (errors.length === 0 || doc._transactionCleanups.length > 0) return;
-    const [first, ...others] = errors.splice(0);
-    others.forEach(logError);
-    throw first;
-  };
 }
