@@ -7,7 +7,7 @@ syncline_test(sim_offline LABEL sim
   LINK syncline::host syncline::sync syncline::simulation)
 syncline_test(sim_cluster LABEL sim TIMEOUT none
   SOURCES cluster_storage_test.cpp cluster_test.cpp envelope_test.cpp nats.cpp ../unit/storage/storage_suite.hpp
-          partial_test.cpp partial_storm_test.cpp tap.cpp applications_test.cpp conditions_test.cpp
+          partial_test.cpp partial_storm_test.cpp tap.cpp applications_test.cpp conditions_test.cpp deletion_test.cpp
   LINK syncline::cluster syncline::sync syncline::simulation)
 syncline_test(sim_convergence LABEL sim TIMEOUT none
   SOURCES attacker.cpp chronicle.cpp convergence_test.cpp heap.cpp oracle.cpp participant.cpp scenario.cpp tap.cpp visitor.cpp witness.cpp

@@ -20,14 +20,15 @@ inline constexpr const char* kHub = "hub:4455";
 /// Has one to three shards, and puts each connection on any of them. The numbers are drawn at each
 /// start, so objects change their shard.
 struct HubProcess {
-  HubProcess(simulation::Node& node, simulation::Disk& disk, simulation::Network& network)
+  HubProcess(simulation::Node& node, simulation::Disk& disk, simulation::Network& network,
+             room::MemoryBudget* memory = nullptr)
       : storage(disk.open()) {
     std::vector<Executor*> executors(1 + node.random().below(3));
     for (Executor*& executor : executors) executor = &mailboxes.emplace_back(node);
     const auto group = std::make_shared<host::ShardGroup>(executors);
     for (std::size_t shard = 0; shard < group->size(); ++shard)
       hosts.emplace_back(node, node, node.random(), *storage,
-                         host::HostOptions{.group = group, .shard = shard});
+                         host::HostOptions{.group = group, .shard = shard, .memory = memory});
     listening =
         network.listen(node, kHub, [this, &node](simulation::Arrival arrival) -> Result<void> {
           const auto shard = static_cast<std::ptrdiff_t>(node.random().below(hosts.size()));

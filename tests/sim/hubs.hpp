@@ -22,7 +22,8 @@ inline constexpr Duration kTakeover = cluster::kLease + std::chrono::seconds(3);
 
 /// A hub with one or two threads.
 struct Member {
-  Member(simulation::Node& node, Nats& nats, simulation::Network& network) {
+  Member(simulation::Node& node, Nats& nats, simulation::Network& network,
+         room::MemoryBudget* memory) {
     std::vector<Executor*> executors(1 + node.random().below(2));
     for (Executor*& executor : executors) executor = &mailboxes.emplace_back(node);
     const auto group = std::make_shared<host::ShardGroup>(executors);
@@ -31,8 +32,9 @@ struct Member {
       const cluster::Endpoint where{process, shard};
       cluster::Node& part =
           parts.emplace_back(node, node, nats.connect(node, where.inbox()), where);
-      hosts.emplace_back(node, node, node.random(), part.storage(),
-                         host::HostOptions{.cluster = &part, .group = group, .shard = shard});
+      hosts.emplace_back(
+          node, node, node.random(), part.storage(),
+          host::HostOptions{.cluster = &part, .group = group, .shard = shard, .memory = memory});
     }
     listening = network.listen(
         node, node.name() + ":1", [this, &node](simulation::Arrival arrival) -> Result<void> {
@@ -65,7 +67,7 @@ class SimulatedHubs {
     for (std::size_t i = 0; i < kHubs; ++i) {
       nodes[i] = &world.add_node("hub" + std::to_string(i));
       nodes[i]->start([this, i](simulation::Node& node) {
-        const auto member = std::make_shared<Member>(node, nats, network);
+        const auto member = std::make_shared<Member>(node, nats, network, memory);
         members_[i] = member;
         return member;
       });
@@ -110,6 +112,8 @@ class SimulatedHubs {
   Nats& nats = world.add<Nats>(world);
   simulation::Network& network = world.add<simulation::Network>(world);
   std::array<simulation::Node*, kHubs> nodes{};
+  /// Of the hubs that start from now on.
+  room::MemoryBudget* memory = nullptr;
 
  private:
   std::array<std::weak_ptr<Member>, kHubs> members_;
