@@ -12,6 +12,7 @@
 #include "room/files/file_store.hpp"
 #include "room/gate.hpp"
 #include "room/history/archive.hpp"
+#include "room/room.hpp"
 #include "room/table/internal.hpp"
 
 namespace syncline::cluster {

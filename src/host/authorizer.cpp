@@ -4,7 +4,6 @@
 
 #include "bus/address.hpp"
 #include "room/gate.hpp"
-#include "room/services.hpp"
 
 namespace syncline::host {
 namespace {

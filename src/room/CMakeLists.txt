@@ -11,7 +11,7 @@ syncline_layer(room SOURCES
   history/check.cpp history/history.cpp history/index.cpp history/query.cpp history/recorder.cpp history/replay.cpp
   history/settings.cpp files/file_check.cpp files/file_store.cpp files/file_sweep.cpp files/files.cpp
   files/file_census.cpp files/file_search.cpp lists/audience.cpp lists/reader_index.cpp
-  lists/list_entry.cpp lists/list_notices.cpp lists/list_page.cpp lists/list_topics.cpp lists/live_lists.cpp
+  lists/list_entry.cpp lists/list_notices.cpp lists/list_page.cpp lists/list_topics.cpp lists/live_lists.cpp lists/table_lists.cpp
   files/space_wait.cpp visible_hub_rules.cpp write/schema_changes.cpp state/invited.cpp
   maintenance/history_erasure.cpp maintenance/identity_erasure.cpp maintenance/maintenance.cpp maintenance/restore.cpp
   maintenance/rewrite.cpp maintenance/stored_codec.cpp maintenance/task.cpp maintenance/usage.cpp

@@ -22,6 +22,13 @@ Result<void> seen(const bus::Message& message) {
 
 Error missing(const std::string& url) { return {Code::kNotFound, "there is no object at " + url}; }
 
+Error unsubscribed(const std::string& url) {
+  return {Code::kUnavailable, "unsubscribed",
+          "this session is not subscribed to " + url + ": subscribe again"};
+}
+
+Error shutting_down() { return {Code::kUnavailable, "shutdown", "the hub is shutting down"}; }
+
 RoomGate::Question RoomGate::file_question(const std::string& op) {
   using namespace bus::file_op;
   if (op == kAbort) return {.free = true};

@@ -17,6 +17,10 @@ namespace syncline::room {
 Result<void> seen(const bus::Message& message);
 /// What is answered where there is no object.
 Error missing(const std::string& url);
+/// The error for a session that must be subscribed for its request.
+Error unsubscribed(const std::string& url);
+/// The 503 "shutdown" error.
+Error shutting_down();
 
 /// The reason for rejecting a request that needs the right to read everything.
 inline constexpr const char* kPartialRead = "partial_read";

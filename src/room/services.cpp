@@ -4,11 +4,6 @@
 
 namespace syncline::room {
 
-Error unsubscribed(const std::string& url) {
-  return {Code::kUnavailable, "unsubscribed",
-          "this session is not subscribed to " + url + ": subscribe again"};
-}
-
 Error other_view(const std::string& url, const char* reason) {
   return {Code::kConflict, reason,
           "this copy has another part of " + url +
@@ -25,7 +20,7 @@ Error RoomServices::ended() const {
   if (life == Life::kDeleted) return {Code::kGone, url() + " was deleted"};
   if (life == Life::kFailed)
     return {Code::kUnavailable, "storage", url() + " could not be stored; try again"};
-  return {Code::kUnavailable, "shutdown", "the hub is shutting down"};
+  return shutting_down();
 }
 
 void RoomServices::log_head(const std::string& author) const {

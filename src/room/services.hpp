@@ -16,8 +16,6 @@ enum class Life { kOpen, kClosing, kDeleted, kReplaced, kFailed };
 /// The reason for rejecting the state of a partial copy from another reader.
 inline constexpr const char* kPartialCopy = "partial_copy";
 
-/// The error for a session that must be subscribed for its request.
-Error unsubscribed(const std::string& url);
 /// The error for a state or an update from before a compaction.
 Error outdated_copy(const std::string& url, Code code);
 

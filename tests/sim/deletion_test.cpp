@@ -219,12 +219,14 @@ TEST_P(Deletion, KeepsItsPlaceAmongTheWaitingRequests) {
             (std::vector<std::string>{unread(), kDone, kGone, kGone, kDone}));
 }
 
-TEST_P(Deletion, RemembersTheWritersThatItCanRead) {
+// The clients of a damaged object may have its only whole copies, so they can fill its successor.
+TEST_P(Deletion, RemembersTheWritersOfContentThatItCanRead) {
   ASSERT_EQ(site_.ask(kAdmin, url_, bus::Delete{.url = url_}), kDone);
   site_.restart();
   const storage::Stored stored = site_.load(url_);
   const room::Head tombstone = room::Head::decode(stored.head).value();
-  EXPECT_EQ(tombstone.buried.get(writer_id_) > 0, state_ != State::kTooLarge);
+  EXPECT_EQ(tombstone.buried.get(writer_id_) > 0,
+            state_ == State::kHealthy || state_ == State::kRestoring);
   EXPECT_TRUE(stored.snapshot.empty() && stored.tail.empty());
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "room/room.hpp"
 #include "room/table/table.hpp"
 
 namespace syncline::peer {

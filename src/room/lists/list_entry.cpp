@@ -3,8 +3,9 @@
 #include <utility>
 #include <vector>
 
+#include "access/decide.hpp"
 #include "room/request_copy.hpp"
-#include "room/table/directory.hpp"
+#include "room/services.hpp"
 #include "room/write/edits.hpp"
 
 namespace syncline::room {
@@ -27,6 +28,20 @@ Result<Value> selected_value(const ObjectState& state, const access::Sight& sigh
 }
 
 }  // namespace
+
+void add_entry(const Head& head, const std::string& identity, const access::Token* token,
+               const Ports& ports, std::vector<bus::Entry>& entries) {
+  if (head.deleted_ms) return;
+  const access::Subject subject = head.subject(identity, token);
+  if (!access::decide(head.rules, subject, access::Action::kRead, {},
+                      head.circumstances(ports.clock.wall_ms(), ports.policy))
+           .allow)
+    return;
+  entries.push_back({head.url, Value::object({{"owner", head.owner},
+                                              {"access", head.rules.print()},
+                                              {"durable", head.durable},
+                                              {"created_ms", head.created_ms}})});
+}
 
 void set_entry_error(Value& about, const Error& error) {
   about.set("value", Value::object());

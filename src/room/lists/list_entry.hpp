@@ -1,9 +1,19 @@
-// What a room answers when a live list asks for its entry.
+// An object's entry in a list, and a room's answer when a live list asks for it.
 #pragma once
 
-#include "room/services.hpp"
+#include <string>
+#include <vector>
+
+#include "room/ports.hpp"
+#include "room/state/head.hpp"
 
 namespace syncline::room {
+
+struct RoomServices;
+
+/// Appends the object of `head` to `entries` if it exists and the caller may read it.
+void add_entry(const Head& head, const std::string& identity, const access::Token* token,
+               const Ports& ports, std::vector<bus::Entry>& entries);
 
 /// The `op` of the bus::Inspect request. Its arguments are the list's `only`.
 inline constexpr const char* kListEntryOp = "entry";

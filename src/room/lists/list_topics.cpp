@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/glob.hpp"
-#include "bus/address.hpp"
 
 namespace syncline::room {
 
@@ -24,16 +23,17 @@ Bytes timed_head(const Head& head) {
   return own.encode();
 }
 
-ListTopics::Topic ListTopics::add(const bus::Address& watcher, const WatchTopic& request) {
-  remove(watcher, request.topic);
-  ListTopic topic{watcher, request.topic, request.glob, nullptr};
-  if (Result<access::Selection> selection = parse_list_selection(request.only);
-      selection.ok() && !request.only.empty())
+ListTopics::Topic ListTopics::add(const bus::Address& watcher, std::uint64_t number,
+                                  const std::string& glob, const std::vector<std::string>& only) {
+  remove(watcher, number);
+  ListTopic topic{watcher, number, glob, nullptr};
+  if (Result<access::Selection> selection = parse_list_selection(only);
+      selection.ok() && !only.empty())
     topic.selection = access::Sight::of(access::Rules::open(), {}, {}, *std::move(selection));
   auto added = std::make_shared<const ListTopic>(std::move(topic));
   const std::string_view prefix = glob_prefix(added->glob);
   by_prefix_[prefix.size()].emplace(prefix, added);
-  topics_.emplace(std::pair(watcher, request.topic), added);
+  topics_.emplace(std::pair(watcher, number), added);
   return added;
 }
 
@@ -64,13 +64,6 @@ std::vector<ListTopics::Topic> ListTopics::matching(const std::string& url) cons
       if (glob_match(at->second->glob, url)) found.push_back(at->second);
   }
   return found;
-}
-
-bus::Message ListTopics::notice(const ListTopic& topic, const std::string& url,
-                                const Bytes& head) const {
-  return internal_message(bus_,
-                          bus::is_remote(topic.watcher) ? topic.watcher : bus::Address(bus::kLists),
-                          TopicChanged{topic.number, url, !head.empty(), head});
 }
 
 void ListTopics::notify(const std::string& url) const {

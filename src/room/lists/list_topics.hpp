@@ -15,7 +15,7 @@
 
 #include "access/sight.hpp"
 #include "bus/bus.hpp"
-#include "room/table/internal.hpp"
+#include "room/state/head.hpp"
 
 namespace syncline::room {
 
@@ -34,11 +34,16 @@ class ListTopics {
  public:
   using Topic = std::shared_ptr<const ListTopic>;
 
+  /// Returns the message that notice() describes.
+  using MakeNotice = bus::Message (*)(const bus::Bus& bus, const ListTopic& topic,
+                                      const std::string& url, const Bytes& head);
+
   /// `bus` must outlive it.
-  explicit ListTopics(bus::Bus& bus) : bus_(bus) {}
+  ListTopics(bus::Bus& bus, MakeNotice make_notice) : bus_(bus), make_notice_(make_notice) {}
 
   /// Replaces a topic with the same number.
-  Topic add(const bus::Address& watcher, const WatchTopic& request);
+  Topic add(const bus::Address& watcher, std::uint64_t number, const std::string& glob,
+            const std::vector<std::string>& only);
   void remove(const bus::Address& watcher, std::uint64_t number);
   void remove_watchers(const std::function<bool(const bus::Address&)>& is_gone);
 
@@ -48,7 +53,10 @@ class ListTopics {
 
   /// Returns the notice for `topic` that the object at `url` has changed. `head` is the
   /// result of timed_head(), if the rights may be new to the topic.
-  bus::Message notice(const ListTopic& topic, const std::string& url, const Bytes& head = {}) const;
+  bus::Message notice(const ListTopic& topic, const std::string& url,
+                      const Bytes& head = {}) const {
+    return make_notice_(bus_, topic, url, head);
+  }
   /// Sends that notice to each matching topic.
   void notify(const std::string& url) const;
   /// Tells every topic that any of its objects may have changed.
@@ -56,6 +64,7 @@ class ListTopics {
 
  private:
   bus::Bus& bus_;
+  const MakeNotice make_notice_;
   std::map<std::pair<bus::Address, std::uint64_t>, Topic> topics_;
   /// By the length of the glob's text before its first wildcard, then by that text.
   std::map<std::size_t, std::multimap<std::string, Topic, std::less<>>> by_prefix_;

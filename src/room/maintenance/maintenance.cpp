@@ -6,6 +6,7 @@
 #include "bus/maintenance.hpp"
 #include "encoding/json.hpp"
 #include "room/maintenance/task.hpp"
+#include "room/services.hpp"
 
 namespace syncline::room {
 

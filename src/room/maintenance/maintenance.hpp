@@ -11,7 +11,8 @@
 #include <string>
 
 #include "base/callback_scope.hpp"
-#include "room/services.hpp"
+#include "room/events.hpp"
+#include "room/ports.hpp"
 
 namespace syncline::room {
 

@@ -7,6 +7,7 @@
 
 #include "room/files/file_store.hpp"
 #include "room/maintenance/maintenance.hpp"
+#include "room/state/object_state.hpp"
 
 namespace syncline::room {
 

@@ -4,11 +4,11 @@
 #include <iterator>
 #include <utility>
 
-#include "access/decide.hpp"
 #include "base/glob.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "bus/maintenance.hpp"
+#include "room/lists/list_entry.hpp"
 #include "room/maintenance/maintenance.hpp"
 #include "room/tuning.hpp"
 #include "storage/attachment_keys.hpp"
@@ -60,20 +60,6 @@ void Directory::send(const bus::Address& to, bus::Body body) {
 }
 
 // ---- lists -------------------------------------------------------------------------------------
-
-void add_entry(const Head& head, const std::string& identity, const access::Token* token,
-               const Ports& ports, std::vector<bus::Entry>& entries) {
-  if (head.deleted_ms) return;
-  const access::Subject subject = head.subject(identity, token);
-  if (!access::decide(head.rules, subject, access::Action::kRead, {},
-                      head.circumstances(ports.clock.wall_ms(), ports.policy))
-           .allow)
-    return;
-  entries.push_back({head.url, Value::object({{"owner", head.owner},
-                                              {"access", head.rules.print()},
-                                              {"durable", head.durable},
-                                              {"created_ms", head.created_ms}})});
-}
 
 Result<std::string> list_glob(const std::string& text) {
   Result<std::string> glob = bus::named_glob(text);

@@ -16,10 +16,6 @@
 
 namespace syncline::room {
 
-/// Appends the object of `head` to `entries` if it exists and the caller may read it.
-void add_entry(const Head& head, const std::string& identity, const access::Token* token,
-               const Ports& ports, std::vector<bus::Entry>& entries);
-
 /// The canonical form of a list's glob of URLs or room names. Errors: kMalformed, kTooLarge.
 Result<std::string> list_glob(const std::string& text);
 /// The URL behind which a page begins. `after` may be a room name, or empty. Errors: kMalformed.

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "room/room.hpp"
+
 namespace syncline::room {
 namespace {
 

@@ -13,7 +13,8 @@
 #include <vector>
 
 #include "base/callback_scope.hpp"
-#include "room/room.hpp"
+#include "room/events.hpp"
+#include "room/ports.hpp"
 #include "room/table/internal.hpp"
 
 namespace syncline::room {

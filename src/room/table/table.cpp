@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/glob.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
@@ -14,7 +13,7 @@
 #include "room/gate.hpp"
 #include "room/history/archive.hpp"
 #include "room/lists/list_entry.hpp"
-#include "room/table/directory.hpp"
+#include "room/room.hpp"
 #include "room/tuning.hpp"
 #include "storage/contents.hpp"
 
@@ -74,7 +73,7 @@ void RoomTable::renew_rights() {
   std::vector<std::shared_ptr<Room>> rooms;
   for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
   for (const std::shared_ptr<Room>& room : rooms) room->policy_changed();
-  list_topics_.notify_all();
+  list_topics().notify_all();
 }
 
 void RoomTable::abandon(const std::string& url, const Error& error) {
@@ -107,8 +106,8 @@ void RoomTable::give_away(const std::string& url, std::function<void()> done) {
 }
 
 void RoomTable::lock(const std::string& url, const std::function<void(Result<void>)>& done) {
-  if (closing_) return done(Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
-  if (volatile_.contains(url))
+  if (closing_) return done(shutting_down());
+  if (const Room* const room = find(url); room != nullptr && !room->unloadable())
     return done(
         Error(Code::kMalformed, "unsupported",
               "the object at " + url + " is not durable, so it cannot be rewritten: delete it"));
@@ -136,7 +135,7 @@ void RoomTable::lock(const std::string& url, const std::function<void(Result<voi
 
 void RoomTable::unlock(const std::string& url) {
   resume_requests(url);
-  list_topics_.notify(url);
+  list_topics().notify(url);
   families_.publish_stored(url);
 }
 
@@ -153,52 +152,11 @@ Result<void> RoomTable::TableGate::pass(const bus::Message& message) const {
 }
 
 void RoomTable::receive(const bus::Message& message) {
-  if (const auto* list = internal_in<ListVolatile>(message)) {
-    const bool remote = bus::is_remote(message.from);
-    // A hub that is stopping must not fail the lists of the others.
-    send_internal(ports_.bus, remote ? message.from : bus::Address(bus::kRooms),
-                  remote && closing_ ? VolatileListed{list->listing, std::vector<bus::Entry>()}
-                                     : list_volatile(*list));
-  } else if (const auto* named = internal_in<SubdocumentsNamed>(message)) {
+  if (const auto* named = internal_in<SubdocumentsNamed>(message)) {
     for (const std::string& url : named->urls) give_rights(url, named->naming);
-  } else if (const auto* watch = internal_in<WatchTopic>(message)) {
-    watch_topic(message.from, *watch);
-  } else if (const auto* unwatch = internal_in<UnwatchTopic>(message)) {
-    list_topics_.remove(message.from, unwatch->topic);
-  } else {
+  } else if (!lists_.receive(message, closing_)) {
     families_.receive(message);
   }
-}
-
-void RoomTable::watch_topic(const bus::Address& watcher, const WatchTopic& request) {
-  const ListTopics::Topic topic = list_topics_.add(watcher, request);
-  if (!bus::is_remote(watcher)) return;
-  // A hub of an earlier version ignores VolatileListed::depends_on_time.
-  for (const Head* const head : volatile_heads(request.glob))
-    if (head->rules.depends_on_time())
-      ports_.bus.send(list_topics_.notice(*topic, head->url, timed_head(*head)));
-}
-
-std::vector<const Head*> RoomTable::volatile_heads(const std::string& glob) const {
-  const std::string prefix(glob_prefix(glob));
-  std::vector<const Head*> heads;
-  for (auto at = volatile_.lower_bound(prefix); at != volatile_.end() && at->starts_with(prefix);
-       ++at)
-    if (glob_match(glob, *at)) heads.push_back(&rooms_.at(*at).room->head());
-  return heads;
-}
-
-VolatileListed RoomTable::list_volatile(const ListVolatile& request) const {
-  if (closing_)
-    return {request.listing, Error(Code::kUnavailable, "shutdown", "the hub is shutting down")};
-  const ListCaller caller{request.identity, request.token.get(), ports_.policy};
-  VolatileListed listed{request.listing, std::vector<bus::Entry>()};
-  for (const Head* const head : volatile_heads(request.glob)) {
-    if (head->url <= request.after) continue;
-    add_entry(*head, caller.identity, caller.token, ports_, *listed.entries);
-    listed.depends_on_time |= reads_by_time(*head, caller);
-  }
-  return listed;
 }
 
 void RoomTable::on_notice(const std::string& identity, const Notice& notice) {
@@ -216,8 +174,7 @@ void RoomTable::withdraw_notices(const Head& head) {
 // ---- loading -----------------------------------------------------------------------------------
 
 void RoomTable::resolve(bus::Message message) {
-  if (closing_)
-    return refuse(message, Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
+  if (closing_) return refuse(message, shutting_down());
   const std::string url = message.to;
   if (const Result<std::string> canonical = bus::object_url(url); !canonical.ok())
     return refuse(message, canonical.error());
@@ -249,8 +206,7 @@ void RoomTable::start_load(const std::string& url) {
 }
 
 void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Stored>> stored) {
-  const Error shutdown(Code::kUnavailable, "shutdown", "the hub is shutting down");
-  if (closing_) refuse_waiting(url, shutdown);
+  if (closing_) refuse_waiting(url, shutting_down());
   if (!stored.ok() && stored.error().reason() == storage::kDamaged)
     return load_damaged(url, stored.error());
   if (!stored.ok() && is_no_memory(stored.error())) return load_without_memory(url, nullptr);
@@ -322,8 +278,7 @@ void RoomTable::decode(const std::string& url, storage::Stored stored) {
 }
 
 void RoomTable::decoded(const std::string& url, Result<ObjectState> state) {
-  if (closing_)
-    refuse_waiting(url, Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
+  if (closing_) refuse_waiting(url, shutting_down());
   if (!state.ok() && state.error().code() == Code::kUnavailable)
     return fail_load(url, state.error());
   if (!state.ok()) return load_damaged(url, state.error());
@@ -437,7 +392,7 @@ std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
   const auto room = std::make_shared<Room>(ports_, events, std::move(state));
   Loaded& loaded = rooms_[room->url()];
   loaded.room = room;
-  if (!room->head().durable) volatile_.insert(room->url());
+  if (!room->head().durable) lists_.add_volatile(room->head());
   loaded.attached = ports_.bus.attach(
       room->url(), room->gate(), [this, &loaded, weak = std::weak_ptr(room)](bus::Message message) {
         if (bus::is_for_operators(message.body)) return maintenance_.receive(message);
@@ -451,7 +406,7 @@ std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
 }
 
 void RoomTable::detach(const std::string& url) {
-  volatile_.erase(url);
+  lists_.remove_volatile(url);
   const auto room = rooms_.extract(url);
   if (!room.empty()) families_.leave(url);
 }
@@ -492,7 +447,7 @@ void RoomTable::on_failed(Room& room, const Error& error) {
   }
   detach(room.url());
   // The write may have been stored all the same.
-  list_topics_.notify(room.url());
+  list_topics().notify(room.url());
 }
 
 void RoomTable::on_replaced(Room& room) { detach(room.url()); }

@@ -7,18 +7,20 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "base/callback_scope.hpp"
 #include "room/creation.hpp"
+#include "room/events.hpp"
+#include "room/lists/table_lists.hpp"
 #include "room/maintenance/maintenance.hpp"
-#include "room/room.hpp"
 #include "room/table/families.hpp"
 #include "room/table/internal.hpp"
 
 namespace syncline::room {
+
+struct ObjectState;
 
 /// The resolver of its bus, and the receiver at table_address(); one per thread. Identity. Thread:
 /// the executor.
@@ -35,7 +37,7 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   void close(std::function<void()> done);
 
   const Ports& ports() const { return ports_; }
-  ListTopics& list_topics() override { return list_topics_; }
+  ListTopics& list_topics() override { return lists_.topics(); }
   /// The hub's policy, or null.
   const access::Policy* policy() const { return ports_.policy; }
   /// The hub's policy has changed: everybody has the rights that they have now.
@@ -180,10 +182,6 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   void receive(const bus::Message& message);
   /// Tells the directory that the notices of a deleted object are over.
   void withdraw_notices(const Head& head);
-  void watch_topic(const bus::Address& watcher, const WatchTopic& request);
-  /// The heads of the objects that match `glob` and are not durable.
-  std::vector<const Head*> volatile_heads(const std::string& glob) const;
-  VolatileListed list_volatile(const ListVolatile& request) const;
 
   void refuse(const bus::Message& message, const Error& error) {
     ports_.bus.refuse(message, error);
@@ -191,10 +189,8 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
 
   const Ports ports_;
   TableGate gate_;
-  ListTopics list_topics_{ports_.bus};
+  TableLists lists_{ports_};
   std::map<std::string, Loaded> rooms_;
-  /// The URLs of those that are not durable.
-  std::set<std::string> volatile_;
   std::map<std::string, Loading> loading_;
   Families families_;
   Maintenance maintenance_{ports_, *this};

@@ -6,6 +6,7 @@
 #include "base/log.hpp"
 #include "bus/app_version.hpp"
 #include "room/creation.hpp"
+#include "room/room.hpp"
 #include "room/table/table.hpp"
 
 namespace syncline::room {
@@ -70,8 +71,7 @@ void RoomTable::load_damaged(const std::string& url, const Error& damage) {
 
 void RoomTable::discard_if_asked(Head head, const Error& damage) {
   const std::string url = head.url;
-  if (closing_)
-    return give_up_load(url, Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
+  if (closing_) return give_up_load(url, shutting_down());
   const std::int64_t now_ms = ports_.clock.wall_ms();
   log::error("room", url + " cannot be loaded: " + damage.message());
   for (Waiting& waiting = loading_.at(url).waiting; !waiting.empty();) {
@@ -116,7 +116,7 @@ void RoomTable::discard(const Head& tombstone, std::optional<bus::Message> reque
         }
         withdraw_notices(tombstone);
         erase_attachments(ports_.storage, tombstone);
-        list_topics_.notify(url);
+        list_topics().notify(url);
         if (request)
           ports_.bus.send({.from = url,
                            .to = request->from,

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "room/room.hpp"
 #include "room/table/table.hpp"
 
 namespace syncline::room {
@@ -45,8 +46,7 @@ void RoomTable::load_without_memory(const std::string& url,
 
 void RoomTable::delete_if_asked(Head head, const storage::Stored* stored) {
   const std::string url = head.url;
-  if (closing_)
-    return give_up_load(url, Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
+  if (closing_) return give_up_load(url, shutting_down());
   if (loading_.at(url).outdated) return start_load(url);
   if (!head.restoring.empty()) return give_up_load(url, no_memory());
   // A crash has left the content of a deleted object.

@@ -2,6 +2,7 @@
 #include <memory>
 #include <utility>
 
+#include "room/room.hpp"
 #include "room/table/table.hpp"
 
 namespace syncline::room {
@@ -12,9 +13,7 @@ void RoomTable::record_event(Head& head, EventKind kind, const std::string& auth
 
 void RoomTable::edit_outbox(const std::string& url, const OutboxEdit& edit, const Edited& done) {
   Executor& executor = ports_.executor;
-  if (closing_)
-    return executor.post(
-        [done] { done(Error(Code::kUnavailable, "shutdown", "the hub is shutting down")); });
+  if (closing_) return executor.post([done] { done(shutting_down()); });
   if (!is_open(url)) return edit_stored_outbox(url, edit, done);
   // A load that fails or a room that ends drops the task. The call then starts over.
   const auto again = std::make_shared<Handle>(

@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "room/room.hpp"
 #include "room/table/table.hpp"
 
 namespace syncline::room {
@@ -58,7 +59,7 @@ void RoomTable::store_subdocument(const std::string& url, const Naming& named) {
   ports_.storage.append(
       {std::move(record)}, scope_.bind([this, url](const Result<storage::Ticket>& stored) {
         if (!stored.ok()) return fail_load(url, stored.error());
-        list_topics_.notify(url);
+        list_topics().notify(url);
         loading_.at(url).waiting.empty() ? void(loading_.erase(url)) : start_load(url);
       }));
 }
@@ -77,8 +78,7 @@ void RoomTable::load_subdocument(const std::string& url, ObjectState state) {
   families_.look_up(parent, [this, url, held = std::make_shared<ObjectState>(std::move(state))](
                                 const Result<Families::Rights>& rights) {
     if (!rights.ok()) return give_up_load(url, rights.error());
-    if (closing_)
-      return give_up_load(url, Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
+    if (closing_) return give_up_load(url, shutting_down());
     if (*rights) {
       held->owner_changed = (*rights)->owner != held->head.owner;
       held->head.inherit(*rights);

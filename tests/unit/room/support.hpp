@@ -15,6 +15,7 @@
 
 #include "bus/address.hpp"
 #include "room/history/settings.hpp"
+#include "room/room.hpp"
 #include "room/table/directory.hpp"
 #include "room/table/table.hpp"
 #include "simulation/random.hpp"
