@@ -7,8 +7,8 @@
 # SYNCLINE_PUBLIC_<layer>    the public headers (include/syncline/NAME.hpp) that belong to it
 
 set(SYNCLINE_LAYERS
-  base encoding schema crdt content doc editors object bus access storage room transport ssb peer webhook host sync hub
-  adapters_os adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
+  base encoding schema crdt content doc editors object bus access storage stored room table transport ssb peer webhook
+  host sync hub adapters_os adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
 # Only the command links these, so programs that use the library need no NATS, libcurl or cmark-gfm.
 set(SYNCLINE_COMMAND_LAYERS cluster adapters_cmark adapters_curl adapters_nats server)
 list(APPEND SYNCLINE_LAYERS ${SYNCLINE_COMMAND_LAYERS})
@@ -27,12 +27,14 @@ set(SYNCLINE_USES_object content schema)
 set(SYNCLINE_USES_bus encoding)
 set(SYNCLINE_USES_access content bus)
 set(SYNCLINE_USES_storage base)
-set(SYNCLINE_USES_room editors object access storage bus)
+set(SYNCLINE_USES_stored object access storage bus)
+set(SYNCLINE_USES_room editors stored)
+set(SYNCLINE_USES_table room)
 set(SYNCLINE_USES_transport base)
 set(SYNCLINE_USES_ssb encoding storage transport)
-set(SYNCLINE_USES_peer room ssb)
-set(SYNCLINE_USES_webhook room transport)
-set(SYNCLINE_USES_host room transport webhook)
+set(SYNCLINE_USES_peer table ssb)
+set(SYNCLINE_USES_webhook stored transport)
+set(SYNCLINE_USES_host table transport webhook)
 set(SYNCLINE_USES_sync object access bus storage transport)
 set(SYNCLINE_USES_hub host)
 set(SYNCLINE_USES_adapters_os base)

@@ -110,20 +110,22 @@ syncline_optimize_sources(warm syncline_crdt "awareness|id_map|reapply|rewrite|s
 syncline_optimize_sources(hot syncline_content
                           "alignment|content_node|diff|json_fidelity|likeness|list_plan|record_match|sequence_.*|stored_kind")
 syncline_optimize_sources(warm syncline_content "assign|assignment_records|baseline|cursor|rich_values|rival|tree_xml|typed_form")
+syncline_optimize_sources(warm syncline_stored "compaction_history|history/(archive|check|index|settings)|stored_codec")
 syncline_optimize_sources(warm syncline_room
-                          "members/(calls|people)|state/compaction_.*|creation|write/edits|history/(archive|check|history|index|query|settings)|room_rights|table/(invitations|subdocuments|table_.*)")
+                          "members/(calls|invitations|people)|creation|write/edits|history/(history|query)|room_rights|subdocuments")
+syncline_optimize_sources(warm syncline_table "tasks/.*")
 syncline_optimize_sources(warm syncline_sync
                           "queue/kept|pending_creation|recovery/.*|replica_lifecycle|requests|syncer_.*|talks?|flushes")
 syncline_optimize_sources(cold syncline_command "arguments.*|command_line")
 
 # Sources that need a unit of their own, because their private names clash with those of a neighbour.
-syncline_optimize_sources(hot syncline_room state/head)
+syncline_optimize_sources(hot syncline_stored head)
 syncline_optimize_sources(hot syncline_bench bench/yjs_load)
 
 if(SYNCLINE_COMMAND AND LINUX)
   # Of several copies of an inline function, the linker keeps the first. So the best optimized come first.
   set(archives "")
-  foreach(layer crdt content encoding room host sync transport bus)
+  foreach(layer crdt content encoding stored room host sync transport bus)
     if(TARGET syncline_${layer})
       string(APPEND archives "$<TARGET_FILE:syncline_${layer}>,")
     endif()

@@ -2,8 +2,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "room/maintenance/stored_codec.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
+#include "stored/stored_codec.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace syncline::room;

@@ -10,10 +10,10 @@
 #include "bulk_maintenance.hpp"
 #include "connection.hpp"
 #include "forms.hpp"
-#include "room/files/file_store.hpp"
-#include "room/maintenance/stored_codec.hpp"
-#include "room/state/object_state.hpp"
 #include "storage/attachment_keys.hpp"
+#include "stored/files/file_store.hpp"
+#include "stored/object_state.hpp"
+#include "stored/stored_codec.hpp"
 #include "table.hpp"
 
 namespace syncline::command {

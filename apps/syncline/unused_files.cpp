@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "room/files/file_search.hpp"
 #include "room/tuning.hpp"
+#include "stored/files/file_search.hpp"
 
 namespace syncline::command {
 namespace {

@@ -336,7 +336,7 @@ struct Pong {
 struct Flow {
   bool congested = false;
 };
-/// Bus only: from one part of a host to another. room/table/internal.hpp defines the content.
+/// Bus only: from one part of a host to another. table/internal.hpp defines the content.
 struct Internal {
   struct Content;
   std::shared_ptr<const Content> content;

@@ -5,8 +5,8 @@
 #include "bus/address.hpp"
 #include "bus/files.hpp"
 #include "bus/maintenance.hpp"
-#include "room/table/internal.hpp"
 #include "storage/storage.hpp"
+#include "table/internal.hpp"
 
 namespace syncline::cluster {
 namespace {

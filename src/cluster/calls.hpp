@@ -13,7 +13,7 @@
 
 #include "base/executor.hpp"
 #include "bus/message.hpp"
-#include "room/state/head.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::cluster {
 

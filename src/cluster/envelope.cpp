@@ -9,8 +9,8 @@
 #include "bus/codec.hpp"
 #include "bus/precondition.hpp"
 #include "encoding/lib0.hpp"
-#include "room/table/internal.hpp"
 #include "storage/storage.hpp"
+#include "table/internal.hpp"
 
 namespace syncline::cluster {
 namespace {

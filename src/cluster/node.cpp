@@ -8,7 +8,7 @@
 #include "cluster/balancer.hpp"
 #include "host/host.hpp"
 #include "host/webhooks.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::cluster {
 

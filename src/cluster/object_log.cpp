@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "cluster/erasure.hpp"
-#include "room/memory/budget.hpp"
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
+#include "stored/memory/budget.hpp"
 
 namespace syncline::cluster {
 namespace {

@@ -7,7 +7,7 @@
 #include "bus/address.hpp"
 #include "cluster/envelope.hpp"
 #include "cluster/tuning.hpp"
-#include "room/table/internal.hpp"
+#include "table/internal.hpp"
 
 namespace syncline::cluster {
 namespace {

@@ -9,11 +9,11 @@
 #include "bus/maintenance.hpp"
 #include "cluster/envelope.hpp"
 #include "cluster/tuning.hpp"
-#include "room/files/file_store.hpp"
 #include "room/gate.hpp"
-#include "room/history/archive.hpp"
 #include "room/room.hpp"
-#include "room/table/internal.hpp"
+#include "stored/files/file_store.hpp"
+#include "stored/history/archive.hpp"
+#include "table/internal.hpp"
 
 namespace syncline::cluster {
 namespace {

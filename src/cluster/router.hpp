@@ -15,7 +15,7 @@
 #include "bus/gateway.hpp"
 #include "cluster/cluster_storage.hpp"
 #include "cluster/peers.hpp"
-#include "room/table/table.hpp"
+#include "table/table.hpp"
 
 namespace syncline::cluster {
 

@@ -7,7 +7,7 @@
 #include "base/backoff.hpp"
 #include "base/iso_time.hpp"
 #include "encoding/json.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 #include "webhook/retry_after.hpp"
 #include "webhook/tuning.hpp"
 

@@ -1,6 +1,6 @@
 #include "host/subdocument_grants.hpp"
 
-#include "room/table/subdocuments.hpp"
+#include "room/subdocuments.hpp"
 
 namespace syncline::host {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "bus/app_version.hpp"
-#include "room/table/table.hpp"
+#include "table/table.hpp"
 
 namespace syncline::peer {
 namespace {

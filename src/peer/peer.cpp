@@ -13,7 +13,7 @@
 #include "peer/network/twins.hpp"
 #include "peer/room_storage.hpp"
 #include "peer/status.hpp"
-#include "room/table/table.hpp"
+#include "table/table.hpp"
 
 namespace syncline::peer {
 namespace {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/log.hpp"
-#include "room/state/credits.hpp"
+#include "stored/credits.hpp"
 
 namespace syncline::peer {
 

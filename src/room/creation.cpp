@@ -7,9 +7,10 @@
 #include "crdt/doc.hpp"
 #include "object/live_object.hpp"
 #include "object/schema_guard.hpp"
-#include "room/table/subdocuments.hpp"
+#include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
 #include "room/write/placement.hpp"
+#include "stored/tuning.hpp"
 
 namespace syncline::room {
 namespace {

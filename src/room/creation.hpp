@@ -5,7 +5,7 @@
 
 #include "bus/message.hpp"
 #include "crdt/update.hpp"
-#include "room/state/head.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::room {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "room/table/invitations.hpp"
-#include "room/table/subdocuments.hpp"
+#include "room/members/invitations.hpp"
+#include "room/subdocuments.hpp"
 
 namespace syncline::room {
 

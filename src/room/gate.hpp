@@ -7,7 +7,7 @@
 #include "bus/bus.hpp"
 #include "room/counters.hpp"
 #include "room/outputs.hpp"
-#include "room/state/head.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::room {
 

@@ -9,7 +9,7 @@
 
 #include "base/fifo.hpp"
 #include "room/ports.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 

@@ -9,7 +9,7 @@
 #include "base/boxed.hpp"
 #include "base/fifo.hpp"
 #include "bus/message.hpp"
-#include "room/state/tail.hpp"
+#include "stored/tail.hpp"
 
 namespace syncline::room {
 

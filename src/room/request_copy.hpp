@@ -9,7 +9,7 @@
 
 #include "access/sight.hpp"
 #include "bus/requests.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 

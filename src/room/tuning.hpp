@@ -11,18 +11,6 @@ namespace syncline::room {
 
 // ---- resuming
 
-/// Updates kept in memory and in the log past a fold, so that a client that was away resumes by
-/// position. Older: it gets a state-vector difference.
-inline constexpr std::size_t kTailUpdates = 1000;
-/// Bytes of updates kept in memory for the same purpose; past it fewer updates are kept, so that
-/// big ones do not fill the hub.
-inline constexpr std::size_t kTailBytes = std::size_t{8} << 20;
-
-/// The first update after a load skips up to this many numbers. Two that were given out on both
-/// sides of a backup are the same with a chance of one in this, for each update that the backup
-/// lacks; and 2^53 numbers last for 60 million loads.
-inline constexpr std::uint64_t kSeqLeap = std::uint64_t{1} << 28;
-
 /// An encoded state of at least this size is kept for the next joiner. Smaller ones are encoded
 /// again, so that small objects take no extra memory.
 inline constexpr std::size_t kKeptStateBytesMin = std::size_t{16} << 10;
@@ -56,20 +44,6 @@ inline constexpr std::size_t kPresenceBatchBytes = std::size_t{256} << 10;
 
 // ---- folding
 
-/// A fold is due when this much was logged since the last one: it bounds the time of a load.
-inline constexpr std::size_t kFoldUpdates = 1000;
-inline constexpr std::size_t kFoldBytes = std::size_t{256} << 10;
-/// A fold costs as much as the whole object, so a large object also waits until its log reaches
-/// this part of its snapshot, and so many bytes for each of its structs. The cost of folding is
-/// then in proportion to what was written. Structs count because a million tombstones can compress
-/// to a hundred bytes.
-inline constexpr std::size_t kFoldSnapshotShare = 8;
-inline constexpr std::size_t kFoldBytesPerStruct = 4;
-/// What an update counts for in that comparison beyond its bytes: it has a record to be read.
-inline constexpr std::size_t kFoldBytesPerUpdate = 16;
-/// One is due anyway once the head holds this many client ids that the snapshot lacks: it is
-/// written with each new one.
-inline constexpr std::size_t kFoldHolders = 500;
 /// An object with this many client ids no longer rewrites its head for a new one, but logs a holder
 /// record.
 inline constexpr std::size_t kHeadHolders = 16;
@@ -79,9 +53,6 @@ inline constexpr std::size_t kHeadHolders = 16;
 /// At a fold, the recent changes become a segment of the archive if they are this many versions or
 /// kFoldBytes. A read replays one segment, so this bounds its time.
 inline constexpr std::uint64_t kSegmentVersions = 500;
-/// Each segment has a checkpoint, so it must also reach this part of the snapshot's size. The
-/// archive then grows in proportion to what was written.
-inline constexpr std::size_t kSegmentSnapshotShare = 4;
 /// A burst of writes can outrun the folds. A segment of this many versions that is also as large as
 /// the snapshot is split later, once fewer than kSegmentVersions were added within kSplitQuiet.
 inline constexpr std::uint64_t kSplitVersions = 3000;
@@ -109,10 +80,6 @@ inline constexpr Duration kParkedFor = std::chrono::seconds(5);
 inline constexpr Duration kParkedEditFor = std::chrono::seconds(10);
 /// Messages that wait for one object to be loaded. Past it: 503 "busy".
 inline constexpr std::size_t kWaitingMessages = 1000;
-/// A room without members stays in memory this long.
-inline constexpr Duration kIdleBeforeUnload = std::chrono::seconds(30);
-/// Between two lines about objects that cannot be stored: on a full disk every write would be one.
-inline constexpr Duration kFailureTold = std::chrono::minutes(1);
 
 // ---- back-pressure
 
@@ -136,9 +103,6 @@ inline constexpr std::uint64_t kQuickReadBytes = std::uint64_t{16} << 20;
 /// An update of this size is first read without being kept. If that is enough to reject it, it
 /// takes no memory beyond its bytes.
 inline constexpr std::size_t kOutlineBytes = std::size_t{1} << 20;
-/// Bytes of updates and edits after which that is looked at again: this part of what an object may
-/// take.
-inline constexpr std::size_t kWeighShare = 64;
 /// A new object may pass the limit by this fraction: sizes are estimated, and the export of a full
 /// object has to fit.
 inline constexpr std::size_t kImportSlackShare = 8;
@@ -153,26 +117,9 @@ inline constexpr std::size_t kNearlyFullPercent = 80;
 /// Automatic compaction waits for tombstones that take this much memory, or an eighth of the size
 /// limit. The most hot keys of one writer stay below it, so they never cause a compaction.
 inline constexpr std::size_t kAutoCompactBytes = std::size_t{4} << 20;
-/// The most client IDs of a page's template. Past it: the page's state counts as a cache.
-inline constexpr std::size_t kTemplateClients = 8;
-/// Those that an object remembers. Past it: the one that was seen longest ago is forgotten.
-inline constexpr std::size_t kTemplateClientsKept = 16;
-/// Deleted structs that a compaction keeps for templates. Past it: those IDs change like all
-/// others.
-inline constexpr std::size_t kTemplateTombstones = 2000;
-/// The same as a share of the object limit, in bytes per struct: kept tombstones must stay too few
-/// to cause the next compaction.
-inline constexpr std::size_t kLimitPerTemplateTombstone = 1024;
 /// A client ID without content counts as so many bytes of tombstones, because Yjs clients pay for
 /// each ID at every keystroke.
 inline constexpr std::size_t kDeadClientBytes = 4096;
-/// The ID maps that an object keeps, and their bytes; the newest is always kept. Past either: the
-/// offline edits of clients that old become rejected edits.
-inline constexpr std::size_t kIdMaps = 256;
-inline constexpr std::size_t kIdMapsBytes = std::size_t{256} << 10;
-/// Runs of client IDs from before compactions, about 4 bytes each. Past it: the next compaction
-/// forgets all but its own, and the content of a Yjs client that old is accepted as new.
-inline constexpr std::size_t kRetiredRuns = 100'000;
 
 // ---- nesting
 
@@ -202,19 +149,6 @@ inline constexpr std::size_t kRefusedPaths = 20;
 inline constexpr std::size_t kRefusedRanges = 2000;
 /// Of them, those from one identity, so that nobody uses them up for all.
 inline constexpr std::size_t kRefusedRangesOfOne = 500;
-/// Clients of deleted objects whose clocks the head of a new one at the same URL remembers, a few
-/// bytes each. Past it: the IDs of hot keys are forgotten first; a copy that has them also has
-/// their writer's main ID. A copy with none of the remembered IDs is accepted.
-inline constexpr std::size_t kBuriedClients = 2000;
-
-/// Earlier objects at a URL whose create is known when it is repeated; every head carries them.
-/// Past it: the oldest one's is taken for a new request.
-inline constexpr std::size_t kBuriedNonces = 16;
-
-/// A restore checks this often, and this many times, whether the erasure of the deleted files has
-/// ended. Past it: 503 "busy".
-inline constexpr Duration kErasurePoll = std::chrono::milliseconds(100);
-inline constexpr int kErasurePolls = 300;
 
 // ---- requests
 
@@ -231,22 +165,11 @@ inline constexpr std::size_t kInspectSubscribers = 1000;
 /// Past it: 400.
 inline constexpr std::size_t kInspectTextBytes = 4096;
 inline constexpr std::size_t kInspectNames = 100;
-/// Bytes of a list's glob: it is held against the URL of every object. Past it: 413.
-inline constexpr std::size_t kGlobBytes = 1024;
 /// Bytes of a create's nonce. Past it: 400.
 inline constexpr std::size_t kNonceBytes = 256;
-/// Identities on an object's list of invited, and what they take: the list is part of each head
-/// that is written, and the hub knows all who have not answered. Past either: 413.
-inline constexpr std::size_t kInvited = 10'000;
-inline constexpr std::size_t kInvitedBytes = std::size_t{4} << 20;
 /// Invitations, offers and noes that somebody hears of from one identity when they say hello. More
 /// are told once these are answered.
 inline constexpr std::size_t kNoticesOfOne = 100;
-/// Objects of which a list reads the heads at once, at least.
-inline constexpr std::size_t kListPage = 100;
-/// Candidates that a list takes from the index at once, at most. It begins with one page, and
-/// doubles that while its glob or the rules reject them.
-inline constexpr std::size_t kListCandidates = 4000;
 
 /// Identities that an object keeps out. Past it: 413.
 inline constexpr std::size_t kKicked = 10'000;
@@ -276,12 +199,6 @@ inline constexpr Duration kPresenceFor = std::chrono::seconds(30);
 /// The room raises no clock past this: yrs reads clocks of 32 bits.
 inline constexpr std::uint64_t kRaisedClockMax = 0xffff'ffff;
 
-/// The authors that one webhook event names. Past it: further authors are left out.
-inline constexpr std::size_t kEventAuthors = 100;
-/// Undelivered events of one URL for one receiver. Only deleting and creating an object again and
-/// again makes more than four. Past it: the oldest is dropped.
-inline constexpr std::size_t kEventsPerReceiver = 16;
-
 /// Types and keys of which a room remembers whether all partial subscribers get them. Past it, they
 /// are found again.
 inline constexpr std::size_t kOpenSpots = 10'000;
@@ -292,21 +209,9 @@ inline constexpr std::size_t kWithheldBytes = std::size_t{1} << 20;
 
 // ---- live lists
 
-/// Live lists of one connection. Past it: 429.
-inline constexpr std::size_t kListsPerSession = 100;
 /// The encoded value of one entry. The hub keeps each list in memory. Past it: the entry has an
 /// error instead.
 inline constexpr std::size_t kListValueBytes = std::size_t{16} << 10;
-/// The encoded entries of all lists of one connection. Past it: the same.
-inline constexpr std::size_t kListBytesPerSession = std::size_t{32} << 20;
-/// Rooms that one list reads at once, so that it leaves the disk to others. Past it: they wait.
-inline constexpr std::size_t kEntryReadsPerList = 16;
-/// Changed objects that one list remembers for its next round. Past it: it reads its page anew.
-inline constexpr std::size_t kTouchedPerList = 10'000;
-/// Between two rounds of one list, which gathers the changes of a typist.
-inline constexpr Duration kListRoundPause = std::chrono::milliseconds(50);
-/// The same after a round that could not read everything.
-inline constexpr Duration kListRetryPause = std::chrono::seconds(1);
 
 // ---- files
 
@@ -320,28 +225,14 @@ struct FileLimits {
 };
 /// Their records are in the room's memory. Past it: 413.
 inline constexpr std::size_t kFilesPerObject = 100'000;
-/// How long a count of all files is reused, for each full page of kListEntries records. Counting
-/// thus takes about 1 % of a core, however often the metrics are read.
-inline constexpr Duration kCensusPausePerPage = std::chrono::milliseconds(500);
-/// How long the metrics wait for that count. Past it: they show the previous one.
-inline constexpr Duration kCensusWait = std::chrono::milliseconds(250);
 /// File IDs in one search of a history. Past it: 400.
 inline constexpr std::size_t kFilesSearched = 10'000;
 /// Uploads in progress. Past it: 429.
 inline constexpr std::size_t kUploadsPerObject = 1000;
 /// How long an upload waits for its next part. Past it: the upload is erased.
 inline constexpr Duration kUploadPause = std::chrono::minutes(2);
-/// Between two sweeps, which repeat the erasures that have failed. Each reads all file records.
-inline constexpr Duration kFileSweepPause = std::chrono::minutes(15);
-/// How long a restore may take for one file. Past it: a sweep erases the parts, and the restore
-/// fails.
-inline constexpr std::int64_t kRestoredPartsWaitMs = std::int64_t{24} * 60 * 60 * 1000;
 /// Past it: 400.
 inline constexpr std::size_t kMediaTypeBytes = 255;
-/// Parts that one commit erases. Other writers wait while the storage returns their space.
-inline constexpr std::size_t kErasedPartsAtOnce = 2;
-/// Failures in a row that an erasure retries. Past it: the next sweep continues it.
-inline constexpr int kErasureRetries = 3;
 /// An upload that does not fit waits in rounds: this pause, and a trip through the storage's queue.
 inline constexpr Duration kSpaceRoundPause = std::chrono::milliseconds(40);
 /// Rounds in which no space is freed; an erasure needs a few to begin. Past it: 500 "storage".
@@ -353,15 +244,6 @@ inline constexpr std::size_t kRevertRounds = 4;
 
 // ---- memory
 
-/// Kept free for the program, connections and requests, but at most a quarter of the limit. Loads
-/// may use half of it, and small objects three quarters. Past that: 503 "memory".
-inline constexpr std::uint64_t kMemoryReserveBytes = std::uint64_t{128} << 20;
-/// A document below this size is small. The limit is read again after as much growth.
-inline constexpr std::uint64_t kSmallObjectBytes = std::uint64_t{1} << 20;
-/// What a room takes without content, and the least growth after which it is measured again.
-inline constexpr std::uint64_t kRoomBytes = 4096;
-/// An update is held about this many times on its way from the connection to the disk.
-inline constexpr std::uint64_t kUpdateCopies = 6;
 /// How often a job that waits for memory asks again.
 inline constexpr Duration kMemoryRetry = std::chrono::milliseconds(10);
 

@@ -9,7 +9,7 @@
 
 #include "access/policy.hpp"
 #include "bus/message.hpp"
-#include "room/state/head.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::room {
 

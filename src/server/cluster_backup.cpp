@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "adapters/sqlite/sqlite_storage.hpp"
-#include "room/files/file_store.hpp"
 #include "server/cluster_copier.hpp"
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
+#include "stored/files/file_store.hpp"
 
 namespace syncline::server {
 namespace {

@@ -10,7 +10,7 @@
 #include "host/authorization_backend.hpp"
 #include "host/quota_settings.hpp"
 #include "hub/limits.hpp"
-#include "room/history/settings.hpp"
+#include "stored/history/settings.hpp"
 #include "webhook/receiver.hpp"
 
 namespace syncline::server {

@@ -1,5 +1,5 @@
 // The keys of attachments: what a room stores beside its object. These are the parts of its history
-// (room/history/archive.hpp) and its files (room/files/file_store.hpp).
+// (stored/history/archive.hpp) and its files (stored/files/file_store.hpp).
 #pragma once
 
 #include <string_view>

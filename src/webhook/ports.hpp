@@ -7,7 +7,7 @@
 
 #include "base/executor.hpp"
 #include "base/result.hpp"
-#include "room/state/event_outbox.hpp"
+#include "stored/event_outbox.hpp"
 
 namespace syncline::webhook {
 

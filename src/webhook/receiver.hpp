@@ -6,7 +6,7 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
-#include "room/state/event_outbox.hpp"
+#include "stored/event_outbox.hpp"
 #include "syncline/value.hpp"
 #include "webhook/tuning.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "room/state/event_outbox.hpp"
+#include "stored/event_outbox.hpp"
 #include "transport/http_client.hpp"
 #include "webhook/receiver.hpp"
 

@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "room/state/event_outbox.hpp"
+#include "stored/event_outbox.hpp"
 
 namespace syncline::webhook {
 

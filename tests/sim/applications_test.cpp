@@ -6,9 +6,10 @@
 
 #include "base/iso_time.hpp"
 #include "bus/files.hpp"
-#include "room/files/file_store.hpp"
 #include "sim/hubs.hpp"
+#include "stored/files/file_store.hpp"
 #include "sync/syncer.hpp"
+#include "table/tuning.hpp"
 
 namespace syncline::sim {
 namespace {

@@ -6,9 +6,9 @@
 #include <set>
 #include <string_view>
 
-#include "room/state/object_state.hpp"
-#include "room/tuning.hpp"
 #include "simulation/random.hpp"
+#include "stored/object_state.hpp"
+#include "stored/tuning.hpp"
 
 namespace syncline::sim {
 namespace {

@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
-#include "room/state/head.hpp"
 #include "storage/contents.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::sim {
 

@@ -1,6 +1,7 @@
 // Compaction while clients are online, offline or crashing, and writers that must stay flat.
 #include "bus/incarnation.hpp"
 #include "sim/offline.hpp"
+#include "stored/tuning.hpp"
 #include "support/seeds.hpp"
 
 namespace syncline::sim {

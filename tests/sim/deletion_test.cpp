@@ -4,10 +4,10 @@
 #include <tuple>
 
 #include "bus/maintenance.hpp"
-#include "room/maintenance/stored_codec.hpp"
-#include "room/memory/budget.hpp"
 #include "sim/hub_process.hpp"
 #include "sim/hubs.hpp"
+#include "stored/memory/budget.hpp"
+#include "stored/stored_codec.hpp"
 
 namespace syncline::sim::deletion {
 namespace {

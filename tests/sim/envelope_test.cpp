@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "room/table/internal.hpp"
+#include "table/internal.hpp"
 
 namespace syncline::cluster {
 namespace {

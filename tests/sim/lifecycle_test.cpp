@@ -1,7 +1,7 @@
 // Objects that begin and end while something else is under way: what the visitors of the random
 // simulation found, each by itself.
-#include "room/tuning.hpp"
 #include "sim/offline.hpp"
+#include "table/tuning.hpp"
 
 namespace syncline::sim {
 namespace {

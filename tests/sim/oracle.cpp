@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "room/state/object_state.hpp"
 #include "schema/schema.hpp"
 #include "simulation/random.hpp"
+#include "stored/object_state.hpp"
 #include "support/folded_update.hpp"
 
 namespace syncline::sim {

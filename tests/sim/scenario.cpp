@@ -6,9 +6,9 @@
 
 #include "bus/codec.hpp"
 #include "host/tuning.hpp"
-#include "room/state/object_state.hpp"
 #include "sim/attacker.hpp"
 #include "sim/heap.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::sim {
 namespace {

@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "host/tuning.hpp"
-#include "room/tuning.hpp"
 #include "sim/offline.hpp"
+#include "stored/tuning.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sim {

@@ -2,8 +2,8 @@
 // in them.
 #pragma once
 
-#include "room/state/object_state.hpp"
 #include "simulation/random.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::test {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "encoding/lib0.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::peer {
 namespace {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "room/room.hpp"
-#include "room/table/table.hpp"
+#include "table/table.hpp"
 
 namespace syncline::peer {
 

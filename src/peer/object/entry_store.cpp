@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/log.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::peer {
 

@@ -12,8 +12,8 @@
 
 #include "base/callback_scope.hpp"
 #include "peer/object/entry.hpp"
-#include "room/state/head.hpp"
 #include "storage/storage.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::peer {
 

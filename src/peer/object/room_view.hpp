@@ -12,7 +12,7 @@
 #include "peer/context.hpp"
 #include "peer/object/author.hpp"
 #include "room/replication.hpp"
-#include "room/state/head.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::peer {
 

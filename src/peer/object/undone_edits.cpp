@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "object/difference.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::peer {
 namespace {

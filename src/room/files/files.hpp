@@ -11,8 +11,8 @@
 #include <string>
 
 #include "base/callback_scope.hpp"
-#include "room/files/file_store.hpp"
 #include "room/services.hpp"
+#include "stored/files/file_store.hpp"
 
 namespace syncline::room {
 

@@ -5,10 +5,11 @@
 
 #include "base/iso_time.hpp"
 #include "encoding/json.hpp"
-#include "room/files/file_search.hpp"
-#include "room/state/object_state.hpp"
 #include "room/tuning.hpp"
 #include "room/write/edits.hpp"
+#include "stored/files/file_search.hpp"
+#include "stored/object_state.hpp"
+#include "stored/tuning.hpp"
 
 namespace syncline::room {
 namespace {

@@ -11,12 +11,12 @@
 #include <optional>
 
 #include "base/callback_scope.hpp"
-#include "room/history/archive.hpp"
-#include "room/history/changes.hpp"
 #include "room/history/query.hpp"
-#include "room/history/replay.hpp"
-#include "room/history/settings.hpp"
 #include "room/ports.hpp"
+#include "stored/history/archive.hpp"
+#include "stored/history/changes.hpp"
+#include "stored/history/replay.hpp"
+#include "stored/history/settings.hpp"
 
 namespace syncline::room {
 

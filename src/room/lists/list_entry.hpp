@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "room/ports.hpp"
-#include "room/state/head.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::room {
 

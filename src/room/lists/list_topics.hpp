@@ -15,7 +15,7 @@
 
 #include "access/sight.hpp"
 #include "bus/bus.hpp"
-#include "room/state/head.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::room {
 

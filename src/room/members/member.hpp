@@ -11,7 +11,7 @@
 #include "access/sight.hpp"
 #include "bus/message.hpp"
 #include "crdt/id.hpp"
-#include "room/state/tail.hpp"
+#include "stored/tail.hpp"
 #include "syncline/handle.hpp"
 
 namespace syncline::room {

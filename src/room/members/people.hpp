@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "room/state/head.hpp"
-#include "room/table/invitations.hpp"
+#include "room/members/invitations.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::room {
 

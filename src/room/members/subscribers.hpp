@@ -9,7 +9,7 @@
 
 #include "room/members/member.hpp"
 #include "room/outputs.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 

@@ -10,7 +10,7 @@
 
 #include "access/sight.hpp"
 #include "crdt/inspect.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 

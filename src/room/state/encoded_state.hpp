@@ -1,8 +1,8 @@
 // EncodedState: an object's state as one update, kept so that joiners share one buffer.
 #pragma once
 
-#include "room/state/object_state.hpp"
 #include "room/state/state_chunks.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 

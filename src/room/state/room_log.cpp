@@ -4,10 +4,11 @@
 #include <utility>
 
 #include "base/log.hpp"
-#include "room/files/file_store.hpp"
-#include "room/history/archive.hpp"
 #include "room/replication.hpp"
 #include "room/tuning.hpp"
+#include "stored/files/file_store.hpp"
+#include "stored/history/archive.hpp"
+#include "stored/tuning.hpp"
 
 namespace syncline::room {
 namespace {

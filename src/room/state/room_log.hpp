@@ -11,8 +11,8 @@
 
 #include "room/outputs.hpp"
 #include "room/ports.hpp"
-#include "room/state/credits.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/credits.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 

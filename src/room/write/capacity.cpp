@@ -9,6 +9,7 @@
 #include "editors/format.hpp"
 #include "room/tuning.hpp"
 #include "room/write/edits.hpp"
+#include "stored/tuning.hpp"
 
 namespace syncline::room {
 

@@ -8,7 +8,7 @@
 
 #include "bus/message.hpp"
 #include "crdt/doc.hpp"
-#include "room/memory/share.hpp"
+#include "stored/memory/share.hpp"
 
 namespace syncline::room {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "crdt/inspect.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 namespace {

@@ -10,7 +10,7 @@
 #include "crdt/inspect.hpp"
 #include "crdt/schedule.hpp"
 #include "crdt/tentative.hpp"
-#include "room/table/subdocuments.hpp"
+#include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
 #include "room/write/declared.hpp"
 #include "room/write/deletions.hpp"

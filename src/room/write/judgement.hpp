@@ -20,8 +20,8 @@
 #include "bus/message.hpp"
 #include "crdt/doc.hpp"
 #include "crdt/tentative.hpp"
-#include "room/state/credits.hpp"
-#include "room/state/head.hpp"
+#include "stored/credits.hpp"
+#include "stored/head.hpp"
 
 namespace syncline::room {
 

@@ -5,7 +5,7 @@
 
 #include "access/blind_writes.hpp"
 #include "access/denials.hpp"
-#include "room/table/subdocuments.hpp"
+#include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {

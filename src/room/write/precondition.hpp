@@ -2,7 +2,7 @@
 #pragma once
 
 #include "bus/message.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 

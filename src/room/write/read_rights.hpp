@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "access/sight.hpp"
-#include "room/state/object_state.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 

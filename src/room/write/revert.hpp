@@ -1,8 +1,8 @@
 // The write that gives an object the content of a past version, with that version's creators.
 #pragma once
 
-#include "room/history/replay.hpp"
 #include "room/write/write.hpp"
+#include "stored/history/replay.hpp"
 
 namespace syncline::room {
 

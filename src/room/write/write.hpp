@@ -8,8 +8,8 @@
 
 #include "content/grain.hpp"
 #include "room/members/presence.hpp"
-#include "room/state/object_state.hpp"
 #include "room/write/judgement.hpp"
+#include "stored/object_state.hpp"
 
 namespace syncline::room {
 

@@ -14,13 +14,14 @@
 #include "object/client_id.hpp"
 #include "object/invalid_members.hpp"
 #include "room/drawn_random.hpp"
-#include "room/history/replay.hpp"
 #include "room/tuning.hpp"
 #include "room/write/deletions.hpp"
 #include "room/write/edits.hpp"
 #include "room/write/precondition.hpp"
 #include "room/write/rejection.hpp"
 #include "room/write/revert.hpp"
+#include "stored/history/replay.hpp"
+#include "stored/tuning.hpp"
 
 namespace syncline::room {
 namespace {

@@ -15,7 +15,7 @@
 #include "room/members/presence_relay.hpp"
 #include "room/replication.hpp"
 #include "room/services.hpp"
-#include "room/table/subdocuments.hpp"
+#include "room/subdocuments.hpp"
 #include "room/write/capacity.hpp"
 #include "room/write/pending_updates.hpp"
 #include "room/write/write.hpp"

@@ -6,6 +6,7 @@
 
 #include "host/host.hpp"
 #include "host/loopback_connector.hpp"
+#include "table/tuning.hpp"
 #include "unit/room/support.hpp"
 #include "unit/sync/raw_client.hpp"
 #include "unit/sync/y_client.hpp"

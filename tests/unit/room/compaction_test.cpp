@@ -2,6 +2,7 @@
 #include "base/log.hpp"
 #include "bus/incarnation.hpp"
 #include "room/tuning.hpp"
+#include "stored/tuning.hpp"
 #include "support.hpp"
 
 namespace syncline::room::testing {

@@ -1,7 +1,8 @@
 // Costs that must stay in proportion: folding a growing object, and rejecting a large update.
 #include "crdt/inspect.hpp"
-#include "room/state/object_state.hpp"
 #include "room/tuning.hpp"
+#include "stored/object_state.hpp"
+#include "stored/tuning.hpp"
 #include "support.hpp"
 
 namespace syncline::room::testing {

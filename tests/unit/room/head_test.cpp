@@ -1,10 +1,10 @@
 // What is stored of an object beside its document: head, authorship.
-#include "room/state/head.hpp"
+#include "stored/head.hpp"
 
 #include <gtest/gtest.h>
 
 #include "access/authorship.hpp"
-#include "room/tuning.hpp"
+#include "stored/tuning.hpp"
 
 namespace syncline::room {
 namespace {

@@ -1,5 +1,6 @@
 // What a room tells a partial reader that sends its own messages.
 #include "access/view_mark.hpp"
+#include "stored/tuning.hpp"
 #include "unit/room/support.hpp"
 
 namespace syncline::room::testing {

@@ -1,8 +1,8 @@
 // The history of an object: its versions, names, retention, rights and storage.
 #include "base/iso_time.hpp"
 #include "history_support.hpp"
-#include "room/history/check.hpp"
 #include "room/history/query.hpp"
+#include "stored/history/check.hpp"
 
 namespace syncline::room::testing {
 namespace {

@@ -1,8 +1,9 @@
 // What live lists cost while time passes, and how the index recovers from a gap.
-#include "room/lists/live_lists.hpp"
-#include "room/lists/reader_index.hpp"
 #include "storage/memory.hpp"
 #include "support.hpp"
+#include "table/lists/live_lists.hpp"
+#include "table/lists/reader_index.hpp"
+#include "table/tuning.hpp"
 
 namespace syncline::room::testing {
 namespace {

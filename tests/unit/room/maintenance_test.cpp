@@ -2,9 +2,11 @@
 #include "bus/maintenance.hpp"
 
 #include "history_support.hpp"
-#include "room/files/file_store.hpp"
-#include "room/files/file_sweep.hpp"
-#include "room/maintenance/stored_codec.hpp"
+#include "stored/files/file_store.hpp"
+#include "stored/stored_codec.hpp"
+#include "stored/tuning.hpp"
+#include "table/files/file_sweep.hpp"
+#include "table/tuning.hpp"
 
 namespace syncline::room::testing {
 namespace {

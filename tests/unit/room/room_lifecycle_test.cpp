@@ -1,8 +1,9 @@
 // The life of an object: invited to, folded, forgotten, loaded, deleted, made again.
 #include "base/log.hpp"
 #include "room/room.hpp"
-#include "room/tuning.hpp"
+#include "stored/tuning.hpp"
 #include "support.hpp"
+#include "table/tuning.hpp"
 
 namespace syncline::room::testing {
 namespace {

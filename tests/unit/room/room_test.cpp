@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "room/tuning.hpp"
+#include "stored/tuning.hpp"
 #include "support.hpp"
 
 namespace syncline::room::testing {

@@ -1,8 +1,9 @@
 // What the rooms of subdocuments have from the object that names them.
-#include "room/table/subdocuments.hpp"
+#include "room/subdocuments.hpp"
 
 #include "room/tuning.hpp"
 #include "support.hpp"
+#include "table/tuning.hpp"
 
 namespace syncline::room::testing {
 namespace {

@@ -14,15 +14,15 @@
 #include <vector>
 
 #include "bus/address.hpp"
-#include "room/history/settings.hpp"
 #include "room/room.hpp"
-#include "room/table/directory.hpp"
-#include "room/table/table.hpp"
 #include "simulation/random.hpp"
 #include "storage/contents.hpp"
 #include "storage/pending_appends.hpp"
+#include "stored/history/settings.hpp"
 #include "support/folded_update.hpp"
 #include "support/test_executor.hpp"
+#include "table/directory.hpp"
+#include "table/table.hpp"
 
 namespace syncline::room::testing {
 

@@ -1,9 +1,10 @@
 // The table of rooms: creating, opening, listing, shutting down.
-#include "room/table/table.hpp"
+#include "table/table.hpp"
 
 #include "base/log.hpp"
 #include "room/tuning.hpp"
 #include "support.hpp"
+#include "table/tuning.hpp"
 
 namespace syncline::room::testing {
 namespace {

@@ -1,10 +1,10 @@
 // The tail of the log in memory, and the counting of acknowledgements.
-#include "room/state/tail.hpp"
+#include "stored/tail.hpp"
 
 #include <gtest/gtest.h>
 
 #include "room/members/member.hpp"
-#include "room/tuning.hpp"
+#include "stored/tuning.hpp"
 
 namespace syncline::room {
 namespace {

@@ -1,6 +1,6 @@
 // One writer or many: chosen when an object is created, changed while others are subscribed.
 #include "room/room.hpp"
-#include "room/tuning.hpp"
+#include "stored/tuning.hpp"
 #include "support.hpp"
 
 namespace syncline::room::testing {

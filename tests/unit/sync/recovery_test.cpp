@@ -9,7 +9,7 @@
 
 #include "cable.hpp"
 #include "hyperties.hpp"
-#include "room/tuning.hpp"
+#include "stored/tuning.hpp"
 #include "support/source_path.hpp"
 #include "sync/tuning.hpp"
 #include "syncline/counter.hpp"

@@ -1,6 +1,7 @@
 // Which events a receiver gets, and when.
 #include <set>
 
+#include "stored/tuning.hpp"
 #include "unit/webhook/rig.hpp"
 #include "webhook/retry_after.hpp"
 

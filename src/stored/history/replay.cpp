@@ -1,0 +1,111 @@
+#include "stored/history/replay.hpp"
+
+#include "crdt/inspect.hpp"
+#include "stored/files/file_search.hpp"
+#include "stored/history/changes.hpp"
+#include "stored/tuning.hpp"
+
+namespace syncline::room {
+namespace {
+
+Result<void> replay_change(const HistoryChange& change, PastState& past) {
+  if (change.kind == HistoryChange::Kind::kUpdate) {
+    SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(change.bytes));
+    past.authorship.record(update, crdt::clocks_of(*past.doc, update), change.by);
+    past.doc->apply(std::move(update));
+    return {};
+  }
+  SYNCLINE_TRY_ASSIGN(replaced, past_of_snapshot(change.bytes));
+  past = std::move(replaced);
+  return {};
+}
+
+}  // namespace
+
+bool PastVersion::needs_checkpoint() const {
+  bool needed = base > 0;
+  // rebuild() reports changes that cannot be read.
+  static_cast<void>(scan_changes(*changes, base, [&](const HistoryChange& first, std::uint64_t) {
+    needed = needed && first.kind == HistoryChange::Kind::kUpdate;
+    return false;
+  }));
+  return needed;
+}
+
+Result<PastState> PastVersion::rebuild() const {
+  ByteView snapshot = checkpoint ? ByteView(*checkpoint) : ByteView();
+  std::vector<HistoryChange> updates;
+  std::uint64_t reached = base;
+  if (changes) {
+    SYNCLINE_TRY(scan_changes(*changes, base, [&](const HistoryChange& change, std::uint64_t now) {
+      if (change.kind == HistoryChange::Kind::kUpdate) {
+        updates.push_back(change);
+      } else {
+        snapshot = change.bytes;
+        updates.clear();
+      }
+      reached = now;
+      return now < version;
+    }));
+  }
+  Error incomplete(Code::kMalformed,
+                   "a change up to version " + std::to_string(version) + " is missing");
+  if (reached != version) return incomplete;
+  SYNCLINE_TRY_ASSIGN(past, past_of_snapshot(snapshot));
+  for (const HistoryChange& update : updates) SYNCLINE_TRY(replay_change(update, past));
+  if (!updates.empty() && past.doc->has_pending()) return incomplete;
+  return std::move(past);
+}
+
+Result<void> search_versions(const PastVersion& first, FileSearch& search) {
+  SYNCLINE_TRY_ASSIGN(past, first.rebuild());
+  Result<void> searched = search.search(*past.doc);
+  if (!searched.ok() || !first.changes) return searched;
+  bool is_later = false;
+  SYNCLINE_TRY(scan_changes(*first.changes, first.base, [&](const auto& change, auto version) {
+    if (!std::exchange(is_later, version >= first.version)) return true;
+    searched = replay_change(change, past);
+    if (!searched.ok()) return false;
+    searched = change.kind == HistoryChange::Kind::kUpdate
+                   ? search.search_change(*past.doc, change.bytes)
+                   : search.search(*past.doc);
+    return searched.ok();
+  }));
+  return searched;
+}
+
+bool pays_for_checkpoint(std::uint64_t versions, std::size_t bytes, std::size_t snapshot_bytes) {
+  return bytes + versions * kFoldBytesPerUpdate >= snapshot_bytes / kSegmentSnapshotShare;
+}
+
+Result<std::vector<SegmentPiece>> split_segment(const PastVersion& whole) {
+  const ByteView start = whole.checkpoint ? ByteView(*whole.checkpoint) : ByteView();
+  SYNCLINE_TRY_ASSIGN(past, past_of_snapshot(start));
+  std::size_t snapshot_bytes = start.size();
+  std::vector<SegmentPiece> pieces;
+  RecentChanges open({.versions = whole.base}, {});
+  const auto close_piece = [&](Bytes checkpoint) {
+    snapshot_bytes = checkpoint.size();
+    pieces.push_back({open.last(), open.first_time_ms(),
+                      Bytes(open.bytes().begin(), open.bytes().end()), std::move(checkpoint)});
+    open.drop(open.cut());
+  };
+  Result<void> replayed;
+  SYNCLINE_TRY(scan_changes(*whole.changes, whole.base, [&](const auto& change, auto version) {
+    replayed = replay_change(change, past);
+    open.add(0, change);
+    const std::uint64_t versions = version - open.base();
+    const std::size_t bytes = open.bytes().size();
+    if (versions >= kFoldUpdates && version < whole.version &&
+        pays_for_checkpoint(versions, bytes, snapshot_bytes) &&
+        bytes + versions * kFoldBytesPerUpdate >= crdt::items_in(*past.doc) * kFoldBytesPerStruct)
+      close_piece(snapshot_of_past(past));
+    return replayed.ok();
+  }));
+  if (!replayed.ok()) return replayed.error();
+  if (open.last() != whole.version) return Error(Code::kMalformed, "a segment is incomplete");
+  close_piece({});
+  return pieces;
+}
+
+}  // namespace syncline::room

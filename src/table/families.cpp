@@ -1,0 +1,140 @@
+#include "table/families.hpp"
+
+#include <utility>
+
+#include "room/room.hpp"
+
+namespace syncline::room {
+namespace {
+
+/// Null if `room` holds another object than `parent`.
+Families::Rights rights_in(const Room& room, const Origin& parent) {
+  return room.head().origin() == parent ? room.heritage() : nullptr;
+}
+
+Result<Families::Rights> stored_rights(const Result<std::vector<storage::ListEntry>>& entries,
+                                       const Origin& parent) {
+  if (!entries.ok()) return entries.error();
+  if (entries->empty()) return Families::Rights();
+  const Result<Head> head = Head::decode(entries->front().head);
+  if (!head.ok())
+    return Error(Code::kInternal, "storage",
+                 "the access rules of the parent object " + parent.url +
+                     " cannot be read: " + head.error().message());
+  const bool is_stripped = head->deleted_ms && head->is_childless;
+  return head->origin() == parent && !is_stripped ? head->for_subdocuments() : Families::Rights();
+}
+
+}  // namespace
+
+void Families::receive(const bus::Message& message) {
+  if (const auto* news = internal_in<ParentRights>(message)) {
+    update(*news);
+  } else if (const auto* watch = internal_in<WatchRights>(message)) {
+    watchers_[watch->parent].insert(message.from);
+    answer_watch(message.from, watch->parent);
+  } else if (const auto* unwatch = internal_in<UnwatchRights>(message)) {
+    std::set<bus::Address>& tables = watchers_[unwatch->parent];
+    tables.erase(message.from);
+    if (tables.empty()) watchers_.erase(unwatch->parent);
+  }
+}
+
+// ---- the table of the subdocuments --------------------------------------------------------------
+
+Families::Rights Families::known(const Origin& parent) const {
+  if (const auto room = find_(parent.url))
+    if (Rights rights = rights_in(*room, parent)) return rights;
+  const auto family = families_.find(parent);
+  return family == families_.end() ? nullptr : family->second.rights;
+}
+
+void Families::look_up(const Origin& parent, std::function<void(const Result<Rights>&)> done) {
+  if (const Rights rights = known(parent)) return done(rights);
+  const auto [family, added] = families_.try_emplace(parent);
+  family->second.waiting.push_back(std::move(done));
+  if (added) send_internal(ports_.bus, table_of(parent), WatchRights{parent});
+}
+
+void Families::join(const Room& room) {
+  const Head& head = room.head();
+  if (!head.heritage) return;
+  leave(room.url());
+  const Origin parent = *head.parent;
+  parents_.emplace(room.url(), parent);
+  const auto [family, added] = families_.try_emplace(parent);
+  if (!family->second.rights) family->second.rights = head.heritage;
+  family->second.members.insert(room.url());
+  if (added) send_internal(ports_.bus, table_of(parent), WatchRights{parent});
+}
+
+void Families::leave(const std::string& url) {
+  const auto parent = parents_.extract(url);
+  if (parent.empty()) return;
+  families_.at(parent.mapped()).members.erase(url);
+  forget_if_empty(parent.mapped());
+}
+
+void Families::forget_if_empty(const Origin& parent) {
+  const auto family = families_.find(parent);
+  if (family == families_.end() || !family->second.members.empty() ||
+      !family->second.waiting.empty())
+    return;
+  families_.erase(family);
+  send_internal(ports_.bus, table_of(parent), UnwatchRights{parent});
+}
+
+void Families::update(const ParentRights& news) {
+  const auto found = families_.find(news.parent);
+  if (found == families_.end()) return;
+  Family& family = found->second;
+  if (news.rights.ok() && *news.rights) {
+    family.rights = *news.rights;
+  } else if (news.rights.ok() && family.rights) {
+    // Subdocuments that outlive their parent are left to their owner alone.
+    family.rights = std::make_shared<const Heritage>(
+        Heritage{family.rights->owner, access::Rules::closed(), {}, {}});
+  }
+  // The calls below may change the family.
+  const Rights rights = family.rights;
+  const std::set<std::string> members = family.members;
+  const auto waiting = std::exchange(family.waiting, {});
+  for (const std::string& url : members)
+    if (const auto room = find_(url)) room->inherit(news.parent, rights);
+  for (const auto& done : waiting) done(news.rights);
+  forget_if_empty(news.parent);
+}
+
+// ---- the table of the parent --------------------------------------------------------------------
+
+void Families::answer_watch(const bus::Address& table, const Origin& parent) {
+  if (const auto room = find_(parent.url))
+    return send_internal(ports_.bus, table, ParentRights{parent, rights_in(*room, parent)});
+  // A list reads heads alone, and a URL is a glob that matches itself.
+  ports_.storage.list(
+      parent.url, {}, 1,
+      scope_.bind([this, table, parent](const Result<std::vector<storage::ListEntry>>& entries) {
+        // A room that was loaded meanwhile has the newer rights.
+        if (find_(parent.url)) return answer_watch(table, parent);
+        send_internal(ports_.bus, table, ParentRights{parent, stored_rights(entries, parent)});
+      }));
+}
+
+std::vector<std::pair<Origin, bus::Address>> Families::watchers_at(const std::string& url) const {
+  std::vector<std::pair<Origin, bus::Address>> found;
+  for (auto at = watchers_.lower_bound({url, {}}); at != watchers_.end() && at->first.url == url;
+       ++at)
+    for (const bus::Address& table : at->second) found.emplace_back(at->first, table);
+  return found;
+}
+
+void Families::publish(const Room& room) {
+  for (const auto& [parent, table] : watchers_at(room.url()))
+    send_internal(ports_.bus, table, ParentRights{parent, rights_in(room, parent)});
+}
+
+void Families::publish_stored(const std::string& url) {
+  for (const auto& [parent, table] : watchers_at(url)) answer_watch(table, parent);
+}
+
+}  // namespace syncline::room

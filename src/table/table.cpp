@@ -1,0 +1,481 @@
+// Loading, creating and forgetting objects.
+#include "table/table.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.hpp"
+#include "bus/address.hpp"
+#include "bus/app_version.hpp"
+#include "bus/maintenance.hpp"
+#include "crdt/memory_estimate.hpp"
+#include "room/drawn_random.hpp"
+#include "room/gate.hpp"
+#include "room/lists/list_entry.hpp"
+#include "room/room.hpp"
+#include "room/tuning.hpp"
+#include "storage/contents.hpp"
+#include "stored/history/archive.hpp"
+#include "stored/tuning.hpp"
+#include "table/tuning.hpp"
+
+namespace syncline::room {
+namespace {
+
+/// Whether `message` is one of many that visit each object once.
+bool is_survey(const bus::Message& message) {
+  return asks_for_list_entry(message) ||
+         bus::is_maintenance(message.body, bus::maintenance_op::kUsage);
+}
+
+/// Thread: any.
+Result<Creation> validate_create(const bus::Message& message, std::size_t object_bytes,
+                                 MemoryBudget* memory, const access::Circumstances& now) {
+  if (memory != nullptr)
+    SYNCLINE_TRY(memory->check_update(std::get<bus::Create>(message.body).state.size()));
+  SYNCLINE_TRY_ASSIGN(creation, judge_creation(std::get<bus::Create>(message.body),
+                                               message.identity, message.token.get(), now));
+  SYNCLINE_TRY(
+      bus::check_app_version(message.app_version, creation.head.min_app_version, message.to));
+  if (creation.initial)
+    SYNCLINE_TRY(
+        check_initial_size(*creation.initial, message.to, object_limit(object_bytes, memory)));
+  return creation;
+}
+
+}  // namespace
+
+RoomTable::RoomTable(Ports ports)
+    : ports_(std::move(ports)), families_(ports_, [this](const std::string& url) {
+        const auto found = rooms_.find(url);
+        return found == rooms_.end() ? nullptr : found->second.room;
+      }) {
+  ports_.bus.set_resolver([this](bus::Message message) { resolve(std::move(message)); });
+  attached_ = ports_.bus.attach(table_address(ports_.bus.shard()), gate_,
+                                [this](const bus::Message& message) { receive(message); });
+}
+
+RoomTable::~RoomTable() { ports_.bus.set_resolver({}); }
+
+const Room* RoomTable::find(const std::string& url) const {
+  const auto found = rooms_.find(url);
+  return found == rooms_.end() ? nullptr : found->second.room.get();
+}
+
+void RoomTable::with_room(const std::string& url, std::function<void(Room&)> task) {
+  if (const auto found = rooms_.find(url); found != rooms_.end()) {
+    Room& room = *found->second.room;
+    room.when_free([&room, task = std::move(task)] { task(room); });
+  } else if (const auto loading = loading_.find(url); loading != loading_.end()) {
+    loading->second.tasks.push_back(std::move(task));
+  }
+}
+
+void RoomTable::renew_rights() {
+  std::vector<std::shared_ptr<Room>> rooms;
+  for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
+  for (const std::shared_ptr<Room>& room : rooms) room->policy_changed();
+  list_topics().notify_all();
+}
+
+void RoomTable::abandon(const std::string& url, const Error& error) {
+  if (const auto loading = loading_.find(url); loading != loading_.end())
+    loading->second.outdated = true;
+  if (const auto found = rooms_.find(url); found != rooms_.end())
+    std::shared_ptr(found->second.room)->abandon(error);
+}
+
+std::vector<std::string> RoomTable::movable() const {
+  std::vector<std::string> urls;
+  if (closing_) return urls;
+  for (const auto& [url, loaded] : rooms_) {
+    const Room& room = *loaded.room;
+    // The task would claim the object's attachments from their new owner.
+    if (maintenance_.has_task(url)) continue;
+    // The tables that watch a parent would not hear of its rights any more.
+    if (room.unloadable() && room.between_requests() && !families_.is_watched(room.head().origin()))
+      urls.push_back(url);
+  }
+  return urls;
+}
+
+void RoomTable::give_away(const std::string& url, std::function<void()> done) {
+  const std::shared_ptr<Room> room = rooms_.at(url).room;
+  room->close("moved", [this, url, done = std::move(done)] {
+    detach(url);
+    done();
+  });
+}
+
+void RoomTable::lock(const std::string& url, const std::function<void(Result<void>)>& done) {
+  if (closing_) return done(shutting_down());
+  if (const Room* const room = find(url); room != nullptr && !room->unloadable())
+    return done(
+        Error(Code::kMalformed, "unsupported",
+              "the object at " + url + " is not durable, so it cannot be rewritten: delete it"));
+  if (loading_.contains(url)) {
+    // The load drops its tasks when it ends, with or without a room.
+    const auto again = std::make_shared<Handle>(
+        [&executor = ports_.executor, retry = scope_.bind([this, url, done] { lock(url, done); })] {
+          executor.post(retry);
+        });
+    return with_room(url, [again](Room&) {});
+  }
+  Loading& loading = loading_[url];
+  const auto found = rooms_.find(url);
+  if (found == rooms_.end()) return done({});
+  loading.closing = found->second.room;
+  detach(url);
+  // For this reason, all clients subscribe again at once.
+  loading.closing->close("moved", [this, &loading, done] {
+    ports_.executor.post(scope_.bind([&loading, done] {
+      loading.closing.reset();
+      done({});
+    }));
+  });
+}
+
+void RoomTable::unlock(const std::string& url) {
+  resume_requests(url);
+  list_topics().notify(url);
+  families_.publish_stored(url);
+}
+
+void RoomTable::resume_requests(const std::string& url) {
+  const Loading& loading = loading_.at(url);
+  loading.waiting.empty() && loading.named.empty() ? void(loading_.erase(url)) : start_load(url);
+}
+
+// ---- the directory and the other tables --------------------------------------------------------
+
+Result<void> RoomTable::TableGate::pass(const bus::Message& message) const {
+  if (std::holds_alternative<bus::Internal>(message.body)) return {};
+  return Error(Code::kDenied, "a room table takes internal messages only");
+}
+
+void RoomTable::receive(const bus::Message& message) {
+  if (const auto* named = internal_in<SubdocumentsNamed>(message)) {
+    for (const std::string& url : named->urls) give_rights(url, named->naming);
+  } else if (!lists_.receive(message, closing_)) {
+    families_.receive(message);
+  }
+}
+
+void RoomTable::on_notice(const std::string& identity, const Notice& notice) {
+  send_internal(ports_.bus, bus::Address(bus::kRooms), NoticeAdded{identity, notice});
+}
+
+void RoomTable::on_notice_over(const std::string& identity, const Notice& notice) {
+  send_internal(ports_.bus, bus::Address(bus::kRooms), NoticeRemoved{identity, notice});
+}
+
+void RoomTable::withdraw_notices(const Head& head) {
+  for (const auto& [identity, notice] : notices_of(head)) on_notice_over(identity, notice);
+}
+
+// ---- loading -----------------------------------------------------------------------------------
+
+void RoomTable::resolve(bus::Message message) {
+  if (closing_) return refuse(message, shutting_down());
+  const std::string url = message.to;
+  if (const Result<std::string> canonical = bus::object_url(url); !canonical.ok())
+    return refuse(message, canonical.error());
+  else if (*canonical != url)
+    return refuse(
+        message,
+        Error(Code::kMalformed, "the URL " + url + " is not in canonical form; use " + *canonical));
+  if (const Result<void> sees = seen(message); !sees.ok()) return refuse(message, sees.error());
+  if (bus::is_for_operators(message.body)) return maintenance_.receive(message);
+  const bool first = !loading_.contains(url);
+  Waiting& waiting = loading_[url].waiting;
+  if (waiting.size() >= kWaitingMessages)
+    return refuse(message, Error(Code::kUnavailable, "busy",
+                                 "more than " + std::to_string(kWaitingMessages) +
+                                     " requests are waiting for " + url + " to load; try again"));
+  const bus::Subscribe* subscribe = std::get_if<bus::Subscribe>(&message.body);
+  if (subscribe != nullptr && subscribe->request != 0 && !message.plain)
+    ports_.bus.send(
+        {.from = url, .to = message.from, .body = bus::Provisional{.request = subscribe->request}});
+  waiting.push_back(std::move(message));
+  if (first) start_load(url);
+}
+
+void RoomTable::start_load(const std::string& url) {
+  loading_.at(url).outdated = false;
+  ports_.storage.load(url, scope_.bind([this, url](Result<std::optional<storage::Stored>> stored) {
+    loaded(url, std::move(stored));
+  }));
+}
+
+void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Stored>> stored) {
+  if (closing_) refuse_waiting(url, shutting_down());
+  if (!stored.ok() && stored.error().reason() == storage::kDamaged)
+    return load_damaged(url, stored.error());
+  if (!stored.ok() && is_no_memory(stored.error())) return load_without_memory(url, nullptr);
+  if (!stored.ok()) return fail_load(url, stored.error());
+  Loading& loading = loading_.at(url);
+  if (!stored->has_value()) {
+    if (!loading.named.empty()) return store_subdocument(url, *loading.named.front());
+    if (validate_large_create(url, *stored)) return;
+    return answer_missing(url, std::move(loading_.extract(url).mapped()), 0, nullptr);
+  }
+  const Result<Head> head = Head::decode((*stored)->head);
+  // It was only named, and is somebody's already.
+  if (loading.waiting.empty() && !(head.ok() && head->is_public()))
+    return void(loading_.erase(url));
+  if (head.ok() && head->url != url)
+    return load_damaged(url,
+                        Error(Code::kMalformed, "the stored metadata is that of " + head->url));
+  if (!head.ok() || !head->deleted_ms) return decode(url, std::move(**stored));
+  if (!head->restoring.empty()) {
+    const Waiting waiting = std::move(loading_.extract(url).mapped().waiting);
+    for (const bus::Message& message : waiting) maintenance_.receive_while_restoring(message);
+    return;
+  }
+  if (validate_large_create(url, *stored)) return;
+  answer_missing(url, std::move(loading_.extract(url).mapped()), last_seq(**stored), &*head);
+}
+
+bool RoomTable::validate_large_create(const std::string& url,
+                                      std::optional<storage::Stored>& stored) {
+  Loading& loading = loading_.at(url);
+  const auto large = std::ranges::find_if(loading.waiting, [this](const bus::Message& message) {
+    const auto* const request = std::get_if<bus::Create>(&message.body);
+    return request != nullptr && request->state.size() >= ports_.offload_bytes;
+  });
+  if (loading.creation || large == loading.waiting.end()) return false;
+  loading.validated = &*large;
+  loading.job = run_job(
+      ports_.workers, ports_.executor,
+      // The policy is copied, since a reload may replace it while the worker runs.
+      [&loading, limit = ports_.object_bytes, memory = ports_.memory,
+       now_ms = ports_.clock.wall_ms(),
+       policy = ports_.policy != nullptr ? *ports_.policy : access::Policy()] {
+        loading.creation.emplace(
+            validate_create(*loading.validated, limit, memory, {.now_ms = now_ms, .hub = &policy}));
+      },
+      [this, url, tombstone = std::move(stored)] { loaded(url, tombstone); });
+  return true;
+}
+
+void RoomTable::decode(const std::string& url, storage::Stored stored) {
+  std::size_t bytes = stored.snapshot.size();
+  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
+  const auto source = std::make_shared<storage::Stored>(std::move(stored));
+  const auto finish = [this, url, source](Result<ObjectState> state) {
+    if (!state.ok() && is_no_memory(state.error())) return load_without_memory(url, source);
+    *source = {};
+    decoded(url, std::move(state));
+  };
+  if (bytes < ports_.offload_bytes)
+    return finish(load_state(*source, ports_.random, ports_.memory));
+  const auto state = std::make_shared<std::optional<Result<ObjectState>>>();
+  loading_.at(url).job = run_job(
+      ports_.workers, ports_.executor,
+      [state, source, memory = ports_.memory,
+       random = DrawnRandom(ports_.random.next())]() mutable {
+        state->emplace(load_state(*source, random, memory));
+      },
+      [finish, state] { finish(std::move(**state)); });
+}
+
+void RoomTable::decoded(const std::string& url, Result<ObjectState> state) {
+  if (closing_) refuse_waiting(url, shutting_down());
+  if (!state.ok() && state.error().code() == Code::kUnavailable)
+    return fail_load(url, state.error());
+  if (!state.ok()) return load_damaged(url, state.error());
+  if (!state->head.parent) return finish_load(url, *std::move(state));
+  load_subdocument(url, *std::move(state));
+}
+
+void RoomTable::refuse_waiting(const std::string& url, const Error& error) {
+  for (const bus::Message& message : std::exchange(loading_.at(url).waiting, {}))
+    refuse(message, error);
+}
+
+void RoomTable::fail_load(const std::string& url, const Error& error) {
+  if (error.reason() == storage::kClusterFault) return give_up_load(url, error);
+  const std::string words = url + " cannot be loaded: ";
+  log::error("room", words + error.message());
+  give_up_load(url, Error(Code::kInternal, "storage", words + "see the hub's log"));
+}
+
+void RoomTable::give_up_load(const std::string& url, const Error& error) {
+  refuse_waiting(url, error);
+  loading_.erase(url);
+}
+
+void RoomTable::finish_load(const std::string& url, ObjectState state) {
+  if (loading_.at(url).outdated) return start_load(url);
+  Loading loading = std::move(loading_.extract(url).mapped());
+  const std::shared_ptr<Room> room = attach(std::move(state));
+  rooms_.at(url).is_only_listed = loading.named.empty() && !loading.waiting.empty() &&
+                                  std::ranges::all_of(loading.waiting, is_survey);
+  if (ports_.recorder != nullptr) ports_.recorder->adopt(url, room->head().outbox);
+  for (const auto& named : loading.named) join_family(*room, *named);
+  on_idle(*room);  // The gate may let none of them in, and then the room takes no turn.
+  for (auto& task : loading.tasks) with_room(room->url(), std::move(task));
+  for (bus::Message& message : loading.waiting) ports_.bus.send(std::move(message));
+}
+
+/// There is no such object (any more): it can be created, or, by plain Yjs clients, opened.
+void RoomTable::answer_missing(const std::string& url, Loading loading, std::uint64_t base_seq,
+                               const Head* tombstone) {
+  const bool gone = tombstone != nullptr;
+  // A crash may have interrupted the deletion. FileSweep finishes that of the files.
+  if (gone) HistoryArchive::erase(ports_.storage, *tombstone);
+  Waiting& waiting = loading.waiting;
+  const auto validate = [&](const bus::Message& message) {
+    return &message == loading.validated
+               ? std::move(*loading.creation)
+               : validate_create(message, ports_.object_bytes, ports_.memory,
+                                 {.now_ms = ports_.clock.wall_ms(), .hub = ports_.policy});
+  };
+  while (!waiting.empty()) {
+    const bus::Message& message = waiting.front();
+    const bus::Subscribe* subscribe = std::get_if<bus::Subscribe>(&message.body);
+    if (const auto* request = std::get_if<bus::Create>(&message.body)) {
+      // Who repeats the request that made a deleted object, because the answer was lost, does not
+      // mean to revive it.
+      const bool repeated = gone && tombstone->buries(request->nonce);
+      if (repeated) refuse(message, Error(Code::kGone, url + " was deleted"));
+      const bool created = !repeated && create(message, validate(message), base_seq, tombstone);
+      waiting.pop_front();
+      if (created) break;
+    } else if (subscribe != nullptr && subscribe->create_open && !gone) {
+      Head head;
+      head.rules = access::Rules::open();
+      ObjectState state =
+          make_state(new_head(std::move(head), url, 0), ports_.random, ports_.memory);
+      state.placeholder = true;
+      on_idle(*attach(std::move(state)));  // The gate may reject the subscription.
+      break;
+    } else {
+      refuse(message, gone ? Error(Code::kGone, url + " was deleted") : missing(url));
+      waiting.pop_front();
+    }
+  }
+  for (bus::Message& message : waiting) ports_.bus.send(std::move(message));
+}
+
+bool RoomTable::create(const bus::Message& message, Result<Creation> creation,
+                       std::uint64_t base_seq, const Head* tombstone) {
+  if (!creation.ok()) {
+    refuse(message, creation.error());
+    return false;
+  }
+  Head head = new_head(std::move(creation->head), message.to, base_seq);
+  if (tombstone != nullptr) head.succeed(*tombstone);
+  ObjectState state = make_state(std::move(head), ports_.random, ports_.memory);
+  if (!state.memory->grow(
+          *state.doc,
+          kRoomBytes + (creation->initial ? crdt::bytes_added(*creation->initial) : 0))) {
+    refuse(message, no_memory());
+    return false;
+  }
+  const Result<void> guarded = state.guard_schema();
+  SYNCLINE_CHECK(guarded.ok(), "a schema that was judged cannot be compiled");
+  const std::shared_ptr<Room> room = attach(std::move(state));
+  room->create(message, std::move(creation->initial));
+  return true;
+}
+
+Head RoomTable::new_head(Head head, const std::string& url, std::uint64_t base_seq) {
+  head.url = url;
+  head.incarnation = draw_incarnation(ports_.random);
+  head.created_ms = ports_.clock.wall_ms();
+  head.base_seq = base_seq;
+  head.is_childless = ports_.replicator == nullptr;
+  return head;
+}
+
+std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
+  RoomEvents& events = *this;
+  const auto room = std::make_shared<Room>(ports_, events, std::move(state));
+  Loaded& loaded = rooms_[room->url()];
+  loaded.room = room;
+  if (!room->head().durable) lists_.add_volatile(room->head());
+  loaded.attached = ports_.bus.attach(
+      room->url(), room->gate(), [this, &loaded, weak = std::weak_ptr(room)](bus::Message message) {
+        if (bus::is_for_operators(message.body)) return maintenance_.receive(message);
+        if (!is_survey(message)) loaded.is_only_listed = false;
+        if (const auto alive = weak.lock()) alive->receive(std::move(message));
+      });
+  families_.join(*room);
+  // They may have heard of rights that could not be stored.
+  on_rights(*room);
+  return room;
+}
+
+void RoomTable::detach(const std::string& url) {
+  lists_.remove_volatile(url);
+  const auto room = rooms_.extract(url);
+  if (!room.empty()) families_.leave(url);
+}
+
+// ---- forgetting --------------------------------------------------------------------------------
+
+void RoomTable::on_idle(Room& room) {
+  const auto found = rooms_.find(room.url());
+  if (found == rooms_.end() || closing_ || !room.unloadable()) return;
+  const Duration delay = found->second.is_only_listed ? Duration() : kIdleBeforeUnload;
+  found->second.idle_timer =
+      ports_.executor.after(delay, [this, url = room.url()] { look_idle(url); });
+}
+
+void RoomTable::look_idle(const std::string& url) {
+  const auto found = rooms_.find(url);
+  if (found == rooms_.end() || !found->second.room->idle()) return;
+  // A list would load further rooms while this one waits for its fold.
+  if (found->second.is_only_listed) return forget_if_idle(std::string(url));
+  // Folded first, so that the next load is short.
+  const std::shared_ptr<Room> room = found->second.room;
+  room->fold(scope_.bind([this, url] { forget_if_idle(url); }));
+}
+
+void RoomTable::forget_if_idle(const std::string& url) {
+  const auto found = rooms_.find(url);
+  if (found != rooms_.end() && found->second.room->idle() && !closing_) detach(url);
+}
+
+void RoomTable::on_failed(Room& room, const Error& error) {
+  // A cluster logs its own faults.
+  const Duration now = ports_.clock.now();
+  if (now >= tell_failure_at_ && error.reason() != storage::kClusterFault) {
+    tell_failure_at_ = now + kFailureTold;
+    log::error("room", room.url() +
+                           ": a write failed, so its unacknowledged changes were rejected: " +
+                           error.message());
+  }
+  detach(room.url());
+  // The write may have been stored all the same.
+  list_topics().notify(room.url());
+}
+
+void RoomTable::on_replaced(Room& room) { detach(room.url()); }
+
+void RoomTable::on_deleted(Room& room) {
+  withdraw_notices(room.head());
+  detach(room.url());
+}
+
+void RoomTable::close(std::function<void()> done) {
+  SYNCLINE_CHECK(!closing_, "a table is closed once");
+  closing_ = true;
+  // Counts the rooms that are not done; the last one to go calls back.
+  const auto all = std::make_shared<std::function<void()>>(std::move(done));
+  const std::shared_ptr<void> barrier(
+      nullptr, [all, &executor = ports_.executor](void*) { executor.post(std::move(*all)); });
+  for (auto& [url, loading] : loading_)
+    if (!loading.named.empty()) loading.barrier = barrier;
+  std::vector<std::shared_ptr<Room>> rooms;
+  for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
+  // In a cluster, other hubs wait for these objects, and a snapshot would only delay them.
+  const bool folds = ports_.bus.gateway() == nullptr;
+  for (const std::shared_ptr<Room>& room : rooms)
+    room->close("shutdown", [barrier, folds, weak = std::weak_ptr(room)] {
+      if (const auto alive = weak.lock(); alive && folds) alive->fold([barrier] {});
+    });
+}
+
+}  // namespace syncline::room

@@ -1,0 +1,205 @@
+// RoomTable: the rooms of one bus and one storage. Loads objects when they are asked for, creates
+// them, and forgets them when nobody needs them.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/callback_scope.hpp"
+#include "room/creation.hpp"
+#include "room/events.hpp"
+#include "table/families.hpp"
+#include "table/internal.hpp"
+#include "table/lists/table_lists.hpp"
+#include "table/tasks/maintenance.hpp"
+
+namespace syncline::room {
+
+struct ObjectState;
+
+/// The resolver of its bus, and the receiver at table_address(); one per thread. Identity. Thread:
+/// the executor.
+class RoomTable final : private RoomEvents, private ObjectLocks {
+ public:
+  explicit RoomTable(Ports ports);
+  /// Forgets everything at once; what is not durable yet is lost (close() first).
+  ~RoomTable() override;
+  RoomTable(const RoomTable&) = delete;
+  RoomTable& operator=(const RoomTable&) = delete;
+
+  /// Takes nothing any more (503 "shutdown"); `done` is called once everything that was decided is
+  /// durable and folded. REQUIRES: called once.
+  void close(std::function<void()> done);
+
+  const Ports& ports() const { return ports_; }
+  ListTopics& list_topics() override { return lists_.topics(); }
+  /// The hub's policy, or null.
+  const access::Policy* policy() const { return ports_.policy; }
+  /// The hub's policy has changed: everybody has the rights that they have now.
+  void renew_rights();
+
+  /// Forgets what is in memory of `url`, because another hub may have changed the object. Its
+  /// members subscribe again, and a load in progress starts over.
+  void abandon(const std::string& url, const Error& error);
+
+  /// The objects in memory that can change their hub now.
+  std::vector<std::string> movable() const;
+  /// Closes and unloads a room, whose members subscribe again. Calls `done`, possibly at once, when
+  /// its changes are stored. REQUIRES: it is movable, and gets no more messages.
+  void give_away(const std::string& url, std::function<void()> done);
+
+  /// Rooms in memory.
+  std::size_t loaded() const { return rooms_.size(); }
+  /// nullptr where the object is not in memory.
+  const Room* find(const std::string& url) const;
+  /// Whether the object is in memory or being loaded.
+  bool is_open(const std::string& url) const {
+    return rooms_.contains(url) || loading_.contains(url);
+  }
+  /// Runs `task` in a turn of the object's room, after the load if one is in progress. Drops it if
+  /// the object is not open or the load fails.
+  void with_room(const std::string& url, std::function<void(Room&)> task);
+  using Edited = std::function<void(Result<void>)>;
+  /// Applies `edit` to the object's outbox without loading its document. Calls `done` in a later
+  /// turn, when the outbox is durable as `edit` left it. `edit` may be called more than once; for a
+  /// missing object it gets an empty outbox. Errors: those of the storage; 503 "shutdown".
+  void edit_outbox(const std::string& url, const OutboxEdit& edit, const Edited& done);
+  /// See Storage::writable.
+  Result<void> writable() const { return ports_.storage.writable(); }
+
+ private:
+  class TableGate final : public bus::Gate {
+   public:
+    Result<void> pass(const bus::Message& message) const override;
+  };
+  struct Loaded {
+    std::shared_ptr<Room> room;
+    Handle attached;
+    Handle idle_timer;
+    /// Only lists have used it, so it is unloaded as soon as it is idle.
+    bool is_only_listed = false;
+  };
+  using Waiting = std::deque<bus::Message>;
+  /// An object that is being loaded.
+  struct Loading {
+    Waiting waiting;
+    std::vector<std::shared_ptr<const Naming>> named;
+    /// Of with_room().
+    std::vector<std::function<void(Room&)>> tasks;
+    /// Of close(), which waits for subdocuments that were named before.
+    std::shared_ptr<void> barrier;
+    /// The room that lock() waits for.
+    std::shared_ptr<Room> closing;
+    /// Set by abandon().
+    bool outdated = false;
+    /// A large create request among `waiting`, and the result of validating it on a worker.
+    const bus::Message* validated = nullptr;
+    std::optional<Result<Creation>> creation;
+    /// The work in progress on a worker. Declared last, because it uses the fields above.
+    Handle job;
+  };
+
+  // RoomEvents
+  void on_idle(Room& room) override;
+  void on_failed(Room& room, const Error& error) override;
+  void on_deleted(Room& room) override;
+  void on_replaced(Room& room) override;
+  void on_notice(const std::string& identity, const Notice& notice) override;
+  void on_notice_over(const std::string& identity, const Notice& notice) override;
+  void on_subdocuments(const Room& room, const std::vector<std::string>& urls,
+                       const Namer& by) override;
+  void on_rights(const Room& room) override;
+  void on_maintenance(const RoomServices& room, const bus::Message& message) override {
+    maintenance_.receive(room, message);
+  }
+
+  // ObjectLocks
+  void lock(const std::string& url, const std::function<void(Result<void>)>& done) override;
+  void unlock(const std::string& url) override;
+  /// Loads the object for the requests that have waited while its stored form was changed.
+  void resume_requests(const std::string& url);
+
+  // Loading.
+  void resolve(bus::Message message);
+  void start_load(const std::string& url);
+  void loaded(const std::string& url, Result<std::optional<storage::Stored>> stored);
+  /// Starts a worker on the first large create request that waits, if there is one that is not
+  /// validated. `stored` is then passed to loaded() again.
+  bool validate_large_create(const std::string& url, std::optional<storage::Stored>& stored);
+  /// Decodes the object, on a worker if it is large.
+  void decode(const std::string& url, storage::Stored stored);
+  void decoded(const std::string& url, Result<ObjectState> state);
+  /// `tombstone`: the head of an object that was deleted; null where there never was one.
+  void answer_missing(const std::string& url, Loading loading, std::uint64_t base_seq,
+                      const Head* tombstone);
+  void give_up_load(const std::string& url, const Error& error);
+  /// What the storage said, or what is wrong with the state, is for the log.
+  void fail_load(const std::string& url, const Error& error);
+  void refuse_waiting(const std::string& url, const Error& error);
+  /// Takes the object into memory, and answers those who waited for it.
+  void finish_load(const std::string& url, ObjectState state);
+  bool create(const bus::Message& message, Result<Creation> creation, std::uint64_t base_seq,
+              const Head* tombstone);
+  Head new_head(Head head, const std::string& url, std::uint64_t base_seq);
+  std::shared_ptr<Room> attach(ObjectState state);
+  void detach(const std::string& url);
+  void look_idle(const std::string& url);
+  void forget_if_idle(const std::string& url);
+
+  // Damaged objects (table_damage.cpp).
+  /// Rejects the waiting requests, except a permitted one to delete or replace the object.
+  void load_damaged(const std::string& url, const Error& damage);
+  /// `head`: the stored one, or a stand-in without an owner if that is unreadable too.
+  void discard_if_asked(Head head, const Error& damage);
+  /// Overwrites the object with `tombstone`, then loads it again for the waiting requests.
+  /// `request`: the delete request to answer, if any.
+  void discard(const Head& tombstone, std::optional<bus::Message> request);
+
+  // Objects that do not fit into memory (table_memory.cpp). `stored` is null if it was not read.
+  /// Rejects the waiting requests, except a permitted one to delete the object.
+  void load_without_memory(const std::string& url, const std::shared_ptr<storage::Stored>& stored);
+  void delete_if_asked(Head head, const storage::Stored* stored);
+
+  // Subdocuments (table_subdocuments.cpp).
+  void give_rights(const std::string& url, const std::shared_ptr<const Naming>& named);
+  /// Stores the head of one that nobody has opened yet.
+  void store_subdocument(const std::string& url, const Naming& named);
+  void join_family(Room& room, const Naming& named);
+  /// Finishes the load of a subdocument once the rights of its parent are known.
+  void load_subdocument(const std::string& url, ObjectState state);
+
+  // Webhook events (table_outbox.cpp).
+  void edit_stored_outbox(const std::string& url, const OutboxEdit& edit, const Edited& done);
+  /// For a head that the table appends itself.
+  void record_event(Head& head, EventKind kind, const std::string& author) const;
+
+  // At table_address().
+  void receive(const bus::Message& message);
+  /// Tells the directory that the notices of a deleted object are over.
+  void withdraw_notices(const Head& head);
+
+  void refuse(const bus::Message& message, const Error& error) {
+    ports_.bus.refuse(message, error);
+  }
+
+  const Ports ports_;
+  TableGate gate_;
+  TableLists lists_{ports_};
+  std::map<std::string, Loaded> rooms_;
+  std::map<std::string, Loading> loading_;
+  Families families_;
+  Maintenance maintenance_{ports_, *this};
+  bool closing_ = false;
+  /// When a log that fails is worth a line again.
+  Duration tell_failure_at_{};
+  Handle attached_;
+  /// Cancels the storage's callbacks.
+  CallbackScope scope_;
+};
+
+}  // namespace syncline::room

@@ -1,0 +1,358 @@
+// Stores one object of a backup in a running hub: `begin`, a `put` for each attachment, `commit`.
+//
+// The hub keeps nothing in memory between these requests. Until the commit, the URL has either the
+// live object or a placeholder: a tombstone with Head::restoring.
+#include <algorithm>
+#include <iterator>
+
+#include "bus/maintenance.hpp"
+#include "storage/attachment_keys.hpp"
+#include "stored/history/archive.hpp"
+#include "stored/stored_codec.hpp"
+#include "table/tasks/rewrite.hpp"
+#include "table/tasks/task.hpp"
+#include "table/tuning.hpp"
+
+namespace syncline::room {
+namespace {
+
+Result<storage::Stored> stored_in(const Ports& ports, const bus::Message& message,
+                                  const std::string& key) {
+  const SharedBytes& bytes = std::get<bus::Maintain>(message.body).bytes;
+  if (bytes && ports.memory != nullptr) SYNCLINE_TRY(ports.memory->check_update(bytes->size()));
+  return decode_stored(key, bytes ? ByteView(*bytes) : ByteView());
+}
+
+storage::Record reset_to(const Head& head) {
+  return {.object = head.url, .kind = storage::RecordKind::kReset, .bytes = head.encode()};
+}
+
+Error interrupted_restore(const std::string& url) {
+  return {Code::kConflict,
+          url + " or a file of it was deleted during its restore: repeat the command"};
+}
+
+/// Erases the attachments that an unfinished restore has stored.
+void erase_restored(storage::Storage& storage, const Head& placeholder) {
+  if (placeholder.restoring.empty()) return;
+  erase_attachments(storage, {.url = placeholder.url,
+                              .incarnation = placeholder.restoring,
+                              .has_files = true,
+                              .history = HistoryMark()});
+}
+
+std::string state_name(const Head& head, std::uint64_t seq) {
+  return head.incarnation + "@" + std::to_string(std::max(head.base_seq, seq));
+}
+
+/// Names the settings that differ, as `describe` does.
+Value::Array changed_settings(const Head& a, const Head& b) {
+  const auto same_member = [](const Invited& one, const Invited& other) {
+    return one.identity == other.identity && one.role == other.role;
+  };
+  Value::Array names;
+  if (a.owner != b.owner) names.emplace_back("owner");
+  if (a.rules != b.rules || a.parent != b.parent) names.emplace_back("access");
+  if (!std::ranges::equal(a.invited, b.invited, same_member)) names.emplace_back("members");
+  if (a.kicked != b.kicked) names.emplace_back("kicked");
+  if (a.schema != b.schema) names.emplace_back("schema");
+  if (a.min_app_version != b.min_app_version) names.emplace_back("min_app_version");
+  return names;
+}
+
+/// Both `begin` and `commit` first compare the backup's object with what the URL has.
+class ObjectRestore final : public MaintenanceTask {
+ public:
+  using MaintenanceTask::MaintenanceTask;
+
+ private:
+  Step start() override {
+    SYNCLINE_TRY_ASSIGN(stored, stored_in(ports(), message(), url()));
+    SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
+    const std::string_view base = bus::base_of(head.incarnation);
+    if (head.url != url() || head.deleted_ms || !head.durable || base.empty() ||
+        base.find_first_of("/*") != base.npos)
+      return Error(Code::kMalformed, "the backup has no valid metadata for " + url());
+    backup_name_ = state_name(head, last_seq(stored));
+    backup_ = std::move(stored);
+    head_ = std::move(head);
+    return commits() ? lock([this] { return survey(); }) : survey();
+  }
+
+  bool commits() const {
+    return bus::is_maintenance(message().body, bus::maintenance_op::kRestoreCommit);
+  }
+  bool exists() const { return is_damaged_ || !present_head_.deleted_ms; }
+  bool is_live() const {
+    return !present_head_.deleted_ms && present_head_.origin() == head_.origin();
+  }
+  /// Whether the URL can take the attachments and the commit.
+  bool is_prepared() const {
+    return is_live() || present_head_.restoring == head_.origin().incarnation;
+  }
+
+  Step survey() {
+    return load_unless_damaged(url(), [this](std::optional<storage::Stored> stored) -> Step {
+      is_damaged_ = !stored;
+      present_ = std::move(stored).value_or(storage::Stored());
+      present_head_ = {.url = url(), .deleted_ms = ports().clock.wall_ms(), .is_childless = true};
+      if (!present_.head.empty()) {
+        SYNCLINE_TRY_ASSIGN(head, Head::decode(present_.head));
+        present_head_ = std::move(head);
+      }
+      return list_files(head_, [this](const FileStore::Records& files) { return decide(files); });
+    });
+  }
+
+  Step decide(const FileStore::Records& files) {
+    SYNCLINE_TRY(find_missing(files));
+    if (is_unchanged()) return report("unchanged");
+    if (exists() && !flag("replace"))
+      return Error(Code::kConflict, "exists", "the object exists: add --replace to overwrite it");
+    if (flag("dry_run")) return report();
+    if (commits()) return is_prepared() && missing_.empty() ? commit() : interrupted_restore(url());
+    if (!erased_.empty()) return wait_for_erasure();
+    if (is_prepared()) return report();
+    if (!is_locked()) return lock([this] { return survey(); });
+    return present_head_.deleted_ms ? store_placeholder(present_head_) : delete_other();
+  }
+
+  Result<void> find_missing(const FileStore::Records& files) {
+    const Value wanted = argument(message(), "files");
+    if (!wanted.is_array() || !std::ranges::all_of(wanted.items(), &Value::is_string))
+      return Error(Code::kMalformed, "invalid argument \"files\": expected an array of IDs");
+    missing_.clear();
+    erased_.clear();
+    const bool has_survived = is_prepared() || is_damaged_;
+    if (!has_survived)
+      for (const auto& [id, file] : files) erased_.push_back(id);
+    for (const Value& id : wanted.items()) {
+      const auto found = has_survived ? files.find(id.string()) : files.end();
+      if (found != files.end() && found->second.complete) continue;
+      missing_.push_back(id);
+      if (found != files.end()) erased_.push_back(id.string());
+    }
+    return {};
+  }
+
+  /// Whether the object is as the backup has it, or as an earlier run has left it.
+  bool is_unchanged() const {
+    const std::string name = state_name(present_head_, last_seq(present_));
+    return is_live() && missing_.empty() && changed_settings(present_head_, head_).empty() &&
+           (name == backup_name_ || present_head_.restored == backup_name_ + " " + name);
+  }
+
+  Step report(const char* outcome = nullptr) {
+    if (outcome == nullptr) outcome = exists() ? "replaced" : "created";
+    return finish(Value::object(
+        {{"outcome", outcome},
+         {"changed",
+          present_head_.deleted_ms ? Value::Array() : changed_settings(present_head_, head_)},
+         {"deletes", !present_head_.deleted_ms && !is_live()},
+         {"files", missing_},
+         {"history", !is_live()}}));
+  }
+
+  /// An erasure that is still running would take the restored parts with it.
+  Step wait_for_erasure() {
+    if (polls_ == kErasurePolls)
+      return Error(Code::kUnavailable, "busy",
+                   "the deleted files of " + url() + " are still being erased");
+    // A crash may have interrupted it.
+    if (polls_++ == 0) {
+      const FileStore store(ports().storage, head_.origin());
+      if (is_prepared() || is_damaged_)
+        for (const std::string& id : erased_) store.erase_if_incomplete(id);
+      else
+        store.erase_all();
+    }
+    poll_ = ports().executor.after(
+        kErasurePoll,
+        [again = then(Next<>([this] { return survey(); }))]() mutable { again(Step()); });
+    return {};
+  }
+
+  void record_event(Head& head, EventKind kind) const {
+    if (ports().recorder != nullptr)
+      ports().recorder->record(url(), kind, message().identity, head.outbox);
+  }
+
+  Step delete_other() {
+    const auto bury = [stored = std::move(present_),
+                       memory = ports().memory](Random& random) -> Result<Head> {
+      SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, memory));
+      state.head.bury(state.doc->state_vector(), state.compactions.retired_runs());
+      return std::move(state.head);
+    };
+    return compute<Head>(bury, [this](Head head) {
+      head.deleted_ms = ports().clock.wall_ms();
+      record_event(head, EventKind::kDeleted);
+      return store_placeholder(head);
+    });
+  }
+
+  Step store_placeholder(const Head& deleted) {
+    Head placeholder = deleted.tombstone();
+    placeholder.restoring = head_.origin().incarnation;
+    return list_history(head_, [this, placeholder](const Keys& leftovers) {
+      Records records = erasing_records(leftovers);
+      records.push_back(reset_to(placeholder));
+      return append(std::move(records), [this] {
+        replace_notices(present_head_, {});
+        erase_restored(ports().storage, present_head_);
+        if (present_head_.origin() != head_.origin())
+          erase_attachments(ports().storage, present_head_);
+        // The list waits for the last appends of the erasures that the placeholder has stopped.
+        return list_files(head_, [this](const auto&) { return report(); });
+      });
+    });
+  }
+
+  /// The backup's log, after a record that discards what an interrupted commit has stored.
+  Records copied_log() const {
+    Records records{reset_to(present_head_)};
+    std::ranges::copy(backup_.tail, std::back_inserter(records));
+    return records;
+  }
+
+  Step commit() {
+    // This hub knows of no later state, so the clients may resend what the backup lacks.
+    if (present_head_.incarnation.empty()) return store_copy();
+    if (!is_live()) log_ = copied_log();
+    const RewriteOptions options{message().identity, ports().clock.wall_ms(), ports().object_bytes,
+                                 ports().memory};
+    return compute<Rewritten>(
+        [present = std::move(present_), backup = std::move(backup_), options](Random& random) {
+          return rolled_back(present, backup, options, random);
+        },
+        [this](Rewritten result) {
+          head_ = std::move(result.head);
+          head_.restored = backup_name_ + " " + state_name(head_, head_.base_seq + 1);
+          std::ranges::move(result.records, std::back_inserter(log_));
+          return store_head(std::move(log_), head_.base_seq + 1);
+        });
+  }
+
+  Step store_copy() {
+    if (backup_.upto == 0) return store_head(copied_log(), last_seq(backup_));
+    return append(copied_log(), [this] {
+      return fold(backup_.upto, std::move(backup_.snapshot), 0,
+                  [this] { return store_head({}, last_seq(backup_)); });
+    });
+  }
+
+  Step store_head(Records records, std::uint64_t seq) {
+    head_.epoch = std::max(head_.epoch, present_head_.epoch) + 1;
+    head_.outbox = present_head_.outbox;
+    record_event(head_, is_live() ? EventKind::kChanged : EventKind::kCreated);
+    records.push_back(head_record(head_, seq));
+    return append(std::move(records), [this] {
+      replace_notices(present_head_, head_);
+      return report();
+    });
+  }
+
+  /// For `begin`, only its head, and its last sequence number as `upto`.
+  storage::Stored backup_;
+  std::string backup_name_;
+  Head head_;
+  Records log_;
+
+  storage::Stored present_;
+  /// A tombstone without an incarnation if the URL has nothing readable.
+  Head present_head_;
+  bool is_damaged_ = false;
+
+  /// The backup's files that the hub lacks, and the files whose erasure has to end first.
+  Value::Array missing_;
+  std::vector<std::string> erased_;
+  int polls_ = 0;
+  Handle poll_;
+};
+
+/// Stores a part of a history or of a file. A file's record comes after its parts.
+class AttachmentRestore final : public MaintenanceTask {
+ public:
+  using MaintenanceTask::MaintenanceTask;
+
+ private:
+  Step start() override {
+    SYNCLINE_TRY_ASSIGN(stored, stored_in(ports(), message(), key_));
+    stored_ = std::move(stored);
+    return read_head(url(), [this](const Head& head) { return validate(head); });
+  }
+
+  Step validate(const Head& head) {
+    const std::string base = head.deleted_ms ? head.restoring : head.origin().incarnation;
+    if (base.empty()) return interrupted_restore(url());
+    if (head.deleted_ms && key_.starts_with(history_prefix(base))) return store();
+    if (!storage::is_file_key(key_) || FileKey::parse(key_).incarnation != base)
+      return interrupted_restore(url());
+    if (!storage::is_file_record_key(key_)) {
+      SYNCLINE_TRY(FileStore(ports().storage, {url(), base})
+                       .check_space(stored_.tail.empty() ? 0 : stored_.tail.back().bytes.size()));
+      stored_.head = restored_part_head(ports().clock.wall_ms());
+      return store();
+    }
+    // An open room would not learn of the file.
+    if (!is_locked()) return lock([this] { return start(); });
+    SYNCLINE_TRY_ASSIGN(file, FileRecord::decode(stored_.head));
+    // A FileSweep erases parts that have waited too long for their record.
+    const std::string first = FileKey::parse(key_).part(0);
+    return list(first.substr(0, first.rfind('/')) + "/*",
+                [this, count = file ? file->parts() : 0](const Keys& parts) {
+                  return parts.size() >= count ? store() : interrupted_restore(url());
+                });
+  }
+
+  Step store() {
+    Records records{
+        {.object = key_, .kind = storage::RecordKind::kReset, .bytes = std::move(stored_.head)}};
+    std::ranges::move(stored_.tail, std::back_inserter(records));
+    return append(std::move(records), [this] { return finish({}); });
+  }
+
+  const std::string key_ = text_argument(message(), "key");
+  storage::Stored stored_;
+};
+
+/// Turns a placeholder into a plain tombstone.
+class RestoreAbort final : public MaintenanceTask {
+ public:
+  using MaintenanceTask::MaintenanceTask;
+
+ private:
+  Step start() override {
+    return lock(
+        [this] { return load(url(), [this](const auto& stored) { return discard(stored); }); });
+  }
+
+  Step discard(const storage::Stored& stored) {
+    SYNCLINE_TRY_ASSIGN(placeholder, Head::decode(stored.head));
+    if (placeholder.restoring.empty())
+      return Error(Code::kUnavailable, "busy",
+                   "the restore of " + url() + " has just ended; try again");
+    Head tombstone = placeholder;
+    tombstone.restoring.clear();
+    return append({reset_to(tombstone)}, [this, placeholder] {
+      erase_restored(ports().storage, placeholder);
+      return finish({});
+    });
+  }
+};
+
+}  // namespace
+
+std::shared_ptr<MaintenanceTask> object_restore(const TaskContext& context) {
+  return std::make_shared<ObjectRestore>(context);
+}
+
+std::shared_ptr<MaintenanceTask> attachment_restore(const TaskContext& context) {
+  return std::make_shared<AttachmentRestore>(context);
+}
+
+std::shared_ptr<MaintenanceTask> restore_abort(const TaskContext& context) {
+  return std::make_shared<RestoreAbort>(context);
+}
+
+}  // namespace syncline::room

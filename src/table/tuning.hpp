@@ -1,0 +1,61 @@
+// Limits of room tables, lists and maintenance. Sizes are bytes; times are Durations.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+#include "base/executor.hpp"
+
+namespace syncline::room {
+
+// ---- loading
+
+/// A room without members stays in memory this long.
+inline constexpr Duration kIdleBeforeUnload = std::chrono::seconds(30);
+/// Between two lines about objects that cannot be stored: on a full disk every write would be one.
+inline constexpr Duration kFailureTold = std::chrono::minutes(1);
+
+// ---- restoring
+
+/// A restore checks this often, and this many times, whether the erasure of the deleted files has
+/// ended. Past it: 503 "busy".
+inline constexpr Duration kErasurePoll = std::chrono::milliseconds(100);
+inline constexpr int kErasurePolls = 300;
+
+// ---- lists
+
+/// Bytes of a list's glob: it is held against the URL of every object. Past it: 413.
+inline constexpr std::size_t kGlobBytes = 1024;
+/// Objects of which a list reads the heads at once, at least.
+inline constexpr std::size_t kListPage = 100;
+/// Candidates that a list takes from the index at once, at most. It begins with one page, and
+/// doubles that while its glob or the rules reject them.
+inline constexpr std::size_t kListCandidates = 4000;
+
+// ---- live lists
+
+/// Live lists of one connection. Past it: 429.
+inline constexpr std::size_t kListsPerSession = 100;
+/// The encoded entries of all lists of one connection. Past it: an entry has an error instead.
+inline constexpr std::size_t kListBytesPerSession = std::size_t{32} << 20;
+/// Rooms that one list reads at once, so that it leaves the disk to others. Past it: they wait.
+inline constexpr std::size_t kEntryReadsPerList = 16;
+/// Changed objects that one list remembers for its next round. Past it: it reads its page anew.
+inline constexpr std::size_t kTouchedPerList = 10'000;
+/// Between two rounds of one list, which gathers the changes of a typist.
+inline constexpr Duration kListRoundPause = std::chrono::milliseconds(50);
+/// The same after a round that could not read everything.
+inline constexpr Duration kListRetryPause = std::chrono::seconds(1);
+
+// ---- files
+
+/// How long a count of all files is reused, for each full page of kListEntries records. Counting
+/// thus takes about 1 % of a core, however often the metrics are read.
+inline constexpr Duration kCensusPausePerPage = std::chrono::milliseconds(500);
+/// How long the metrics wait for that count. Past it: they show the previous one.
+inline constexpr Duration kCensusWait = std::chrono::milliseconds(250);
+/// Between two sweeps, which repeat the erasures that have failed. Each reads all file records.
+inline constexpr Duration kFileSweepPause = std::chrono::minutes(15);
+
+}  // namespace syncline::room
