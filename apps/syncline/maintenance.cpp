@@ -22,6 +22,7 @@
 #include "stored/files/file_check.hpp"
 #include "stored/history/check.hpp"
 #include "stored/object_state.hpp"
+#include "stored/read_head.hpp"
 #include "sync/queue/kept.hpp"
 #include "sync/replica_store.hpp"
 #include "temporary_directory.hpp"
@@ -44,7 +45,7 @@ class ObjectDecoder final : private Random {
       client_file_ = true;
       return {};
     }
-    Result<void> decoded = client_file_ ? outcome(sync::read_kept(stored)) : load(stored);
+    Result<void> decoded = client_file_ ? outcome(sync::read_kept(stored)) : load(url, stored);
     if (decoded.ok() || decoded.error().code() == Code::kUnavailable) return decoded;
     return Error(Code::kMalformed, decoded.error().message());
   }
@@ -77,8 +78,8 @@ class ObjectDecoder final : private Random {
   static Result<void> outcome(const Result<T>& result) {
     return result.ok() ? Result<void>() : result.error();
   }
-  Result<void> load(const storage::Stored& stored) {
-    SYNCLINE_TRY_ASSIGN(head, room::Head::decode(stored.head));
+  Result<void> load(const std::string& url, const storage::Stored& stored) {
+    SYNCLINE_TRY_ASSIGN(head, room::read_head(url, stored.head));
     histories_.add_object(head);
     files_.add_object(head);
     if (peer::owner_of(head.url).ok()) return outcome(peer::decode_stored(*crypto_, stored));

@@ -13,6 +13,7 @@
 #include "storage/attachment_keys.hpp"
 #include "stored/files/file_store.hpp"
 #include "stored/object_state.hpp"
+#include "stored/read_head.hpp"
 #include "stored/stored_codec.hpp"
 #include "table.hpp"
 
@@ -220,7 +221,7 @@ adapters::KeySelection select_objects(const std::string& pattern) {
       if (key.object.find("://") == std::string::npos)
         throw Error(Code::kConflict, "--only needs the data of a hub, not of a client or peer");
       const bool matches = glob_match(glob, key.object);
-      const Result<room::Head> head = room::Head::decode(key.head);
+      const Result<room::Head> head = room::read_head(key.object, key.head);
       if (!head.ok()) return !matches;
       if (head->deleted_ms || !(matches || (head->parent && glob_match(glob, head->parent->url))))
         return true;
@@ -240,7 +241,7 @@ void RestorePlan::add(const std::string& key, const storage::Stored& stored) {
   std::size_t bytes = stored.snapshot.size();
   for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
   if (!storage::is_attachment_key(key)) {
-    const room::Head head = room::Head::decode(stored.head).value();
+    const room::Head head = room::read_head(key, stored.head).value();
     objects[key] = {.outline = {.head = stored.head,
                                 .snapshot = {},
                                 .upto = room::last_seq(stored),

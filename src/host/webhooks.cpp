@@ -6,6 +6,7 @@
 #include "base/log.hpp"
 #include "host/host.hpp"
 #include "storage/attachment_keys.hpp"
+#include "stored/read_head.hpp"
 
 namespace syncline::host {
 
@@ -88,7 +89,7 @@ void Webhooks::distribute(const std::vector<storage::ListEntry>& page) {
   std::map<std::size_t, Found> by_shard;
   for (const storage::ListEntry& entry : page) {
     if (!room::Head::may_have_events(entry.head)) continue;
-    Result<room::Head> head = room::Head::decode(entry.head);
+    Result<room::Head> head = room::read_head(entry.object, entry.head);
     if (head.ok() && !head->outbox.empty())
       by_shard[host_.bus().shard_of(entry.object)].emplace_back(entry.object,
                                                                 std::move(head->outbox));

@@ -10,6 +10,7 @@
 #include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
 #include "room/write/placement.hpp"
+#include "stored/object_state.hpp"
 #include "stored/tuning.hpp"
 
 namespace syncline::room {
@@ -92,6 +93,15 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
                                       out.head.circumstances(now.now_ms, now.hub), request.url));
   out.initial = std::move(initial);
   return out;
+}
+
+Head new_head(Head head, const std::string& url, std::uint64_t base_seq, const Ports& ports) {
+  head.url = url;
+  head.incarnation = draw_incarnation(ports.random);
+  head.created_ms = ports.clock.wall_ms();
+  head.base_seq = base_seq;
+  head.is_childless = ports.replicator == nullptr;
+  return head;
 }
 
 }  // namespace syncline::room

@@ -5,6 +5,7 @@
 
 #include "bus/message.hpp"
 #include "crdt/update.hpp"
+#include "room/ports.hpp"
 #include "stored/head.hpp"
 
 namespace syncline::room {
@@ -24,5 +25,8 @@ Result<access::Rules> rules_for(const Value& access, std::string_view owner);
 /// kTooLarge, kDenied (a rule of `now.hub` forbids a part of the first state).
 Result<Creation> judge_creation(const bus::Create& request, std::string_view identity,
                                 const access::Token* token, const access::Circumstances& now = {});
+
+/// Completes the head of a new object. `base_seq`: the last number of its predecessor's log.
+Head new_head(Head head, const std::string& url, std::uint64_t base_seq, const Ports& ports);
 
 }  // namespace syncline::room

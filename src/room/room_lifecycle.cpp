@@ -5,6 +5,7 @@
 #include "room/deletion_request.hpp"
 #include "room/room.hpp"
 #include "storage/contents.hpp"
+#include "stored/tombstone.hpp"
 
 namespace syncline::room {
 
@@ -93,11 +94,11 @@ void Room::flush() {
 void Room::remove(const bus::Message& message, const bus::Delete& request) {
   if (!log_.outputs().stored()) log_.outputs().push(message);
   life_ = Life::kDeleted;
-  state_.head.deleted_ms = ports_.clock.wall_ms();
   // An older hub may have added them.
   if (!state_.doc->subdocs().empty()) state_.head.is_childless = false;
-  state_.head.bury(state_.doc->state_vector(), state_.compactions.retired_runs());
-  if (state_.stored) log_.record_event(EventKind::kDeleted, message.identity);
+  const Deleter by{message.identity, ports_.clock.wall_ms(),
+                   state_.stored ? ports_.recorder : nullptr};
+  state_.head = tombstone_of(std::move(state_.head), writers_of(state_), by);
   services_.log_head(message.identity);
   list_notices_.entry_changed();
   services_.send(message.from, bus::Done{.request = request.request});

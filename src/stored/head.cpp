@@ -42,10 +42,6 @@ constexpr std::uint64_t kApplicationFormat = 16;
 constexpr std::uint64_t kRestoreFormat = 17;
 constexpr std::uint64_t kFormat = kRestoreFormat;
 
-/// This entry of `buried` encodes `is_childless`. Every new object has that flag, so a format of
-/// its own would close them all to older versions.
-constexpr crdt::ClientId kChildlessMark = encoding::kMaxSafeInteger;
-
 bool needs_new_value_format(const access::Rule& rule) {
   return rule.tests_new() || rule.actions.contains(access::Action::kDeleteFile);
 }
@@ -120,31 +116,8 @@ void Head::succeed(const Head& tombstone) {
   if (buried_nonces.size() > kBuriedNonces) buried_nonces.erase(buried_nonces.begin());
 }
 
-void Head::bury(const crdt::StateVector& clocks, const std::vector<crdt::ClientId>& retired) {
-  const auto add = [this](crdt::ClientId client, crdt::Clock clock) {
-    if (buried.size() < kBuriedClients && client != kChildlessMark) buried.set(client, clock);
-  };
-  // The IDs of hot keys are consecutive, and come last.
-  for (const auto& [client, clock] : clocks.clocks())
-    if (clocks.get(client - 1) == 0) add(client, clock);
-  for (const crdt::ClientId client : retired) add(client, 1);
-  for (const auto& [client, clock] : clocks.clocks()) add(client, clock);
-}
-
-Head Head::tombstone() const {
-  Head rest = *this;
-  rest.schema = {};
-  rest.min_app_version = 0;
-  rest.offered.reset();
-  rest.declined.clear();
-  rest.kept.clear();
-  rest.holders = {};
-  if (!is_childless) return rest;
-  rest.owner.clear();
-  rest.rules = access::Rules::closed();
-  rest.invited = {};
-  rest.kicked.clear();
-  return rest;
+bool Head::record_event(EventRecorder* recorder, EventKind kind, const std::string& author) {
+  return recorder != nullptr && durable && recorder->record(url, kind, author, outbox);
 }
 
 void Head::reincarnate(Random& random) {
@@ -156,8 +129,7 @@ void Head::reincarnate(Random& random) {
 }
 
 bool Head::was_restored_after(std::string_view earlier) const {
-  const std::string_view result = std::string_view(restored).substr(restored.find(' ') + 1);
-  return bus::compactions_of(earlier) < bus::compactions_of(result);
+  return restored && bus::compactions_of(earlier) < bus::compactions_of(restored->result);
 }
 
 bool Head::buries(const std::string& create_nonce) const {
@@ -216,7 +188,7 @@ Bytes Head::encode() const {
   if (std::ranges::any_of(rules.rules(), needs_new_value_format)) format = kNewValueFormat;
   if (min_app_version > 0 || rules.names_member() || std::ranges::any_of(invited, has_role))
     format = kApplicationFormat;
-  if (!restoring.empty() || !restored.empty()) format = kRestoreFormat;
+  if (!restoring.empty() || restored) format = kRestoreFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);
@@ -283,7 +255,7 @@ Bytes Head::encode() const {
   if (format >= kApplicationFormat) writer.var_uint(min_app_version);
   if (format >= kRestoreFormat) {
     writer.var_string(restoring);
-    writer.var_string(restored);
+    writer.var_string(restored ? restored->backup + " " + restored->result : "");
   }
   return writer.take();
 }
@@ -377,7 +349,8 @@ Result<Head> Head::decode(ByteView bytes) {
   if (format >= kApplicationFormat) head.min_app_version = reader.var_uint();
   if (format >= kRestoreFormat) {
     head.restoring = reader.var_string();
-    head.restored = reader.var_string();
+    if (const std::string both(reader.var_string()); !both.empty())
+      head.restored = {both.substr(0, both.find(' ')), both.substr(both.find(' ') + 1)};
   }
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
   if (reader.failed())

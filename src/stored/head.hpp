@@ -65,6 +65,18 @@ struct Heritage {
   friend bool operator==(const Heritage&, const Heritage&) = default;
 };
 
+/// Names a backup's state and what a restore has made of it, each as INCARNATION@SEQ.
+struct Restored {
+  std::string backup;
+  std::string result;
+
+  friend bool operator==(const Restored&, const Restored&) = default;
+};
+
+/// This entry of `Head::buried` encodes `is_childless`. Every new object has that flag, so a format
+/// of its own would close them all to older versions.
+inline constexpr crdt::ClientId kChildlessMark = encoding::kMaxSafeInteger;
+
 /// The name by which rules know a schema: itself, or its $id. Empty if it has none.
 std::string_view schema_name(const Value& schema);
 
@@ -131,8 +143,7 @@ struct Head {
   bool is_childless = false;
   /// Of a tombstone: the incarnation whose files and history a restore is storing.
   std::string restoring;
-  /// Names the backup's state and its result, if a restore has rewritten the object.
-  std::string restored;
+  std::optional<Restored> restored;
 
   /// Whether a restore has rewritten the object since it had the incarnation `earlier`.
   bool was_restored_after(std::string_view earlier) const;
@@ -149,12 +160,9 @@ struct Head {
   void succeed(const Head& tombstone);
   /// Whether the create with this nonce made an object here that was deleted.
   bool buries(const std::string& create_nonce) const;
-  /// Remembers the writers of the object that is being deleted: those with `clocks`, and the
-  /// `retired` ones from before its compactions.
-  void bury(const crdt::StateVector& clocks, const std::vector<crdt::ClientId>& retired);
-  /// Returns what is stored once the object is deleted. It names identities only in undelivered
-  /// events, and in the rights that subdocuments may still need.
-  Head tombstone() const;
+  /// Adds a webhook event to `outbox`, unless `recorder` is null. Returns whether that has to be
+  /// stored.
+  bool record_event(EventRecorder* recorder, EventKind kind, const std::string& author);
   /// Starts the incarnation that follows a compaction.
   void reincarnate(Random& random);
   bool is_compacted() const { return bus::compactions_of(incarnation) > 0; }
@@ -182,7 +190,8 @@ struct Head {
   bus::Declined told(const Declined& no) const;
 
   Bytes encode() const;
-  /// kMalformed for damaged bytes, kUnavailable for a format that a newer version wrote.
+  /// For bytes from a storage, use read_head(). kMalformed for damaged bytes, kUnavailable for a
+  /// format that a newer version wrote.
   static Result<Head> decode(ByteView bytes);
   /// False if an encoded head certainly has an empty outbox. Much faster than decode().
   static bool may_have_events(ByteView bytes);

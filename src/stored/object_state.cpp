@@ -251,11 +251,17 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random,
   return state;
 }
 
-void bury_stored(const storage::Stored& stored, Head& head, Random& random) {
+Writers writers_of(const ObjectState& state) {
+  return {state.doc->state_vector(), state.compactions.retired_runs()};
+}
+
+Writers writers_of(const storage::Stored& stored, const Head& head, Random& random,
+                   MemoryBudget* memory) {
+  if (memory != nullptr && !memory->check_read(stored.snapshot.size()).ok()) return {};
   ObjectState state = make_state(head, random);
-  if (stored.upto > head.base_seq && !read_snapshot(stored.snapshot, state).ok()) return;
+  if (stored.upto > head.base_seq && !read_snapshot(stored.snapshot, state).ok()) return {};
   const Result<std::uint64_t> first = read_compaction(stored, state);
-  if (!first.ok()) return;
+  if (!first.ok()) return {};
   crdt::StateVector clocks = state.doc->state_vector();
   for (const storage::Record& record : stored.tail) {
     if (record.seq <= std::max(*first, stored.upto)) continue;
@@ -266,7 +272,7 @@ void bury_stored(const storage::Stored& stored, Head& head, Random& random) {
       for (const crdt::Struct& run : runs)
         clocks.set(client, std::max(clocks.get(client), run.id.clock + run.length));
   }
-  head.bury(clocks, state.compactions.retired_runs());
+  return {std::move(clocks), state.compactions.retired_runs()};
 }
 
 std::uint64_t last_seq(const storage::Stored& stored) {

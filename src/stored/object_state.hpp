@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "access/authorship.hpp"
 #include "base/executor.hpp"
@@ -85,8 +86,16 @@ ObjectState make_state(Head head, Random& random, MemoryBudget* memory = nullptr
 Result<ObjectState> load_state(const storage::Stored& stored, Random& random,
                                MemoryBudget* memory = nullptr);
 
-/// Calls head.bury() with the writers of `stored`, without materializing its document.
-void bury_stored(const storage::Stored& stored, Head& head, Random& random);
+/// The client IDs that have written in an object.
+struct Writers {
+  crdt::StateVector clocks;
+  /// Those from before its compactions.
+  std::vector<crdt::ClientId> retired;
+};
+Writers writers_of(const ObjectState& state);
+/// The same without materializing the document. None if the snapshot is damaged or too large.
+Writers writers_of(const storage::Stored& stored, const Head& head, Random& random,
+                   MemoryBudget* memory);
 
 /// The newest sequence number that was ever given out for a stored object.
 std::uint64_t last_seq(const storage::Stored& stored);

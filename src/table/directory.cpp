@@ -11,6 +11,7 @@
 #include "room/lists/list_entry.hpp"
 #include "room/tuning.hpp"
 #include "storage/attachment_keys.hpp"
+#include "stored/read_head.hpp"
 #include "table/tasks/maintenance.hpp"
 #include "table/tuning.hpp"
 
@@ -104,7 +105,7 @@ void Directory::list_all(const bus::Message& message) {
     Value::Array objects;
     for (const storage::ListEntry& entry : *page) {
       if (storage::is_attachment_key(entry.object)) break;
-      const Result<Head> head = Head::decode(entry.head);
+      const Result<Head> head = read_head(entry.object, entry.head);
       objects.push_back(
           Value::object({{"url", entry.object}, {"deleted", head.ok() && head->deleted_ms}}));
     }
@@ -164,7 +165,7 @@ bool Directory::examine(Listing& listing, const std::vector<storage::ListEntry>&
   for (const storage::ListEntry& entry : page) {
     if (storage::is_attachment_key(entry.object)) return false;
     ++ports_.counters.list_examined;
-    if (const Result<Head> head = Head::decode(entry.head); head.ok()) {
+    if (const Result<Head> head = read_head(entry.object, entry.head); head.ok()) {
       add_entry(*head, caller.identity, caller.token, ports_, listing.stored);
       listing.depends_on_time = listing.depends_on_time || reads_by_time(*head, caller);
     }
@@ -234,7 +235,8 @@ void Directory::index_invitations(const std::string& after) {
         if (page.ok()) {
           for (const storage::ListEntry& entry : *page) {
             if (storage::is_attachment_key(entry.object)) break;
-            if (const Result<Head> head = Head::decode(entry.head); head.ok()) index_head(*head);
+            if (const Result<Head> head = read_head(entry.object, entry.head); head.ok())
+              index_head(*head);
           }
           if (page->size() == kListEntries && !storage::is_attachment_key(page->back().object))
             return index_invitations(page->back().object);

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "room/room.hpp"
+#include "storage/contents.hpp"
+#include "stored/read_head.hpp"
 
 namespace syncline::room {
 namespace {
@@ -12,17 +14,17 @@ Families::Rights rights_in(const Room& room, const Origin& parent) {
   return room.head().origin() == parent ? room.heritage() : nullptr;
 }
 
-Result<Families::Rights> stored_rights(const Result<std::vector<storage::ListEntry>>& entries,
+Result<Families::Rights> stored_rights(const Result<std::optional<Head>>& found,
                                        const Origin& parent) {
-  if (!entries.ok()) return entries.error();
-  if (entries->empty()) return Families::Rights();
-  const Result<Head> head = Head::decode(entries->front().head);
-  if (!head.ok())
+  if (!found.ok() && found.error().reason() == storage::kClusterFault) return found.error();
+  if (!found.ok())
     return Error(Code::kInternal, "storage",
                  "the access rules of the parent object " + parent.url +
-                     " cannot be read: " + head.error().message());
+                     " cannot be read: " + found.error().message());
+  const std::optional<Head>& head = *found;
+  if (!head || head->origin() != parent) return Families::Rights();
   const bool is_stripped = head->deleted_ms && head->is_childless;
-  return head->origin() == parent && !is_stripped ? head->for_subdocuments() : Families::Rights();
+  return is_stripped ? Families::Rights() : head->for_subdocuments();
 }
 
 }  // namespace
@@ -68,6 +70,13 @@ void Families::join(const Room& room) {
   if (added) send_internal(ports_.bus, table_of(parent), WatchRights{parent});
 }
 
+void Families::adopt(Room& room, const Naming& named) {
+  room.when_free([this, &room, named] {
+    const Rights now = known(named.parent);
+    if (room.follow(named.parent, now ? now : named.rights, named.by)) join(room);
+  });
+}
+
 void Families::leave(const std::string& url) {
   const auto parent = parents_.extract(url);
   if (parent.empty()) return;
@@ -107,17 +116,26 @@ void Families::update(const ParentRights& news) {
 
 // ---- the table of the parent --------------------------------------------------------------------
 
+/// The subdocuments of a subdocument get its parent as theirs, so there are no chains or cycles.
+void Families::name(const Room& room, const std::vector<std::string>& urls, const Namer& by) const {
+  const Head& head = room.head();
+  const auto naming = std::make_shared<const Naming>(
+      Naming{head.parent.value_or(head.origin()), room.heritage(), by});
+  std::map<std::size_t, std::vector<std::string>> by_shard;
+  for (const std::string& url : urls) by_shard[ports_.bus.shard_of(url)].push_back(url);
+  for (auto& [shard, its_urls] : by_shard)
+    send_internal(ports_.bus, table_address(shard), SubdocumentsNamed{std::move(its_urls), naming});
+}
+
 void Families::answer_watch(const bus::Address& table, const Origin& parent) {
   if (const auto room = find_(parent.url))
     return send_internal(ports_.bus, table, ParentRights{parent, rights_in(*room, parent)});
-  // A list reads heads alone, and a URL is a glob that matches itself.
-  ports_.storage.list(
-      parent.url, {}, 1,
-      scope_.bind([this, table, parent](const Result<std::vector<storage::ListEntry>>& entries) {
-        // A room that was loaded meanwhile has the newer rights.
-        if (find_(parent.url)) return answer_watch(table, parent);
-        send_internal(ports_.bus, table, ParentRights{parent, stored_rights(entries, parent)});
-      }));
+  read_head(ports_.storage, parent.url,
+            scope_.bind([this, table, parent](const Result<std::optional<Head>>& head) {
+              // A room that was loaded meanwhile has the newer rights.
+              if (find_(parent.url)) return answer_watch(table, parent);
+              send_internal(ports_.bus, table, ParentRights{parent, stored_rights(head, parent)});
+            }));
 }
 
 std::vector<std::pair<Origin, bus::Address>> Families::watchers_at(const std::string& url) const {

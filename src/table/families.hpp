@@ -36,8 +36,12 @@ class Families {
 
   /// Passes every later change of its parent's rights to `room`, if it has a parent.
   void join(const Room& room);
+  /// Makes `room` a subdocument, unless it has rights of its own.
+  void adopt(Room& room, const Naming& named);
   void leave(const std::string& url);
 
+  /// Tells the tables of `urls` that `room` has named them as its subdocuments.
+  void name(const Room& room, const std::vector<std::string>& urls, const Namer& by) const;
   bool is_watched(const Origin& parent) const { return watchers_.contains(parent); }
   /// Sends the rights of `room` to the tables that watch it.
   void publish(const Room& room);

@@ -2,6 +2,7 @@
 #include "table/table.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/log.hpp"
@@ -16,7 +17,9 @@
 #include "room/tuning.hpp"
 #include "storage/contents.hpp"
 #include "stored/history/archive.hpp"
+#include "stored/read_head.hpp"
 #include "stored/tuning.hpp"
+#include "table/tasks/task.hpp"
 #include "table/tuning.hpp"
 
 namespace syncline::room {
@@ -41,6 +44,14 @@ Result<Creation> validate_create(const bus::Message& message, std::size_t object
     SYNCLINE_TRY(
         check_initial_size(*creation.initial, message.to, object_limit(object_bytes, memory)));
   return creation;
+}
+
+/// Logs `error`, which may name a path, and returns what the requests get.
+Error load_failure(const std::string& url, const Error& error) {
+  if (error.reason() == storage::kClusterFault) return error;
+  const std::string words = url + " cannot be loaded: ";
+  log::error("room", words + error.message());
+  return storage::storage_error(words + "see the hub's log");
 }
 
 }  // namespace
@@ -107,20 +118,17 @@ void RoomTable::give_away(const std::string& url, std::function<void()> done) {
   });
 }
 
+// ---- changing an unloaded object ---------------------------------------------------------------
+
 void RoomTable::lock(const std::string& url, const std::function<void(Result<void>)>& done) {
   if (closing_) return done(shutting_down());
   if (const Room* const room = find(url); room != nullptr && !room->unloadable())
     return done(
         Error(Code::kMalformed, "unsupported",
               "the object at " + url + " is not durable, so it cannot be rewritten: delete it"));
-  if (loading_.contains(url)) {
-    // The load drops its tasks when it ends, with or without a room.
-    const auto again = std::make_shared<Handle>(
-        [&executor = ports_.executor, retry = scope_.bind([this, url, done] { lock(url, done); })] {
-          executor.post(retry);
-        });
-    return with_room(url, [again](Room&) {});
-  }
+  // A load or a task drops what waits for it when it ends, with or without a room.
+  if (loading_.contains(url))
+    return with_room(url, [again = when_dropped([this, url, done] { lock(url, done); })](Room&) {});
   Loading& loading = loading_[url];
   const auto found = rooms_.find(url);
   if (found == rooms_.end()) return done({});
@@ -135,15 +143,41 @@ void RoomTable::lock(const std::string& url, const std::function<void(Result<voi
   });
 }
 
+void RoomTable::start_task(const std::string& url, std::shared_ptr<Task> task) {
+  (loading_[url].task = std::move(task))->run_locked();
+}
+
 void RoomTable::unlock(const std::string& url) {
-  resume_requests(url);
+  Loading& loading = loading_.at(url);
+  // The task is the caller, so it must outlive this turn.
+  if (loading.task) ports_.executor.post([ended = std::move(loading.task)] {});
+  loading.waiting.empty() && loading.named.empty() ? void(loading_.erase(url)) : start_load(url);
+}
+
+void RoomTable::announce(const std::string& url) {
   list_topics().notify(url);
   families_.publish_stored(url);
 }
 
-void RoomTable::resume_requests(const std::string& url) {
-  const Loading& loading = loading_.at(url);
-  loading.waiting.empty() && loading.named.empty() ? void(loading_.erase(url)) : start_load(url);
+void RoomTable::edit_outbox(const std::string& url, const OutboxEdit& edit, const Edited& done) {
+  Executor& executor = ports_.executor;
+  if (closing_) return executor.post([done] { done(shutting_down()); });
+  if (!is_open(url)) return start_task(url, outbox_edit({ports_, *this, url}, edit, done));
+  // A load that fails or a room that ends drops the edit. The call then starts over.
+  const auto again = when_dropped([this, url, edit, done] { edit_outbox(url, edit, done); });
+  with_room(url, [&executor, again, edit, done](Room& room) {
+    room.edit_outbox(edit, [&executor, again, done] {
+      again->release();
+      executor.post([done] { done({}); });
+    });
+  });
+}
+
+std::shared_ptr<Handle> RoomTable::when_dropped(std::function<void()> retry) {
+  return std::make_shared<Handle>(
+      [&executor = ports_.executor, bound = scope_.bind(std::move(retry))] {
+        executor.post(bound);
+      });
 }
 
 // ---- the directory and the other tables --------------------------------------------------------
@@ -167,10 +201,6 @@ void RoomTable::on_notice(const std::string& identity, const Notice& notice) {
 
 void RoomTable::on_notice_over(const std::string& identity, const Notice& notice) {
   send_internal(ports_.bus, bus::Address(bus::kRooms), NoticeRemoved{identity, notice});
-}
-
-void RoomTable::withdraw_notices(const Head& head) {
-  for (const auto& [identity, notice] : notices_of(head)) on_notice_over(identity, notice);
 }
 
 // ---- loading -----------------------------------------------------------------------------------
@@ -212,26 +242,20 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
   if (!stored.ok() && stored.error().reason() == storage::kDamaged)
     return load_damaged(url, stored.error());
   if (!stored.ok() && is_no_memory(stored.error())) return load_without_memory(url, nullptr);
-  if (!stored.ok()) return fail_load(url, stored.error());
+  if (!stored.ok()) return give_up_load(url, load_failure(url, stored.error()));
   Loading& loading = loading_.at(url);
   if (!stored->has_value()) {
-    if (!loading.named.empty()) return store_subdocument(url, *loading.named.front());
+    if (!loading.named.empty()) return create_subdocument(url);
     if (validate_large_create(url, *stored)) return;
     return answer_missing(url, std::move(loading_.extract(url).mapped()), 0, nullptr);
   }
-  const Result<Head> head = Head::decode((*stored)->head);
+  const Result<Head> head = read_head(url, (*stored)->head);
   // It was only named, and is somebody's already.
   if (loading.waiting.empty() && !(head.ok() && head->is_public()))
     return void(loading_.erase(url));
-  if (head.ok() && head->url != url)
-    return load_damaged(url,
-                        Error(Code::kMalformed, "the stored metadata is that of " + head->url));
-  if (!head.ok() || !head->deleted_ms) return decode(url, std::move(**stored));
-  if (!head->restoring.empty()) {
-    const Waiting waiting = std::move(loading_.extract(url).mapped().waiting);
-    for (const bus::Message& message : waiting) maintenance_.receive_while_restoring(message);
-    return;
-  }
+  if (!head.ok()) return decoded(url, head.error());
+  if (!head->deleted_ms) return decode(url, std::move(**stored));
+  if (!head->restoring.empty()) return reject_or_delete(url, {being_restored(url)});
   if (validate_large_create(url, *stored)) return;
   answer_missing(url, std::move(loading_.extract(url).mapped()), last_seq(**stored), &*head);
 }
@@ -282,22 +306,47 @@ void RoomTable::decode(const std::string& url, storage::Stored stored) {
 void RoomTable::decoded(const std::string& url, Result<ObjectState> state) {
   if (closing_) refuse_waiting(url, shutting_down());
   if (!state.ok() && state.error().code() == Code::kUnavailable)
-    return fail_load(url, state.error());
+    return give_up_load(url, load_failure(url, state.error()));
   if (!state.ok()) return load_damaged(url, state.error());
   if (!state->head.parent) return finish_load(url, *std::move(state));
   load_subdocument(url, *std::move(state));
 }
 
+void RoomTable::load_damaged(const std::string& url, const Error& damage) {
+  log::error("room", url + " cannot be loaded: " + damage.message());
+  // Its writers are not buried, since their copies may be the only whole ones.
+  reject_or_delete(
+      url, {storage::storage_error(url + " is damaged in the hub's storage (see the hub's log); "
+                                         "delete or replace it, or restore a backup")});
+}
+
+void RoomTable::load_without_memory(const std::string& url,
+                                    std::shared_ptr<storage::Stored> stored) {
+  if (const Duration now = ports_.clock.now(); now >= tell_failure_at_) {
+    tell_failure_at_ = now + kFailureTold;
+    log::warning("room", url + " cannot be loaded: " + no_memory().message());
+  }
+  reject_or_delete(url, {no_memory(), std::move(stored)});
+}
+
+void RoomTable::reject_or_delete(const std::string& url, Unloadable object) {
+  const bool is_damaged = object.error.code() == Code::kInternal;
+  for (Waiting& waiting = loading_.at(url).waiting; !waiting.empty();) {
+    const bus::Message message = std::move(waiting.front());
+    waiting.pop_front();
+    const bool deletes = std::holds_alternative<bus::Delete>(message.body) ||
+                         (is_damaged && std::holds_alternative<bus::Create>(message.body));
+    // A precondition would need the document.
+    if (deletes && !message.precondition)
+      return start_task(url, deletion({ports_, *this, url}, message, std::move(object), families_));
+    refuse(message, object.error);
+  }
+  loading_.erase(url);
+}
+
 void RoomTable::refuse_waiting(const std::string& url, const Error& error) {
   for (const bus::Message& message : std::exchange(loading_.at(url).waiting, {}))
     refuse(message, error);
-}
-
-void RoomTable::fail_load(const std::string& url, const Error& error) {
-  if (error.reason() == storage::kClusterFault) return give_up_load(url, error);
-  const std::string words = url + " cannot be loaded: ";
-  log::error("room", words + error.message());
-  give_up_load(url, Error(Code::kInternal, "storage", words + "see the hub's log"));
 }
 
 void RoomTable::give_up_load(const std::string& url, const Error& error) {
@@ -312,7 +361,7 @@ void RoomTable::finish_load(const std::string& url, ObjectState state) {
   rooms_.at(url).is_only_listed = loading.named.empty() && !loading.waiting.empty() &&
                                   std::ranges::all_of(loading.waiting, is_survey);
   if (ports_.recorder != nullptr) ports_.recorder->adopt(url, room->head().outbox);
-  for (const auto& named : loading.named) join_family(*room, *named);
+  for (const auto& named : loading.named) families_.adopt(*room, *named);
   on_idle(*room);  // The gate may let none of them in, and then the room takes no turn.
   for (auto& task : loading.tasks) with_room(room->url(), std::move(task));
   for (bus::Message& message : loading.waiting) ports_.bus.send(std::move(message));
@@ -346,7 +395,7 @@ void RoomTable::answer_missing(const std::string& url, Loading loading, std::uin
       Head head;
       head.rules = access::Rules::open();
       ObjectState state =
-          make_state(new_head(std::move(head), url, 0), ports_.random, ports_.memory);
+          make_state(new_head(std::move(head), url, 0, ports_), ports_.random, ports_.memory);
       state.placeholder = true;
       on_idle(*attach(std::move(state)));  // The gate may reject the subscription.
       break;
@@ -364,7 +413,7 @@ bool RoomTable::create(const bus::Message& message, Result<Creation> creation,
     refuse(message, creation.error());
     return false;
   }
-  Head head = new_head(std::move(creation->head), message.to, base_seq);
+  Head head = new_head(std::move(creation->head), message.to, base_seq, ports_);
   if (tombstone != nullptr) head.succeed(*tombstone);
   ObjectState state = make_state(std::move(head), ports_.random, ports_.memory);
   if (!state.memory->grow(
@@ -378,15 +427,6 @@ bool RoomTable::create(const bus::Message& message, Result<Creation> creation,
   const std::shared_ptr<Room> room = attach(std::move(state));
   room->create(message, std::move(creation->initial));
   return true;
-}
-
-Head RoomTable::new_head(Head head, const std::string& url, std::uint64_t base_seq) {
-  head.url = url;
-  head.incarnation = draw_incarnation(ports_.random);
-  head.created_ms = ports_.clock.wall_ms();
-  head.base_seq = base_seq;
-  head.is_childless = ports_.replicator == nullptr;
-  return head;
 }
 
 std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
@@ -411,6 +451,54 @@ void RoomTable::detach(const std::string& url) {
   lists_.remove_volatile(url);
   const auto room = rooms_.extract(url);
   if (!room.empty()) families_.leave(url);
+}
+
+// ---- subdocuments ------------------------------------------------------------------------------
+
+void RoomTable::give_rights(const std::string& url, const std::shared_ptr<const Naming>& named) {
+  if (const auto loaded = rooms_.find(url); loaded != rooms_.end())
+    return families_.adopt(*std::shared_ptr(loaded->second.room), *named);
+  const bool first = !loading_.contains(url);
+  loading_[url].named.push_back(named);
+  if (first) start_load(url);
+}
+
+void RoomTable::create_subdocument(const std::string& url) {
+  const Naming named = *std::exchange(loading_.at(url).named, {}).front();
+  // Its namer may be creating it at the same time, with rights of its own.
+  Waiting& waiting = loading_.at(url).waiting;
+  const auto others = std::ranges::stable_partition(waiting, [&](const bus::Message& message) {
+    return message.identity == named.by.identity &&
+           std::holds_alternative<bus::Create>(message.body);
+  });
+  Loading creates;
+  creates.waiting.assign(std::make_move_iterator(waiting.begin()),
+                         std::make_move_iterator(others.begin()));
+  waiting.erase(waiting.begin(), others.begin());
+  answer_missing(url, std::move(creates), 0, nullptr);
+  if (rooms_.contains(url)) {
+    const Loading rest = std::move(loading_.extract(url).mapped());
+    for (const bus::Message& message : rest.waiting) ports_.bus.send(message);
+    return;
+  }
+  const auto on_stored = [this, url](const Result<void>& stored) {
+    if (!stored.ok()) refuse_waiting(url, load_failure(url, stored.error()));
+  };
+  start_task(url, subdocument_creation({ports_, *this, url}, named, on_stored));
+}
+
+void RoomTable::load_subdocument(const std::string& url, ObjectState state) {
+  const Origin parent = *state.head.parent;
+  families_.look_up(parent, [this, url, held = std::make_shared<ObjectState>(std::move(state))](
+                                const Result<Families::Rights>& rights) {
+    if (!rights.ok()) return give_up_load(url, rights.error());
+    if (closing_) return give_up_load(url, shutting_down());
+    if (*rights) {
+      held->owner_changed = (*rights)->owner != held->head.owner;
+      held->head.inherit(*rights);
+    }
+    finish_load(url, std::move(*held));
+  });
 }
 
 // ---- forgetting --------------------------------------------------------------------------------
@@ -455,7 +543,7 @@ void RoomTable::on_failed(Room& room, const Error& error) {
 void RoomTable::on_replaced(Room& room) { detach(room.url()); }
 
 void RoomTable::on_deleted(Room& room) {
-  withdraw_notices(room.head());
+  for (const auto& [identity, notice] : notices_of(room.head())) on_notice_over(identity, notice);
   detach(room.url());
 }
 
@@ -467,7 +555,7 @@ void RoomTable::close(std::function<void()> done) {
   const std::shared_ptr<void> barrier(
       nullptr, [all, &executor = ports_.executor](void*) { executor.post(std::move(*all)); });
   for (auto& [url, loading] : loading_)
-    if (!loading.named.empty()) loading.barrier = barrier;
+    if (loading.task || !loading.named.empty()) loading.barrier = barrier;
   std::vector<std::shared_ptr<Room>> rooms;
   for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
   // In a cluster, other hubs wait for these objects, and a snapshot would only delay them.

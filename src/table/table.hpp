@@ -21,6 +21,7 @@
 namespace syncline::room {
 
 struct ObjectState;
+struct Unloadable;
 
 /// The resolver of its bus, and the receiver at table_address(); one per thread. Identity. Thread:
 /// the executor.
@@ -64,7 +65,6 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   /// Runs `task` in a turn of the object's room, after the load if one is in progress. Drops it if
   /// the object is not open or the load fails.
   void with_room(const std::string& url, std::function<void(Room&)> task);
-  using Edited = std::function<void(Result<void>)>;
   /// Applies `edit` to the object's outbox without loading its document. Calls `done` in a later
   /// turn, when the outbox is durable as `edit` left it. `edit` may be called more than once; for a
   /// missing object it gets an empty outbox. Errors: those of the storage; 503 "shutdown".
@@ -85,16 +85,18 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
     bool is_only_listed = false;
   };
   using Waiting = std::deque<bus::Message>;
-  /// An object that is being loaded.
+  /// An object that is being loaded, or whose lock a task holds.
   struct Loading {
     Waiting waiting;
     std::vector<std::shared_ptr<const Naming>> named;
     /// Of with_room().
     std::vector<std::function<void(Room&)>> tasks;
-    /// Of close(), which waits for subdocuments that were named before.
+    /// Of close(), which waits for `task`, and for subdocuments that were named before.
     std::shared_ptr<void> barrier;
     /// The room that lock() waits for.
     std::shared_ptr<Room> closing;
+    /// Set by start_task().
+    std::shared_ptr<Task> task;
     /// Set by abandon().
     bool outdated = false;
     /// A large create request among `waiting`, and the result of validating it on a worker.
@@ -112,8 +114,10 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   void on_notice(const std::string& identity, const Notice& notice) override;
   void on_notice_over(const std::string& identity, const Notice& notice) override;
   void on_subdocuments(const Room& room, const std::vector<std::string>& urls,
-                       const Namer& by) override;
-  void on_rights(const Room& room) override;
+                       const Namer& by) override {
+    families_.name(room, urls, by);
+  }
+  void on_rights(const Room& room) override { families_.publish(room); }
   void on_maintenance(const RoomServices& room, const bus::Message& message) override {
     maintenance_.receive(room, message);
   }
@@ -121,8 +125,17 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   // ObjectLocks
   void lock(const std::string& url, const std::function<void(Result<void>)>& done) override;
   void unlock(const std::string& url) override;
-  /// Loads the object for the requests that have waited while its stored form was changed.
-  void resume_requests(const std::string& url);
+  void announce(const std::string& url) override;
+  bool is_current(const std::string& url) const override {
+    return !closing_ && !loading_.at(url).outdated;
+  }
+  void put_back(bus::Message request) override {
+    loading_.at(request.to).waiting.push_front(std::move(request));
+  }
+  /// Gives `task` the lock. REQUIRES: the object has no room, and no load or task is running.
+  void start_task(const std::string& url, std::shared_ptr<Task> task);
+  /// Posts `retry` when the last copy of the result is destroyed, unless it was released.
+  std::shared_ptr<Handle> when_dropped(std::function<void()> retry);
 
   // Loading.
   void resolve(bus::Message message);
@@ -134,54 +147,34 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   /// Decodes the object, on a worker if it is large.
   void decode(const std::string& url, storage::Stored stored);
   void decoded(const std::string& url, Result<ObjectState> state);
+  /// `stored` is null if it was not read.
+  void load_without_memory(const std::string& url, std::shared_ptr<storage::Stored> stored);
+  void load_damaged(const std::string& url, const Error& damage);
+  /// Rejects the waiting requests up to the first that may delete the object, and starts that.
+  void reject_or_delete(const std::string& url, Unloadable object);
   /// `tombstone`: the head of an object that was deleted; null where there never was one.
   void answer_missing(const std::string& url, Loading loading, std::uint64_t base_seq,
                       const Head* tombstone);
   void give_up_load(const std::string& url, const Error& error);
-  /// What the storage said, or what is wrong with the state, is for the log.
-  void fail_load(const std::string& url, const Error& error);
   void refuse_waiting(const std::string& url, const Error& error);
   /// Takes the object into memory, and answers those who waited for it.
   void finish_load(const std::string& url, ObjectState state);
   bool create(const bus::Message& message, Result<Creation> creation, std::uint64_t base_seq,
               const Head* tombstone);
-  Head new_head(Head head, const std::string& url, std::uint64_t base_seq);
   std::shared_ptr<Room> attach(ObjectState state);
   void detach(const std::string& url);
   void look_idle(const std::string& url);
   void forget_if_idle(const std::string& url);
 
-  // Damaged objects (table_damage.cpp).
-  /// Rejects the waiting requests, except a permitted one to delete or replace the object.
-  void load_damaged(const std::string& url, const Error& damage);
-  /// `head`: the stored one, or a stand-in without an owner if that is unreadable too.
-  void discard_if_asked(Head head, const Error& damage);
-  /// Overwrites the object with `tombstone`, then loads it again for the waiting requests.
-  /// `request`: the delete request to answer, if any.
-  void discard(const Head& tombstone, std::optional<bus::Message> request);
-
-  // Objects that do not fit into memory (table_memory.cpp). `stored` is null if it was not read.
-  /// Rejects the waiting requests, except a permitted one to delete the object.
-  void load_without_memory(const std::string& url, const std::shared_ptr<storage::Stored>& stored);
-  void delete_if_asked(Head head, const storage::Stored* stored);
-
-  // Subdocuments (table_subdocuments.cpp).
+  // Subdocuments.
   void give_rights(const std::string& url, const std::shared_ptr<const Naming>& named);
-  /// Stores the head of one that nobody has opened yet.
-  void store_subdocument(const std::string& url, const Naming& named);
-  void join_family(Room& room, const Naming& named);
-  /// Finishes the load of a subdocument once the rights of its parent are known.
+  /// Continues the load of one that is not stored yet.
+  void create_subdocument(const std::string& url);
+  /// Finishes the load of one once the rights of its parent are known.
   void load_subdocument(const std::string& url, ObjectState state);
-
-  // Webhook events (table_outbox.cpp).
-  void edit_stored_outbox(const std::string& url, const OutboxEdit& edit, const Edited& done);
-  /// For a head that the table appends itself.
-  void record_event(Head& head, EventKind kind, const std::string& author) const;
 
   // At table_address().
   void receive(const bus::Message& message);
-  /// Tells the directory that the notices of a deleted object are over.
-  void withdraw_notices(const Head& head);
 
   void refuse(const bus::Message& message, const Error& error) {
     ports_.bus.refuse(message, error);

@@ -6,8 +6,7 @@
 #include "base/log.hpp"
 #include "room/replication.hpp"
 #include "room/tuning.hpp"
-#include "stored/files/file_store.hpp"
-#include "stored/history/archive.hpp"
+#include "stored/tombstone.hpp"
 #include "stored/tuning.hpp"
 
 namespace syncline::room {
@@ -25,11 +24,6 @@ void fold_away(storage::Storage& storage, const std::string& url, std::uint64_t 
 }
 
 }  // namespace
-
-void erase_attachments(storage::Storage& storage, const Head& tombstone) {
-  HistoryArchive::erase(storage, tombstone);
-  if (tombstone.has_files) FileStore(storage, tombstone.origin()).erase_all();
-}
 
 RoomLog::RoomLog(const Ports& ports, ObjectState& state, Events& events)
     : ports_(ports),
@@ -128,9 +122,7 @@ void RoomLog::add_holder(crdt::ClientId client, const std::string& author) {
 }
 
 void RoomLog::record_event(EventKind kind, const std::string& author) {
-  Head& head = state_.head;
-  if (ports_.recorder == nullptr || !head.durable) return;
-  if (ports_.recorder->record(head.url, kind, author, head.outbox)) head_changed_ = true;
+  if (state_.head.record_event(ports_.recorder, kind, author)) head_changed_ = true;
 }
 
 void RoomLog::record_change(std::vector<storage::Record>& records, HistoryChange::Kind kind) {
@@ -194,7 +186,7 @@ storage::Record RoomLog::head_record(const std::string& author) const {
           .kind = storage::RecordKind::kHead,
           .author = author,
           .time_ms = ports_.clock.wall_ms(),
-          .bytes = is_stripped ? state_.head.tombstone().encode() : state_.head.encode()};
+          .bytes = is_stripped ? stripped(state_.head).encode() : state_.head.encode()};
 }
 
 void RoomLog::append(std::vector<storage::Record> records, std::size_t update_bytes) {

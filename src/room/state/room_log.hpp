@@ -16,9 +16,6 @@
 
 namespace syncline::room {
 
-/// Erases the history and the files of a deleted object, in the background.
-void erase_attachments(storage::Storage& storage, const Head& tombstone);
-
 /// Identity. Thread: the room's executor.
 class RoomLog {
  public:

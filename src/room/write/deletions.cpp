@@ -116,7 +116,7 @@ bool undoes_restore(const crdt::Update& update, const crdt::StateVector& theirs,
   const auto is_newer = [&state](const auto& of) {
     return !state.compactions.is_retired(of.first) && crdt::clock_of(*state.doc, of.first) > 0;
   };
-  return !state.head.restored.empty() && std::ranges::none_of(theirs.clocks(), is_newer) &&
+  return state.head.restored && std::ranges::none_of(theirs.clocks(), is_newer) &&
          !crdt::all_parts(*state.doc, update.deletes,
                           [](const crdt::UnitView* unit, const crdt::IdRange&) {
                             return unit == nullptr || unit->deleted || unit->is_gc();

@@ -9,6 +9,7 @@
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
 #include "storage/file_space.hpp"
+#include "stored/read_head.hpp"
 #include "stored/tuning.hpp"
 
 namespace syncline::room {
@@ -31,10 +32,8 @@ std::uint64_t part_number(std::string_view key) {
   return number;
 }
 
-bool uses_files_of(ByteView stored_head, const Origin& object) {
-  const Result<Head> head = Head::decode(stored_head);
-  return head.ok() &&
-         (head->deleted_ms ? head->restoring == object.incarnation : head->origin() == object);
+bool uses_files_of(const Head& head, const Origin& object) {
+  return head.deleted_ms ? head.restoring == object.incarnation : head.origin() == object;
 }
 
 storage::Record erasure_of(std::string key) {
@@ -263,12 +262,13 @@ void FileStore::erase_parts(Erasure erasure, std::uint64_t end) const {
   if (!erasure.is_of_deleted_object) return erase_batch(std::move(erasure), end);
   // A second erasure may have finished the job, and a restore may be reusing the keys.
   auto on_head = [*this, erasure = std::move(erasure),
-                  end](const Result<std::vector<storage::ListEntry>>& heads) mutable {
-    if (!heads.ok() || (!heads->empty() && uses_files_of(heads->front().head, object_)))
+                  end](const Result<std::optional<Head>>& head) mutable {
+    if (head.ok() ? *head && uses_files_of(**head, object_)
+                  : head.error().code() != Code::kMalformed)
       return erasure.ended();
     erase_batch(std::move(erasure), end);
   };
-  storage_->list(object_.url, {}, 1, std::move(on_head));
+  read_head(*storage_, object_.url, std::move(on_head));
 }
 
 void FileStore::erase_batch(Erasure erasure, std::uint64_t end) const {

@@ -5,6 +5,7 @@
 #include "bus/files.hpp"
 #include "storage/attachment_keys.hpp"
 #include "stored/files/file_store.hpp"
+#include "stored/read_head.hpp"
 #include "table/tuning.hpp"
 
 namespace syncline::room {
@@ -70,15 +71,12 @@ void FileSweep::erase_next_orphan() {
 
 void FileSweep::visit_next() {
   if (objects_.empty()) return erase_next_orphan();
-  const auto on_head = [this](const Result<std::vector<storage::ListEntry>>& heads) {
+  const auto on_head = [this](const Result<std::optional<Head>>& head) {
     const auto object = objects_.extract(objects_.begin());
-    if (heads.ok() && !heads->empty())
-      if (const Result<Head> head = Head::decode(heads->front().head); head.ok())
-        visit(object.key(), object.mapped(), *head);
+    if (head.ok() && *head) visit(object.key(), object.mapped(), **head);
     visit_next();
   };
-  // A list reads heads alone, and a URL is a glob that matches itself.
-  ports_.storage.list(objects_.begin()->first.url, {}, 1, scope_.bind(on_head));
+  read_head(ports_.storage, objects_.begin()->first.url, scope_.bind(on_head));
 }
 
 void FileSweep::visit(const Origin& object, const std::vector<std::string>& incomplete,

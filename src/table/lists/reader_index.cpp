@@ -7,6 +7,7 @@
 #include "base/glob.hpp"
 #include "room/tuning.hpp"
 #include "storage/attachment_keys.hpp"
+#include "stored/read_head.hpp"
 
 namespace syncline::room {
 namespace {
@@ -81,7 +82,7 @@ void ReaderIndex::put(const storage::ListEntry& stored) {
       if (named->second.empty()) by_name_.erase(named);
     }
   }
-  const Result<Head> head = Head::decode(stored.head);
+  const Result<Head> head = read_head(stored.object, stored.head);
   if (!head.ok() || head->deleted_ms) return;
   auto& [url, names] = *objects_.try_emplace(stored.object).first;
   for (std::string& name : audience_of(*head)) {

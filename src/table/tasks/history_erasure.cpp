@@ -4,16 +4,17 @@
 
 #include "room/gate.hpp"
 #include "stored/history/archive.hpp"
+#include "stored/read_head.hpp"
 #include "table/tasks/rewrite.hpp"
 #include "table/tasks/task.hpp"
 
 namespace syncline::room {
 namespace {
 
-class HistoryErasure final : public MaintenanceTask {
+class HistoryErasure final : public RequestTask {
  public:
-  HistoryErasure(const TaskContext& context, Origin object)
-      : MaintenanceTask(context), object_(std::move(object)) {}
+  HistoryErasure(const TaskContext& context, const bus::Message& message, Origin object)
+      : RequestTask(context, message), object_(std::move(object)) {}
 
  private:
   Step start() override {
@@ -23,7 +24,7 @@ class HistoryErasure final : public MaintenanceTask {
 
   Step rewrite(storage::Stored stored) {
     if (stored.head.empty()) return missing(url());
-    SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
+    SYNCLINE_TRY_ASSIGN(head, read_head(url(), stored.head));
     if (head.deleted_ms || head.origin() != object_)
       return Error(Code::kGone, url() + " was deleted");
     const RewriteOptions options{message().identity, ports().clock.wall_ms(), ports().object_bytes,
@@ -59,8 +60,9 @@ class HistoryErasure final : public MaintenanceTask {
 
 }  // namespace
 
-std::shared_ptr<MaintenanceTask> history_erasure(const TaskContext& context, Origin object) {
-  return std::make_shared<HistoryErasure>(context, std::move(object));
+std::shared_ptr<Task> history_erasure(const TaskContext& context, const bus::Message& message,
+                                      Origin object) {
+  return std::make_shared<HistoryErasure>(context, message, std::move(object));
 }
 
 }  // namespace syncline::room

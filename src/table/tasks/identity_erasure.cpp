@@ -7,6 +7,7 @@
 #include "room/gate.hpp"
 #include "room/history/history.hpp"
 #include "stored/credits.hpp"
+#include "stored/read_head.hpp"
 #include "table/tasks/task.hpp"
 
 namespace syncline::room {
@@ -126,9 +127,9 @@ Result<Folded> fold_with_alias(const storage::Stored& stored, const Alias& alias
   return Folded{std::move(state), std::move(snapshot)};
 }
 
-class IdentityErasure final : public MaintenanceTask {
+class IdentityErasure final : public RequestTask {
  public:
-  using MaintenanceTask::MaintenanceTask;
+  using RequestTask::RequestTask;
 
  private:
   Step start() override {
@@ -138,7 +139,7 @@ class IdentityErasure final : public MaintenanceTask {
     alias_ = {identity, "hyperty://erased.invalid/" + draw_incarnation(ports().random)};
     return load(url(), [this](storage::Stored stored) -> Step {
       if (stored.head.empty()) return missing(url());
-      SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
+      SYNCLINE_TRY_ASSIGN(head, read_head(url(), stored.head));
       stored_ = std::move(stored);
       before_ = head;
       head_ = std::move(head);
@@ -152,7 +153,7 @@ class IdentityErasure final : public MaintenanceTask {
     erase_in_head(head_, alias_, flag("lift_kicks"));
     if (!head_.parent || head_.owner != alias_.from) return visit_log();
     // A subdocument stores its parent's owner only when it is written.
-    return read_head(head_.parent->url, [this](const Head& parent) {
+    return load_head(head_.parent->url, [this](const Head& parent) {
       if (parent.origin() == head_.parent && !access::is_anonymous(parent.owner))
         head_.owner = parent.owner;
       return visit_log();
@@ -270,8 +271,8 @@ class IdentityErasure final : public MaintenanceTask {
 
 }  // namespace
 
-std::shared_ptr<MaintenanceTask> identity_erasure(const TaskContext& context) {
-  return std::make_shared<IdentityErasure>(context);
+std::shared_ptr<Task> identity_erasure(const TaskContext& context, const bus::Message& message) {
+  return std::make_shared<IdentityErasure>(context, message);
 }
 
 }  // namespace syncline::room

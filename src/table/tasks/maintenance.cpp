@@ -35,20 +35,21 @@ void Maintenance::receive(const bus::Message& message) {
   using namespace bus::maintenance_op;
   if (const Result<void> allowed = authorize_operator(ports_, message); !allowed.ok())
     return ports_.bus.refuse(message, allowed.error());
-  const TaskContext context{ports_, locks_, message};
+  const TaskContext context{ports_, locks_, message.to};
   const std::string& op = std::get<bus::Maintain>(message.body).op;
-  if (op == kEraseIdentity) return enqueue(message, identity_erasure(context));
-  if (op == kRestoreBegin || op == kRestoreCommit) return enqueue(message, object_restore(context));
-  if (op == kRestorePut) return enqueue(message, attachment_restore(context));
+  if (op == kEraseIdentity) return enqueue(message, identity_erasure(context, message));
+  if (op == kRestoreBegin || op == kRestoreCommit)
+    return enqueue(message, object_restore(context, message));
+  if (op == kRestorePut) return enqueue(message, attachment_restore(context, message));
   ports_.bus.refuse(message, {Code::kMalformed,
                               "unknown maintenance operation " + encoding::write_json_short(op)});
 }
 
 void Maintenance::receive(const RoomServices& room, const bus::Message& message) {
-  const TaskContext context{ports_, locks_, message};
+  const TaskContext context{ports_, locks_, message.to};
   if (bus::is_maintenance(message.body, bus::maintenance_op::kUsage)) {
     if (!room.gate.sight(message.identity, message.token.get()))
-      return enqueue(message, usage_report(context, room.state));
+      return enqueue(message, usage_report(context, message, room.state));
     return room.refuse(message, {Code::kDenied, kPartialRead,
                                  message.identity + " may read only a part of " + room.url() +
                                      ", and its usage covers all of it"});
@@ -57,20 +58,10 @@ void Maintenance::receive(const RoomServices& room, const bus::Message& message)
   deletion.body = bus::Delete{};
   if (const Result<void> allowed = room.gate.judge(deletion); !allowed.ok())
     return room.refuse(message, allowed.error(), room.gate.rule(deletion));
-  enqueue(message, history_erasure(context, room.state.head.origin()));
+  enqueue(message, history_erasure(context, message, room.state.head.origin()));
 }
 
-void Maintenance::receive_while_restoring(const bus::Message& message) {
-  if (std::holds_alternative<bus::Delete>(message.body) && !message.precondition &&
-      authorize_operator(ports_, message).ok())
-    return enqueue(message, restore_abort({ports_, locks_, message}));
-  ports_.bus.refuse(
-      message,
-      {Code::kUnavailable, "restoring",
-       message.to + " is being restored; if `syncline restore` was interrupted, repeat it"});
-}
-
-void Maintenance::enqueue(const bus::Message& message, std::shared_ptr<MaintenanceTask> task) {
+void Maintenance::enqueue(const bus::Message& message, std::shared_ptr<Task> task) {
   auto& queue = tasks_[message.to];
   if (queue.size() >= kWaitingMessages)
     return ports_.bus.refuse(message, {Code::kUnavailable, "busy",

@@ -16,15 +16,25 @@
 
 namespace syncline::room {
 
-class MaintenanceTask;
+class Task;
+
+using Edited = std::function<void(Result<void>)>;
 
 /// Gives one holder at a time the sole use of an object's stored form.
 class ObjectLocks {
  public:
   /// Closes the object's room, and makes its requests wait. May call `done` at once.
   virtual void lock(const std::string& url, const std::function<void(Result<void>)>& done) = 0;
-  /// Resumes the requests, and notifies lists and subdocuments.
+  /// Loads the object for the requests that have waited.
   virtual void unlock(const std::string& url) = 0;
+
+  // For the holder.
+  /// Tells lists and subdocuments that the object may have changed.
+  virtual void announce(const std::string& url) = 0;
+  /// False if the hub is stopping, or another hub may have written since the load began.
+  virtual bool is_current(const std::string& url) const = 0;
+  /// Makes `request` the first that waits.
+  virtual void put_back(bus::Message request) = 0;
 
  protected:
   ~ObjectLocks() = default;
@@ -48,19 +58,17 @@ class Maintenance {
   void receive(const bus::Message& message);
   /// Takes another bus::Maintain, whose sender may administer the object.
   void receive(const RoomServices& room, const bus::Message& message);
-  /// Rejects any request to an unfinished restore, except an operator's deletion.
-  void receive_while_restoring(const bus::Message& message);
 
   bool has_task(const std::string& url) const { return tasks_.contains(url); }
 
  private:
-  void enqueue(const bus::Message& message, std::shared_ptr<MaintenanceTask> task);
+  void enqueue(const bus::Message& message, std::shared_ptr<Task> task);
   void start_next(const std::string& url);
 
   const Ports& ports_;
   ObjectLocks& locks_;
   /// By URL. The first task of each is running.
-  std::map<std::string, std::deque<std::shared_ptr<MaintenanceTask>>> tasks_;
+  std::map<std::string, std::deque<std::shared_ptr<Task>>> tasks_;
   CallbackScope scope_;
 };
 

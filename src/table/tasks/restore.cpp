@@ -8,6 +8,7 @@
 #include "bus/maintenance.hpp"
 #include "storage/attachment_keys.hpp"
 #include "stored/history/archive.hpp"
+#include "stored/read_head.hpp"
 #include "stored/stored_codec.hpp"
 #include "table/tasks/rewrite.hpp"
 #include "table/tasks/task.hpp"
@@ -23,22 +24,9 @@ Result<storage::Stored> stored_in(const Ports& ports, const bus::Message& messag
   return decode_stored(key, bytes ? ByteView(*bytes) : ByteView());
 }
 
-storage::Record reset_to(const Head& head) {
-  return {.object = head.url, .kind = storage::RecordKind::kReset, .bytes = head.encode()};
-}
-
 Error interrupted_restore(const std::string& url) {
   return {Code::kConflict,
           url + " or a file of it was deleted during its restore: repeat the command"};
-}
-
-/// Erases the attachments that an unfinished restore has stored.
-void erase_restored(storage::Storage& storage, const Head& placeholder) {
-  if (placeholder.restoring.empty()) return;
-  erase_attachments(storage, {.url = placeholder.url,
-                              .incarnation = placeholder.restoring,
-                              .has_files = true,
-                              .history = HistoryMark()});
 }
 
 std::string state_name(const Head& head, std::uint64_t seq) {
@@ -61,17 +49,16 @@ Value::Array changed_settings(const Head& a, const Head& b) {
 }
 
 /// Both `begin` and `commit` first compare the backup's object with what the URL has.
-class ObjectRestore final : public MaintenanceTask {
+class ObjectRestore final : public RequestTask {
  public:
-  using MaintenanceTask::MaintenanceTask;
+  using RequestTask::RequestTask;
 
  private:
   Step start() override {
     SYNCLINE_TRY_ASSIGN(stored, stored_in(ports(), message(), url()));
-    SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
+    SYNCLINE_TRY_ASSIGN(head, read_head(url(), stored.head));
     const std::string_view base = bus::base_of(head.incarnation);
-    if (head.url != url() || head.deleted_ms || !head.durable || base.empty() ||
-        base.find_first_of("/*") != base.npos)
+    if (head.deleted_ms || !head.durable || base.empty() || base.find_first_of("/*") != base.npos)
       return Error(Code::kMalformed, "the backup has no valid metadata for " + url());
     backup_name_ = state_name(head, last_seq(stored));
     backup_ = std::move(stored);
@@ -97,7 +84,7 @@ class ObjectRestore final : public MaintenanceTask {
       present_ = std::move(stored).value_or(storage::Stored());
       present_head_ = {.url = url(), .deleted_ms = ports().clock.wall_ms(), .is_childless = true};
       if (!present_.head.empty()) {
-        SYNCLINE_TRY_ASSIGN(head, Head::decode(present_.head));
+        SYNCLINE_TRY_ASSIGN(head, read_head(url(), present_.head));
         present_head_ = std::move(head);
       }
       return list_files(head_, [this](const FileStore::Records& files) { return decide(files); });
@@ -139,7 +126,7 @@ class ObjectRestore final : public MaintenanceTask {
   bool is_unchanged() const {
     const std::string name = state_name(present_head_, last_seq(present_));
     return is_live() && missing_.empty() && changed_settings(present_head_, head_).empty() &&
-           (name == backup_name_ || present_head_.restored == backup_name_ + " " + name);
+           (name == backup_name_ || present_head_.restored == Restored{backup_name_, name});
   }
 
   Step report(const char* outcome = nullptr) {
@@ -172,31 +159,22 @@ class ObjectRestore final : public MaintenanceTask {
     return {};
   }
 
-  void record_event(Head& head, EventKind kind) const {
-    if (ports().recorder != nullptr)
-      ports().recorder->record(url(), kind, message().identity, head.outbox);
-  }
-
   Step delete_other() {
-    const auto bury = [stored = std::move(present_),
-                       memory = ports().memory](Random& random) -> Result<Head> {
-      SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, memory));
-      state.head.bury(state.doc->state_vector(), state.compactions.retired_runs());
-      return std::move(state.head);
+    const auto find_writers = [stored = std::move(present_), head = present_head_,
+                               memory = ports().memory](Random& random) -> Result<Writers> {
+      return writers_of(stored, head, random, memory);
     };
-    return compute<Head>(bury, [this](Head head) {
-      head.deleted_ms = ports().clock.wall_ms();
-      record_event(head, EventKind::kDeleted);
-      return store_placeholder(head);
+    return compute<Writers>(find_writers, [this](const Writers& writers) {
+      return store_placeholder(tombstone_of(present_head_, writers, deleter()));
     });
   }
 
   Step store_placeholder(const Head& deleted) {
-    Head placeholder = deleted.tombstone();
+    Head placeholder = stripped(deleted);
     placeholder.restoring = head_.origin().incarnation;
     return list_history(head_, [this, placeholder](const Keys& leftovers) {
       Records records = erasing_records(leftovers);
-      records.push_back(reset_to(placeholder));
+      records.push_back(reset_record(placeholder));
       return append(std::move(records), [this] {
         replace_notices(present_head_, {});
         erase_restored(ports().storage, present_head_);
@@ -210,7 +188,7 @@ class ObjectRestore final : public MaintenanceTask {
 
   /// The backup's log, after a record that discards what an interrupted commit has stored.
   Records copied_log() const {
-    Records records{reset_to(present_head_)};
+    Records records{reset_record(present_head_)};
     std::ranges::copy(backup_.tail, std::back_inserter(records));
     return records;
   }
@@ -222,12 +200,11 @@ class ObjectRestore final : public MaintenanceTask {
     const RewriteOptions options{message().identity, ports().clock.wall_ms(), ports().object_bytes,
                                  ports().memory};
     return compute<Rewritten>(
-        [present = std::move(present_), backup = std::move(backup_), options](Random& random) {
-          return rolled_back(present, backup, options, random);
-        },
+        [present = std::move(present_), head = present_head_, backup = std::move(backup_),
+         options](Random& random) { return rolled_back(present, head, backup, options, random); },
         [this](Rewritten result) {
           head_ = std::move(result.head);
-          head_.restored = backup_name_ + " " + state_name(head_, head_.base_seq + 1);
+          head_.restored = {backup_name_, state_name(head_, head_.base_seq + 1)};
           std::ranges::move(result.records, std::back_inserter(log_));
           return store_head(std::move(log_), head_.base_seq + 1);
         });
@@ -244,7 +221,8 @@ class ObjectRestore final : public MaintenanceTask {
   Step store_head(Records records, std::uint64_t seq) {
     head_.epoch = std::max(head_.epoch, present_head_.epoch) + 1;
     head_.outbox = present_head_.outbox;
-    record_event(head_, is_live() ? EventKind::kChanged : EventKind::kCreated);
+    head_.record_event(ports().recorder, is_live() ? EventKind::kChanged : EventKind::kCreated,
+                       message().identity);
     records.push_back(head_record(head_, seq));
     return append(std::move(records), [this] {
       replace_notices(present_head_, head_);
@@ -271,15 +249,15 @@ class ObjectRestore final : public MaintenanceTask {
 };
 
 /// Stores a part of a history or of a file. A file's record comes after its parts.
-class AttachmentRestore final : public MaintenanceTask {
+class AttachmentRestore final : public RequestTask {
  public:
-  using MaintenanceTask::MaintenanceTask;
+  using RequestTask::RequestTask;
 
  private:
   Step start() override {
     SYNCLINE_TRY_ASSIGN(stored, stored_in(ports(), message(), key_));
     stored_ = std::move(stored);
-    return read_head(url(), [this](const Head& head) { return validate(head); });
+    return load_head(url(), [this](const Head& head) { return validate(head); });
   }
 
   Step validate(const Head& head) {
@@ -316,43 +294,14 @@ class AttachmentRestore final : public MaintenanceTask {
   storage::Stored stored_;
 };
 
-/// Turns a placeholder into a plain tombstone.
-class RestoreAbort final : public MaintenanceTask {
- public:
-  using MaintenanceTask::MaintenanceTask;
-
- private:
-  Step start() override {
-    return lock(
-        [this] { return load(url(), [this](const auto& stored) { return discard(stored); }); });
-  }
-
-  Step discard(const storage::Stored& stored) {
-    SYNCLINE_TRY_ASSIGN(placeholder, Head::decode(stored.head));
-    if (placeholder.restoring.empty())
-      return Error(Code::kUnavailable, "busy",
-                   "the restore of " + url() + " has just ended; try again");
-    Head tombstone = placeholder;
-    tombstone.restoring.clear();
-    return append({reset_to(tombstone)}, [this, placeholder] {
-      erase_restored(ports().storage, placeholder);
-      return finish({});
-    });
-  }
-};
-
 }  // namespace
 
-std::shared_ptr<MaintenanceTask> object_restore(const TaskContext& context) {
-  return std::make_shared<ObjectRestore>(context);
+std::shared_ptr<Task> object_restore(const TaskContext& context, const bus::Message& message) {
+  return std::make_shared<ObjectRestore>(context, message);
 }
 
-std::shared_ptr<MaintenanceTask> attachment_restore(const TaskContext& context) {
-  return std::make_shared<AttachmentRestore>(context);
-}
-
-std::shared_ptr<MaintenanceTask> restore_abort(const TaskContext& context) {
-  return std::make_shared<RestoreAbort>(context);
+std::shared_ptr<Task> attachment_restore(const TaskContext& context, const bus::Message& message) {
+  return std::make_shared<AttachmentRestore>(context, message);
 }
 
 }  // namespace syncline::room

@@ -52,8 +52,8 @@ Lineage lineage_of(const ObjectState& state) {
   return {state.head, state.doc->state_vector(), state.compactions, state.seq};
 }
 
-Result<Lineage> read_lineage(const storage::Stored& stored, Random& random, MemoryBudget* memory) {
-  SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
+Result<Lineage> read_lineage(const storage::Stored& stored, const Head& head, Random& random,
+                             MemoryBudget* memory) {
   if (head.deleted_ms) return Lineage{head, head.buried};
   SYNCLINE_TRY_ASSIGN(state, load_to_rewrite(stored, random, memory));
   Lineage live = lineage_of(state);
@@ -99,9 +99,10 @@ Result<Rewritten> without_history(const storage::Stored& stored, const RewriteOp
   return out;
 }
 
-Result<Rewritten> rolled_back(const storage::Stored& current, const storage::Stored& backup,
-                              const RewriteOptions& options, Random& random) {
-  SYNCLINE_TRY_ASSIGN(now, read_lineage(current, random, options.memory));
+Result<Rewritten> rolled_back(const storage::Stored& current, const Head& current_head,
+                              const storage::Stored& backup, const RewriteOptions& options,
+                              Random& random) {
+  SYNCLINE_TRY_ASSIGN(now, read_lineage(current, current_head, random, options.memory));
   SYNCLINE_TRY_ASSIGN(state, load_to_rewrite(backup, random, options.memory));
   Lineage then = lineage_of(state);
   Head& head = state.head;

@@ -34,7 +34,8 @@ Result<Rewritten> without_history(const storage::Stored& stored, const RewriteOp
 /// Compacts `backup` as the successor of `current`, which is the same object or a tombstone.
 /// Clients then take all that `current` had beyond it for deleted, and reapply only their unsent
 /// edits. Errors: as load_state().
-Result<Rewritten> rolled_back(const storage::Stored& current, const storage::Stored& backup,
-                              const RewriteOptions& options, Random& random);
+Result<Rewritten> rolled_back(const storage::Stored& current, const Head& current_head,
+                              const storage::Stored& backup, const RewriteOptions& options,
+                              Random& random);
 
 }  // namespace syncline::room

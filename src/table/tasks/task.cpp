@@ -9,46 +9,33 @@
 #include "storage/contents.hpp"
 #include "storage/file_space.hpp"
 #include "stored/history/archive.hpp"
-#include "table/internal.hpp"
+#include "stored/read_head.hpp"
 
 namespace syncline::room {
 
-void MaintenanceTask::run(std::function<void()> ended) {
+void Task::run(std::function<void()> ended) {
   ended_ = std::move(ended);
   check(start());
 }
 
-void MaintenanceTask::check(const Step& step) {
-  if (step.ok()) return;
-  end();
-  const Error& error = step.error();
-  if (error.code() != Code::kInternal || storage::is_no_space_for_files(error))
-    return ports().bus.refuse(message(), error);
-  // The storage's message may name a path.
-  log::error("room", url() + ": maintenance failed: " + error.message());
-  ports().bus.refuse(message(),
-                     storage::storage_error("the storage failed at " + url() +
-                                            ": see the hub's log, and repeat the request"));
+void Task::run_locked() {
+  is_locked_ = true;
+  run([] {});
 }
 
-Result<void> MaintenanceTask::finish(Value reply) {
-  end();
-  const bus::RequestId request = bus::request_of(message().body);
-  const bool is_deletion = std::holds_alternative<bus::Delete>(message().body);
-  ports().bus.send({.from = url(),
-                    .to = message().from,
-                    .body = is_deletion
-                                ? bus::Body(bus::Done{.request = request})
-                                : bus::ValueReply{.request = request, .value = std::move(reply)}});
+void Task::check(const Step& step) {
+  if (!step.ok()) (void)end([&] { fail(step.error()); });
+}
+
+Result<void> Task::end(const std::function<void()>& answer) {
+  if (is_locked_ && has_written_) locks().announce(url());
+  answer();
+  if (is_locked_) locks().unlock(url());
+  ports().executor.post(std::move(ended_));
   return {};
 }
 
-void MaintenanceTask::end() {
-  if (is_locked_) context_.locks.unlock(url());
-  ports().executor.post(std::move(ended_));
-}
-
-Result<void> MaintenanceTask::lock(Next<> next) {
+Result<void> Task::lock(Next<> next) {
   context_.locks.lock(url(), then(Next<>([this, next = std::move(next)] {
                         is_locked_ = true;
                         return next();
@@ -56,7 +43,7 @@ Result<void> MaintenanceTask::lock(Next<> next) {
   return {};
 }
 
-Result<void> MaintenanceTask::load(const std::string& key, Next<storage::Stored> next) {
+Result<void> Task::load(const std::string& key, Next<storage::Stored> next) {
   return load_unless_damaged(
       key, [key, next = std::move(next)](std::optional<storage::Stored> stored) {
         return stored ? next(*std::move(stored))
@@ -64,8 +51,8 @@ Result<void> MaintenanceTask::load(const std::string& key, Next<storage::Stored>
       });
 }
 
-Result<void> MaintenanceTask::load_unless_damaged(const std::string& key,
-                                                  Next<std::optional<storage::Stored>> next) {
+Result<void> Task::load_unless_damaged(const std::string& key,
+                                       Next<std::optional<storage::Stored>> next) {
   using Found = std::optional<storage::Stored>;
   ports().storage.load(key, [done = then(std::move(next))](Result<Found> found) mutable {
     if (found.ok() && !*found) found->emplace();
@@ -75,35 +62,33 @@ Result<void> MaintenanceTask::load_unless_damaged(const std::string& key,
   return {};
 }
 
-Result<void> MaintenanceTask::list(const std::string& glob, Next<Keys> next) {
+Result<void> Task::list(const std::string& glob, Next<Keys> next) {
   ports().storage.list(glob, {}, std::numeric_limits<std::size_t>::max(), then(std::move(next)));
   return {};
 }
 
-Result<void> MaintenanceTask::read_head(const std::string& object, Next<Head> next) {
-  // A URL is a glob that matches itself.
-  ports().storage.list(object, {}, 1,
-                       then(Next<Keys>([next = std::move(next)](const Keys& keys) -> Step {
-                         if (keys.empty()) return next({});
-                         SYNCLINE_TRY_ASSIGN(head, Head::decode(keys.front().head));
-                         return next(std::move(head));
-                       })));
+Result<void> Task::load_head(const std::string& object, Next<Head> next) {
+  read_head(ports().storage, object,
+            then(Next<std::optional<Head>>([next = std::move(next)](auto head) {
+              return next(std::move(head).value_or(Head()));
+            })));
   return {};
 }
 
-Result<void> MaintenanceTask::list_files(const Head& object, Next<FileStore::Records> next) {
+Result<void> Task::list_files(const Head& object, Next<FileStore::Records> next) {
   if (!object.has_files) return next({});
   FileStore(ports().storage, object.origin()).list(then(std::move(next)));
   return {};
 }
 
-Result<void> MaintenanceTask::list_history(const Head& object, Next<Keys> next) {
+Result<void> Task::list_history(const Head& object, Next<Keys> next) {
   if (!object.history) return next({});
   return list(history_prefix(object.origin().incarnation) + "*", std::move(next));
 }
 
-Result<void> MaintenanceTask::append(Records records, Next<> next) {
+Result<void> Task::append(Records records, Next<> next) {
   if (records.empty()) return next();
+  has_written_ = true;
   std::set<std::string> attachments;
   for (const storage::Record& record : records)
     if (storage::is_attachment_key(record.object)) attachments.insert(record.object);
@@ -119,14 +104,13 @@ Result<void> MaintenanceTask::append(Records records, Next<> next) {
   return {};
 }
 
-Result<void> MaintenanceTask::fold(std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from,
-                                   Next<> next) {
+Result<void> Task::fold(std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from, Next<> next) {
   if (upto == 0) return next();
   ports().storage.fold(url(), upto, std::move(snapshot), keep_from, then(std::move(next)));
   return {};
 }
 
-void MaintenanceTask::start_job(std::function<void(Random&)> job, std::function<void()> done) {
+void Task::start_job(std::function<void(Random&)> job, std::function<void()> done) {
   job_ = run_job(
       ports().workers, ports().executor,
       [job = std::move(job), random = DrawnRandom(ports().random.next())]() mutable {
@@ -135,11 +119,19 @@ void MaintenanceTask::start_job(std::function<void(Random&)> job, std::function<
       std::move(done));
 }
 
-storage::Record MaintenanceTask::head_record(const Head& head, std::uint64_t seq) const {
-  return {.object = url(), .seq = seq, .kind = storage::RecordKind::kHead, .bytes = head.encode()};
+storage::Record Task::head_record(const Head& head, std::uint64_t seq) const {
+  return {.object = url(),
+          .seq = seq,
+          .kind = storage::RecordKind::kHead,
+          .time_ms = ports().clock.wall_ms(),
+          .bytes = head.encode()};
 }
 
-void MaintenanceTask::replace_notices(const Head& before, const Head& after) const {
+storage::Record Task::reset_record(const Head& head) const {
+  return {.object = url(), .kind = storage::RecordKind::kReset, .bytes = head.encode()};
+}
+
+void Task::replace_notices(const Head& before, const Head& after) const {
   const bus::Address directory(bus::kRooms);
   for (const auto& [identity, notice] : notices_of(before))
     send_internal(ports().bus, directory, NoticeRemoved{identity, notice});
@@ -147,6 +139,31 @@ void MaintenanceTask::replace_notices(const Head& before, const Head& after) con
   for (const auto& [identity, notice] : notices_of(after))
     if (!std::holds_alternative<bus::Offer>(notice) || after.is_on_offer(ports().clock.wall_ms()))
       send_internal(ports().bus, directory, NoticeAdded{identity, notice});
+}
+
+// ---- RequestTask
+
+Result<void> RequestTask::finish(Value reply) {
+  const bus::RequestId request = bus::request_of(message_.body);
+  bus::Body body = std::holds_alternative<bus::Delete>(message_.body)
+                       ? bus::Body(bus::Done{.request = request})
+                       : bus::ValueReply{.request = request, .value = std::move(reply)};
+  return end(
+      [&] { ports().bus.send({.from = url(), .to = message_.from, .body = std::move(body)}); });
+}
+
+Result<void> RequestTask::refuse(const Error& error, const std::string& rule) {
+  return end([&] { ports().bus.refuse(message_, error, rule); });
+}
+
+void RequestTask::fail(const Error& error) {
+  if (error.code() != Code::kInternal || storage::is_no_space_for_files(error))
+    return ports().bus.refuse(message_, error);
+  // The storage's message may name a path.
+  log::error("room", url() + ": maintenance failed: " + error.message());
+  ports().bus.refuse(message_,
+                     storage::storage_error("the storage failed at " + url() +
+                                            ": see the hub's log, and repeat the request"));
 }
 
 }  // namespace syncline::room

@@ -5,10 +5,10 @@
 namespace syncline::room {
 namespace {
 
-class UsageReport final : public MaintenanceTask {
+class UsageReport final : public RequestTask {
  public:
-  UsageReport(const TaskContext& context, const ObjectState& state)
-      : MaintenanceTask(context),
+  UsageReport(const TaskContext& context, const bus::Message& message, const ObjectState& state)
+      : RequestTask(context, message),
         head_(state.head),
         changed_ms_(state.changed_ms),
         stored_bytes_(
@@ -56,9 +56,9 @@ class UsageReport final : public MaintenanceTask {
 
 }  // namespace
 
-std::shared_ptr<MaintenanceTask> usage_report(const TaskContext& context,
-                                              const ObjectState& state) {
-  return std::make_shared<UsageReport>(context, state);
+std::shared_ptr<Task> usage_report(const TaskContext& context, const bus::Message& message,
+                                   const ObjectState& state) {
+  return std::make_shared<UsageReport>(context, message, state);
 }
 
 }  // namespace syncline::room

@@ -1,4 +1,5 @@
 // The memory budget, and the shares that objects have of it.
+#include "stored/tombstone.hpp"
 #include "support.hpp"
 
 namespace syncline::room::testing {
@@ -64,8 +65,7 @@ TEST_F(MemoryTest, ALoadCountsTheStructsOfASmallSnapshot) {
 }
 
 TEST_F(MemoryTest, ADeletionWithoutALoadRemembersTheWriters) {
-  Head head;
-  bury_stored(store_records(), head, random_);
+  const Head head = tombstone_of({}, writers_of(store_records(), {}, random_, &budget_), {});
   EXPECT_EQ(head.buried.get(7), 60'000U);
   EXPECT_EQ(head.buried.get(8), 1U);
 }

@@ -1,0 +1,21 @@
+// Reads the head that a storage has for an object.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "storage/storage.hpp"
+#include "stored/head.hpp"
+
+namespace syncline::room {
+
+/// Decodes the head that is stored under `url`. Errors: kMalformed if it is damaged or names
+/// another object; kUnavailable if a newer version wrote it.
+Result<Head> read_head(const std::string& url, ByteView bytes);
+
+/// The same from `storage`, without the object's content. Nullopt: the object is missing.
+void read_head(storage::Storage& storage, const std::string& url,
+               std::function<void(Result<std::optional<Head>>)> done);
+
+}  // namespace syncline::room

@@ -1,0 +1,32 @@
+// What remains of a deleted object: a head that keeps its URL gone, and remembers its writers.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "storage/storage.hpp"
+#include "stored/object_state.hpp"
+
+namespace syncline::room {
+
+struct Deleter {
+  std::string identity;
+  std::int64_t now_ms = 0;
+  /// Null: webhooks get no event.
+  EventRecorder* recorder = nullptr;
+};
+
+/// Returns the head of an object after its deletion. Every deletion comes here, with or without a
+/// room. The copies of `writers` are never merged into a later object at this URL.
+Head tombstone_of(Head head, const Writers& writers, const Deleter& by);
+
+/// Returns what a hub stores of a tombstone. It names identities only in undelivered events, and in
+/// the rights that subdocuments may still need.
+Head stripped(Head tombstone);
+
+/// Starts to erase the history and the files of a deleted object.
+void erase_attachments(storage::Storage& storage, const Head& tombstone);
+/// The same for those that an unfinished restore has stored, if `head` is its placeholder.
+void erase_restored(storage::Storage& storage, const Head& head);
+
+}  // namespace syncline::room
