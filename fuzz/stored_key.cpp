@@ -6,7 +6,7 @@
 #include "stored/stored_codec.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace syncline::room;
+  using namespace syncline::stored;
   const auto stored = decode_stored("key", syncline::ByteView(data, size));
   if (!stored.ok()) return 0;
   SYNCLINE_CHECK(decode_stored("key", encode_stored(*stored)).value() == *stored,

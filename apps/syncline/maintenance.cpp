@@ -79,18 +79,18 @@ class ObjectDecoder final : private Random {
     return result.ok() ? Result<void>() : result.error();
   }
   Result<void> load(const std::string& url, const storage::Stored& stored) {
-    SYNCLINE_TRY_ASSIGN(head, room::read_head(url, stored.head));
+    SYNCLINE_TRY_ASSIGN(head, stored::read_head(url, stored.head));
     histories_.add_object(head);
     files_.add_object(head);
     if (peer::owner_of(head.url).ok()) return outcome(peer::decode_stored(*crypto_, stored));
-    return head.deleted_ms ? Result<void>() : outcome(room::load_state(stored, *this));
+    return head.deleted_ms ? Result<void>() : outcome(stored::load_state(stored, *this));
   }
   /// Only client ids are drawn, and nothing is written under them.
   std::uint64_t next() override { return 0x5ca1ab1e; }
 
   bool client_file_ = false;
-  room::HistoryCheck histories_;
-  room::FileCheck files_;
+  stored::HistoryCheck histories_;
+  stored::FileCheck files_;
   const std::shared_ptr<ssb::Crypto> crypto_ = adapters::make_sodium_crypto();
 };
 

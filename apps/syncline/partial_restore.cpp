@@ -27,7 +27,7 @@ constexpr std::size_t kRestoreBytesAtOnce = std::size_t{16} << 20;
 
 /// REQUIRES: storage::is_attachment_key(key).
 std::string incarnation_in(const std::string& key) {
-  if (storage::is_file_key(key)) return room::FileKey::parse(key).incarnation;
+  if (storage::is_file_key(key)) return stored::FileKey::parse(key).incarnation;
   const std::size_t start = key.find('/') + 1;
   return key.substr(start, key.find('/', start) - start);
 }
@@ -62,7 +62,7 @@ class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
   void ask(const char* name, Value arguments, const Result<storage::Stored>& stored,
            void (ObjectSender::*next)(const Value&)) {
     if (!stored.ok()) return done_(stored.error());
-    SharedBytes bytes = share(room::encode_stored(*stored));
+    SharedBytes bytes = share(stored::encode_stored(*stored));
     source_.sent_bytes += bytes->size();
     syncer_.query(bus::Maintain{.url = source_.url,
                                 .op = name,
@@ -87,7 +87,7 @@ class ObjectSender final : public std::enable_shared_from_this<ObjectSender> {
     if (reply["history"] == Value(true))
       keys_.assign(attachments.history.begin(), attachments.history.end());
     for (const Value& id : reply["files"].items()) {
-      const room::FileKey file{source_.object.incarnation, id.string()};
+      const stored::FileKey file{source_.object.incarnation, id.string()};
       for (std::uint64_t part = 0; part < attachments.files.at(file.file); ++part)
         keys_.push_back(file.part(part));
       keys_.push_back(file.record());
@@ -221,7 +221,7 @@ adapters::KeySelection select_objects(const std::string& pattern) {
       if (key.object.find("://") == std::string::npos)
         throw Error(Code::kConflict, "--only needs the data of a hub, not of a client or peer");
       const bool matches = glob_match(glob, key.object);
-      const Result<room::Head> head = room::read_head(key.object, key.head);
+      const Result<stored::Head> head = stored::read_head(key.object, key.head);
       if (!head.ok()) return !matches;
       if (head->deleted_ms || !(matches || (head->parent && glob_match(glob, head->parent->url))))
         return true;
@@ -241,10 +241,10 @@ void RestorePlan::add(const std::string& key, const storage::Stored& stored) {
   std::size_t bytes = stored.snapshot.size();
   for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
   if (!storage::is_attachment_key(key)) {
-    const room::Head head = room::read_head(key, stored.head).value();
+    const stored::Head head = stored::read_head(key, stored.head).value();
     objects[key] = {.outline = {.head = stored.head,
                                 .snapshot = {},
-                                .upto = room::last_seq(stored),
+                                .upto = stored::last_seq(stored),
                                 .tail = {}},
                     .incarnation = head.origin().incarnation,
                     .has_parent = head.parent.has_value(),
@@ -258,8 +258,8 @@ void RestorePlan::add(const std::string& key, const storage::Stored& stored) {
   of_object.largest_bytes = std::max(of_object.largest_bytes, bytes);
   if (storage::is_history_key(key)) of_object.history.push_back(key);
   if (!storage::is_file_record_key(key)) return;
-  if (const auto file = room::FileRecord::decode(stored.head).value(); file->complete)
-    of_object.files[room::FileKey::parse(key).file] = file->parts();
+  if (const auto file = stored::FileRecord::decode(stored.head).value(); file->complete)
+    of_object.files[stored::FileKey::parse(key).file] = file->parts();
 }
 
 int send_objects(const Restore& arguments, const std::string& backup, const RestorePlan& plan) {

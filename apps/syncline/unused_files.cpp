@@ -10,13 +10,13 @@
 namespace syncline::command {
 namespace {
 
-using FileIds = room::FileSearch::Ids;
+using FileIds = stored::FileSearch::Ids;
 
 FileIds in_no_root(Client& hub, const std::string& url, const std::vector<Value>& files) {
   std::vector<std::string> ids;
   ids.reserve(files.size());
   for (const Value& file : files) ids.push_back(file["file"].string());
-  room::FileSearch search(ids);
+  stored::FileSearch search(ids);
   crdt::Doc doc(crdt::DocOptions{.cleanup = false});
   if (const auto applied = doc.apply_update_v1(hub.fetch(url)); !applied.ok())
     throw applied.error();

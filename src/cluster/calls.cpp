@@ -60,13 +60,13 @@ void Calls::remove_if_done(const std::string& url, const bus::Address& session) 
 }
 
 void Calls::add_request(const bus::Message& message, Duration now) {
-  if (const auto* const watch = room::internal_in<room::WatchRights>(message)) {
+  if (const auto* const watch = table::internal_in<table::WatchRights>(message)) {
     watches_.insert_or_assign({message.from, watch->parent}, message);
-  } else if (const auto* const unwatch = room::internal_in<room::UnwatchRights>(message)) {
+  } else if (const auto* const unwatch = table::internal_in<table::UnwatchRights>(message)) {
     watches_.erase({message.from, unwatch->parent});
-  } else if (room::internal_in<room::SubdocumentsNamed>(message) != nullptr) {
+  } else if (table::internal_in<table::SubdocumentsNamed>(message) != nullptr) {
     namings_.emplace_back(now, message);
-  } else if (const auto* const list = room::internal_in<room::ListVolatile>(message)) {
+  } else if (const auto* const list = table::internal_in<table::ListVolatile>(message)) {
     listings_.insert(list->listing);
   } else if (bus::request_of(message.body) != 0) {
     if (bus::is_object(message.to))
@@ -80,7 +80,7 @@ void Calls::add_request(const bus::Message& message, Duration now) {
 }
 
 void Calls::add_reply(const bus::Message& message) {
-  if (const auto* const listed = room::internal_in<room::VolatileListed>(message))
+  if (const auto* const listed = table::internal_in<table::VolatileListed>(message))
     listings_.erase(listed->listing);
   const bool ends = holds_any<bus::Unsubscribed, bus::Deleted>(message.body);
   const bool answers =
@@ -157,7 +157,7 @@ std::vector<bus::Message> Calls::after_callee_loss() const {
   for (const std::uint64_t listing : listings_)
     messages.push_back(
         {.to = bus::Address(bus::kRooms),
-         .body = internal_body(room::VolatileListed{listing, std::vector<bus::Entry>()})});
+         .body = internal_body(table::VolatileListed{listing, std::vector<bus::Entry>()})});
   return messages;
 }
 
@@ -169,7 +169,7 @@ std::vector<bus::Message> Calls::after_caller_loss(const bus::Address& table) co
       messages.push_back({.from = session, .to = url, .body = bus::Unsubscribe{.request = 1}});
   for (const auto& [key, watch] : watches_)
     messages.push_back(
-        {.from = key.first, .to = table, .body = internal_body(room::UnwatchRights{key.second})});
+        {.from = key.first, .to = table, .body = internal_body(table::UnwatchRights{key.second})});
   return messages;
 }
 

@@ -64,7 +64,7 @@ class Calls {
   /// By URL, then session.
   std::map<std::string, std::map<bus::Address, Caller>> objects_;
   /// By the watching table and the parent.
-  std::map<std::pair<bus::Address, room::Origin>, bus::Message> watches_;
+  std::map<std::pair<bus::Address, stored::Origin>, bus::Message> watches_;
   /// These have no reply, so recent ones are repeated.
   std::deque<std::pair<Duration, bus::Message>> namings_;
   std::set<std::uint64_t> listings_;

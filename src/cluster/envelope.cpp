@@ -42,32 +42,32 @@ void fields(Io& io, T& m) {
     io(m.url, m.from, m.until_ms);
   } else if constexpr (is_any<T, bus::Declined>) {
     io(m.url, m.what, m.by, m.reason);
-  } else if constexpr (is_any<T, room::Origin>) {
+  } else if constexpr (is_any<T, stored::Origin>) {
     io(m.url, m.incarnation);
-  } else if constexpr (is_any<T, room::Invited>) {
+  } else if constexpr (is_any<T, stored::Invited>) {
     io(m.identity, m.from, m.pending);
-  } else if constexpr (is_any<T, room::Heritage>) {
+  } else if constexpr (is_any<T, stored::Heritage>) {
     io(m.owner, m.rules, m.invited, m.kicked);
-  } else if constexpr (is_any<T, room::Naming>) {
+  } else if constexpr (is_any<T, table::Naming>) {
     io(m.parent, m.rights, m.by.identity, m.by.token);
-  } else if constexpr (is_any<T, room::NoticeAdded, room::NoticeRemoved>) {
+  } else if constexpr (is_any<T, table::NoticeAdded, table::NoticeRemoved>) {
     io(m.identity, m.notice);
-  } else if constexpr (is_any<T, room::ListVolatile>) {
+  } else if constexpr (is_any<T, table::ListVolatile>) {
     io(m.listing, m.glob, m.after, m.identity, m.token);
-  } else if constexpr (is_any<T, room::VolatileListed>) {
+  } else if constexpr (is_any<T, table::VolatileListed>) {
     io(m.listing, m.entries);
-  } else if constexpr (is_any<T, room::SubdocumentsNamed>) {
+  } else if constexpr (is_any<T, table::SubdocumentsNamed>) {
     io(m.urls, m.naming);
-  } else if constexpr (is_any<T, room::WatchRights, room::UnwatchRights>) {
+  } else if constexpr (is_any<T, table::WatchRights, table::UnwatchRights>) {
     io(m.parent);
-  } else if constexpr (is_any<T, room::WatchTopic>) {
+  } else if constexpr (is_any<T, table::WatchTopic>) {
     io(m.topic, m.glob, m.only);
-  } else if constexpr (is_any<T, room::UnwatchTopic>) {
+  } else if constexpr (is_any<T, table::UnwatchTopic>) {
     io(m.topic);
-  } else if constexpr (is_any<T, room::TopicChanged>) {
+  } else if constexpr (is_any<T, table::TopicChanged>) {
     io(m.topic, m.url, m.depends_on_time);
   } else {
-    static_assert(is_any<T, room::ParentRights>);
+    static_assert(is_any<T, table::ParentRights>);
     io(m.parent, m.rights);
   }
 }
@@ -84,10 +84,10 @@ void bus_only_fields(Io& io, Body& body) {
 /// A value to decode into. Result has no default constructor.
 template <typename T>
 T blank() {
-  if constexpr (is_any<T, room::VolatileListed>)
+  if constexpr (is_any<T, table::VolatileListed>)
     return {0, std::vector<bus::Entry>()};
-  else if constexpr (is_any<T, room::ParentRights>)
-    return {{}, std::shared_ptr<const room::Heritage>()};
+  else if constexpr (is_any<T, table::ParentRights>)
+    return {{}, std::shared_ptr<const stored::Heritage>()};
   else
     return T{};
 }
@@ -107,7 +107,7 @@ class FieldWriter {
   void put(const Bytes& bytes) { writer.var_bytes(bytes); }
   void put(const Value& value) { writer.any(value); }
   void put(const access::Rules& rules) { writer.any(rules.print()); }
-  void put(const room::InvitedList& list) { put(list.entries()); }
+  void put(const stored::InvitedList& list) { put(list.entries()); }
   void put(const std::map<std::string, std::string>& map) {
     writer.var_uint(map.size());
     for (const auto& [key, value] : map) (*this)(key, value);
@@ -177,8 +177,8 @@ class FieldReader {
     if (!parsed.ok()) return reader.fail("invalid access rules");
     rules = *std::move(parsed);
   }
-  void get(room::InvitedList& list) {
-    list = room::InvitedList(next<std::vector<room::Invited>>());
+  void get(stored::InvitedList& list) {
+    list = stored::InvitedList(next<std::vector<stored::Invited>>());
   }
   void get(std::map<std::string, std::string>& map) {
     for (std::uint64_t left = reader.var_uint(); left > 0 && !reader.failed(); --left)
@@ -255,39 +255,41 @@ void read_appendix(FieldReader& in, bus::Body& body) {
 }
 
 /// Writes the roles of the members in `rights`, which may be null.
-void member_roles(FieldWriter& out, const std::shared_ptr<const room::Heritage>& rights) {
+void member_roles(FieldWriter& out, const std::shared_ptr<const stored::Heritage>& rights) {
   if (!rights) return;
-  for (const room::Invited& member : rights->invited) out(member.role);
+  for (const stored::Invited& member : rights->invited) out(member.role);
 }
 
 /// Reads them.
-void member_roles(FieldReader& in, std::shared_ptr<const room::Heritage>& rights) {
+void member_roles(FieldReader& in, std::shared_ptr<const stored::Heritage>& rights) {
   if (!rights) return;
-  std::vector<room::Invited> members = rights->invited.entries();
-  for (room::Invited& member : members) in(member.role);
-  rights = std::make_shared<const room::Heritage>(room::Heritage{
-      rights->owner, rights->rules, room::InvitedList(std::move(members)), rights->kicked});
+  std::vector<stored::Invited> members = rights->invited.entries();
+  for (stored::Invited& member : members) in(member.role);
+  rights = std::make_shared<const stored::Heritage>(stored::Heritage{
+      rights->owner, rights->rules, stored::InvitedList(std::move(members)), rights->kicked});
 }
 
-void member_roles(FieldWriter& out, const std::shared_ptr<const room::Naming>& naming) {
+void member_roles(FieldWriter& out, const std::shared_ptr<const table::Naming>& naming) {
   if (naming) member_roles(out, naming->rights);
 }
 
-void member_roles(FieldReader& in, std::shared_ptr<const room::Naming>& naming) {
+void member_roles(FieldReader& in, std::shared_ptr<const table::Naming>& naming) {
   if (!naming) return;
-  room::Naming complete = *naming;
+  table::Naming complete = *naming;
   member_roles(in, complete.rights);
-  naming = std::make_shared<const room::Naming>(std::move(complete));
+  naming = std::make_shared<const table::Naming>(std::move(complete));
 }
 
 /// Calls `io` with the appendix of an internal message.
 template <typename Io, typename Message>
 void internal_appendix(Io& io, Message& message) {
-  if (auto* const listed = std::get_if<room::VolatileListed>(&message)) io(listed->depends_on_time);
-  if (auto* const changed = std::get_if<room::TopicChanged>(&message)) io(changed->head);
-  if (auto* const named = std::get_if<room::SubdocumentsNamed>(&message))
+  if (auto* const listed = std::get_if<table::VolatileListed>(&message))
+    io(listed->depends_on_time);
+  if (auto* const changed = std::get_if<table::TopicChanged>(&message)) io(changed->head);
+  if (auto* const named = std::get_if<table::SubdocumentsNamed>(&message))
     member_roles(io, named->naming);
-  if (auto* const parent = std::get_if<room::ParentRights>(&message); parent && parent->rights.ok())
+  if (auto* const parent = std::get_if<table::ParentRights>(&message);
+      parent && parent->rights.ok())
     member_roles(io, *parent->rights);
 }
 

@@ -12,7 +12,7 @@
 
 namespace syncline::cluster {
 
-std::string draw_process_name(Random& random) { return room::draw_incarnation(random); }
+std::string draw_process_name(Random& random) { return stored::draw_incarnation(random); }
 
 Node::Node(Executor& executor, const Clock& clock, std::unique_ptr<Broker> broker,
            const Endpoint& where)
@@ -35,7 +35,7 @@ Node::Node(Executor& executor, const Clock& clock, std::unique_ptr<Broker> broke
 
 Handle Node::attach(host::Host& host) {
   host_ = &host;
-  if (room::MemoryBudget* const memory = host.rooms().ports().memory) {
+  if (stored::MemoryBudget* const memory = host.rooms().ports().memory) {
     // The entries from NATS are one more copy.
     storage_.set_check_snapshot(
         [memory](std::uint64_t bytes) { return memory->check_read(bytes + bytes / 2); });
@@ -130,7 +130,8 @@ void Node::publish(const std::shared_ptr<const View>& view) {
     post(shard, [view, hubs_changed](Node& node) {
       node.view_ = view;
       node.router_->set_view(view);
-      if (room::LiveLists* const lists = node.host_->live_lists(); lists != nullptr && hubs_changed)
+      if (table::LiveLists* const lists = node.host_->live_lists();
+          lists != nullptr && hubs_changed)
         lists->cluster_changed(view->lacks_live_lists);
     });
   }

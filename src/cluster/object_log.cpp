@@ -228,7 +228,7 @@ void ObjectLog::read(Done<std::optional<storage::Stored>> done) {
       return read(done);
     }
     // An object that is too large still takes the record that deletes it.
-    if (!content.ok() && room::is_no_memory(content.error()) &&
+    if (!content.ok() && stored::is_no_memory(content.error()) &&
         std::exchange(content_, Content::kLoaded) != Content::kLoaded)
       summary_ = {};
     if (!content.ok() && content.error().reason() != storage::kDamaged)

@@ -18,12 +18,12 @@ constexpr std::uint8_t kAnnouncement = 1;
 
 /// The sender of an internal message does not know the threads of the receiver.
 bus::Address recipient_of_internal(const bus::Message& message, std::size_t shard) {
-  if (room::internal_in<room::ParentRights>(message) != nullptr) return message.to;
-  if (room::internal_in<room::TopicChanged>(message) != nullptr) return bus::Address(bus::kLists);
-  const bool to_directory = room::internal_in<room::NoticeAdded>(message) != nullptr ||
-                            room::internal_in<room::NoticeRemoved>(message) != nullptr ||
-                            room::internal_in<room::VolatileListed>(message) != nullptr;
-  return to_directory ? bus::Address(bus::kRooms) : room::table_address(shard);
+  if (table::internal_in<table::ParentRights>(message) != nullptr) return message.to;
+  if (table::internal_in<table::TopicChanged>(message) != nullptr) return bus::Address(bus::kLists);
+  const bool to_directory = table::internal_in<table::NoticeAdded>(message) != nullptr ||
+                            table::internal_in<table::NoticeRemoved>(message) != nullptr ||
+                            table::internal_in<table::VolatileListed>(message) != nullptr;
+  return to_directory ? bus::Address(bus::kRooms) : table::table_address(shard);
 }
 
 }  // namespace
@@ -48,7 +48,7 @@ std::vector<bus::Message> Peers::set_view(std::shared_ptr<const View> view) {
     const Peer& peer = removed.mapped();
     // If this hub is the one that is gone, so are its rooms.
     if (same_self) {
-      const bus::Address table = room::table_address(ports_.bus.shard());
+      const bus::Address table = table::table_address(ports_.bus.shard());
       for (bus::Message& message : peer.incoming.after_caller_loss(table)) {
         message.from = remote_address(endpoint, message.from);
         messages.push_back(std::move(message));

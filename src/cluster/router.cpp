@@ -21,9 +21,11 @@ namespace {
 /// The object whose owner must handle `message`, or null.
 const std::string* object_of(const bus::Message& message) {
   if (bus::is_object(message.to)) return &message.to;
-  if (const auto* watch = room::internal_in<room::WatchRights>(message)) return &watch->parent.url;
-  if (const auto* stop = room::internal_in<room::UnwatchRights>(message)) return &stop->parent.url;
-  const auto* const named = room::internal_in<room::SubdocumentsNamed>(message);
+  if (const auto* watch = table::internal_in<table::WatchRights>(message))
+    return &watch->parent.url;
+  if (const auto* stop = table::internal_in<table::UnwatchRights>(message))
+    return &stop->parent.url;
+  const auto* const named = table::internal_in<table::SubdocumentsNamed>(message);
   return named != nullptr ? &named->urls.front() : nullptr;
 }
 
@@ -62,7 +64,7 @@ bool needs_head_16(const bus::Body& body) {
 
 }  // namespace
 
-Router::Router(room::RoomTable& table, ClusterStorage& storage, Peers& peers)
+Router::Router(table::RoomTable& table, ClusterStorage& storage, Peers& peers)
     : table_(table), ports_(table.ports()), storage_(storage), peers_(peers) {
   ports_.bus.set_gateway(this);
   peers_.set_on_moved([this](const std::string& url, const Endpoint& former) {
@@ -86,14 +88,15 @@ bool Router::take(bus::Message& message) {
     return true;
   }
   if (is_internal(message)) {
-    const bool is_notice = room::internal_in<room::NoticeAdded>(message) != nullptr ||
-                           room::internal_in<room::NoticeRemoved>(message) != nullptr;
+    const bool is_notice = table::internal_in<table::NoticeAdded>(message) != nullptr ||
+                           table::internal_in<table::NoticeRemoved>(message) != nullptr;
     if (is_notice && !bus::is_remote(message.from))
       for (const auto& [hub, threads] : view_->hubs) peers_.send({hub, 0}, message);
-    const auto* const named = room::internal_in<room::SubdocumentsNamed>(message);
+    const auto* const named = table::internal_in<table::SubdocumentsNamed>(message);
     if (named != nullptr && named->urls.size() > 1) {
       for (const std::string& url : named->urls)
-        room::send_internal(ports_.bus, message.to, room::SubdocumentsNamed{{url}, named->naming});
+        table::send_internal(ports_.bus, message.to,
+                             table::SubdocumentsNamed{{url}, named->naming});
       return true;
     }
   }
@@ -140,7 +143,7 @@ std::vector<bus::Address> Router::remote_tables() const {
   std::vector<bus::Address> tables;
   for (const auto& [hub, threads] : view_->hubs)
     for (std::size_t shard = 0; shard < threads; ++shard)
-      tables.push_back(remote_address({hub, shard}, room::table_address(shard)));
+      tables.push_back(remote_address({hub, shard}, table::table_address(shard)));
   return tables;
 }
 
@@ -239,7 +242,7 @@ void Router::resume(bus::Message message, const Endpoint* owner) {
 void Router::reject(bus::Message message, const Error& error) {
   if (!is_internal(message)) return ports_.bus.refuse(message, error);
   // A late UnwatchRights could cancel a newer watch; a missing one only costs a few messages.
-  if (room::internal_in<room::UnwatchRights>(message) == nullptr)
+  if (table::internal_in<table::UnwatchRights>(message) == nullptr)
     retries_.push_back(std::move(message));
 }
 
@@ -260,8 +263,8 @@ void Router::move_objects(const std::string& hub, std::size_t count) {
     if (room == nullptr) continue;
     const Endpoint successor{hub, bus::shard_of_object(url, target->second)};
     const std::string incarnation = room->head().origin().incarnation;
-    std::vector<std::string> attachments = room::file_prefixes(incarnation);
-    attachments.push_back(room::history_prefix(incarnation));
+    std::vector<std::string> attachments = stored::file_prefixes(incarnation);
+    attachments.push_back(stored::history_prefix(incarnation));
     waiting_[url].locating = true;
     table_.give_away(url, scope_.bind([this, url, attachments, successor] {
       storage_.hand_over(url, attachments, successor,

@@ -23,7 +23,7 @@ namespace syncline::cluster {
 class Router final : public bus::Gateway {
  public:
   /// The references must outlive it.
-  Router(room::RoomTable& table, ClusterStorage& storage, Peers& peers);
+  Router(table::RoomTable& table, ClusterStorage& storage, Peers& peers);
   ~Router() override;
   Router(const Router&) = delete;
   Router& operator=(const Router&) = delete;
@@ -67,7 +67,7 @@ class Router final : public bus::Gateway {
   void give_up_objects();
   void sweep();
 
-  room::RoomTable& table_;
+  table::RoomTable& table_;
   const room::Ports& ports_;
   ClusterStorage& storage_;
   Peers& peers_;

@@ -115,7 +115,7 @@ void AuthorizationRequests::send(Waiting waiting) {
                                  {"data", std::move(data)}});
   transport::OutgoingRequest request = webhook::make_signed_request(
       settings_->url, settings_->secrets,
-      {room::draw_incarnation(random_), std::move(payload), now_ms}, hmac_);
+      {stored::draw_incarnation(random_), std::move(payload), now_ms}, hmac_);
   request.timeout = tuning::kAuthorizationTimeout;
   const std::uint64_t id = ++last_id_;
   Handle handle = http_->send(

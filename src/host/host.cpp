@@ -84,7 +84,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
   file_sweep_.emplace(rooms_.ports());
   // A frame is held several times before a room can reject it.
   ports_.uploads.frame_bytes_max = std::max(
-      room::object_limit(tuning::kUploadPerObjectByte * options.object_bytes, options.memory),
+      stored::object_limit(tuning::kUploadPerObjectByte * options.object_bytes, options.memory),
       transport::tuning::kMessageBytesMax);
 }
 

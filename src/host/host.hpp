@@ -43,7 +43,7 @@ struct HostOptions {
   /// What holds for all objects here; null: each has its own rules, and nobody is in a group.
   const access::Policy* policy = nullptr;
   /// Which objects have a history; null: none.
-  const room::HistorySettings* history = nullptr;
+  const stored::HistorySettings* history = nullptr;
   /// From an open connection to its hello, or first token. Past it: closed with 4408.
   Duration handshake = tuning::kHelloTimeout;
   /// How long a session may read too slowly. Past it: closed with 1013.
@@ -66,7 +66,7 @@ struct HostOptions {
   /// Shared by the hosts of all threads; null: none.
   Quotas* quotas = nullptr;
   /// Shared too; null: memory is not limited.
-  room::MemoryBudget* memory = nullptr;
+  stored::MemoryBudget* memory = nullptr;
 };
 
 /// What one host is doing and has done.
@@ -80,7 +80,7 @@ struct HostStatistics {
   /// Of the whole hub; only in the first shard's, and only if quotas are set.
   std::optional<QuotaCounters> quotas = {};
   /// Of the whole storage; only in the first shard's.
-  std::optional<room::FileTotals> files = {};
+  std::optional<table::FileTotals> files = {};
 };
 
 /// Identity. Thread: its executor.
@@ -114,15 +114,15 @@ class Host {
   }
   /// Whether connections may call themselves whatever they like.
   bool believes_everybody() const { return &ports_.verifier == &local_; }
-  const room::RoomTable& rooms() const { return rooms_; }
-  room::RoomTable& rooms() { return rooms_; }
+  const table::RoomTable& rooms() const { return rooms_; }
+  table::RoomTable& rooms() { return rooms_; }
   /// For callers in this process that send requests to rooms without a session.
   bus::Bus& bus() { return bus_; }
   const room::Counters& counters() const { return counters_; }
   // These three are null except on the first shard.
-  room::Directory* directory() { return directory_ ? &*directory_ : nullptr; }
-  room::LiveLists* live_lists() { return live_lists_ ? &*live_lists_ : nullptr; }
-  room::FileSweep* file_sweep() { return file_sweep_ ? &*file_sweep_ : nullptr; }
+  table::Directory* directory() { return directory_ ? &*directory_ : nullptr; }
+  table::LiveLists* live_lists() { return live_lists_ ? &*live_lists_ : nullptr; }
+  table::FileSweep* file_sweep() { return file_sweep_ ? &*file_sweep_ : nullptr; }
   ClusterMember* cluster() { return cluster_; }
   /// May be null.
   Quotas* quotas() { return ports_.quotas; }
@@ -186,12 +186,12 @@ class Host {
   FrameCache frames_;
   room::Counters counters_;
   const std::unique_ptr<Webhooks> webhooks_;
-  room::RoomTable rooms_;
+  table::RoomTable rooms_;
   /// On the first shard only.
-  std::optional<room::Directory> directory_;
-  std::optional<room::LiveLists> live_lists_;
-  std::optional<room::FileSweep> file_sweep_;
-  std::optional<room::FileCensus> file_census_;
+  std::optional<table::Directory> directory_;
+  std::optional<table::LiveLists> live_lists_;
+  std::optional<table::FileSweep> file_sweep_;
+  std::optional<table::FileCensus> file_census_;
   const SessionPorts ports_;
   /// A copy without quotas.
   SessionPorts internal_ports_ = ports_;

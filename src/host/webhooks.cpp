@@ -15,9 +15,10 @@ Webhooks::Webhooks(Executor& executor, Clock& clock, Random& random, Host& host)
       host_(host),
       dispatcher_(
           {executor, clock, random, *this,
-           [this](room::ReceiverId receiver, Duration until) { share_pause(receiver, until); }}) {}
+           [this](stored::ReceiverId receiver, Duration until) { share_pause(receiver, until); }}) {
+}
 
-void Webhooks::share_pause(room::ReceiverId receiver, Duration until) {
+void Webhooks::share_pause(stored::ReceiverId receiver, Duration until) {
   for (std::size_t shard = 0; shard < host_.bus().shards(); ++shard)
     if (shard != host_.bus().shard())
       host_.post(shard, [=](Host& other) { other.webhooks().dispatcher().pause(receiver, until); });
@@ -30,7 +31,7 @@ void Webhooks::configure(const std::vector<webhook::Receiver>& receivers,
   dispatcher_.configure(receivers, {.http = http, .hmac = hmac, .concurrency = concurrency});
 }
 
-void Webhooks::edit(const std::string& url, const room::OutboxEdit& change,
+void Webhooks::edit(const std::string& url, const stored::OutboxEdit& change,
                     const std::function<void(Result<void>)>& done) {
   const auto on_edited = [this, alive = scope_.watch(), url, change,
                           done](const Result<void>& edited) {
@@ -39,7 +40,7 @@ void Webhooks::edit(const std::string& url, const room::OutboxEdit& change,
     if (edited.ok() || host_.cluster() == nullptr) return done(edited);
     host_.cluster()->claim(url, [change, done, edited](const Result<bool>& owned) {
       if (!owned.ok() || *owned) return done(edited);
-      room::EventOutbox none;
+      stored::EventOutbox none;
       change(none);
       done({});
     });
@@ -88,8 +89,8 @@ void Webhooks::end_scan(const Result<void>& result) {
 void Webhooks::distribute(const std::vector<storage::ListEntry>& page) {
   std::map<std::size_t, Found> by_shard;
   for (const storage::ListEntry& entry : page) {
-    if (!room::Head::may_have_events(entry.head)) continue;
-    Result<room::Head> head = room::read_head(entry.object, entry.head);
+    if (!stored::Head::may_have_events(entry.head)) continue;
+    Result<stored::Head> head = stored::read_head(entry.object, entry.head);
     if (head.ok() && !head->outbox.empty())
       by_shard[host_.bus().shard_of(entry.object)].emplace_back(entry.object,
                                                                 std::move(head->outbox));

@@ -32,12 +32,12 @@ class Webhooks final : private webhook::Outboxes {
   webhook::Dispatcher& dispatcher() { return dispatcher_; }
 
  private:
-  using Found = std::vector<std::pair<std::string, room::EventOutbox>>;
+  using Found = std::vector<std::pair<std::string, stored::EventOutbox>>;
 
-  void edit(const std::string& url, const room::OutboxEdit& change,
+  void edit(const std::string& url, const stored::OutboxEdit& change,
             const std::function<void(Result<void>)>& done) override;
 
-  void share_pause(room::ReceiverId receiver, Duration until);
+  void share_pause(stored::ReceiverId receiver, Duration until);
   void scan(const std::string& after);
   void distribute(const std::vector<storage::ListEntry>& page);
   void adopt(const Found& found);

@@ -101,7 +101,7 @@ void add_quota_metrics(MetricsPage& page, const host::QuotaCounters& counters) {
   page.add(counters.identities);
 }
 
-void add_file_metrics(MetricsPage& page, const room::FileTotals& totals) {
+void add_file_metrics(MetricsPage& page, const table::FileTotals& totals) {
   page.begin("files", "gauge", "Stored files. Each hub of a cluster reports all of them.");
   page.add(totals.files);
   page.begin("file_bytes", "gauge", "Bytes of these files.");

@@ -11,7 +11,7 @@
 #include "peer/warnings.hpp"
 #include "storage/storage.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 class RoomTable;
 }
 
@@ -39,7 +39,7 @@ struct Context {
   const ssb::KeyPair keys;
   const StoreOptions options;
   /// Set when the peer starts.
-  room::RoomTable* rooms = nullptr;
+  table::RoomTable* rooms = nullptr;
   /// Logs what other peers send wrongly.
   log::Throttle rejections{executor, "peer"};
   Warnings warnings = {};

@@ -133,7 +133,7 @@ Peer::Peer(ssb::Environment environment, Random& random, storage::Storage& stora
 
 Peer::~Peer() = default;
 
-void Peer::start(room::RoomTable& rooms, Done<> done) {
+void Peer::start(table::RoomTable& rooms, Done<> done) {
   Impl& peer = *impl_;
   peer.context.rooms = &rooms;
   rooms.ports().bus.set_interceptor(&peer.gateway);

@@ -51,7 +51,7 @@ class Peer {
 
   /// Reads the store, listens and dials. The host must get no client before `done`. Errors: those
   /// of the storage and of transport::Network::listen().
-  void start(room::RoomTable& rooms, Done<> done);
+  void start(table::RoomTable& rooms, Done<> done);
 
   const ssb::KeyPair& keys() const;
   /// The result of the command `status`.

@@ -16,8 +16,9 @@ storage::Ticket RoomStorage::append(std::vector<storage::Record> records,
   std::vector<Bytes> updates;
   for (storage::Record& record : records) {
     if (record.kind != storage::RecordKind::kUpdate) {
-      take_head(*object, room::Head::decode(record.bytes).value());
-    } else if (!room::Holders::client_in(record.bytes) && !room::Credits::is_record(record.bytes)) {
+      take_head(*object, stored::Head::decode(record.bytes).value());
+    } else if (!stored::Holders::client_in(record.bytes) &&
+               !stored::Credits::is_record(record.bytes)) {
       updates.push_back(std::move(record.bytes));
     }
   }
@@ -27,13 +28,13 @@ storage::Ticket RoomStorage::append(std::vector<storage::Record> records,
   return 0;
 }
 
-void RoomStorage::take_head(Object& object, const room::Head& head) const {
+void RoomStorage::take_head(Object& object, const stored::Head& head) const {
   const Membership& membership = object.membership();
   if (!object.ready() || membership.founder() != context_.self() || membership.deleted()) return;
   if (head.deleted_ms) return object.remove();
   if (membership.created()) return;
   object.create(head);
-  for (const room::Invited& invited : head.invited) {
+  for (const stored::Invited& invited : head.invited) {
     // The gateway has checked the identities.
     const Result<void> granted =
         object.set_role(parse_identity(invited.identity).value(), Role::kReader);

@@ -29,7 +29,7 @@ class RoomStorage final : public storage::Storage {
 
  private:
   /// Turns the creation or deletion that `head` records into control entries.
-  void take_head(Object& object, const room::Head& head) const;
+  void take_head(Object& object, const stored::Head& head) const;
 
   Context& context_;
   Objects& objects_;

@@ -58,9 +58,9 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
   if (request.nonce.size() > kNonceBytes)
     return Error(Code::kMalformed,
                  "the nonce is longer than " + std::to_string(kNonceBytes) + " bytes");
-  if (request.invite.size() > kInvited)
-    return Error(Code::kTooLarge,
-                 "an object can have at most " + std::to_string(kInvited) + " invited identities");
+  if (request.invite.size() > stored::kInvited)
+    return Error(Code::kTooLarge, "an object can have at most " + std::to_string(stored::kInvited) +
+                                      " invited identities");
   SYNCLINE_TRY_ASSIGN(rules, rules_for(bus::rules_in(request.access), identity));
   SYNCLINE_TRY_ASSIGN(initial, state_of(request.state));
   if (initial)
@@ -86,7 +86,7 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
       return Error(Code::kMalformed, "anonymous sessions cannot be invited");
     out.head.invited.set({invited, std::string(identity), true});
   }
-  SYNCLINE_TRY(check_invited(out.head.invited, request.url, 0));
+  SYNCLINE_TRY(stored::check_invited(out.head.invited, request.url, 0));
   if (initial)
     SYNCLINE_TRY(
         access::check_initial_content(*initial, out.head.rules, out.head.subject(identity, token),
@@ -95,9 +95,10 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
   return out;
 }
 
-Head new_head(Head head, const std::string& url, std::uint64_t base_seq, const Ports& ports) {
+stored::Head new_head(stored::Head head, const std::string& url, std::uint64_t base_seq,
+                      const Ports& ports) {
   head.url = url;
-  head.incarnation = draw_incarnation(ports.random);
+  head.incarnation = stored::draw_incarnation(ports.random);
   head.created_ms = ports.clock.wall_ms();
   head.base_seq = base_seq;
   head.is_childless = ports.replicator == nullptr;

@@ -12,7 +12,7 @@ namespace syncline::room {
 
 struct Creation {
   /// Without incarnation, time and base_seq.
-  Head head;
+  stored::Head head;
   std::optional<crdt::Update> initial;
 };
 
@@ -27,6 +27,7 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
                                 const access::Token* token, const access::Circumstances& now = {});
 
 /// Completes the head of a new object. `base_seq`: the last number of its predecessor's log.
-Head new_head(Head head, const std::string& url, std::uint64_t base_seq, const Ports& ports);
+stored::Head new_head(stored::Head head, const std::string& url, std::uint64_t base_seq,
+                      const Ports& ports);
 
 }  // namespace syncline::room

@@ -30,7 +30,7 @@ inline constexpr const char* kPartialRead = "partial_read";
 class RoomGate final : public bus::Gate {
  public:
   /// All outlive the gate; the head may change. `policy`: the hub's, or null.
-  RoomGate(const Head& head, const Outputs& outputs, const Clock& clock, Counters& counters,
+  RoomGate(const stored::Head& head, const Outputs& outputs, const Clock& clock, Counters& counters,
            const access::Policy* policy)
       : head_(head), outputs_(outputs), clock_(clock), counters_(counters), policy_(policy) {}
 
@@ -80,7 +80,7 @@ class RoomGate final : public bus::Gate {
   Result<void> judge(const bus::Message& message, const Question& asked) const;
   bool knocks(const bus::Message& message) const;
 
-  const Head& head_;
+  const stored::Head& head_;
   const Outputs& outputs_;
   const Clock& clock_;
   Counters& counters_;

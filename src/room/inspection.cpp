@@ -50,7 +50,7 @@ Result<access::Token> assumed_token(const Value& arguments) {
   return token;
 }
 
-access::Subject inspected_subject(const Head& head, const bus::Message& message,
+access::Subject inspected_subject(const stored::Head& head, const bus::Message& message,
                                   const Inspection& asked, const access::Policy* policy) {
   const std::string identity = asked.identity.value_or(message.identity);
   if (!asked.token && (identity == message.identity || !message.token))
@@ -130,10 +130,10 @@ Value list_subscribers(Subscribers& subscribers, const Presence* presence,
       {{"count", subscribers.size()}, {"all", all}, {"subscribers", std::move(listed)}});
 }
 
-Result<Value> check_access(const ObjectState& state, const access::Circumstances& now,
+Result<Value> check_access(const stored::ObjectState& state, const access::Circumstances& now,
                            const bus::Message& message, const Inspection& asked,
                            const access::Target& target, bool reads_all) {
-  const Head& head = state.head;
+  const stored::Head& head = state.head;
   const access::Subject subject = inspected_subject(head, message, asked, now.hub);
   const bool kicked =
       subject.grant == access::Role::kNone && head.find_kicked(subject.identity) != nullptr;

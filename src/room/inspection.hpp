@@ -40,7 +40,7 @@ Value list_subscribers(Subscribers& subscribers, const Presence* presence,
 
 /// The values that rules read are named only if the sender `reads_all`. REQUIRES: it may ask this;
 /// see is_hypothetical().
-Result<Value> check_access(const ObjectState& state, const access::Circumstances& now,
+Result<Value> check_access(const stored::ObjectState& state, const access::Circumstances& now,
                            const bus::Message& message, const Inspection& asked,
                            const access::Target& target, bool reads_all);
 

@@ -8,7 +8,7 @@
 
 namespace syncline::room {
 
-JobQueue::JobQueue(const Ports& ports, const ObjectState& state, Turns& turns)
+JobQueue::JobQueue(const Ports& ports, const stored::ObjectState& state, Turns& turns)
     : ports_(ports), state_(state), turns_(turns) {
   if (state.snapshot_bytes == 0) return;
   const crdt::StateVector stored = state.doc->state_vector();

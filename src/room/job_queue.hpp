@@ -26,7 +26,7 @@ class JobQueue {
   };
 
   /// All arguments must outlive the queue.
-  JobQueue(const Ports& ports, const ObjectState& state, Turns& turns);
+  JobQueue(const Ports& ports, const stored::ObjectState& state, Turns& turns);
   /// Waits for a running job, and drops the deferred tasks.
   ~JobQueue();
   JobQueue(const JobQueue&) = delete;
@@ -77,7 +77,7 @@ class JobQueue {
   std::function<void()> bind_free(std::function<void()> task);
 
   const Ports& ports_;
-  const ObjectState& state_;
+  const stored::ObjectState& state_;
   Turns& turns_;
   std::uint64_t unread_units_ = 0;
   bool large_ = false;

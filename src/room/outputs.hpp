@@ -16,7 +16,7 @@ namespace syncline::room {
 /// An update was integrated: acknowledge it to its author, and fan it out if it has a number.
 struct ChangeOutput {
   std::uint64_t seq = 0;  ///< 0: it brought nothing new
-  MemberId author = 0;
+  stored::MemberId author = 0;
   std::uint64_t sequence = 0;  ///< the author's number of it; 0: it is not to be acknowledged
 };
 

@@ -13,11 +13,14 @@
 #include "room/tuning.hpp"
 #include "storage/storage.hpp"
 
-namespace syncline::room {
-
+namespace syncline::stored {
 class EventRecorder;
 class HistorySettings;
 class MemoryBudget;
+}  // namespace syncline::stored
+
+namespace syncline::room {
+
 class Replicator;
 
 /// What rooms are built on. All outlive them.
@@ -31,7 +34,7 @@ struct Ports {
   /// What the hub says for all its objects; null for nothing.
   const access::Policy* policy = nullptr;
   /// Null if no object has a history.
-  const HistorySettings* history = nullptr;
+  const stored::HistorySettings* history = nullptr;
   /// What an object may take in memory. Past it what adds to it is refused with 413 "object_full".
   std::size_t object_bytes = kObjectBytesMost;
   /// What one conversion may take in memory. Past it: 413.
@@ -46,9 +49,9 @@ struct Ports {
   /// Null if no object is replicated.
   Replicator* replicator = nullptr;
   /// Null if there are no webhooks.
-  EventRecorder* recorder = nullptr;
+  stored::EventRecorder* recorder = nullptr;
   /// Null if memory is not limited.
-  MemoryBudget* memory = nullptr;
+  stored::MemoryBudget* memory = nullptr;
 };
 
 }  // namespace syncline::room

@@ -46,20 +46,20 @@ Value kicks_for(const bus::Message& request, const RoomServices& room) {
 /// Describes the object as the sender of `request` sees it.
 Value description_of(const RoomServices& room, const bus::Message& request, Extent extent,
                      bool has_history) {
-  const Head& head = room.state.head;
+  const stored::Head& head = room.state.head;
   Value::Object clocks;
   const crdt::StateVector state_vector = room.state.doc->state_vector();
   for (const auto& [client, clock] : state_vector.clocks())
     clocks.emplace_back(std::to_string(client), clock);
   Value::Array invited;
   Value::Array members;
-  for (const Invited& one : head.all_invited()) {
+  for (const stored::Invited& one : head.all_invited()) {
     invited.emplace_back(one.identity);
     members.push_back(Value::object(
         {{"identity", one.identity}, {"role", one.role.empty() ? Value() : Value(one.role)}}));
   }
   Value::Array declined;
-  for (const Declined& one : head.declined)
+  for (const stored::Declined& one : head.declined)
     if (one.to == request.identity)
       declined.push_back(
           Value::object({{"by", one.by}, {"what", one.what}, {"reason", one.reason}}));
@@ -96,8 +96,8 @@ Value description_of(const RoomServices& room, const bus::Message& request, Exte
   return out;
 }
 
-Result<Value> read_as(const access::Sight* sight, const ObjectState& state, const bus::Read& read,
-                      std::uint64_t memory_max) {
+Result<Value> read_as(const access::Sight* sight, const stored::ObjectState& state,
+                      const bus::Read& read, std::uint64_t memory_max) {
   if (sight == nullptr) return read_reply(*state.doc, read, memory_max);
   if (const auto copy = PathCopy::of(state, sight, {read.root, read.kind, read.pointer})) {
     bus::Read inside = read;
@@ -109,7 +109,7 @@ Result<Value> read_as(const access::Sight* sight, const ObjectState& state, cons
 }
 
 /// The sizes of the whole object would reveal hidden values.
-Extent visible_extent(const ObjectState& state, const access::Sight& sight) {
+Extent visible_extent(const stored::ObjectState& state, const access::Sight& sight) {
   const std::unique_ptr<crdt::Doc> copy = visible_copy(state, sight);
   return {.bytes = copy->encode_state_as_update_v1().size(),
           .content_bytes = crdt::usage_of(*copy).content_bytes,
@@ -239,11 +239,12 @@ std::vector<bus::Part> Reads::missing(const crdt::StateVector& theirs,
 
 std::vector<bus::Part> Reads::all_missing(const crdt::StateVector& theirs,
                                           std::optional<std::uint64_t> after) {
-  const ObjectState& state = room_.state;
+  const stored::ObjectState& state = room_.state;
   if (!after && theirs.empty()) return {{{}, whole_state()}};
   if (!after) return {{{}, share(state.doc->encode_state_as_update_v1(theirs))}};
   std::vector<bus::Part> parts = state.tail.parts(*after, state.seq);
-  for (bus::Part& part : parts) part.update = without_deleted(std::move(part.update), *state.doc);
+  for (bus::Part& part : parts)
+    part.update = stored::without_deleted(std::move(part.update), *state.doc);
   return parts;
 }
 

@@ -67,7 +67,8 @@ bool takes_models_from(crdt::SharedType& list, const Route& route, std::size_t d
 }
 
 /// Whether a copy for `sight` needs an earlier value of a key beside `last`, its last one.
-bool needs_earlier_value(const ObjectState& state, const access::Sight& sight, crdt::ID last) {
+bool needs_earlier_value(const stored::ObjectState& state, const access::Sight& sight,
+                         crdt::ID last) {
   const auto until = crdt::has_origin(*state.doc, last) ? std::optional(last) : std::nullopt;
   const auto values = Mask(sight, *state.doc, state.authorship).earlier_values(last, until);
   return values.has_collected && values.last_present;
@@ -75,7 +76,8 @@ bool needs_earlier_value(const ObjectState& state, const access::Sight& sight, c
 
 }  // namespace
 
-std::unique_ptr<crdt::Doc> visible_copy(const ObjectState& state, const access::Sight& sight) {
+std::unique_ptr<crdt::Doc> visible_copy(const stored::ObjectState& state,
+                                        const access::Sight& sight) {
   Mask mask(sight, *state.doc, state.authorship);
   if (const std::optional<Bytes> small = mask.small_state(Mask::Marked::kNo))
     return document_of(*small);
@@ -85,7 +87,7 @@ std::unique_ptr<crdt::Doc> visible_copy(const ObjectState& state, const access::
 /// Finds the structs of a copy. Its functions return false if only a whole copy does.
 class PathCopy::Builder {
  public:
-  Builder(const ObjectState& state, const access::Sight* sight, PathCopy& copy)
+  Builder(const stored::ObjectState& state, const access::Sight* sight, PathCopy& copy)
       : state_(state), doc_(*state.doc), sight_(sight), copy_(copy), excerpt_(doc_) {}
 
   /// `routes` go on below `map` with their token `depth`.
@@ -188,7 +190,7 @@ class PathCopy::Builder {
     return add_value(*element, routes, depth + 1);
   }
 
-  const ObjectState& state_;
+  const stored::ObjectState& state_;
   const crdt::Doc& doc_;
   const access::Sight* const sight_;
   PathCopy& copy_;
@@ -198,7 +200,7 @@ class PathCopy::Builder {
   std::size_t open_lists_ = 0;
 };
 
-std::optional<PathCopy> PathCopy::of(const ObjectState& state, const access::Sight* sight,
+std::optional<PathCopy> PathCopy::of(const stored::ObjectState& state, const access::Sight* sight,
                                      const bus::Place& place, std::span<const Visit> visits) {
   const crdt::Doc& doc = *state.doc;
   if (place.root != "data" || (!place.kind.empty() && place.kind != "map") ||

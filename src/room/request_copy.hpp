@@ -14,11 +14,12 @@
 namespace syncline::room {
 
 /// Returns a document with what `sight` shows of the object.
-std::unique_ptr<crdt::Doc> visible_copy(const ObjectState& state, const access::Sight& sight);
+std::unique_ptr<crdt::Doc> visible_copy(const stored::ObjectState& state,
+                                        const access::Sight& sight);
 
 /// Runs `read` on the document, or on its visible copy if there is a `sight`.
 template <typename Read>
-auto read_visible(const ObjectState& state, const access::Sight* sight, Read read) {
+auto read_visible(const stored::ObjectState& state, const access::Sight* sight, Read read) {
   return sight != nullptr ? read(*visible_copy(state, *sight)) : read(*state.doc);
 }
 
@@ -36,9 +37,9 @@ class PathCopy {
 
   /// Returns nullopt unless all `visits` are inside the JSON of the root "data". They are in the
   /// order of their use, and stand for `place.pointer`. `sight` may be null.
-  static std::optional<PathCopy> of(const ObjectState& state, const access::Sight* sight,
+  static std::optional<PathCopy> of(const stored::ObjectState& state, const access::Sight* sight,
                                     const bus::Place& place, std::span<const Visit> visits);
-  static std::optional<PathCopy> of(const ObjectState& state, const access::Sight* sight,
+  static std::optional<PathCopy> of(const stored::ObjectState& state, const access::Sight* sight,
                                     const bus::Place& place) {
     const Visit visit{place.pointer};
     return of(state, sight, place, {&visit, 1});

@@ -34,7 +34,7 @@ bool concerns_history(const bus::Message& message) {
 }
 
 template <typename M>
-concept ChangesPeople = requires(Head& head, const Requester& by, const M& request) {
+concept ChangesPeople = requires(stored::Head& head, const Requester& by, const M& request) {
   change_people(head, by, request);
 };
 
@@ -50,7 +50,7 @@ std::size_t payload_bytes(const bus::Body& body) {
 
 }  // namespace
 
-Room::Room(Ports ports, RoomEvents& events, ObjectState state)
+Room::Room(Ports ports, RoomEvents& events, stored::ObjectState state)
     : ports_(ports),
       events_(events),
       state_(std::move(state)),
@@ -210,13 +210,13 @@ void Room::create(const bus::Message& message, std::optional<crdt::Update> initi
     list_notices_.entry_changed();
     if (!jobs_.is_large()) access::log_data_warnings(url(), state_.head.rules, *state_.doc);
     answer_created(request);
-    for (const Invited& invited : state_.head.invited)
+    for (const stored::Invited& invited : state_.head.invited)
       announce({invited.identity, bus::Invitation{.url = url(), .from = invited.from}});
   });
 }
 
 void Room::create_again(const bus::Message& message, const bus::Create& request) {
-  const Head& head = state_.head;
+  const stored::Head& head = state_.head;
   // Whoever made it may have given it away since, and is among the invited then.
   const access::Subject caller = head.subject(message.identity, message.token.get());
   const bool repeated =
@@ -243,7 +243,7 @@ void Room::answer_created(const bus::Message& message) {
   // The creator has the whole first state, which the rules may not let it keep.
   if (end_if_view_changed(member)) return;
   // A creator assumes that a preset lets it write everything, but the hub's rules may not.
-  const Head& head = state_.head;
+  const stored::Head& head = state_.head;
   if (member.verdict.verdict == access::Verdict::kByPath && head.rules.print().is_string())
     services_.send(message.from, bus::Changed{.epoch = head.epoch,
                                               .owner = head.owner,
@@ -255,7 +255,7 @@ void Room::answer_created(const bus::Message& message) {
 void Room::subscribe(const bus::Message& message, const bus::Subscribe& request) {
   if (const Result<void> judged = gate_.judge(message); !judged.ok())
     return calls_.request_join(message, judged.error());
-  const Head& head = state_.head;
+  const stored::Head& head = state_.head;
   if (const Result<void> recent =
           bus::check_app_version(message.app_version, head.min_app_version, url());
       request.live && !recent.ok())
@@ -311,7 +311,7 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
 }
 
 void Room::accept_invitation(const std::string& identity) {
-  const Invited* const invited = state_.head.invited.find(identity);
+  const stored::Invited* const invited = state_.head.invited.find(identity);
   if (invited == nullptr || !invited->pending) return;
   state_.head.invited.set({identity, invited->from, false, invited->role});
   services_.log_head(identity);
@@ -328,7 +328,7 @@ void Room::answer_subscribed(const bus::Message& message, bus::Subscribed answer
   member.sight = views_.share(std::move(sight));
   if (message.plain && had_content) {
     crdt::StateVector theirs = crdt::StateVector::decode(request.state_vector).value();
-    if (Templates::is_candidate(theirs))
+    if (stored::Templates::is_candidate(theirs))
       member.arrived_with = std::make_shared<const crdt::StateVector>(std::move(theirs));
   }
   services_.send(message.from, std::move(answer));
@@ -357,7 +357,7 @@ void Room::join_write_only(const bus::Message& message) {
   gate_.pass_updates_of(message.from);
 }
 
-void Room::activate(MemberId id) {
+void Room::activate(stored::MemberId id) {
   log_.outputs().push(ActionOutput{[this, id, position = state_.seq] {
     Member* const member = subscribers_.find(id);
     if (member == nullptr) return;
@@ -371,7 +371,7 @@ void Room::leave(const bus::Address& session) {
   if (member == nullptr) return;
   if (member->write_only) gate_.pass_updates_of({});
   writes_.drop_pending(*member);
-  const MemberId id = member->id;
+  const stored::MemberId id = member->id;
   subscribers_.remove(*member);
   calls_.remove_handler(id);
   presence_.remove(session);

@@ -34,13 +34,13 @@ class Room final : public std::enable_shared_from_this<Room>,
                    private RoomLog::Events,
                    private JobQueue::Turns {
  public:
-  Room(Ports ports, RoomEvents& events, ObjectState state);
+  Room(Ports ports, RoomEvents& events, stored::ObjectState state);
   ~Room();
   Room(const Room&) = delete;
   Room& operator=(const Room&) = delete;
 
   const std::string& url() const { return state_.head.url; }
-  const Head& head() const { return state_.head; }
+  const stored::Head& head() const { return state_.head; }
   const bus::Gate& gate() const { return gate_; }
 
   /// A message that passed the gate.
@@ -58,23 +58,24 @@ class Room final : public std::enable_shared_from_this<Room>,
   void policy_changed();
 
   /// What its subdocuments have from it. One copy for all of them, until it changes.
-  std::shared_ptr<const Heritage> heritage() const;
+  std::shared_ptr<const stored::Heritage> heritage() const;
   /// Somebody named it as a subdocument of `parent`: it has the rights that hold there from here
   /// on. False: it is somebody's own. REQUIRES: called inside when_free().
-  bool follow(const Origin& parent, std::shared_ptr<const Heritage> rights, const Namer& by);
+  bool follow(const stored::Origin& parent, std::shared_ptr<const stored::Heritage> rights,
+              const Namer& by);
   /// These rights hold in `parent` now, and here, if it has them from there.
-  void inherit(const Origin& parent, std::shared_ptr<const Heritage> rights);
+  void inherit(const stored::Origin& parent, std::shared_ptr<const stored::Heritage> rights);
 
   // For a replicator. Each REQUIRES: called inside when_free().
   Writes& writes() { return writes_; }
   PresenceRelay& presence() { return presence_; }
-  void replace_rights(const Heritage& rights);
+  void replace_rights(const stored::Heritage& rights);
   /// Ends all subscriptions once the earlier writes are durable, and unloads the room.
   void end_replica(ReplicaEnd reason);
 
   /// Calls `done` once the edit and all earlier decisions are durable, or drops it if the room ends
   /// first. REQUIRES: called inside when_free().
-  void edit_outbox(const OutboxEdit& edit, std::function<void()> done);
+  void edit_outbox(const stored::OutboxEdit& edit, std::function<void()> done);
 
   /// Nobody subscribed, nothing under way.
   bool idle() const;
@@ -129,7 +130,7 @@ class Room final : public std::enable_shared_from_this<Room>,
   /// Adds a creator that may not subscribe. It gets only the answers to its own updates.
   void join_write_only(const bus::Message& message);
   /// Starts the fan-out to a member once its first reply has left.
-  void activate(MemberId id);
+  void activate(stored::MemberId id);
   void leave(const bus::Address& session);
   void flow(const bus::Message& message, const bus::Flow& flow);
   void catch_up(Member& member);
@@ -156,7 +157,7 @@ class Room final : public std::enable_shared_from_this<Room>,
   /// Passes the object's rights to all its subdocuments, when it stops being public.
   void share_rights_with_all(const std::shared_ptr<const access::Token>& token);
   void share_rights(const std::vector<std::string>& urls, const Namer& by);
-  void take_rights(std::shared_ptr<const Heritage> rights);
+  void take_rights(std::shared_ptr<const stored::Heritage> rights);
 
   // Compaction (room_compaction.cpp).
   void compact(const bus::Message& message, const bus::Compact& request);
@@ -179,7 +180,7 @@ class Room final : public std::enable_shared_from_this<Room>,
 
   const Ports ports_;
   RoomEvents& events_;
-  ObjectState state_;
+  stored::ObjectState state_;
   RoomLog log_;
   Subscribers subscribers_;
   RoomGate gate_;
@@ -199,7 +200,7 @@ class Room final : public std::enable_shared_from_this<Room>,
   /// Head::is_public() when the rights last changed.
   bool public_;
   /// Null until it is needed, and after a change.
-  mutable std::shared_ptr<const Heritage> heritage_;
+  mutable std::shared_ptr<const stored::Heritage> heritage_;
   /// Runs while there are members and rules that depend on time.
   Handle clock_watch_;
   int turns_ = 0;

@@ -44,7 +44,7 @@ void Room::start_compaction(std::string author, std::function<void(Value sizes)>
         state_.compact(random, ports_.object_bytes);
         writes_.reset_capacity();
         out.bytes_after = crdt::encoded_size(*state_.doc);
-        if (state_.head.durable) out.snapshot = encode_snapshot(state_);
+        if (state_.head.durable) out.snapshot = stored::encode_snapshot(state_);
         return out;
       },
       [this, author = std::move(author), done = std::move(done)](Compacted compacted) {
@@ -63,7 +63,7 @@ void Room::finish_compaction(Bytes snapshot, const std::string& author) {
   writes_.recheck_growth();
   ++ports_.counters.compactions;
   // Members stay until the new state is durable, so that their earlier updates are acknowledged.
-  std::vector<MemberId> outdated;
+  std::vector<stored::MemberId> outdated;
   for (auto& [session, member] : subscribers_) {
     member.outdated = true;
     writes_.drop_pending(member);
@@ -71,7 +71,7 @@ void Room::finish_compaction(Bytes snapshot, const std::string& author) {
   }
   log_.append_compaction(std::move(snapshot), author);
   log_.outputs().push(ActionOutput{[this, outdated = std::move(outdated), seq = state_.seq] {
-    for (const MemberId id : outdated) {
+    for (const stored::MemberId id : outdated) {
       const Member* const member = subscribers_.find(id);
       if (member == nullptr) continue;
       const bus::Address session = member->session;

@@ -51,7 +51,7 @@ void Room::finish_turn() {
 
 // ---- output commit ------------------------------------------------------------------------------
 
-void Room::edit_outbox(const OutboxEdit& edit, std::function<void()> done) {
+void Room::edit_outbox(const stored::OutboxEdit& edit, std::function<void()> done) {
   // A room that is ending drops `done` only after its last append.
   if (life_ != Life::kOpen) return log_.outputs().push(ActionOutput{[unused = std::move(done)] {}});
   if (edit(state_.head.outbox)) services_.log_head({});
@@ -96,9 +96,9 @@ void Room::remove(const bus::Message& message, const bus::Delete& request) {
   life_ = Life::kDeleted;
   // An older hub may have added them.
   if (!state_.doc->subdocs().empty()) state_.head.is_childless = false;
-  const Deleter by{message.identity, ports_.clock.wall_ms(),
-                   state_.stored ? ports_.recorder : nullptr};
-  state_.head = tombstone_of(std::move(state_.head), writers_of(state_), by);
+  const stored::Deleter by{message.identity, ports_.clock.wall_ms(),
+                           state_.stored ? ports_.recorder : nullptr};
+  state_.head = stored::tombstone_of(std::move(state_.head), stored::writers_of(state_), by);
   services_.log_head(message.identity);
   list_notices_.entry_changed();
   services_.send(message.from, bus::Done{.request = request.request});
@@ -240,7 +240,7 @@ void Room::start_fold() {
   state_.memory->settle(state_, reads_.kept_bytes());
   log_.begin_fold();
   jobs_.run(
-      jobs_.is_large(), [this] { return encode_snapshot(state_); },
+      jobs_.is_large(), [this] { return stored::encode_snapshot(state_); },
       [this](Bytes snapshot) { history_.store_snapshot(std::move(snapshot)); });
 }
 

@@ -40,9 +40,9 @@ void Room::admit(const bus::Message& message) {
   subscribe(message, std::get<bus::Subscribe>(message.body));
 }
 
-void Room::replace_rights(const Heritage& rights) {
-  Head& head = state_.head;
-  const bool same = rights == Heritage{head.owner, head.rules, head.invited, head.kicked};
+void Room::replace_rights(const stored::Heritage& rights) {
+  stored::Head& head = state_.head;
+  const bool same = rights == stored::Heritage{head.owner, head.rules, head.invited, head.kicked};
   if (life_ != Life::kOpen || same) return;
   head.rules = rights.rules;
   head.invited = rights.invited;
@@ -77,7 +77,7 @@ void Room::rights_changed(const bus::Message& message) {
 }
 
 void Room::renew_rights() {
-  const Head& head = state_.head;
+  const stored::Head& head = state_.head;
   for (auto& [session, member] : subscribers_) {
     const access::Verdict before = member.verdict.verdict;
     member.verdict = gate_.write_verdict(member.identity, member.token.get());
@@ -168,12 +168,13 @@ void Room::share_rights_with_all(const std::shared_ptr<const access::Token>& tok
   }
 }
 
-std::shared_ptr<const Heritage> Room::heritage() const {
+std::shared_ptr<const stored::Heritage> Room::heritage() const {
   if (!heritage_) heritage_ = state_.head.for_subdocuments();
   return heritage_;
 }
 
-bool Room::follow(const Origin& parent, std::shared_ptr<const Heritage> rights, const Namer& by) {
+bool Room::follow(const stored::Origin& parent, std::shared_ptr<const stored::Heritage> rights,
+                  const Namer& by) {
   SYNCLINE_CHECK(turns_ > 0 && !jobs_.running(), "follow() is called inside when_free()");
   // A public room with only the namer's content may still follow: a client connects with the outer
   // and the inner document at once, and the inner one may be faster.
@@ -191,16 +192,16 @@ bool Room::follow(const Origin& parent, std::shared_ptr<const Heritage> rights, 
   return true;
 }
 
-void Room::inherit(const Origin& parent, std::shared_ptr<const Heritage> rights) {
+void Room::inherit(const stored::Origin& parent, std::shared_ptr<const stored::Heritage> rights) {
   when_free([this, parent, rights = std::move(rights)] {
-    Head& head = state_.head;
+    stored::Head& head = state_.head;
     if (life_ != Life::kOpen || head.parent != parent) return;
     const bool same = head.heritage && *head.heritage == *rights;
     same ? head.inherit(rights) : take_rights(rights);
   });
 }
 
-void Room::take_rights(std::shared_ptr<const Heritage> rights) {
+void Room::take_rights(std::shared_ptr<const stored::Heritage> rights) {
   heritage_.reset();
   list_notices_.entry_changed();
   state_.head.inherit(std::move(rights));

@@ -26,7 +26,7 @@ Error other_view(const std::string& url, const char* reason);
 struct RoomServices {
   const Ports& ports;
   const Life& life;
-  ObjectState& state;
+  stored::ObjectState& state;
   RoomLog& log;
   Subscribers& subscribers;
   const RoomGate& gate;

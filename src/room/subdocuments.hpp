@@ -3,7 +3,7 @@
 //
 // Its head is stored as soon as the object names it, so whoever opens the room finds it closed to
 // them. It says where the rights come from, not what they are: they are looked up when the room is
-// loaded, and while it is, it gets every change (families.hpp).
+// loaded, and while it is, it gets every change (table/families.hpp).
 #pragma once
 
 #include <memory>

@@ -32,7 +32,7 @@ bool names_others(const access::Rule& rule, const access::Standing& caller) {
 
 }  // namespace
 
-VisibleHubRules::VisibleHubRules(const Head& head, const bus::Message& message,
+VisibleHubRules::VisibleHubRules(const stored::Head& head, const bus::Message& message,
                                  const access::Circumstances& now)
     : policy_(now.hub) {
   if (policy_ == nullptr || is_hub_wide(message.token.get(), head.url)) return;

@@ -16,7 +16,8 @@ namespace syncline::room {
 class VisibleHubRules {
  public:
   /// For the sender of `message` to the object `head`. `now.hub` must outlive it.
-  VisibleHubRules(const Head& head, const bus::Message& message, const access::Circumstances& now);
+  VisibleHubRules(const stored::Head& head, const bus::Message& message,
+                  const access::Circumstances& now);
 
   /// Returns the visible rules, as Rules::expand() does.
   Value expand() const;

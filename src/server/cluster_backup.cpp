@@ -24,19 +24,19 @@ CopyStep step_of(const std::string& key) {
 
 /// Returns a record that makes a hub erase the parts of the file.
 Bytes incomplete_file(ByteView listed) {
-  const auto record = room::FileRecord::decode(listed);
-  return record.ok() && *record ? room::FileRecord{.url = (*record)->url}.encode() : Bytes();
+  const auto record = stored::FileRecord::decode(listed);
+  return record.ok() && *record ? stored::FileRecord{.url = (*record)->url}.encode() : Bytes();
 }
 
 /// Whether `key` belongs to a file that has been deleted, or was never complete.
 bool is_of_deleted_file(ClusterCopier& copier, const std::string& key) {
   if (!storage::is_file_key(key)) return false;
   const auto entry =
-      copier.last(copier.streams().topics_of(room::FileKey::parse(key).record()).index);
+      copier.last(copier.streams().topics_of(stored::FileKey::parse(key).record()).index);
   if (!entry) return true;
   const Result<cluster::IndexRecord> listed = cluster::decode_index(entry->bytes);
   if (!listed.ok() || !listed->head) return false;
-  const auto record = room::FileRecord::decode(*listed->head);
+  const auto record = stored::FileRecord::decode(*listed->head);
   return record.ok() && !(*record && (*record)->complete);
 }
 

@@ -46,7 +46,7 @@ constexpr std::array kSections = {
             }},
     Section{"history",
             [](const Value& value, const Reading&, Settings& out) {
-              out.history = room::HistorySettings::parse(value).take_or_throw();
+              out.history = stored::HistorySettings::parse(value).take_or_throw();
             }},
     Section{"limits",
             [](const Value& value, const Reading&, Settings& out) {

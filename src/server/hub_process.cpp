@@ -26,7 +26,7 @@ std::function<Handle()> make_lock() {
 }
 
 /// The default needs 1.5 GiB. Another value is the operator's choice.
-std::uint64_t conversion_limit(const hub::Limits& limits, const room::MemoryBudget& memory) {
+std::uint64_t conversion_limit(const hub::Limits& limits, const stored::MemoryBudget& memory) {
   if (limits.conversion_bytes != room::kConversionBytes) return limits.conversion_bytes;
   return std::min(room::kConversionBytes, memory.limit() / 3);
 }

@@ -71,7 +71,7 @@ class HubProcess {
   struct Thread {
     Runtime runtime{false};
     access::Policy policy;
-    room::HistorySettings history;
+    stored::HistorySettings history;
     std::unique_ptr<storage::Storage> storage;
     std::unique_ptr<host::ClusterMember> cluster;
     std::unique_ptr<transport::HttpClient> http_client;
@@ -86,7 +86,7 @@ class HubProcess {
   void open(const HubProcessOptions& options);
   void tear_down();
 
-  room::MemoryBudget memory_;
+  stored::MemoryBudget memory_;
   host::Quotas quotas_;
   std::deque<Thread> threads_;
   HubKeys keys_;

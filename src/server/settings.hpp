@@ -19,7 +19,7 @@ namespace syncline::server {
 struct Settings {
   /// Groups, roles and access.
   access::Policy policy = {};
-  room::HistorySettings history = {};
+  stored::HistorySettings history = {};
   /// Read only at the start.
   hub::Limits limits = {};
   host::QuotaSettings quotas = {};

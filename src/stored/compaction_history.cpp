@@ -6,7 +6,7 @@
 #include "bus/incarnation.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 void CompactionHistory::add(std::string from, const crdt::IdMap& ids) {
   steps_.push_back({std::move(from), ids.encode()});
@@ -76,4 +76,4 @@ CompactionHistory CompactionHistory::read(encoding::Reader& reader) {
   return history;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

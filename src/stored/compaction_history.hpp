@@ -8,7 +8,7 @@
 #include "crdt/id_map.hpp"
 #include "syncline/value.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Part of the snapshot. Value type.
 class CompactionHistory {
@@ -44,4 +44,4 @@ class CompactionHistory {
   crdt::IdSet retired_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -2,7 +2,7 @@
 
 #include "stored/history/mark.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 Credits::Credits(std::span<const crdt::Move> units, const access::Authors& authors,
                  std::string_view writer) {
@@ -42,4 +42,4 @@ Result<Credits> Credits::decode(ByteView bytes) {
   return credits;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -8,7 +8,7 @@
 #include "access/authorship.hpp"
 #include "crdt/moves.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Value type.
 class Credits {
@@ -34,4 +34,4 @@ class Credits {
   std::map<std::string, crdt::IdSet, std::less<>> units_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

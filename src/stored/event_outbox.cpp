@@ -6,7 +6,7 @@
 #include "stored/object_state.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 namespace {
 
 /// 128 random bits as text.
@@ -98,4 +98,4 @@ EventOutbox EventOutbox::read(encoding::Reader& reader) {
   return outbox;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

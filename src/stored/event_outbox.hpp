@@ -12,7 +12,7 @@
 #include "base/executor.hpp"
 #include "encoding/lib0.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// The values are stored.
 enum class EventKind : std::uint8_t { kCreated = 0, kChanged = 1, kDeleted = 2 };
@@ -82,4 +82,4 @@ class EventRecorder {
   ~EventRecorder() = default;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

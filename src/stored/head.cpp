@@ -5,7 +5,7 @@
 #include "stored/object_state.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 namespace {
 
 using encoding::Reader;
@@ -361,4 +361,4 @@ Result<Head> Head::decode(ByteView bytes) {
   return head;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -22,7 +22,7 @@
 #include "stored/templates.hpp"
 #include "syncline/value.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Ownership that waits for an answer.
 struct Offered {
@@ -199,4 +199,4 @@ struct Head {
   friend bool operator==(const Head&, const Head&) = default;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -15,7 +15,7 @@
 #include "access/identity_table.hpp"
 #include "crdt/id.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Value type.
 class Holders {
@@ -116,4 +116,4 @@ class Holders {
   std::vector<crdt::ClientId> fresh_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

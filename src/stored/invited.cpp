@@ -7,7 +7,7 @@
 #include <numeric>
 #include <utility>
 
-namespace syncline::room {
+namespace syncline::stored {
 
 InvitedList::InvitedList(std::vector<Invited> entries)
     : entries_(std::move(entries)), index_(entries_.size()) {
@@ -55,4 +55,4 @@ Result<void> check_invited(const InvitedList& invited, const std::string& url, s
                                     std::to_string(kInvitedBytes) + " bytes in total");
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -8,7 +8,7 @@
 
 #include "base/result.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 struct Invited {
   std::string identity;
@@ -58,4 +58,4 @@ class InvitedList {
 /// Fails with kTooLarge if the object at `url` has no room for `more` members.
 Result<void> check_invited(const InvitedList& invited, const std::string& url, std::size_t more);
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -10,7 +10,7 @@
 #include "stored/credits.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 namespace {
 
 /// 1 had the document's state as an update, 2 no holders of client ids.
@@ -341,4 +341,4 @@ Result<PastState> past_of_snapshot(ByteView snapshot) {
   return PastState{std::move(state.doc), std::move(state.authorship)};
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

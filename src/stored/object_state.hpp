@@ -17,7 +17,7 @@
 #include "stored/memory/share.hpp"
 #include "stored/tail.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// 64 bits as text.
 std::string draw_incarnation(Random& random);
@@ -121,4 +121,4 @@ Bytes snapshot_of_past(const PastState& past);
 /// Returns an empty document for no bytes. Errors: as load_state().
 Result<PastState> past_of_snapshot(ByteView snapshot);
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace syncline::room {
+namespace syncline::stored {
 
 Result<Head> read_head(const std::string& url, ByteView bytes) {
   Result<Head> head = Head::decode(bytes);
@@ -22,4 +22,4 @@ void read_head(storage::Storage& storage, const std::string& url,
                });
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -8,7 +8,7 @@
 #include "storage/storage.hpp"
 #include "stored/head.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Decodes the head that is stored under `url`. Errors: kMalformed if it is damaged or names
 /// another object; kUnavailable if a newer version wrote it.
@@ -18,4 +18,4 @@ Result<Head> read_head(const std::string& url, ByteView bytes);
 void read_head(storage::Storage& storage, const std::string& url,
                std::function<void(Result<std::optional<Head>>)> done);
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -4,7 +4,7 @@
 
 #include "encoding/lib0.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 Bytes encode_stored(const storage::Stored& stored) {
   encoding::Writer writer;
@@ -41,4 +41,4 @@ Result<storage::Stored> decode_stored(const std::string& key, ByteView bytes) {
   return stored;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -3,10 +3,10 @@
 
 #include "storage/storage.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 Bytes encode_stored(const storage::Stored& stored);
 /// The records get `key` as their object. Error: kMalformed.
 Result<storage::Stored> decode_stored(const std::string& key, ByteView bytes);
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

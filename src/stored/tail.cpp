@@ -6,7 +6,7 @@
 #include "crdt/inspect.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 namespace {
 
 /// False also if the document lacks a part of the range, which only a damaged log causes.
@@ -95,4 +95,4 @@ void Tail::trim(std::uint64_t keep_after) {
   }
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

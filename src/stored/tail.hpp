@@ -17,7 +17,7 @@ namespace syncline::access {
 class Sight;
 }
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Numbers a member for as long as it is one; 0 for none.
 using MemberId = std::uint64_t;
@@ -91,4 +91,4 @@ class Tail {
 /// it. The same bytes where nothing was.
 SharedBytes without_deleted(SharedBytes update, const crdt::Doc& doc);
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

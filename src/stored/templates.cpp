@@ -6,7 +6,7 @@
 #include "crdt/rewrite.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 bool Templates::is_candidate(const crdt::StateVector& state) {
   return !state.empty() && state.size() <= kTemplateClients;
@@ -61,4 +61,4 @@ Templates Templates::read(encoding::Reader& reader) {
   return templates;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

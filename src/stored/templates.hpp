@@ -13,7 +13,7 @@
 #include "crdt/doc.hpp"
 #include "encoding/lib0.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Part of the head. Value type.
 class Templates {
@@ -40,4 +40,4 @@ class Templates {
   std::vector<crdt::ID> ends_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

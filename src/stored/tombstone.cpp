@@ -4,7 +4,7 @@
 #include "stored/history/archive.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 Head tombstone_of(Head head, const Writers& writers, const Deleter& by) {
   head.deleted_ms = by.now_ms;
@@ -48,4 +48,4 @@ void erase_restored(storage::Storage& storage, const Head& head) {
                               .history = HistoryMark()});
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

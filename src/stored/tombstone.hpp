@@ -7,7 +7,7 @@
 #include "storage/storage.hpp"
 #include "stored/object_state.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 struct Deleter {
   std::string identity;
@@ -29,4 +29,4 @@ void erase_attachments(storage::Storage& storage, const Head& tombstone);
 /// The same for those that an unfinished restore has stored, if `head` is its placeholder.
 void erase_restored(storage::Storage& storage, const Head& head);
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -7,7 +7,7 @@
 
 #include "base/executor.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 // ---- resuming
 
@@ -120,4 +120,4 @@ inline constexpr std::uint64_t kRoomBytes = 4096;
 /// An update is held about this many times on its way from the connection to the disk.
 inline constexpr std::uint64_t kUpdateCopies = 6;
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

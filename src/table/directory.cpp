@@ -15,9 +15,9 @@
 #include "table/tasks/maintenance.hpp"
 #include "table/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
-Directory::Directory(Ports ports)
+Directory::Directory(room::Ports ports)
     : ports_(std::move(ports)),
       attached_(ports_.bus.attach(bus::Address(bus::kRooms), *this,
                                   [this](const bus::Message& message) { receive(message); })) {}
@@ -80,7 +80,7 @@ void Directory::list(const bus::Message& message, const bus::List& request) {
   const Result<std::string> after = list_start(request.after);
   if (!after.ok()) return ports_.bus.refuse(message, after.error());
   const std::uint64_t limit =
-      std::min(request.limit == 0 ? kListEntries : request.limit, kListEntries);
+      std::min(request.limit == 0 ? room::kListEntries : request.limit, room::kListEntries);
   const std::uint64_t id = ++last_listing_;
   const std::vector<bus::Address> tables = all_tables(ports_.bus);
   listings_.emplace(id, Listing{.request = message,
@@ -105,14 +105,15 @@ void Directory::list_all(const bus::Message& message) {
     Value::Array objects;
     for (const storage::ListEntry& entry : *page) {
       if (storage::is_attachment_key(entry.object)) break;
-      const Result<Head> head = read_head(entry.object, entry.head);
+      const Result<stored::Head> head = stored::read_head(entry.object, entry.head);
       objects.push_back(
           Value::object({{"url", entry.object}, {"deleted", head.ok() && head->deleted_ms}}));
     }
     send(message.from, bus::ValueReply{.request = bus::request_of(message.body),
                                        .value = Value::object({{"objects", std::move(objects)}})});
   };
-  ports_.storage.list(*glob, text_argument(message, "after"), kListEntries, scope_.bind(reply));
+  ports_.storage.list(*glob, text_argument(message, "after"), room::kListEntries,
+                      scope_.bind(reply));
 }
 
 void Directory::add_volatile(const VolatileListed& listed) {
@@ -165,8 +166,8 @@ bool Directory::examine(Listing& listing, const std::vector<storage::ListEntry>&
   for (const storage::ListEntry& entry : page) {
     if (storage::is_attachment_key(entry.object)) return false;
     ++ports_.counters.list_examined;
-    if (const Result<Head> head = read_head(entry.object, entry.head); head.ok()) {
-      add_entry(*head, caller.identity, caller.token, ports_, listing.stored);
+    if (const Result<stored::Head> head = stored::read_head(entry.object, entry.head); head.ok()) {
+      room::add_entry(*head, caller.identity, caller.token, ports_, listing.stored);
       listing.depends_on_time = listing.depends_on_time || reads_by_time(*head, caller);
     }
     if (listing.stored.size() == listing.limit) return false;
@@ -201,14 +202,15 @@ void Directory::hello(const bus::Message& message) {
 }
 
 void Directory::send_notices(const bus::Message& hello) {
-  for (const Notice& notice : invitations_.waiting_for(hello.identity, ports_.clock.wall_ms()))
-    if (access::role_on(hello.token.get(), url_of(notice)) != access::Role::kNone)
-      send(hello.from, body_of(notice));
+  for (const room::Notice& notice :
+       invitations_.waiting_for(hello.identity, ports_.clock.wall_ms()))
+    if (access::role_on(hello.token.get(), room::url_of(notice)) != access::Role::kNone)
+      send(hello.from, room::body_of(notice));
 }
 
-void Directory::announce(const std::string& identity, const Notice& notice) {
-  for (const bus::Address& session : invitations_.sessions_of(identity, url_of(notice)))
-    send(session, body_of(notice));
+void Directory::announce(const std::string& identity, const room::Notice& notice) {
+  for (const bus::Address& session : invitations_.sessions_of(identity, room::url_of(notice)))
+    send(session, room::body_of(notice));
 }
 
 void Directory::refresh() {
@@ -218,10 +220,10 @@ void Directory::refresh() {
   index_invitations({});
 }
 
-void Directory::index_head(const Head& head) {
+void Directory::index_head(const stored::Head& head) {
   if (head.deleted_ms) return;
   const bool offers = head.is_on_offer(ports_.clock.wall_ms());
-  for (const auto& [identity, notice] : notices_of(head))
+  for (const auto& [identity, notice] : room::notices_of(head))
     if (invitations_.add(identity, notice) && index_ == Index::kReady &&
         (offers || !std::holds_alternative<bus::Offer>(notice)))
       announce(identity, notice);
@@ -230,15 +232,17 @@ void Directory::index_head(const Head& head) {
 /// Reads every head, first at the first hello.
 void Directory::index_invitations(const std::string& after) {
   ports_.storage.list(
-      {}, after, kListEntries,
+      {}, after, room::kListEntries,
       scope_.bind([this](const Result<std::vector<storage::ListEntry>>& page) {
         if (page.ok()) {
           for (const storage::ListEntry& entry : *page) {
             if (storage::is_attachment_key(entry.object)) break;
-            if (const Result<Head> head = read_head(entry.object, entry.head); head.ok())
+            if (const Result<stored::Head> head = stored::read_head(entry.object, entry.head);
+                head.ok())
               index_head(*head);
           }
-          if (page->size() == kListEntries && !storage::is_attachment_key(page->back().object))
+          if (page->size() == room::kListEntries &&
+              !storage::is_attachment_key(page->back().object))
             return index_invitations(page->back().object);
         } else {
           log::warning("room", "invitations cannot be read: " + page.error().message());
@@ -251,4 +255,4 @@ void Directory::index_invitations(const std::string& after) {
       }));
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -14,7 +14,7 @@
 #include "table/internal.hpp"
 #include "table/lists/reader_index.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 /// The canonical form of a list's glob of URLs or room names. Errors: kMalformed, kTooLarge.
 Result<std::string> list_glob(const std::string& text);
@@ -24,7 +24,7 @@ Result<std::string> list_start(const std::string& after);
 /// The receiver at bus::kRooms; one per hub. Identity. Thread: the executor of its ports.
 class Directory final : private bus::Gate {
  public:
-  explicit Directory(Ports ports);
+  explicit Directory(room::Ports ports);
   Directory(const Directory&) = delete;
   Directory& operator=(const Directory&) = delete;
 
@@ -67,17 +67,17 @@ class Directory final : private bus::Gate {
 
   void hello(const bus::Message& message);
   void send_notices(const bus::Message& hello);
-  void announce(const std::string& identity, const Notice& notice);
+  void announce(const std::string& identity, const room::Notice& notice);
   void index_invitations(const std::string& after);
-  void index_head(const Head& head);
+  void index_head(const stored::Head& head);
 
   void send(const bus::Address& to, bus::Body body);
 
-  const Ports ports_;
+  const room::Ports ports_;
   ReaderIndex readers_{ports_.storage};
   std::map<std::uint64_t, Listing> listings_;
   std::uint64_t last_listing_ = 0;
-  Invitations invitations_;
+  room::Invitations invitations_;
   Index index_ = Index::kNone;
   /// The hellos that arrived while the index was being built.
   std::vector<bus::Message> greeted_;
@@ -86,4 +86,4 @@ class Directory final : private bus::Gate {
   CallbackScope scope_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table

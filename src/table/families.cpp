@@ -6,22 +6,22 @@
 #include "storage/contents.hpp"
 #include "stored/read_head.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
 /// Null if `room` holds another object than `parent`.
-Families::Rights rights_in(const Room& room, const Origin& parent) {
+Families::Rights rights_in(const room::Room& room, const stored::Origin& parent) {
   return room.head().origin() == parent ? room.heritage() : nullptr;
 }
 
-Result<Families::Rights> stored_rights(const Result<std::optional<Head>>& found,
-                                       const Origin& parent) {
+Result<Families::Rights> stored_rights(const Result<std::optional<stored::Head>>& found,
+                                       const stored::Origin& parent) {
   if (!found.ok() && found.error().reason() == storage::kClusterFault) return found.error();
   if (!found.ok())
     return Error(Code::kInternal, "storage",
                  "the access rules of the parent object " + parent.url +
                      " cannot be read: " + found.error().message());
-  const std::optional<Head>& head = *found;
+  const std::optional<stored::Head>& head = *found;
   if (!head || head->origin() != parent) return Families::Rights();
   const bool is_stripped = head->deleted_ms && head->is_childless;
   return is_stripped ? Families::Rights() : head->for_subdocuments();
@@ -44,25 +44,26 @@ void Families::receive(const bus::Message& message) {
 
 // ---- the table of the subdocuments --------------------------------------------------------------
 
-Families::Rights Families::known(const Origin& parent) const {
+Families::Rights Families::known(const stored::Origin& parent) const {
   if (const auto room = find_(parent.url))
     if (Rights rights = rights_in(*room, parent)) return rights;
   const auto family = families_.find(parent);
   return family == families_.end() ? nullptr : family->second.rights;
 }
 
-void Families::look_up(const Origin& parent, std::function<void(const Result<Rights>&)> done) {
+void Families::look_up(const stored::Origin& parent,
+                       std::function<void(const Result<Rights>&)> done) {
   if (const Rights rights = known(parent)) return done(rights);
   const auto [family, added] = families_.try_emplace(parent);
   family->second.waiting.push_back(std::move(done));
   if (added) send_internal(ports_.bus, table_of(parent), WatchRights{parent});
 }
 
-void Families::join(const Room& room) {
-  const Head& head = room.head();
+void Families::join(const room::Room& room) {
+  const stored::Head& head = room.head();
   if (!head.heritage) return;
   leave(room.url());
-  const Origin parent = *head.parent;
+  const stored::Origin parent = *head.parent;
   parents_.emplace(room.url(), parent);
   const auto [family, added] = families_.try_emplace(parent);
   if (!family->second.rights) family->second.rights = head.heritage;
@@ -70,7 +71,7 @@ void Families::join(const Room& room) {
   if (added) send_internal(ports_.bus, table_of(parent), WatchRights{parent});
 }
 
-void Families::adopt(Room& room, const Naming& named) {
+void Families::adopt(room::Room& room, const Naming& named) {
   room.when_free([this, &room, named] {
     const Rights now = known(named.parent);
     if (room.follow(named.parent, now ? now : named.rights, named.by)) join(room);
@@ -84,7 +85,7 @@ void Families::leave(const std::string& url) {
   forget_if_empty(parent.mapped());
 }
 
-void Families::forget_if_empty(const Origin& parent) {
+void Families::forget_if_empty(const stored::Origin& parent) {
   const auto family = families_.find(parent);
   if (family == families_.end() || !family->second.members.empty() ||
       !family->second.waiting.empty())
@@ -101,8 +102,8 @@ void Families::update(const ParentRights& news) {
     family.rights = *news.rights;
   } else if (news.rights.ok() && family.rights) {
     // Subdocuments that outlive their parent are left to their owner alone.
-    family.rights = std::make_shared<const Heritage>(
-        Heritage{family.rights->owner, access::Rules::closed(), {}, {}});
+    family.rights = std::make_shared<const stored::Heritage>(
+        stored::Heritage{family.rights->owner, access::Rules::closed(), {}, {}});
   }
   // The calls below may change the family.
   const Rights rights = family.rights;
@@ -117,8 +118,9 @@ void Families::update(const ParentRights& news) {
 // ---- the table of the parent --------------------------------------------------------------------
 
 /// The subdocuments of a subdocument get its parent as theirs, so there are no chains or cycles.
-void Families::name(const Room& room, const std::vector<std::string>& urls, const Namer& by) const {
-  const Head& head = room.head();
+void Families::name(const room::Room& room, const std::vector<std::string>& urls,
+                    const room::Namer& by) const {
+  const stored::Head& head = room.head();
   const auto naming = std::make_shared<const Naming>(
       Naming{head.parent.value_or(head.origin()), room.heritage(), by});
   std::map<std::size_t, std::vector<std::string>> by_shard;
@@ -127,26 +129,28 @@ void Families::name(const Room& room, const std::vector<std::string>& urls, cons
     send_internal(ports_.bus, table_address(shard), SubdocumentsNamed{std::move(its_urls), naming});
 }
 
-void Families::answer_watch(const bus::Address& table, const Origin& parent) {
+void Families::answer_watch(const bus::Address& table, const stored::Origin& parent) {
   if (const auto room = find_(parent.url))
     return send_internal(ports_.bus, table, ParentRights{parent, rights_in(*room, parent)});
-  read_head(ports_.storage, parent.url,
-            scope_.bind([this, table, parent](const Result<std::optional<Head>>& head) {
-              // A room that was loaded meanwhile has the newer rights.
-              if (find_(parent.url)) return answer_watch(table, parent);
-              send_internal(ports_.bus, table, ParentRights{parent, stored_rights(head, parent)});
-            }));
+  stored::read_head(
+      ports_.storage, parent.url,
+      scope_.bind([this, table, parent](const Result<std::optional<stored::Head>>& head) {
+        // A room that was loaded meanwhile has the newer rights.
+        if (find_(parent.url)) return answer_watch(table, parent);
+        send_internal(ports_.bus, table, ParentRights{parent, stored_rights(head, parent)});
+      }));
 }
 
-std::vector<std::pair<Origin, bus::Address>> Families::watchers_at(const std::string& url) const {
-  std::vector<std::pair<Origin, bus::Address>> found;
+std::vector<std::pair<stored::Origin, bus::Address>> Families::watchers_at(
+    const std::string& url) const {
+  std::vector<std::pair<stored::Origin, bus::Address>> found;
   for (auto at = watchers_.lower_bound({url, {}}); at != watchers_.end() && at->first.url == url;
        ++at)
     for (const bus::Address& table : at->second) found.emplace_back(at->first, table);
   return found;
 }
 
-void Families::publish(const Room& room) {
+void Families::publish(const room::Room& room) {
   for (const auto& [parent, table] : watchers_at(room.url()))
     send_internal(ports_.bus, table, ParentRights{parent, rights_in(room, parent)});
 }
@@ -155,4 +159,4 @@ void Families::publish_stored(const std::string& url) {
   for (const auto& [parent, table] : watchers_at(url)) answer_watch(table, parent);
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

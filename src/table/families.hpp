@@ -17,34 +17,35 @@
 #include "room/ports.hpp"
 #include "table/internal.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 /// Part of a RoomTable. Identity. Thread: the executor of its ports.
 class Families {
  public:
-  using Rights = std::shared_ptr<const Heritage>;
+  using Rights = std::shared_ptr<const stored::Heritage>;
   /// Returns a room of the table, or null if it is not loaded.
-  using FindRoom = std::function<std::shared_ptr<Room>(const std::string& url)>;
+  using FindRoom = std::function<std::shared_ptr<room::Room>(const std::string& url)>;
 
   /// `ports` must outlive it.
-  Families(const Ports& ports, FindRoom find) : ports_(ports), find_(std::move(find)) {}
+  Families(const room::Ports& ports, FindRoom find) : ports_(ports), find_(std::move(find)) {}
 
   /// Returns the rights of `parent` if they are known on this thread, else null.
-  Rights known(const Origin& parent) const;
+  Rights known(const stored::Origin& parent) const;
   /// Calls `done`, possibly at once, with the rights of `parent`: null if it no longer exists.
-  void look_up(const Origin& parent, std::function<void(const Result<Rights>&)> done);
+  void look_up(const stored::Origin& parent, std::function<void(const Result<Rights>&)> done);
 
   /// Passes every later change of its parent's rights to `room`, if it has a parent.
-  void join(const Room& room);
+  void join(const room::Room& room);
   /// Makes `room` a subdocument, unless it has rights of its own.
-  void adopt(Room& room, const Naming& named);
+  void adopt(room::Room& room, const Naming& named);
   void leave(const std::string& url);
 
   /// Tells the tables of `urls` that `room` has named them as its subdocuments.
-  void name(const Room& room, const std::vector<std::string>& urls, const Namer& by) const;
-  bool is_watched(const Origin& parent) const { return watchers_.contains(parent); }
+  void name(const room::Room& room, const std::vector<std::string>& urls,
+            const room::Namer& by) const;
+  bool is_watched(const stored::Origin& parent) const { return watchers_.contains(parent); }
   /// Sends the rights of `room` to the tables that watch it.
-  void publish(const Room& room);
+  void publish(const room::Room& room);
   /// The same for an object that was changed without its room.
   void publish_stored(const std::string& url);
   /// Handles WatchRights, UnwatchRights and ParentRights.
@@ -59,24 +60,24 @@ class Families {
     std::vector<std::function<void(const Result<Rights>&)>> waiting;
   };
 
-  bus::Address table_of(const Origin& parent) const {
+  bus::Address table_of(const stored::Origin& parent) const {
     return table_address(ports_.bus.shard_of(parent.url));
   }
   /// Includes the watchers of deleted objects. It is a copy, because an answer may come at once.
-  std::vector<std::pair<Origin, bus::Address>> watchers_at(const std::string& url) const;
+  std::vector<std::pair<stored::Origin, bus::Address>> watchers_at(const std::string& url) const;
   void update(const ParentRights& news);
-  void forget_if_empty(const Origin& parent);
-  void answer_watch(const bus::Address& table, const Origin& parent);
+  void forget_if_empty(const stored::Origin& parent);
+  void answer_watch(const bus::Address& table, const stored::Origin& parent);
 
-  const Ports& ports_;
+  const room::Ports& ports_;
   const FindRoom find_;
-  std::map<Origin, Family> families_;
+  std::map<stored::Origin, Family> families_;
   /// By the URL of a member.
-  std::map<std::string, Origin> parents_;
+  std::map<std::string, stored::Origin> parents_;
   /// The tables that watch an object of this one.
-  std::map<Origin, std::set<bus::Address>> watchers_;
+  std::map<stored::Origin, std::set<bus::Address>> watchers_;
   /// Cancels the storage's callbacks.
   CallbackScope scope_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -14,17 +14,17 @@
 #include "room/subdocuments.hpp"
 #include "stored/head.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 // ---- to the directory ----
 
 struct NoticeAdded {
   std::string identity;
-  Notice notice;
+  room::Notice notice;
 };
 struct NoticeRemoved {
   std::string identity;
-  Notice notice;
+  room::Notice notice;
 };
 
 // ---- lists ----
@@ -70,9 +70,9 @@ struct TopicChanged {
 
 /// The addition of subdocuments to an object.
 struct Naming {
-  Origin parent;
-  std::shared_ptr<const Heritage> rights;
-  Namer by;
+  stored::Origin parent;
+  std::shared_ptr<const stored::Heritage> rights;
+  room::Namer by;
 };
 /// To the table of the subdocuments `urls`.
 struct SubdocumentsNamed {
@@ -81,31 +81,31 @@ struct SubdocumentsNamed {
 };
 /// To the table of `parent`. It answers with ParentRights, now and after each change.
 struct WatchRights {
-  Origin parent;
+  stored::Origin parent;
 };
 struct UnwatchRights {
-  Origin parent;
+  stored::Origin parent;
 };
 struct ParentRights {
-  Origin parent;
+  stored::Origin parent;
   /// Null if the parent does not exist, or another object has its URL.
-  Result<std::shared_ptr<const Heritage>> rights;
+  Result<std::shared_ptr<const stored::Heritage>> rights;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table
 
 namespace syncline::bus {
 
 struct Internal::Content {
-  std::variant<room::NoticeAdded, room::NoticeRemoved, room::ListVolatile, room::VolatileListed,
-               room::SubdocumentsNamed, room::WatchRights, room::UnwatchRights, room::ParentRights,
-               room::WatchTopic, room::UnwatchTopic, room::TopicChanged>
+  std::variant<table::NoticeAdded, table::NoticeRemoved, table::ListVolatile, table::VolatileListed,
+               table::SubdocumentsNamed, table::WatchRights, table::UnwatchRights,
+               table::ParentRights, table::WatchTopic, table::UnwatchTopic, table::TopicChanged>
       message;
 };
 
 }  // namespace syncline::bus
 
-namespace syncline::room {
+namespace syncline::table {
 
 inline bus::Address table_address(std::size_t shard) { return "table:" + std::to_string(shard); }
 
@@ -138,4 +138,4 @@ const M* internal_in(const bus::Message& message) {
   return internal == nullptr ? nullptr : std::get_if<M>(&internal->content->message);
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -22,27 +22,28 @@
 #include "table/tasks/task.hpp"
 #include "table/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
 /// Whether `message` is one of many that visit each object once.
 bool is_survey(const bus::Message& message) {
-  return asks_for_list_entry(message) ||
+  return room::asks_for_list_entry(message) ||
          bus::is_maintenance(message.body, bus::maintenance_op::kUsage);
 }
 
 /// Thread: any.
-Result<Creation> validate_create(const bus::Message& message, std::size_t object_bytes,
-                                 MemoryBudget* memory, const access::Circumstances& now) {
+Result<room::Creation> validate_create(const bus::Message& message, std::size_t object_bytes,
+                                       stored::MemoryBudget* memory,
+                                       const access::Circumstances& now) {
   if (memory != nullptr)
     SYNCLINE_TRY(memory->check_update(std::get<bus::Create>(message.body).state.size()));
-  SYNCLINE_TRY_ASSIGN(creation, judge_creation(std::get<bus::Create>(message.body),
-                                               message.identity, message.token.get(), now));
+  SYNCLINE_TRY_ASSIGN(creation, room::judge_creation(std::get<bus::Create>(message.body),
+                                                     message.identity, message.token.get(), now));
   SYNCLINE_TRY(
       bus::check_app_version(message.app_version, creation.head.min_app_version, message.to));
   if (creation.initial)
-    SYNCLINE_TRY(
-        check_initial_size(*creation.initial, message.to, object_limit(object_bytes, memory)));
+    SYNCLINE_TRY(room::check_initial_size(*creation.initial, message.to,
+                                          stored::object_limit(object_bytes, memory)));
   return creation;
 }
 
@@ -56,7 +57,7 @@ Error load_failure(const std::string& url, const Error& error) {
 
 }  // namespace
 
-RoomTable::RoomTable(Ports ports)
+RoomTable::RoomTable(room::Ports ports)
     : ports_(std::move(ports)), families_(ports_, [this](const std::string& url) {
         const auto found = rooms_.find(url);
         return found == rooms_.end() ? nullptr : found->second.room;
@@ -68,14 +69,14 @@ RoomTable::RoomTable(Ports ports)
 
 RoomTable::~RoomTable() { ports_.bus.set_resolver({}); }
 
-const Room* RoomTable::find(const std::string& url) const {
+const room::Room* RoomTable::find(const std::string& url) const {
   const auto found = rooms_.find(url);
   return found == rooms_.end() ? nullptr : found->second.room.get();
 }
 
-void RoomTable::with_room(const std::string& url, std::function<void(Room&)> task) {
+void RoomTable::with_room(const std::string& url, std::function<void(room::Room&)> task) {
   if (const auto found = rooms_.find(url); found != rooms_.end()) {
-    Room& room = *found->second.room;
+    room::Room& room = *found->second.room;
     room.when_free([&room, task = std::move(task)] { task(room); });
   } else if (const auto loading = loading_.find(url); loading != loading_.end()) {
     loading->second.tasks.push_back(std::move(task));
@@ -83,9 +84,9 @@ void RoomTable::with_room(const std::string& url, std::function<void(Room&)> tas
 }
 
 void RoomTable::renew_rights() {
-  std::vector<std::shared_ptr<Room>> rooms;
+  std::vector<std::shared_ptr<room::Room>> rooms;
   for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
-  for (const std::shared_ptr<Room>& room : rooms) room->policy_changed();
+  for (const std::shared_ptr<room::Room>& room : rooms) room->policy_changed();
   list_topics().notify_all();
 }
 
@@ -100,7 +101,7 @@ std::vector<std::string> RoomTable::movable() const {
   std::vector<std::string> urls;
   if (closing_) return urls;
   for (const auto& [url, loaded] : rooms_) {
-    const Room& room = *loaded.room;
+    const room::Room& room = *loaded.room;
     // The task would claim the object's attachments from their new owner.
     if (maintenance_.has_task(url)) continue;
     // The tables that watch a parent would not hear of its rights any more.
@@ -111,7 +112,7 @@ std::vector<std::string> RoomTable::movable() const {
 }
 
 void RoomTable::give_away(const std::string& url, std::function<void()> done) {
-  const std::shared_ptr<Room> room = rooms_.at(url).room;
+  const std::shared_ptr<room::Room> room = rooms_.at(url).room;
   room->close("moved", [this, url, done = std::move(done)] {
     detach(url);
     done();
@@ -121,14 +122,15 @@ void RoomTable::give_away(const std::string& url, std::function<void()> done) {
 // ---- changing an unloaded object ---------------------------------------------------------------
 
 void RoomTable::lock(const std::string& url, const std::function<void(Result<void>)>& done) {
-  if (closing_) return done(shutting_down());
-  if (const Room* const room = find(url); room != nullptr && !room->unloadable())
+  if (closing_) return done(room::shutting_down());
+  if (const room::Room* const room = find(url); room != nullptr && !room->unloadable())
     return done(
         Error(Code::kMalformed, "unsupported",
               "the object at " + url + " is not durable, so it cannot be rewritten: delete it"));
   // A load or a task drops what waits for it when it ends, with or without a room.
   if (loading_.contains(url))
-    return with_room(url, [again = when_dropped([this, url, done] { lock(url, done); })](Room&) {});
+    return with_room(
+        url, [again = when_dropped([this, url, done] { lock(url, done); })](room::Room&) {});
   Loading& loading = loading_[url];
   const auto found = rooms_.find(url);
   if (found == rooms_.end()) return done({});
@@ -159,13 +161,14 @@ void RoomTable::announce(const std::string& url) {
   families_.publish_stored(url);
 }
 
-void RoomTable::edit_outbox(const std::string& url, const OutboxEdit& edit, const Edited& done) {
+void RoomTable::edit_outbox(const std::string& url, const stored::OutboxEdit& edit,
+                            const Edited& done) {
   Executor& executor = ports_.executor;
-  if (closing_) return executor.post([done] { done(shutting_down()); });
+  if (closing_) return executor.post([done] { done(room::shutting_down()); });
   if (!is_open(url)) return start_task(url, outbox_edit({ports_, *this, url}, edit, done));
   // A load that fails or a room that ends drops the edit. The call then starts over.
   const auto again = when_dropped([this, url, edit, done] { edit_outbox(url, edit, done); });
-  with_room(url, [&executor, again, edit, done](Room& room) {
+  with_room(url, [&executor, again, edit, done](room::Room& room) {
     room.edit_outbox(edit, [&executor, again, done] {
       again->release();
       executor.post([done] { done({}); });
@@ -195,18 +198,18 @@ void RoomTable::receive(const bus::Message& message) {
   }
 }
 
-void RoomTable::on_notice(const std::string& identity, const Notice& notice) {
+void RoomTable::on_notice(const std::string& identity, const room::Notice& notice) {
   send_internal(ports_.bus, bus::Address(bus::kRooms), NoticeAdded{identity, notice});
 }
 
-void RoomTable::on_notice_over(const std::string& identity, const Notice& notice) {
+void RoomTable::on_notice_over(const std::string& identity, const room::Notice& notice) {
   send_internal(ports_.bus, bus::Address(bus::kRooms), NoticeRemoved{identity, notice});
 }
 
 // ---- loading -----------------------------------------------------------------------------------
 
 void RoomTable::resolve(bus::Message message) {
-  if (closing_) return refuse(message, shutting_down());
+  if (closing_) return refuse(message, room::shutting_down());
   const std::string url = message.to;
   if (const Result<std::string> canonical = bus::object_url(url); !canonical.ok())
     return refuse(message, canonical.error());
@@ -214,13 +217,14 @@ void RoomTable::resolve(bus::Message message) {
     return refuse(
         message,
         Error(Code::kMalformed, "the URL " + url + " is not in canonical form; use " + *canonical));
-  if (const Result<void> sees = seen(message); !sees.ok()) return refuse(message, sees.error());
+  if (const Result<void> sees = room::seen(message); !sees.ok())
+    return refuse(message, sees.error());
   if (bus::is_for_operators(message.body)) return maintenance_.receive(message);
   const bool first = !loading_.contains(url);
   Waiting& waiting = loading_[url].waiting;
-  if (waiting.size() >= kWaitingMessages)
+  if (waiting.size() >= room::kWaitingMessages)
     return refuse(message, Error(Code::kUnavailable, "busy",
-                                 "more than " + std::to_string(kWaitingMessages) +
+                                 "more than " + std::to_string(room::kWaitingMessages) +
                                      " requests are waiting for " + url + " to load; try again"));
   const bus::Subscribe* subscribe = std::get_if<bus::Subscribe>(&message.body);
   if (subscribe != nullptr && subscribe->request != 0 && !message.plain)
@@ -238,10 +242,11 @@ void RoomTable::start_load(const std::string& url) {
 }
 
 void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Stored>> stored) {
-  if (closing_) refuse_waiting(url, shutting_down());
+  if (closing_) refuse_waiting(url, room::shutting_down());
   if (!stored.ok() && stored.error().reason() == storage::kDamaged)
     return load_damaged(url, stored.error());
-  if (!stored.ok() && is_no_memory(stored.error())) return load_without_memory(url, nullptr);
+  if (!stored.ok() && stored::is_no_memory(stored.error()))
+    return load_without_memory(url, nullptr);
   if (!stored.ok()) return give_up_load(url, load_failure(url, stored.error()));
   Loading& loading = loading_.at(url);
   if (!stored->has_value()) {
@@ -249,7 +254,7 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
     if (validate_large_create(url, *stored)) return;
     return answer_missing(url, std::move(loading_.extract(url).mapped()), 0, nullptr);
   }
-  const Result<Head> head = read_head(url, (*stored)->head);
+  const Result<stored::Head> head = stored::read_head(url, (*stored)->head);
   // It was only named, and is somebody's already.
   if (loading.waiting.empty() && !(head.ok() && head->is_public()))
     return void(loading_.erase(url));
@@ -257,7 +262,8 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
   if (!head->deleted_ms) return decode(url, std::move(**stored));
   if (!head->restoring.empty()) return reject_or_delete(url, {being_restored(url)});
   if (validate_large_create(url, *stored)) return;
-  answer_missing(url, std::move(loading_.extract(url).mapped()), last_seq(**stored), &*head);
+  answer_missing(url, std::move(loading_.extract(url).mapped()), stored::last_seq(**stored),
+                 &*head);
 }
 
 bool RoomTable::validate_large_create(const std::string& url,
@@ -286,25 +292,25 @@ void RoomTable::decode(const std::string& url, storage::Stored stored) {
   std::size_t bytes = stored.snapshot.size();
   for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
   const auto source = std::make_shared<storage::Stored>(std::move(stored));
-  const auto finish = [this, url, source](Result<ObjectState> state) {
-    if (!state.ok() && is_no_memory(state.error())) return load_without_memory(url, source);
+  const auto finish = [this, url, source](Result<stored::ObjectState> state) {
+    if (!state.ok() && stored::is_no_memory(state.error())) return load_without_memory(url, source);
     *source = {};
     decoded(url, std::move(state));
   };
   if (bytes < ports_.offload_bytes)
-    return finish(load_state(*source, ports_.random, ports_.memory));
-  const auto state = std::make_shared<std::optional<Result<ObjectState>>>();
+    return finish(stored::load_state(*source, ports_.random, ports_.memory));
+  const auto state = std::make_shared<std::optional<Result<stored::ObjectState>>>();
   loading_.at(url).job = run_job(
       ports_.workers, ports_.executor,
       [state, source, memory = ports_.memory,
-       random = DrawnRandom(ports_.random.next())]() mutable {
-        state->emplace(load_state(*source, random, memory));
+       random = room::DrawnRandom(ports_.random.next())]() mutable {
+        state->emplace(stored::load_state(*source, random, memory));
       },
       [finish, state] { finish(std::move(**state)); });
 }
 
-void RoomTable::decoded(const std::string& url, Result<ObjectState> state) {
-  if (closing_) refuse_waiting(url, shutting_down());
+void RoomTable::decoded(const std::string& url, Result<stored::ObjectState> state) {
+  if (closing_) refuse_waiting(url, room::shutting_down());
   if (!state.ok() && state.error().code() == Code::kUnavailable)
     return give_up_load(url, load_failure(url, state.error()));
   if (!state.ok()) return load_damaged(url, state.error());
@@ -324,9 +330,9 @@ void RoomTable::load_without_memory(const std::string& url,
                                     std::shared_ptr<storage::Stored> stored) {
   if (const Duration now = ports_.clock.now(); now >= tell_failure_at_) {
     tell_failure_at_ = now + kFailureTold;
-    log::warning("room", url + " cannot be loaded: " + no_memory().message());
+    log::warning("room", url + " cannot be loaded: " + stored::no_memory().message());
   }
-  reject_or_delete(url, {no_memory(), std::move(stored)});
+  reject_or_delete(url, {stored::no_memory(), std::move(stored)});
 }
 
 void RoomTable::reject_or_delete(const std::string& url, Unloadable object) {
@@ -354,10 +360,10 @@ void RoomTable::give_up_load(const std::string& url, const Error& error) {
   loading_.erase(url);
 }
 
-void RoomTable::finish_load(const std::string& url, ObjectState state) {
+void RoomTable::finish_load(const std::string& url, stored::ObjectState state) {
   if (loading_.at(url).outdated) return start_load(url);
   Loading loading = std::move(loading_.extract(url).mapped());
-  const std::shared_ptr<Room> room = attach(std::move(state));
+  const std::shared_ptr<room::Room> room = attach(std::move(state));
   rooms_.at(url).is_only_listed = loading.named.empty() && !loading.waiting.empty() &&
                                   std::ranges::all_of(loading.waiting, is_survey);
   if (ports_.recorder != nullptr) ports_.recorder->adopt(url, room->head().outbox);
@@ -369,10 +375,10 @@ void RoomTable::finish_load(const std::string& url, ObjectState state) {
 
 /// There is no such object (any more): it can be created, or, by plain Yjs clients, opened.
 void RoomTable::answer_missing(const std::string& url, Loading loading, std::uint64_t base_seq,
-                               const Head* tombstone) {
+                               const stored::Head* tombstone) {
   const bool gone = tombstone != nullptr;
   // A crash may have interrupted the deletion. FileSweep finishes that of the files.
-  if (gone) HistoryArchive::erase(ports_.storage, *tombstone);
+  if (gone) stored::HistoryArchive::erase(ports_.storage, *tombstone);
   Waiting& waiting = loading.waiting;
   const auto validate = [&](const bus::Message& message) {
     return &message == loading.validated
@@ -392,46 +398,46 @@ void RoomTable::answer_missing(const std::string& url, Loading loading, std::uin
       waiting.pop_front();
       if (created) break;
     } else if (subscribe != nullptr && subscribe->create_open && !gone) {
-      Head head;
+      stored::Head head;
       head.rules = access::Rules::open();
-      ObjectState state =
-          make_state(new_head(std::move(head), url, 0, ports_), ports_.random, ports_.memory);
+      stored::ObjectState state = stored::make_state(
+          room::new_head(std::move(head), url, 0, ports_), ports_.random, ports_.memory);
       state.placeholder = true;
       on_idle(*attach(std::move(state)));  // The gate may reject the subscription.
       break;
     } else {
-      refuse(message, gone ? Error(Code::kGone, url + " was deleted") : missing(url));
+      refuse(message, gone ? Error(Code::kGone, url + " was deleted") : room::missing(url));
       waiting.pop_front();
     }
   }
   for (bus::Message& message : waiting) ports_.bus.send(std::move(message));
 }
 
-bool RoomTable::create(const bus::Message& message, Result<Creation> creation,
-                       std::uint64_t base_seq, const Head* tombstone) {
+bool RoomTable::create(const bus::Message& message, Result<room::Creation> creation,
+                       std::uint64_t base_seq, const stored::Head* tombstone) {
   if (!creation.ok()) {
     refuse(message, creation.error());
     return false;
   }
-  Head head = new_head(std::move(creation->head), message.to, base_seq, ports_);
+  stored::Head head = room::new_head(std::move(creation->head), message.to, base_seq, ports_);
   if (tombstone != nullptr) head.succeed(*tombstone);
-  ObjectState state = make_state(std::move(head), ports_.random, ports_.memory);
+  stored::ObjectState state = stored::make_state(std::move(head), ports_.random, ports_.memory);
   if (!state.memory->grow(
           *state.doc,
-          kRoomBytes + (creation->initial ? crdt::bytes_added(*creation->initial) : 0))) {
-    refuse(message, no_memory());
+          stored::kRoomBytes + (creation->initial ? crdt::bytes_added(*creation->initial) : 0))) {
+    refuse(message, stored::no_memory());
     return false;
   }
   const Result<void> guarded = state.guard_schema();
   SYNCLINE_CHECK(guarded.ok(), "a schema that was judged cannot be compiled");
-  const std::shared_ptr<Room> room = attach(std::move(state));
+  const std::shared_ptr<room::Room> room = attach(std::move(state));
   room->create(message, std::move(creation->initial));
   return true;
 }
 
-std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
-  RoomEvents& events = *this;
-  const auto room = std::make_shared<Room>(ports_, events, std::move(state));
+std::shared_ptr<room::Room> RoomTable::attach(stored::ObjectState state) {
+  room::RoomEvents& events = *this;
+  const auto room = std::make_shared<room::Room>(ports_, events, std::move(state));
   Loaded& loaded = rooms_[room->url()];
   loaded.room = room;
   if (!room->head().durable) lists_.add_volatile(room->head());
@@ -487,23 +493,24 @@ void RoomTable::create_subdocument(const std::string& url) {
   start_task(url, subdocument_creation({ports_, *this, url}, named, on_stored));
 }
 
-void RoomTable::load_subdocument(const std::string& url, ObjectState state) {
-  const Origin parent = *state.head.parent;
-  families_.look_up(parent, [this, url, held = std::make_shared<ObjectState>(std::move(state))](
-                                const Result<Families::Rights>& rights) {
-    if (!rights.ok()) return give_up_load(url, rights.error());
-    if (closing_) return give_up_load(url, shutting_down());
-    if (*rights) {
-      held->owner_changed = (*rights)->owner != held->head.owner;
-      held->head.inherit(*rights);
-    }
-    finish_load(url, std::move(*held));
-  });
+void RoomTable::load_subdocument(const std::string& url, stored::ObjectState state) {
+  const stored::Origin parent = *state.head.parent;
+  families_.look_up(parent,
+                    [this, url, held = std::make_shared<stored::ObjectState>(std::move(state))](
+                        const Result<Families::Rights>& rights) {
+                      if (!rights.ok()) return give_up_load(url, rights.error());
+                      if (closing_) return give_up_load(url, room::shutting_down());
+                      if (*rights) {
+                        held->owner_changed = (*rights)->owner != held->head.owner;
+                        held->head.inherit(*rights);
+                      }
+                      finish_load(url, std::move(*held));
+                    });
 }
 
 // ---- forgetting --------------------------------------------------------------------------------
 
-void RoomTable::on_idle(Room& room) {
+void RoomTable::on_idle(room::Room& room) {
   const auto found = rooms_.find(room.url());
   if (found == rooms_.end() || closing_ || !room.unloadable()) return;
   const Duration delay = found->second.is_only_listed ? Duration() : kIdleBeforeUnload;
@@ -517,7 +524,7 @@ void RoomTable::look_idle(const std::string& url) {
   // A list would load further rooms while this one waits for its fold.
   if (found->second.is_only_listed) return forget_if_idle(std::string(url));
   // Folded first, so that the next load is short.
-  const std::shared_ptr<Room> room = found->second.room;
+  const std::shared_ptr<room::Room> room = found->second.room;
   room->fold(scope_.bind([this, url] { forget_if_idle(url); }));
 }
 
@@ -526,7 +533,7 @@ void RoomTable::forget_if_idle(const std::string& url) {
   if (found != rooms_.end() && found->second.room->idle() && !closing_) detach(url);
 }
 
-void RoomTable::on_failed(Room& room, const Error& error) {
+void RoomTable::on_failed(room::Room& room, const Error& error) {
   // A cluster logs its own faults.
   const Duration now = ports_.clock.now();
   if (now >= tell_failure_at_ && error.reason() != storage::kClusterFault) {
@@ -540,10 +547,11 @@ void RoomTable::on_failed(Room& room, const Error& error) {
   list_topics().notify(room.url());
 }
 
-void RoomTable::on_replaced(Room& room) { detach(room.url()); }
+void RoomTable::on_replaced(room::Room& room) { detach(room.url()); }
 
-void RoomTable::on_deleted(Room& room) {
-  for (const auto& [identity, notice] : notices_of(room.head())) on_notice_over(identity, notice);
+void RoomTable::on_deleted(room::Room& room) {
+  for (const auto& [identity, notice] : room::notices_of(room.head()))
+    on_notice_over(identity, notice);
   detach(room.url());
 }
 
@@ -556,14 +564,14 @@ void RoomTable::close(std::function<void()> done) {
       nullptr, [all, &executor = ports_.executor](void*) { executor.post(std::move(*all)); });
   for (auto& [url, loading] : loading_)
     if (loading.task || !loading.named.empty()) loading.barrier = barrier;
-  std::vector<std::shared_ptr<Room>> rooms;
+  std::vector<std::shared_ptr<room::Room>> rooms;
   for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
   // In a cluster, other hubs wait for these objects, and a snapshot would only delay them.
   const bool folds = ports_.bus.gateway() == nullptr;
-  for (const std::shared_ptr<Room>& room : rooms)
+  for (const std::shared_ptr<room::Room>& room : rooms)
     room->close("shutdown", [barrier, folds, weak = std::weak_ptr(room)] {
       if (const auto alive = weak.lock(); alive && folds) alive->fold([barrier] {});
     });
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -18,16 +18,19 @@
 #include "table/lists/table_lists.hpp"
 #include "table/tasks/maintenance.hpp"
 
-namespace syncline::room {
-
+namespace syncline::stored {
 struct ObjectState;
+}
+
+namespace syncline::table {
+
 struct Unloadable;
 
 /// The resolver of its bus, and the receiver at table_address(); one per thread. Identity. Thread:
 /// the executor.
-class RoomTable final : private RoomEvents, private ObjectLocks {
+class RoomTable final : private room::RoomEvents, private ObjectLocks {
  public:
-  explicit RoomTable(Ports ports);
+  explicit RoomTable(room::Ports ports);
   /// Forgets everything at once; what is not durable yet is lost (close() first).
   ~RoomTable() override;
   RoomTable(const RoomTable&) = delete;
@@ -37,8 +40,8 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   /// durable and folded. REQUIRES: called once.
   void close(std::function<void()> done);
 
-  const Ports& ports() const { return ports_; }
-  ListTopics& list_topics() override { return lists_.topics(); }
+  const room::Ports& ports() const { return ports_; }
+  room::ListTopics& list_topics() override { return lists_.topics(); }
   /// The hub's policy, or null.
   const access::Policy* policy() const { return ports_.policy; }
   /// The hub's policy has changed: everybody has the rights that they have now.
@@ -57,18 +60,18 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   /// Rooms in memory.
   std::size_t loaded() const { return rooms_.size(); }
   /// nullptr where the object is not in memory.
-  const Room* find(const std::string& url) const;
+  const room::Room* find(const std::string& url) const;
   /// Whether the object is in memory or being loaded.
   bool is_open(const std::string& url) const {
     return rooms_.contains(url) || loading_.contains(url);
   }
   /// Runs `task` in a turn of the object's room, after the load if one is in progress. Drops it if
   /// the object is not open or the load fails.
-  void with_room(const std::string& url, std::function<void(Room&)> task);
+  void with_room(const std::string& url, std::function<void(room::Room&)> task);
   /// Applies `edit` to the object's outbox without loading its document. Calls `done` in a later
   /// turn, when the outbox is durable as `edit` left it. `edit` may be called more than once; for a
   /// missing object it gets an empty outbox. Errors: those of the storage; 503 "shutdown".
-  void edit_outbox(const std::string& url, const OutboxEdit& edit, const Edited& done);
+  void edit_outbox(const std::string& url, const stored::OutboxEdit& edit, const Edited& done);
   /// See Storage::writable.
   Result<void> writable() const { return ports_.storage.writable(); }
 
@@ -78,7 +81,7 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
     Result<void> pass(const bus::Message& message) const override;
   };
   struct Loaded {
-    std::shared_ptr<Room> room;
+    std::shared_ptr<room::Room> room;
     Handle attached;
     Handle idle_timer;
     /// Only lists have used it, so it is unloaded as soon as it is idle.
@@ -90,35 +93,35 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
     Waiting waiting;
     std::vector<std::shared_ptr<const Naming>> named;
     /// Of with_room().
-    std::vector<std::function<void(Room&)>> tasks;
+    std::vector<std::function<void(room::Room&)>> tasks;
     /// Of close(), which waits for `task`, and for subdocuments that were named before.
     std::shared_ptr<void> barrier;
     /// The room that lock() waits for.
-    std::shared_ptr<Room> closing;
+    std::shared_ptr<room::Room> closing;
     /// Set by start_task().
     std::shared_ptr<Task> task;
     /// Set by abandon().
     bool outdated = false;
     /// A large create request among `waiting`, and the result of validating it on a worker.
     const bus::Message* validated = nullptr;
-    std::optional<Result<Creation>> creation;
+    std::optional<Result<room::Creation>> creation;
     /// The work in progress on a worker. Declared last, because it uses the fields above.
     Handle job;
   };
 
   // RoomEvents
-  void on_idle(Room& room) override;
-  void on_failed(Room& room, const Error& error) override;
-  void on_deleted(Room& room) override;
-  void on_replaced(Room& room) override;
-  void on_notice(const std::string& identity, const Notice& notice) override;
-  void on_notice_over(const std::string& identity, const Notice& notice) override;
-  void on_subdocuments(const Room& room, const std::vector<std::string>& urls,
-                       const Namer& by) override {
+  void on_idle(room::Room& room) override;
+  void on_failed(room::Room& room, const Error& error) override;
+  void on_deleted(room::Room& room) override;
+  void on_replaced(room::Room& room) override;
+  void on_notice(const std::string& identity, const room::Notice& notice) override;
+  void on_notice_over(const std::string& identity, const room::Notice& notice) override;
+  void on_subdocuments(const room::Room& room, const std::vector<std::string>& urls,
+                       const room::Namer& by) override {
     families_.name(room, urls, by);
   }
-  void on_rights(const Room& room) override { families_.publish(room); }
-  void on_maintenance(const RoomServices& room, const bus::Message& message) override {
+  void on_rights(const room::Room& room) override { families_.publish(room); }
+  void on_maintenance(const room::RoomServices& room, const bus::Message& message) override {
     maintenance_.receive(room, message);
   }
 
@@ -146,7 +149,7 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   bool validate_large_create(const std::string& url, std::optional<storage::Stored>& stored);
   /// Decodes the object, on a worker if it is large.
   void decode(const std::string& url, storage::Stored stored);
-  void decoded(const std::string& url, Result<ObjectState> state);
+  void decoded(const std::string& url, Result<stored::ObjectState> state);
   /// `stored` is null if it was not read.
   void load_without_memory(const std::string& url, std::shared_ptr<storage::Stored> stored);
   void load_damaged(const std::string& url, const Error& damage);
@@ -154,14 +157,14 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   void reject_or_delete(const std::string& url, Unloadable object);
   /// `tombstone`: the head of an object that was deleted; null where there never was one.
   void answer_missing(const std::string& url, Loading loading, std::uint64_t base_seq,
-                      const Head* tombstone);
+                      const stored::Head* tombstone);
   void give_up_load(const std::string& url, const Error& error);
   void refuse_waiting(const std::string& url, const Error& error);
   /// Takes the object into memory, and answers those who waited for it.
-  void finish_load(const std::string& url, ObjectState state);
-  bool create(const bus::Message& message, Result<Creation> creation, std::uint64_t base_seq,
-              const Head* tombstone);
-  std::shared_ptr<Room> attach(ObjectState state);
+  void finish_load(const std::string& url, stored::ObjectState state);
+  bool create(const bus::Message& message, Result<room::Creation> creation, std::uint64_t base_seq,
+              const stored::Head* tombstone);
+  std::shared_ptr<room::Room> attach(stored::ObjectState state);
   void detach(const std::string& url);
   void look_idle(const std::string& url);
   void forget_if_idle(const std::string& url);
@@ -171,7 +174,7 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   /// Continues the load of one that is not stored yet.
   void create_subdocument(const std::string& url);
   /// Finishes the load of one once the rights of its parent are known.
-  void load_subdocument(const std::string& url, ObjectState state);
+  void load_subdocument(const std::string& url, stored::ObjectState state);
 
   // At table_address().
   void receive(const bus::Message& message);
@@ -180,7 +183,7 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
     ports_.bus.refuse(message, error);
   }
 
-  const Ports ports_;
+  const room::Ports ports_;
   TableGate gate_;
   TableLists lists_{ports_};
   std::map<std::string, Loaded> rooms_;
@@ -195,4 +198,4 @@ class RoomTable final : private RoomEvents, private ObjectLocks {
   CallbackScope scope_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table

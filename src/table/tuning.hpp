@@ -7,7 +7,7 @@
 
 #include "base/executor.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 // ---- loading
 
@@ -58,4 +58,4 @@ inline constexpr Duration kCensusWait = std::chrono::milliseconds(250);
 /// Between two sweeps, which repeat the erasures that have failed. Each reads all file records.
 inline constexpr Duration kFileSweepPause = std::chrono::minutes(15);
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -15,8 +15,8 @@ void Dispatcher::configure(const std::vector<Receiver>& receivers, Outlet outlet
   }
 }
 
-bool Dispatcher::record(const std::string& url, room::EventKind kind, const std::string& author,
-                        room::EventOutbox& outbox) {
+bool Dispatcher::record(const std::string& url, stored::EventKind kind, const std::string& author,
+                        stored::EventOutbox& outbox) {
   bool changed = false;
   for (const auto& sender : senders_) {
     if (!sender->receiver().wants(url, kind)) continue;
@@ -27,18 +27,18 @@ bool Dispatcher::record(const std::string& url, room::EventKind kind, const std:
   return changed;
 }
 
-bool Dispatcher::misses(const std::string& url, const room::EventOutbox& outbox) const {
+bool Dispatcher::misses(const std::string& url, const stored::EventOutbox& outbox) const {
   return std::ranges::any_of(senders_, [&](const auto& sender) {
     return outbox.front(sender->receiver().id) != nullptr && !sender->knows(url);
   });
 }
 
-void Dispatcher::adopt(const std::string& url, const room::EventOutbox& outbox) {
+void Dispatcher::adopt(const std::string& url, const stored::EventOutbox& outbox) {
   for (const auto& sender : senders_)
     if (outbox.front(sender->receiver().id) != nullptr) sender->adopt(url);
 }
 
-void Dispatcher::pause(room::ReceiverId receiver, Duration until) {
+void Dispatcher::pause(stored::ReceiverId receiver, Duration until) {
   for (const auto& sender : senders_)
     if (sender->receiver().id == receiver) sender->pause(until);
 }

@@ -10,7 +10,7 @@
 namespace syncline::webhook {
 
 /// Identity. Thread: its executor.
-class Dispatcher final : public room::EventRecorder {
+class Dispatcher final : public stored::EventRecorder {
  public:
   explicit Dispatcher(Ports ports) : ports_(ports) {}
 
@@ -19,15 +19,15 @@ class Dispatcher final : public room::EventRecorder {
   void configure(const std::vector<Receiver>& receivers, Outlet outlet);
   bool enabled() const { return !senders_.empty(); }
 
-  bool record(const std::string& url, room::EventKind kind, const std::string& author,
-              room::EventOutbox& outbox) override;
+  bool record(const std::string& url, stored::EventKind kind, const std::string& author,
+              stored::EventOutbox& outbox) override;
 
   /// Whether `outbox` has events for a receiver that does not have `url` in its backlog.
-  bool misses(const std::string& url, const room::EventOutbox& outbox) const;
+  bool misses(const std::string& url, const stored::EventOutbox& outbox) const;
   /// Adds `url` to the backlog of these receivers.
-  void adopt(const std::string& url, const room::EventOutbox& outbox) override;
+  void adopt(const std::string& url, const stored::EventOutbox& outbox) override;
   /// Starts no delivery to the receiver before `until`.
-  void pause(room::ReceiverId receiver, Duration until);
+  void pause(stored::ReceiverId receiver, Duration until);
 
   /// One for each receiver.
   std::vector<Counters> counters() const;

@@ -14,8 +14,8 @@ namespace syncline::webhook {
 /// The outboxes of the objects.
 class Outboxes {
  public:
-  /// As room::RoomTable::edit_outbox(). An object that another hub owns has an empty outbox.
-  virtual void edit(const std::string& url, const room::OutboxEdit& change,
+  /// As table::RoomTable::edit_outbox(). An object that another hub owns has an empty outbox.
+  virtual void edit(const std::string& url, const stored::OutboxEdit& change,
                     const std::function<void(Result<void>)>& done) = 0;
 
  protected:
@@ -29,7 +29,7 @@ struct Ports {
   Random& random;
   Outboxes& outboxes;
   /// Calls Dispatcher::pause() on the hub's other threads; may be null.
-  std::function<void(room::ReceiverId, Duration until)> share_pause = {};
+  std::function<void(stored::ReceiverId, Duration until)> share_pause = {};
 };
 
 /// The figures of one receiver on one thread.

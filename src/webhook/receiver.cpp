@@ -16,7 +16,7 @@
 namespace syncline::webhook {
 namespace {
 
-using room::EventKind;
+using stored::EventKind;
 
 constexpr std::string_view kSecretPrefix = "whsec_";
 constexpr double kMillisecondsMax = 3'600'000;
@@ -135,7 +135,7 @@ Result<Receiver> parse_receiver(const Value& entry, const std::string& place) {
 }
 
 /// FNV-1a, cut to 53 bits. The result is stored, so the function must not change.
-room::ReceiverId id_of(std::string_view text) {
+stored::ReceiverId id_of(std::string_view text) {
   std::uint64_t hash = 0xcbf29ce484222325;
   for (const char c : text) hash = (hash ^ static_cast<std::uint8_t>(c)) * 0x100000001b3;
   return (hash ^ (hash >> 53)) & ((std::uint64_t{1} << 53) - 1);

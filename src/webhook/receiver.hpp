@@ -15,7 +15,7 @@ namespace syncline::webhook {
 /// Value type. `url` and `secrets` must not reach a log: a URL may contain a credential.
 struct Receiver {
   /// A hash of the configured name, or else of the URL.
-  room::ReceiverId id = 0;
+  stored::ReceiverId id = 0;
   /// For logs and metrics: the configured name, or else the position in the list.
   std::string name = {};
   std::string url = {};
@@ -23,16 +23,16 @@ struct Receiver {
   std::vector<Bytes> secrets = {};
   /// Canonical globs.
   std::vector<std::string> objects = {"**"};
-  std::vector<room::EventKind> events = {room::EventKind::kCreated, room::EventKind::kChanged,
-                                         room::EventKind::kDeleted};
+  std::vector<stored::EventKind> events = {stored::EventKind::kCreated, stored::EventKind::kChanged,
+                                           stored::EventKind::kDeleted};
   Duration debounce = kDebounce;
   Duration max_wait = kMaxWait;
 
-  bool wants(const std::string& object, room::EventKind kind) const;
+  bool wants(const std::string& object, stored::EventKind kind) const;
 };
 
 /// "object.created", "object.changed" or "object.deleted".
-std::string type_of(room::EventKind kind);
+std::string type_of(stored::EventKind kind);
 
 /// Decodes one `whsec_` secret, or a list of them. Error: kMalformed, without the secret.
 Result<std::vector<Bytes>> parse_secrets(const Value& value);

@@ -45,7 +45,7 @@ transport::OutgoingRequest make_signed_request(std::string url, const std::vecto
 }
 
 transport::OutgoingRequest make_request(const Receiver& receiver, const std::string& object,
-                                        const room::OutboxEvent& event, std::int64_t now_ms,
+                                        const stored::OutboxEvent& event, std::int64_t now_ms,
                                         HmacSha256 hmac) {
   Value data = describe_object(object);
   data.set("authors", Value::Array(event.authors.begin(), event.authors.end()));

@@ -29,7 +29,7 @@ transport::OutgoingRequest make_signed_request(std::string url, const std::vecto
 /// The id and the body depend only on `object` and `event`, so all attempts have the same.
 /// `now_ms`: the time of this attempt. REQUIRES: the event is sealed.
 transport::OutgoingRequest make_request(const Receiver& receiver, const std::string& object,
-                                        const room::OutboxEvent& event, std::int64_t now_ms,
+                                        const stored::OutboxEvent& event, std::int64_t now_ms,
                                         HmacSha256 hmac);
 
 }  // namespace syncline::webhook

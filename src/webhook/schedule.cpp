@@ -65,7 +65,7 @@ std::optional<std::string> Schedule::take(Duration now, Retries retries) {
   return ready_.extract(ready_.begin()).mapped()->first;
 }
 
-void Schedule::set_next(const std::string& url, const room::OutboxEvent* next) {
+void Schedule::set_next(const std::string& url, const stored::OutboxEvent* next) {
   Item& item = items_.at(url);
   if (next == nullptr) item.changes.reset();
   // An open event without known changes is from before a restart, and has waited long enough.

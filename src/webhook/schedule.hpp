@@ -45,7 +45,7 @@ class Schedule {
   /// The open event was sealed, so the next change starts a new wait.
   void sealed(const std::string& url) { items_.at(url).changes.reset(); }
   /// Tells what the object's outbox has next; null for nothing.
-  void set_next(const std::string& url, const room::OutboxEvent* next);
+  void set_next(const std::string& url, const stored::OutboxEvent* next);
   /// Schedules the object's next event, or forgets the object.
   void finish(const std::string& url);
   void retry(const std::string& url, Duration at);

@@ -21,8 +21,8 @@ void Sender::configure(Receiver receiver, Outlet outlet) {
   set_timer();
 }
 
-void Sender::add(const std::string& url, room::EventKind kind) {
-  if (kind == room::EventKind::kChanged)
+void Sender::add(const std::string& url, stored::EventKind kind) {
+  if (kind == stored::EventKind::kChanged)
     schedule_.add_change(url, ports_.clock.now());
   else
     schedule_.add_sealed(url);
@@ -68,10 +68,10 @@ void Sender::start_due() {
   set_timer();
 }
 
-void Sender::edit_outbox(const std::string& url, const room::OutboxEdit& edit, Step next) {
+void Sender::edit_outbox(const std::string& url, const stored::OutboxEdit& edit, Step next) {
   const auto alive = scope_.watch();
   ports_.outboxes.edit(
-      url, [alive, edit](room::EventOutbox& outbox) { return !alive.expired() && edit(outbox); },
+      url, [alive, edit](stored::EventOutbox& outbox) { return !alive.expired() && edit(outbox); },
       [this, alive, url, next](const Result<void>& stored) {
         if (alive.expired()) return;
         if (stored.ok()) return (this->*next)(url);
@@ -87,10 +87,10 @@ void Sender::edit_outbox(const std::string& url, const room::OutboxEdit& edit, S
 
 void Sender::seal(const std::string& url) {
   active_.try_emplace(url);
-  const auto edit = [this, url](room::EventOutbox& outbox) {
+  const auto edit = [this, url](stored::EventOutbox& outbox) {
     const bool sealed = outbox.seal_front(receiver_.id, ports_.random);
     if (sealed) schedule_.sealed(url);
-    const room::OutboxEvent* const event = outbox.front(receiver_.id);
+    const stored::OutboxEvent* const event = outbox.front(receiver_.id);
     if (event == nullptr) schedule_.set_next(url, nullptr);
     active_.at(url).event = event != nullptr ? std::optional(*event) : std::nullopt;
     return sealed;
@@ -125,7 +125,7 @@ void Sender::on_response(const std::string& url, const Result<transport::Respons
 }
 
 void Sender::remove_event(const std::string& url) {
-  const auto edit = [this, url, id = active_.at(url).event->id](room::EventOutbox& outbox) {
+  const auto edit = [this, url, id = active_.at(url).event->id](stored::EventOutbox& outbox) {
     const bool removed = outbox.remove(id);
     schedule_.set_next(url, outbox.front(receiver_.id));
     return removed;

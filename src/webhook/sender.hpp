@@ -39,7 +39,7 @@ class Sender {
 
   /// Schedules an event that was added to the object's outbox. Calls no port but the clock and the
   /// timers.
-  void add(const std::string& url, room::EventKind kind);
+  void add(const std::string& url, stored::EventKind kind);
   /// Schedules the events that an earlier owner left in the object's outbox.
   void adopt(const std::string& url);
   /// Starts no delivery before `until`.
@@ -49,7 +49,7 @@ class Sender {
 
  private:
   struct Delivery {
-    std::optional<room::OutboxEvent> event;
+    std::optional<stored::OutboxEvent> event;
     Handle request;
   };
   using Step = void (Sender::*)(const std::string& url);
@@ -60,7 +60,7 @@ class Sender {
   void set_timer();
   void start_due();
   /// Edits the object's outbox, then goes on with `next`, or retries the delivery later.
-  void edit_outbox(const std::string& url, const room::OutboxEdit& edit, Step next);
+  void edit_outbox(const std::string& url, const stored::OutboxEdit& edit, Step next);
 
   void seal(const std::string& url);
   void post(const std::string& url);

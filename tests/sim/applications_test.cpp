@@ -35,7 +35,7 @@ class Studio : SimulatedHubs {
     for (std::size_t i = 0; i < users_.size(); ++i) users_[i].list = watch(i);
     for (int step = 0; step < 60; ++step) act();
     network.heal();
-    world.run_for(room::kUploadPause + room::kFileSweepPause + std::chrono::seconds(40));
+    world.run_for(room::kUploadPause + table::kFileSweepPause + std::chrono::seconds(40));
     EXPECT_EQ(open_uploads_, 0);
     for (std::size_t i = 0; i < users_.size(); ++i) {
       if (!users_[i].list) continue;
@@ -78,7 +78,7 @@ class Studio : SimulatedHubs {
                 }).ok());
     ASSERT_TRUE(await<void>([&](auto done) { syncer(0).unsubscribe(url, done); }).ok());
     const auto list = watch(0);
-    world.run_for(2 * room::kIdleBeforeUnload);
+    world.run_for(2 * table::kIdleBeforeUnload);
     EXPECT_EQ(hub(0).room(url), nullptr);
 
     // So it is while the cluster has a hub of an earlier version.
@@ -182,7 +182,7 @@ class Studio : SimulatedHubs {
     }
     const std::uint64_t pause = random.below(16);
     world.run_for(pause == 0
-                      ? room::kIdleBeforeUnload
+                      ? table::kIdleBeforeUnload
                       : std::chrono::microseconds(random.below(pause < 4 ? 800'000 : 20'000)));
   }
 
@@ -244,7 +244,7 @@ class Studio : SimulatedHubs {
                              }).take_or_throw())
       listed.insert(file["file"].string());
     for (const storage::ListEntry& key : keys)
-      EXPECT_TRUE(key.head.empty() || listed.contains(room::FileKey::parse(key.object).file))
+      EXPECT_TRUE(key.head.empty() || listed.contains(stored::FileKey::parse(key.object).file))
           << key.object << " is left over";
     for (const std::string& file : removed_) EXPECT_FALSE(listed.contains(file));
     for (const auto& [file, content] : files_) EXPECT_TRUE(listed.contains(file));

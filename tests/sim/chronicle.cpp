@@ -41,12 +41,12 @@ bool Chronicle::State::lets_in(const std::string& identity) const {
 }
 
 bool Chronicle::State::awaits(const std::string& identity) const {
-  const room::Invited* const invited = head.find_invited(identity);
+  const stored::Invited* const invited = head.find_invited(identity);
   return exists() && invited != nullptr && invited->pending;
 }
 
 bool Chronicle::State::declined(const std::string& identity) const {
-  return exists() && std::ranges::count(head.declined, identity, &room::Declined::by) > 0;
+  return exists() && std::ranges::count(head.declined, identity, &stored::Declined::by) > 0;
 }
 
 std::string Chronicle::new_mark(Life life) {
@@ -55,11 +55,11 @@ std::string Chronicle::new_mark(Life life) {
 
 void Chronicle::stored(std::span<const storage::Record> records) {
   std::vector<std::pair<std::string, std::string>> written;
-  std::optional<room::Head> head;
+  std::optional<stored::Head> head;
   for (const storage::Record& record : records) {
     if (record.object != url_) continue;
     if (record.kind == storage::RecordKind::kHead) {
-      head = room::Head::decode(record.bytes).value();
+      head = stored::Head::decode(record.bytes).value();
     } else {
       for (const std::string& mark : life_marks(record.bytes))
         written.emplace_back(mark, record.author);
@@ -73,13 +73,13 @@ void Chronicle::stored(std::span<const storage::Record> records) {
   }
 }
 
-void Chronicle::take_head(room::Head head, Life first_written) {
+void Chronicle::take_head(stored::Head head, Life first_written) {
   const State& before = state();
   const bool same = head.incarnation == before.head.incarnation;
   State next{.head = std::move(head), .life = same ? before.life : first_written};
   EXPECT_TRUE(same || !before.exists()) << url_ << " was replaced, and nobody deleted it";
   if (next.deleted()) deleted_.push_back(next.life);
-  if (deleted_.size() > room::kBuriedNonces + 1) deleted_.pop_front();
+  if (deleted_.size() > stored::kBuriedNonces + 1) deleted_.pop_front();
   EXPECT_FALSE(next.exists() && std::ranges::count(deleted_, next.life) > 0)
       << "life " << next.life << " of " << url_ << " was deleted and is back";
   for (const auto& [identity, reason] : before.head.kicked)
@@ -90,7 +90,8 @@ void Chronicle::take_head(room::Head head, Life first_written) {
 
 void Chronicle::went_back(const storage::Contents& disk) {
   State restored;
-  if (const auto stored = disk.load(url_)) restored.head = room::Head::decode(stored->head).value();
+  if (const auto stored = disk.load(url_))
+    restored.head = stored::Head::decode(stored->head).value();
   for (const State& old : states_)
     if (old.head.incarnation == restored.head.incarnation) restored.life = old.life;
   deleted_.clear();
@@ -115,7 +116,7 @@ void Chronicle::check_sent(const std::string& identity, ByteView frame) const {
 
 Value Chronicle::content(const storage::Contents& disk) const {
   simulation::SeededRandom random(1);
-  const Result<room::ObjectState> loaded = room::load_state(disk.load(url_).value(), random);
+  const Result<stored::ObjectState> loaded = stored::load_state(disk.load(url_).value(), random);
   Value tree = (*loaded.value().doc->root("data", crdt::TypeKind::kMap))->to_json();
   EXPECT_EQ(life_of(tree), state().life) << url_;
   return tree;

@@ -29,7 +29,7 @@ class Chronicle {
  public:
   /// What the disk says, from one head to the next.
   struct State {
-    room::Head head;
+    stored::Head head;
     Life life = 0;
 
     bool deleted() const { return head.deleted_ms.has_value(); }
@@ -78,7 +78,7 @@ class Chronicle {
   Value content(const storage::Contents& disk) const;
 
  private:
-  void take_head(room::Head head, Life first_written);
+  void take_head(stored::Head head, Life first_written);
 
   std::string url_;
   std::vector<State> states_{1};

@@ -106,7 +106,7 @@ TEST_F(CompactionSim, EditsAreParkedIfTheHubHasDroppedTheirIdMap) {
   Machine& bob = owner({{"a", 1}});
   Machine& alice = cut_off(kAlice);
   (*alice->board)["offline"] = true;
-  for (std::size_t i = 0; i <= room::kIdMaps; ++i)
+  for (std::size_t i = 0; i <= stored::kIdMaps; ++i)
     bob->syncer->compact(kBoard, [](const Result<Value>&) {});
   world_.run_for(seconds(30));
   expect_everywhere(Value::object({{"a", 1}}));

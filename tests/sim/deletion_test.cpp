@@ -120,9 +120,9 @@ class Deployment {
   storage::Storage& storage() {
     return cluster_ ? cluster_->hub(0).parts[0].storage() : *hub_->storage;
   }
-  room::MemoryBudget* memory() { return memory_ ? &*memory_ : nullptr; }
+  stored::MemoryBudget* memory() { return memory_ ? &*memory_ : nullptr; }
 
-  std::optional<room::MemoryBudget> memory_;
+  std::optional<stored::MemoryBudget> memory_;
   std::optional<SimulatedHubs> cluster_;
   std::optional<simulation::World> world_;
   HubProcess* hub_ = nullptr;
@@ -169,16 +169,17 @@ class Deletion : public ::testing::TestWithParam<std::tuple<Site, Kind, State>> 
     if (state_ == State::kTooLarge) return site_.restart_with_memory(4 << 20);
     const storage::Stored stored = site_.load(url_);
     if (state_ == State::kDamaged)
-      site_.append({.object = url_, .seq = room::last_seq(stored) + 1, .bytes = {9, 9, 9}});
+      site_.append({.object = url_, .seq = stored::last_seq(stored) + 1, .bytes = {9, 9, 9}});
     site_.restart();
     if (state_ != State::kRestoring) return;
-    room::Head other = room::Head::decode(stored.head).value();
+    stored::Head other = stored::Head::decode(stored.head).value();
     other.incarnation = "other";
     const bus::Maintain begin{
         .url = url_,
         .op = bus::maintenance_op::kRestoreBegin,
         .arguments = Value::parse(R"({"files": [], "replace": true})"),
-        .bytes = share(room::encode_stored({.head = other.encode(), .snapshot = {}, .tail = {}}))};
+        .bytes =
+            share(stored::encode_stored({.head = other.encode(), .snapshot = {}, .tail = {}}))};
     ASSERT_EQ(site_.ask(kAdmin, url_, begin), kDone);
   }
 
@@ -224,7 +225,7 @@ TEST_P(Deletion, RemembersTheWritersOfContentThatItCanRead) {
   ASSERT_EQ(site_.ask(kAdmin, url_, bus::Delete{.url = url_}), kDone);
   site_.restart();
   const storage::Stored stored = site_.load(url_);
-  const room::Head tombstone = room::Head::decode(stored.head).value();
+  const stored::Head tombstone = stored::Head::decode(stored.head).value();
   EXPECT_EQ(tombstone.buried.get(writer_id_) > 0,
             state_ == State::kHealthy || state_ == State::kRestoring);
   EXPECT_TRUE(stored.snapshot.empty() && stored.tail.empty());

@@ -26,7 +26,7 @@ TEST(Envelope, CarriesTheAppVersionUnlessAnOlderHubSendsIt) {
 }
 
 TEST(Envelope, CarriesTheRolesThatSubdocumentsInherit) {
-  room::Head head;
+  stored::Head head;
   head.invited.set({"bob", "ann", true, "editor"});
   head.invited.set({"amy", "ann"});
   const auto rights = head.for_subdocuments();
@@ -34,11 +34,11 @@ TEST(Envelope, CarriesTheRolesThatSubdocumentsInherit) {
     const bus::Internal body{
         std::make_shared<const bus::Internal::Content>(bus::Internal::Content{sent})};
     const bus::Message received = decode_envelope(encode_envelope({.body = body})).take_or_throw();
-    return *room::internal_in<M>(received);
+    return *table::internal_in<M>(received);
   };
-  EXPECT_EQ(**through(room::ParentRights{{}, rights}).rights, *rights);
-  const auto naming = std::make_shared<const room::Naming>(room::Naming{{}, rights, {}});
-  EXPECT_EQ(*through(room::SubdocumentsNamed{{"sub"}, naming}).naming->rights, *rights);
+  EXPECT_EQ(**through(table::ParentRights{{}, rights}).rights, *rights);
+  const auto naming = std::make_shared<const table::Naming>(table::Naming{{}, rights, {}});
+  EXPECT_EQ(*through(table::SubdocumentsNamed{{"sub"}, naming}).naming->rights, *rights);
 }
 
 TEST(Envelope, CarriesWhetherAnUpdateIsWhole) {

@@ -21,7 +21,7 @@ inline constexpr const char* kHub = "hub:4455";
 /// start, so objects change their shard.
 struct HubProcess {
   HubProcess(simulation::Node& node, simulation::Disk& disk, simulation::Network& network,
-             room::MemoryBudget* memory = nullptr)
+             stored::MemoryBudget* memory = nullptr)
       : storage(disk.open()) {
     std::vector<Executor*> executors(1 + node.random().below(3));
     for (Executor*& executor : executors) executor = &mailboxes.emplace_back(node);

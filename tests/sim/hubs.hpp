@@ -23,7 +23,7 @@ inline constexpr Duration kTakeover = cluster::kLease + std::chrono::seconds(3);
 /// A hub with one or two threads.
 struct Member {
   Member(simulation::Node& node, Nats& nats, simulation::Network& network,
-         room::MemoryBudget* memory) {
+         stored::MemoryBudget* memory) {
     std::vector<Executor*> executors(1 + node.random().below(2));
     for (Executor*& executor : executors) executor = &mailboxes.emplace_back(node);
     const auto group = std::make_shared<host::ShardGroup>(executors);
@@ -113,7 +113,7 @@ class SimulatedHubs {
   simulation::Network& network = world.add<simulation::Network>(world);
   std::array<simulation::Node*, kHubs> nodes{};
   /// Of the hubs that start from now on.
-  room::MemoryBudget* memory = nullptr;
+  stored::MemoryBudget* memory = nullptr;
 
  private:
   std::array<std::weak_ptr<Member>, kHubs> members_;

@@ -156,7 +156,7 @@ TEST_F(LifecycleTest, ARoomThatWasLoadedOnlyToSayNoIsUnloaded) {
   machine(kBob)->syncer->read(kBoard, {}, [](const auto& read) { EXPECT_FALSE(read.ok()); });
   wait();
   EXPECT_EQ(hub->objects_loaded(), 1U);
-  world_.run_for(room::kIdleBeforeUnload);
+  world_.run_for(table::kIdleBeforeUnload);
   EXPECT_EQ(hub->objects_loaded(), 0U);
 }
 

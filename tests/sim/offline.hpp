@@ -151,7 +151,7 @@ class OfflineTest : public ::testing::Test {
     const auto stored = hub_disk_.durable().load(url);
     if (!stored) return std::nullopt;
     simulation::SeededRandom random(1);
-    Result<room::ObjectState> state = room::load_state(*stored, random);
+    Result<stored::ObjectState> state = stored::load_state(*stored, random);
     if (!state.ok() || state->head.deleted_ms) return std::nullopt;
     return (*state->doc->root("data", crdt::TypeKind::kMap))->to_json();
   }

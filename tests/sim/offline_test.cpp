@@ -522,7 +522,7 @@ std::uint64_t run_with_crash(std::uint64_t seed, std::uint64_t events, bool back
     const auto stored = hub_disk.durable().load(kBoard);
     EXPECT_TRUE(stored);
     if (stored) {
-      Result<room::ObjectState> state = room::load_state(*stored, random);
+      Result<stored::ObjectState> state = stored::load_state(*stored, random);
       EXPECT_TRUE(state.ok());
       if (state.ok()) {
         EXPECT_EQ((*state->doc->root("data", crdt::TypeKind::kMap))->to_json(),

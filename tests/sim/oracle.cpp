@@ -161,7 +161,7 @@ std::unique_ptr<crdt::Doc> Oracle::check_object(const PlannedObject& planned,
         << record.author << " wrote " << planned.url;
   }
   simulation::SeededRandom random(1);
-  Result<room::ObjectState> state = room::load_state(stored, random);
+  Result<stored::ObjectState> state = stored::load_state(stored, random);
   if (!state.ok()) {
     ADD_FAILURE() << planned.url << " cannot be loaded: " << state.error().message();
     return nullptr;

@@ -366,7 +366,7 @@ void Scenario::check_silence() {
     std::vector<std::uint64_t> newest;
     for (const PlannedObject& planned : plan_.objects)
       if (const auto stored = disk_.durable().load(planned.url))
-        newest.push_back(room::last_seq(*stored));
+        newest.push_back(stored::last_seq(*stored));
     return newest;
   };
   world_.run_for(seconds(1));

@@ -40,7 +40,7 @@ TEST_F(QueuesTest, ASlowReaderIsSentNoMoreThanItTakes) {
   }
   // One merged tail comes on top of what makes a session congested.
   EXPECT_LE(network_.most_queued_bytes(),
-            host::tuning::kCongestedBytes + room::kTailBytes + 2 * kBytes);
+            host::tuning::kCongestedBytes + stored::kTailBytes + 2 * kBytes);
   network_.set_link(hub_, bob_.node, {});
   EXPECT_TRUE(world_.run_until([&] { return bob_.board->get() == alice_.board->get(); },
                                std::chrono::minutes(3)));

@@ -317,7 +317,7 @@ std::string Visitor::differences(const storage::Contents& disk) const {
   if (state.awaits(me_) &&
       chronicle_.was(invited_, [&](const State& then) { return !then.awaits(me_); }))
     return who + " has not heard of its invitation";
-  for (const room::Declined& no : state.head.declined) {
+  for (const stored::Declined& no : state.head.declined) {
     if (no.to != me_ || !state.exists()) continue;
     const Moment heard = declined_.contains(no.by) ? declined_.at(no.by) : 0;
     if (chronicle_.was(heard, [&](const State& then) { return !then.declined(no.by); }))

@@ -12,7 +12,7 @@ inline Bytes folded_update(storage::Stored stored) {
   if (stored.snapshot.empty()) return {};
   stored.tail.clear();
   simulation::SeededRandom random(1);
-  return room::load_state(stored, random).value().doc->encode_state_as_update_v1();
+  return stored::load_state(stored, random).value().doc->encode_state_as_update_v1();
 }
 
 }  // namespace syncline::test

@@ -61,7 +61,7 @@ std::unique_ptr<server::HubProcess> start_history_hub(const TemporaryDirectory& 
   options.hub.listen = "127.0.0.1:0";
   options.data = folder.path();
   options.settings.history =
-      room::HistorySettings::parse(Value::array({kRecordedObject})).take_or_throw();
+      stored::HistorySettings::parse(Value::array({kRecordedObject})).take_or_throw();
   options.on_signal = folder.end_with_signal();
   return std::make_unique<server::HubProcess>(std::move(options));
 }

@@ -38,7 +38,7 @@ void hub_update(RecordedRun& run) {
   const std::vector<Bytes> updates = keystrokes(run.material.state_v1(), kUpdates, text);
   crdt::Doc doc({.client = kFirstClient + 1, .cleanup = false});
   (void)doc.apply_update_v1(run.material.state_v1()).value();
-  room::Head head;
+  stored::Head head;
   access::Authorship authorship;
   const std::string identity = "hyperty://example.org/ann";
   const room::Writer writer{.identity = identity, .verdict = {.verdict = access::Verdict::kAll}};

@@ -25,7 +25,7 @@ void ReceiptLog::load(std::function<void()> done) {
                         scope_.bind([this, done = std::move(done)](
                                         const Result<std::optional<storage::Stored>>& stored) {
                           if (stored.ok() && *stored) {
-                            seq_ = room::last_seq(**stored);
+                            seq_ = stored::last_seq(**stored);
                             merge((*stored)->snapshot);
                             appended_ = 0;
                             for (const storage::Record& record : (*stored)->tail)

@@ -9,7 +9,7 @@
 namespace syncline::peer {
 
 Result<StoredObject> decode_stored(const ssb::Crypto& crypto, const storage::Stored& stored) {
-  SYNCLINE_TRY_ASSIGN(head, room::Head::decode(stored.head));
+  SYNCLINE_TRY_ASSIGN(head, stored::Head::decode(stored.head));
   SYNCLINE_TRY_ASSIGN(entries, unpack_entries(crypto, stored.snapshot));
   for (const storage::Record& record : stored.tail) {
     SYNCLINE_TRY_ASSIGN(appended, unpack_entries(crypto, record.bytes));
@@ -25,12 +25,12 @@ void EntryStore::load(std::function<void(Result<StoredObject>)> done) {
       scope_.bind([this, done = std::move(done)](Result<std::optional<storage::Stored>> stored) {
         if (!stored.ok()) return done(stored.error());
         if (!*stored) return done(StoredObject());
-        seq_ = std::max(seq_, room::last_seq(**stored));
+        seq_ = std::max(seq_, stored::last_seq(**stored));
         done(decode_stored(crypto_, **stored));
       }));
 }
 
-void EntryStore::append(std::span<const SharedBytes> entries, const room::Head* head,
+void EntryStore::append(std::span<const SharedBytes> entries, const stored::Head* head,
                         std::function<void(Result<void>)> done) {
   std::vector<storage::Record> records;
   if (!entries.empty())
@@ -49,7 +49,7 @@ void EntryStore::rewrite(std::span<const SharedBytes> entries) {
 }
 
 void EntryStore::discard(std::function<void(Result<void>)> done) {
-  const room::Head tombstone{.url = url_, .deleted_ms = 0};
+  const stored::Head tombstone{.url = url_, .deleted_ms = 0};
   write({{.object = url_, .kind = storage::RecordKind::kReset, .bytes = tombstone.encode()}},
         std::move(done));
 }

@@ -19,7 +19,7 @@ namespace syncline::peer {
 
 struct StoredObject {
   /// Empty if the object was never stored.
-  std::optional<room::Head> head;
+  std::optional<stored::Head> head;
   std::vector<Entry> entries;
 };
 
@@ -35,7 +35,7 @@ class EntryStore {
   void load(std::function<void(Result<StoredObject>)> done);
   /// Stores all or nothing. `head` is null if it has not changed. REQUIRES: if the object is in the
   /// storage, load() has succeeded.
-  void append(std::span<const SharedBytes> entries, const room::Head* head,
+  void append(std::span<const SharedBytes> entries, const stored::Head* head,
               std::function<void(Result<void>)> done);
   /// Replaces all entries that were appended so far. A failure is only logged.
   void rewrite(std::span<const SharedBytes> entries);

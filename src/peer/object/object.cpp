@@ -207,7 +207,7 @@ void Object::write(std::vector<Bytes> updates, Done<> done) {
   schedule_commit();
 }
 
-void Object::create(const room::Head& head) {
+void Object::create(const stored::Head& head) {
   view_.adopt(head);
   add_own(author_.create());
 }
@@ -384,7 +384,7 @@ Delivery Object::prepare_delivery(const Batch& batch) {
   reload_due_ = false;
   if (batch.change.affects_members()) {
     view_.update_head(membership());
-    const room::Head& head = view_.head();
+    const stored::Head& head = view_.head();
     delivery.rights = {head.owner, head.rules, head.invited, head.kicked};
   }
   std::vector<const Entry*> applied = ledger_.take_applied();

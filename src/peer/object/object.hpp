@@ -84,7 +84,7 @@ class Object {
   void read(Done<std::optional<storage::Stored>> done);
   void write(std::vector<Bytes> updates, Done<> done);
   /// These two are followed by write(). REQUIRES: ready(), and this peer is the founder.
-  void create(const room::Head& head);
+  void create(const stored::Head& head);
   void remove() { add_own(author_.remove()); }
 
   /// Gives `member` a role, or removes it with Role::kNone. `ticket` is the key of the ticket that
@@ -162,7 +162,7 @@ class Object {
   Batch next_;
   std::optional<Batch> committing_;
   bool commit_posted_ = false;
-  std::optional<room::Head> stored_head_;
+  std::optional<stored::Head> stored_head_;
   /// The room has to be rebuilt from the entries.
   bool conflict_ = false;
   /// The same, but its clients keep their copies.

@@ -39,7 +39,7 @@ RoomView::RoomView(Context& context, const Author& author, const std::string& ur
   head_.created_ms = context.clock.wall_ms();
 }
 
-void RoomView::adopt(const room::Head& head) {
+void RoomView::adopt(const stored::Head& head) {
   head_.incarnation = head.incarnation;
   head_.created_ms = head.created_ms;
   head_.nonce = head.nonce;
@@ -64,7 +64,9 @@ void RoomView::update_head(const Membership& membership) {
                          : std::nullopt;
 }
 
-void RoomView::renew_incarnation() { head_.incarnation = room::draw_incarnation(context_.random); }
+void RoomView::renew_incarnation() {
+  head_.incarnation = stored::draw_incarnation(context_.random);
+}
 
 bool RoomView::is_fetched() const { return head_.incarnation == kFetchedIncarnation; }
 
@@ -96,18 +98,18 @@ std::vector<bus::Part> RoomView::decrypt(const Ledger& ledger,
 }
 
 Bytes RoomView::encode_state(const Ledger& ledger) const {
-  const room::ObjectState state = room::make_state({}, context_.random);
+  const stored::ObjectState state = stored::make_state({}, context_.random);
   room::merge_remote(*state.doc, decrypt(ledger, ledger.applied()), nullptr);
   return state.doc->encode_state_as_update_v1();
 }
 
 storage::Stored RoomView::build(const Ledger& ledger) {
-  const room::ObjectState state = room::make_state({}, context_.random);
+  const stored::ObjectState state = stored::make_state({}, context_.random);
   room::Unmerged left = room::merge_remote(*state.doc, decrypt(ledger, ledger.applied()), nullptr);
   waiting_ = std::move(left.waiting);
   for (const std::string& author : left.malformed) report_malformed(author);
   return {.head = head_.encode(),
-          .snapshot = room::encode_snapshot(state),
+          .snapshot = stored::encode_snapshot(state),
           .upto = 1 + context_.random.next() % kFirstSeqMax};
 }
 

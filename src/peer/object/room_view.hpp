@@ -19,7 +19,7 @@ namespace syncline::peer {
 /// The news of one commit for an open room.
 struct Delivery {
   std::vector<bus::Part> updates = {};
-  std::optional<room::Heritage> rights = {};
+  std::optional<stored::Heritage> rights = {};
   /// If set, the room ends instead.
   std::optional<room::ReplicaEnd> end = {};
 };
@@ -32,9 +32,9 @@ class RoomView {
            std::function<void()> on_conflict);
 
   /// The metadata of the room. Local clients have the role of this peer in it.
-  const room::Head& head() const { return head_; }
+  const stored::Head& head() const { return head_; }
   /// Keeps the fields that entries do not determine, such as the incarnation, from `head`.
-  void adopt(const room::Head& head);
+  void adopt(const stored::Head& head);
   /// Derives the rights, and whether the object is deleted.
   void update_head(const Membership& membership);
   /// Makes clients discard their copies when they next subscribe.
@@ -60,7 +60,7 @@ class RoomView {
   Context& context_;
   const Author& author_;
   const std::function<void()> on_conflict_;
-  room::Head head_;
+  stored::Head head_;
   /// Updates that depend on content which their entries did not name.
   std::vector<bus::Part> waiting_;
   CallbackScope scope_;

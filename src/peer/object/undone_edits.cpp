@@ -48,8 +48,8 @@ std::size_t count_undone_entries(const Object& object, const PublicKey& self) {
 UndoneEdits read_undone_edits(const Object& object, const Context& context) {
   const Ledger& ledger = object.ledger();
   const std::vector<bus::Part> applied = object.view().decrypt(ledger, ledger.applied());
-  const room::ObjectState without = room::make_state({}, context.random);
-  const room::ObjectState with = room::make_state({}, context.random);
+  const stored::ObjectState without = stored::make_state({}, context.random);
+  const stored::ObjectState with = stored::make_state({}, context.random);
   room::merge_remote(*without.doc, applied, nullptr);
   room::merge_remote(*with.doc, applied, nullptr);
   room::merge_remote(

@@ -28,7 +28,7 @@ Result<std::string> media_type(const std::string& type) {
   return type;
 }
 
-Value file_reference(const std::string& file, const FileRecord& record) {
+Value file_reference(const std::string& file, const stored::FileRecord& record) {
   return Value::object({{"file", file}, {"size", record.size}, {"type", record.type}});
 }
 
@@ -50,7 +50,7 @@ const bus::File& Files::request_of(Call call) const {
 }
 
 template <typename T, typename Next>
-FileStore::Done<T> Files::in_turn(Next next) {
+stored::FileStore::Done<T> Files::in_turn(Next next) {
   return scope_.bind([this, next = std::move(next)](Result<T> result) {
     room_.jobs.when_free(scope_.bind([next, result = std::move(result)] { next(result); }));
   });
@@ -141,16 +141,17 @@ void Files::abort() {
 void Files::load_records() {
   files_.clear();
   file_bytes_ = unsettled_ = 0;
-  store_.list(in_turn<FileStore::Records>([this](const Result<FileStore::Records>& records) {
-    if (!records.ok()) return finish_loading(records.error());
-    for (const auto& [file, record] : *records)
-      record.complete ? add_file(file, record) : settle(file);
-    if (unsettled_ == 0) finish_loading({});
-  }));
+  store_.list(in_turn<stored::FileStore::Records>(
+      [this](const Result<stored::FileStore::Records>& records) {
+        if (!records.ok()) return finish_loading(records.error());
+        for (const auto& [file, record] : *records)
+          record.complete ? add_file(file, record) : settle(file);
+        if (unsettled_ == 0) finish_loading({});
+      }));
 }
 
 void Files::settle(const std::string& file) {
-  using Loaded = std::optional<FileRecord>;
+  using Loaded = std::optional<stored::FileRecord>;
   ++unsettled_;
   store_.load(file, in_turn<Loaded>([this, file](const Result<Loaded>& record) {
                 if (!record.ok()) return finish_loading(record.error());
@@ -159,7 +160,7 @@ void Files::settle(const std::string& file) {
               }));
 }
 
-void Files::add_file(const std::string& file, FileRecord record) {
+void Files::add_file(const std::string& file, stored::FileRecord record) {
   file_bytes_ += record.size;
   files_.emplace(file, std::move(record));
 }
@@ -194,8 +195,8 @@ void Files::begin(Call call) {
   if (uploads_.size() >= kUploadsPerObject)
     return reject(call, {Code::kTooFast, room_.url() + " has " + std::to_string(kUploadsPerObject) +
                                              " uploads in progress: try again later"});
-  std::string file = draw_incarnation(room_.ports.random);
-  file += draw_incarnation(room_.ports.random);
+  std::string file = stored::draw_incarnation(room_.ports.random);
+  file += stored::draw_incarnation(room_.ports.random);
   uploads_.emplace(file,
                    Upload{.session = message.from,
                           .record = {.url = room_.url(), .type = *type, .by = message.identity},
@@ -220,7 +221,7 @@ void Files::enqueue(Call call) {
 void Files::store_next(const std::string& file) {
   Upload& upload = uploads_.at(file);
   upload.timeout.reset();
-  FileRecord& record = upload.record;
+  stored::FileRecord& record = upload.record;
   const bus::File& request = request_of(upload.calls.front());
   const auto done =
       in_turn<void>([this, file](const Result<void>& result) { stored(file, result); });
@@ -344,7 +345,7 @@ void Files::end_upload(const std::string& file, const Error& why) {
 
 // ---- stored files ----
 
-void Files::read(Call call, const FileRecord& record) {
+void Files::read(Call call, const stored::FileRecord& record) {
   const bus::File& request = request_of(call);
   if (request.offset >= record.size || request.offset % bus::kFilePartBytes != 0)
     return reject(
@@ -366,7 +367,7 @@ void Files::read(Call call, const FileRecord& record) {
                    in_turn<SharedBytes>(answer));
 }
 
-void Files::remove(Call call, const FileRecord& record) {
+void Files::remove(Call call, const stored::FileRecord& record) {
   const bus::Message& message = open_.at(call).message;
   const bool is_own = !access::is_anonymous(message.identity) && message.identity == record.by;
   if (!is_own && !room_.gate.may_delete_others_files(message))

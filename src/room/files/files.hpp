@@ -47,7 +47,7 @@ class Files {
   struct Upload {
     bus::Address session;
     /// `size` counts the stored bytes.
-    FileRecord record;
+    stored::FileRecord record;
     std::uint64_t announced_bytes = 0;
     /// Its open requests. The first one is being stored.
     std::deque<Call> calls = {};
@@ -58,7 +58,7 @@ class Files {
   /// Wraps a callback of the store, so that it runs in a turn of the room unless abort() came
   /// first.
   template <typename T, typename Next>
-  FileStore::Done<T> in_turn(Next next);
+  stored::FileStore::Done<T> in_turn(Next next);
   void reply(Call call, bus::Body body);
   void reply_value(Call call, Value value);
   void reject(Call call, const Error& error);
@@ -66,7 +66,7 @@ class Files {
   void load_records();
   /// Finds out whether the upload of an incomplete file has been finished since it was listed.
   void settle(const std::string& file);
-  void add_file(const std::string& file, FileRecord record);
+  void add_file(const std::string& file, stored::FileRecord record);
   /// Dispatches the requests that have waited for the records.
   void finish_loading(const Result<void>& loaded);
   void dispatch_when_loaded(Call call);
@@ -82,16 +82,16 @@ class Files {
   void abort_uploads(Call call);
   void end_upload(const std::string& file, const Error& why);
 
-  void read(Call call, const FileRecord& record);
-  void remove(Call call, const FileRecord& record);
+  void read(Call call, const stored::FileRecord& record);
+  void remove(Call call, const stored::FileRecord& record);
   void list(Call call);
 
   const RoomServices& room_;
-  const FileStore store_;
+  const stored::FileStore store_;
   std::map<Call, Open> open_;
   Call last_call_ = 0;
   /// The complete files, once they are loaded.
-  FileStore::Records files_;
+  stored::FileStore::Records files_;
   std::uint64_t file_bytes_ = 0;
   bool is_loaded_ = false;
   /// The incomplete files that the load has yet to settle.

@@ -14,44 +14,45 @@
 namespace syncline::room {
 namespace {
 
-using PartKind = HistoryLabel::Kind;
+using PartKind = stored::HistoryLabel::Kind;
 
 Value version_entry(std::uint64_t version, std::string_view by, std::int64_t time_ms) {
   return Value::object({{"version", version}, {"by", by}, {"time", format_iso_time(time_ms)}});
 }
 
-Value named_entry(std::uint64_t version, const HistoryIndex::Named& named) {
+Value named_entry(std::uint64_t version, const stored::HistoryIndex::Named& named) {
   Value entry = version_entry(version, named.by, named.time_ms);
   if (!named.name.empty()) entry.set("name", named.name);
   return entry;
 }
 
 /// REQUIRES: one of `segments` has the version.
-HistoryIndex::Segment segment_with(const std::vector<HistoryIndex::Segment>& segments,
-                                   std::uint64_t version) {
-  return *std::ranges::lower_bound(segments, version, {}, &HistoryIndex::Segment::last);
+stored::HistoryIndex::Segment segment_with(
+    const std::vector<stored::HistoryIndex::Segment>& segments, std::uint64_t version) {
+  return *std::ranges::lower_bound(segments, version, {}, &stored::HistoryIndex::Segment::last);
 }
 
 /// The last segment that starts at or before `time_ms`.
-std::optional<HistoryIndex::Segment> segment_at(const std::vector<HistoryIndex::Segment>& segments,
-                                                std::int64_t time_ms) {
-  const auto later =
-      std::ranges::upper_bound(segments, time_ms, {}, &HistoryIndex::Segment::first_time_ms);
+std::optional<stored::HistoryIndex::Segment> segment_at(
+    const std::vector<stored::HistoryIndex::Segment>& segments, std::int64_t time_ms) {
+  const auto later = std::ranges::upper_bound(segments, time_ms, {},
+                                              &stored::HistoryIndex::Segment::first_time_ms);
   return later == segments.begin() ? std::nullopt : std::optional(*std::prev(later));
 }
 
 }  // namespace
 
-History::History(const Ports& ports, const Origin& object, RecentChanges& recent)
+History::History(const Ports& ports, const stored::Origin& object, stored::RecentChanges& recent)
     : ports_(ports),
       url_(object.url),
       recent_(recent),
       archive_(ports.storage, object),
       named_upto_(recent.last()) {}
 
-Retention History::retention() const {
-  const Retention* const found = ports_.history != nullptr ? ports_.history->find(url_) : nullptr;
-  return found != nullptr ? *found : Retention();
+stored::Retention History::retention() const {
+  const stored::Retention* const found =
+      ports_.history != nullptr ? ports_.history->find(url_) : nullptr;
+  return found != nullptr ? *found : stored::Retention();
 }
 
 // ---- the queue ----------------------------------------------------------------------------------
@@ -70,13 +71,13 @@ void History::start() {
     if (!measure_next()) std::exchange(queue_.front().run, nullptr)();
     return;
   }
-  archive_.read_index(or_finish<std::optional<HistoryIndex>>([this](auto stored) {
+  archive_.read_index(or_finish<std::optional<stored::HistoryIndex>>([this](auto stored) {
     const std::uint64_t archived = recent_.base();
     const bool complete = stored
                               ? stored->segments.empty() || stored->segments.back().last >= archived
                               : archived == 0;
     if (!complete) return finish(damage({Code::kMalformed, "its index is missing or outdated"}));
-    index_ = std::move(stored).value_or(HistoryIndex());
+    index_ = std::move(stored).value_or(stored::HistoryIndex());
     index_->drop_beyond(archived, named_upto_);
     start();
   }));
@@ -84,7 +85,7 @@ void History::start() {
 
 bool History::measure_next() {
   if (retention().bytes == 0) return false;
-  const auto measure = [this](HistorySlot slot, HistoryLabel label) {
+  const auto measure = [this](stored::HistorySlot slot, stored::HistoryLabel label) {
     if (index_->sizes.contains(slot)) return false;
     archive_.read(slot, label, [this, slot](const Result<SharedBytes>& content) {
       if (!content.ok() && content.error().reason() == storage::kClusterFault)
@@ -122,7 +123,7 @@ void History::abort_queries(const Error& error) {
 }
 
 template <typename T>
-HistoryArchive::Done<T> History::or_finish(Next<T> next) {
+stored::HistoryArchive::Done<T> History::or_finish(Next<T> next) {
   return [this, next = std::move(next)](Result<T> result) {
     result.ok() ? next(*std::move(result)) : finish(result.error());
   };
@@ -141,17 +142,18 @@ void History::on_worker(std::function<Result<T>()> job, Next<T> next) {
       });
 }
 
-void History::store(std::vector<HistoryArchive::Entry> entries, HistoryIndex index,
+void History::store(std::vector<stored::HistoryArchive::Entry> entries, stored::HistoryIndex index,
                     std::function<void()> next) {
   named_upto_ = recent_.last();
-  for (const HistoryArchive::Entry& entry : entries) index.sizes[entry.slot] = entry.content.size();
+  for (const stored::HistoryArchive::Entry& entry : entries)
+    index.sizes[entry.slot] = entry.content.size();
   if (const std::uint64_t limit = retention().bytes; limit > 0) index.drop_to_fit(limit);
-  const auto is_unused = [used = index.slots()](HistorySlot slot) {
+  const auto is_unused = [used = index.slots()](stored::HistorySlot slot) {
     return !std::ranges::binary_search(used, slot);
   };
   std::erase_if(entries, [&](const auto& entry) { return is_unused(entry.slot); });
   std::erase_if(index.sizes, [&](const auto& size) { return is_unused(size.first); });
-  const HistoryIndex previous = std::exchange(*index_, std::move(index));
+  const stored::HistoryIndex previous = std::exchange(*index_, std::move(index));
   archive_.write(std::move(entries), *index_, previous,
                  [this, next = std::move(next)](const Result<void>& stored) {
                    if (stored.ok()) return next();
@@ -176,34 +178,35 @@ bool History::segment_due(std::size_t snapshot_bytes) const {
     return true;
   // Rejected writes stay in the log until a checkpoint has their IDs.
   const std::uint64_t records = versions + recent_.carried();
-  return (records >= kSegmentVersions || bytes >= kFoldBytes) &&
-         pays_for_checkpoint(records, bytes, snapshot_bytes);
+  return (records >= kSegmentVersions || bytes >= stored::kFoldBytes) &&
+         stored::pays_for_checkpoint(records, bytes, snapshot_bytes);
 }
 
-std::uint64_t History::first_needed(const RecentChanges::Cut& cut) const {
-  const Retention kept = retention();
+std::uint64_t History::first_needed(const stored::RecentChanges::Cut& cut) const {
+  const stored::Retention kept = retention();
   const std::uint64_t first = kept.first_kept(cut.versions);
   if (kept.age_ms == 0) return first;
   const std::optional<Segment> then = segment_at(segments(), ports_.clock.wall_ms() - kept.age_ms);
   return then ? std::max(first, std::min(then->base + 1, cut.versions)) : first;
 }
 
-void History::archive(RecentChanges::Cut cut, SharedBytes checkpoint, Done done) {
+void History::archive(stored::RecentChanges::Cut cut, SharedBytes checkpoint, Done done) {
   const auto run = [this, cut, checkpoint = std::move(checkpoint)] {
-    HistoryIndex index = *index_;
-    std::vector<HistoryArchive::Entry> entries;
+    stored::HistoryIndex index = *index_;
+    std::vector<stored::HistoryArchive::Entry> entries;
     if (const std::uint64_t base = recent_.base(); cut.versions > base) {
       const ByteView changes = recent_.bytes().first(cut.bytes);
-      const HistorySlot slot = index.free_slot();
+      const stored::HistorySlot slot = index.free_slot();
       entries.push_back({slot, {PartKind::kSegment, base}, Bytes(changes.begin(), changes.end())});
       const bool oversized =
           cut.versions - base >= kSplitVersions &&
-          pays_for_checkpoint(cut.versions - base, cut.bytes,
-                              checkpoint ? checkpoint->size() * kSegmentSnapshotShare : 0);
+          stored::pays_for_checkpoint(
+              cut.versions - base, cut.bytes,
+              checkpoint ? checkpoint->size() * stored::kSegmentSnapshotShare : 0);
       index.segments.push_back({base, cut.versions, recent_.first_time_ms(), slot, oversized});
     }
     if (checkpoint && (cut.bytes > 0 || cut.carried > 0)) {
-      const HistorySlot slot = index.free_slot();
+      const stored::HistorySlot slot = index.free_slot();
       entries.push_back({slot, {PartKind::kSnapshot, cut.versions}, *checkpoint});
       index.checkpoints[cut.versions] = slot;
     }
@@ -216,9 +219,9 @@ void History::archive(RecentChanges::Cut cut, SharedBytes checkpoint, Done done)
   enqueue({.run = run, .done = std::move(done)});
 }
 
-void History::expire(RecentChanges::Cut cut, Done done) {
+void History::expire(stored::RecentChanges::Cut cut, Done done) {
   const auto run = [this, cut] {
-    HistoryIndex index = *index_;
+    stored::HistoryIndex index = *index_;
     index.drop_before(first_needed(cut));
     if (const std::uint64_t limit = retention().bytes; limit > 0) index.drop_to_fit(limit);
     if (index.segments.size() == index_->segments.size()) return finish(Answer());
@@ -245,11 +248,11 @@ void History::split() {
   };
   const auto found = std::ranges::find(index_->segments, true, &Segment::oversized);
   if (found == index_->segments.end()) return succeed();
-  const auto replace = [this, succeed, whole = *found](std::vector<SegmentPiece> pieces) {
+  const auto replace = [this, succeed, whole = *found](std::vector<stored::SegmentPiece> pieces) {
     // The whole segment stays in the index at first, so that no piece gets its slot.
-    HistoryIndex index = *index_;
-    std::vector<HistoryArchive::Entry> entries;
-    for (std::uint64_t base = whole.base; SegmentPiece & piece : pieces) {
+    stored::HistoryIndex index = *index_;
+    std::vector<stored::HistoryArchive::Entry> entries;
+    for (std::uint64_t base = whole.base; stored::SegmentPiece & piece : pieces) {
       entries.push_back({index.free_slot(), {PartKind::kSegment, base}, std::move(piece.changes)});
       index.segments.push_back({base, piece.last, piece.first_time_ms, entries.back().slot});
       base = piece.last;
@@ -262,8 +265,9 @@ void History::split() {
     std::ranges::sort(index.segments, {}, &Segment::base);
     store(std::move(entries), std::move(index), succeed);
   };
-  fetch_from_segment(found->last, [this, replace](const PastVersion& whole) {
-    on_worker<std::vector<SegmentPiece>>([whole] { return split_segment(whole); }, replace);
+  fetch_from_segment(found->last, [this, replace](const stored::PastVersion& whole) {
+    on_worker<std::vector<stored::SegmentPiece>>([whole] { return stored::split_segment(whole); },
+                                                 replace);
   });
 }
 
@@ -287,10 +291,11 @@ void History::version_at(std::int64_t time_ms, Next<std::uint64_t> next) {
   read_changes(*segment, [this, time_ms, base = segment->base, next](const SharedBytes& changes) {
     const auto search = [=]() -> Result<std::uint64_t> {
       std::uint64_t found = 0;
-      SYNCLINE_TRY(scan_changes(*changes, base, [&](const HistoryChange& change, auto version) {
-        if (change.time_ms <= time_ms) found = version;
-        return change.time_ms <= time_ms;
-      }));
+      SYNCLINE_TRY(stored::scan_changes(*changes, base,
+                                        [&](const stored::HistoryChange& change, auto version) {
+                                          if (change.time_ms <= time_ms) found = version;
+                                          return change.time_ms <= time_ms;
+                                        }));
       return found;
     };
     on_worker<std::uint64_t>(search, next);
@@ -300,7 +305,7 @@ void History::version_at(std::int64_t time_ms, Next<std::uint64_t> next) {
 void History::find_first(Next<std::uint64_t> next) {
   const std::vector<Segment> all = segments();
   if (all.empty()) return next(recent_.last() + 1);
-  const Retention kept = retention();
+  const stored::Retention kept = retention();
   const std::uint64_t first = std::max(all.front().base + 1, kept.first_kept(recent_.last()));
   if (kept.age_ms == 0) return next(first);
   version_at(ports_.clock.wall_ms() - kept.age_ms,
@@ -335,23 +340,25 @@ void History::resolve(const VersionRef& at, std::uint64_t first, Next<std::uint6
   }
 }
 
-void History::add_checkpoint(HistorySlot slot, const PastVersion& past, Next<PastVersion> next) {
+void History::add_checkpoint(stored::HistorySlot slot, const stored::PastVersion& past,
+                             Next<stored::PastVersion> next) {
   archive_.read(slot, {PartKind::kSnapshot, past.base},
                 or_finish<SharedBytes>([next = std::move(next), past](SharedBytes checkpoint) {
                   next({past.version, std::move(checkpoint), past.base, past.changes});
                 }));
 }
 
-void History::fetch(std::uint64_t version, Next<PastVersion> next) {
+void History::fetch(std::uint64_t version, Next<stored::PastVersion> next) {
   const auto named = index_->names.find(version);
   if (named == index_->names.end()) return fetch_from_segment(version, std::move(next));
   add_checkpoint(named->second.slot, {.version = version, .base = version}, std::move(next));
 }
 
-void History::fetch_from_segment(std::uint64_t version, Next<PastVersion> next) {
+void History::fetch_from_segment(std::uint64_t version, Next<stored::PastVersion> next) {
   const Segment segment = segment_with(segments(), version);
   read_changes(segment, [=, this](SharedBytes changes) {
-    const PastVersion past{.version = version, .base = segment.base, .changes = std::move(changes)};
+    const stored::PastVersion past{
+        .version = version, .base = segment.base, .changes = std::move(changes)};
     if (!past.needs_checkpoint()) return next(past);
     const auto checkpoint = index_->checkpoints.find(past.base);
     if (checkpoint != index_->checkpoints.end())
@@ -370,11 +377,11 @@ void History::ask(HistoryQuery query, Done done) {
   const auto asked = std::make_shared<const HistoryQuery>(std::move(query));
   const auto on_version = [this, asked](std::uint64_t version) {
     if (asked->op == HistoryQuery::Op::kName) return set_name(version, asked->name);
-    fetch(version, [this, asked](PastVersion past) { read(*asked, std::move(past)); });
+    fetch(version, [this, asked](stored::PastVersion past) { read(*asked, std::move(past)); });
   };
   const auto on_first = [this, asked, on_version](std::uint64_t first) {
     if (asked->op == HistoryQuery::Op::kFiles)
-      return search_files(std::make_shared<FileSearch>(asked->files), 0, first);
+      return search_files(std::make_shared<stored::FileSearch>(asked->files), 0, first);
     asked->op == HistoryQuery::Op::kList ? list(*asked, first)
                                          : resolve(asked->at, first, on_version);
   };
@@ -413,11 +420,12 @@ void History::list_range(std::uint64_t from, std::uint64_t to, const std::shared
   read_changes(segment, [=, this](const SharedBytes& changes) {
     const auto describe = [=]() -> Result<Value::Array> {
       Value::Array entries;
-      SYNCLINE_TRY(scan_changes(*changes, segment.base, [&](const auto& change, auto version) {
-        if (change.is_version() && version >= from)
-          entries.push_back(version_entry(version, change.by, change.time_ms));
-        return version < std::min(to, segment.last);
-      }));
+      SYNCLINE_TRY(
+          stored::scan_changes(*changes, segment.base, [&](const auto& change, auto version) {
+            if (change.is_version() && version >= from)
+              entries.push_back(version_entry(version, change.by, change.time_ms));
+            return version < std::min(to, segment.last);
+          }));
       return entries;
     };
     on_worker<Value::Array>(describe, [=, this](Value::Array entries) {
@@ -432,7 +440,7 @@ void History::list_range(std::uint64_t from, std::uint64_t to, const std::shared
   });
 }
 
-void History::read(const HistoryQuery& query, PastVersion past) {
+void History::read(const HistoryQuery& query, stored::PastVersion past) {
   if (query.op == HistoryQuery::Op::kRevert) return finish(Answer{.target = std::move(past)});
   const auto job = [query, past = std::move(past),
                     memory_max = ports_.conversion_bytes]() -> Result<Result<Value>> {
@@ -446,10 +454,10 @@ void History::read(const HistoryQuery& query, PastVersion past) {
   });
 }
 
-void History::search_files(const std::shared_ptr<FileSearch>& search, std::uint64_t after,
+void History::search_files(const std::shared_ptr<stored::FileSearch>& search, std::uint64_t after,
                            std::uint64_t first) {
   const auto answer = [this, search] {
-    const FileSearch::Ids& missing = search->missing();
+    const stored::FileSearch::Ids& missing = search->missing();
     finish(
         Answer{.value = Value::object({{"unused", Value::Array(missing.begin(), missing.end())}})});
   };
@@ -460,10 +468,10 @@ void History::search_files(const std::shared_ptr<FileSearch>& search, std::uint6
   const std::uint64_t to = is_named ? from : segment_with(segments(), from).last;
   // Decided now, because writers may add versions for as long as the search runs.
   const bool is_last = to == recent_.last();
-  const auto on_past = [=, this](const PastVersion& past) {
+  const auto on_past = [=, this](const stored::PastVersion& past) {
     on_worker<bool>(
         [search, past]() -> Result<bool> {
-          SYNCLINE_TRY(search_versions(past, *search));
+          SYNCLINE_TRY(stored::search_versions(past, *search));
           return true;
         },
         [=, this](bool) { is_last ? answer() : search_files(search, to, first); });
@@ -482,32 +490,33 @@ void History::set_name(std::uint64_t version, const std::string& name) {
       return finish(
           Error(Code::kTooLarge, url_ + " has " + std::to_string(kNamedVersions) +
                                      " named versions, which is the limit: remove a name"));
-    return fetch(version, [this, name](const PastVersion& past) { add_name(past, name); });
+    return fetch(version, [this, name](const stored::PastVersion& past) { add_name(past, name); });
   }
-  HistoryIndex index = *index_;
+  stored::HistoryIndex index = *index_;
   index.names[version].name = name;
   const Value entry = name.empty() ? Value() : named_entry(version, index.names[version]);
   if (name.empty()) index.names.erase(version);
   store({}, std::move(index), [this, entry] { finish(Answer{.value = entry}); });
 }
 
-void History::add_name(const PastVersion& past, const std::string& name) {
-  using Pinned = std::pair<HistoryIndex::Named, Bytes>;
+void History::add_name(const stored::PastVersion& past, const std::string& name) {
+  using Pinned = std::pair<stored::HistoryIndex::Named, Bytes>;
   const auto job = [past, name]() -> Result<Pinned> {
     SYNCLINE_TRY_ASSIGN(state, past.rebuild());
-    HistoryIndex::Named named{.name = name};
-    SYNCLINE_TRY(scan_changes(*past.changes, past.base, [&](const auto& change, auto version) {
-      named.by = change.by;
-      named.time_ms = change.time_ms;
-      return version < past.version;
-    }));
-    return Pinned(std::move(named), snapshot_of_past(state));
+    stored::HistoryIndex::Named named{.name = name};
+    SYNCLINE_TRY(
+        stored::scan_changes(*past.changes, past.base, [&](const auto& change, auto version) {
+          named.by = change.by;
+          named.time_ms = change.time_ms;
+          return version < past.version;
+        }));
+    return Pinned(std::move(named), stored::snapshot_of_past(state));
   };
   on_worker<Pinned>(job, [this, version = past.version](Pinned pinned) {
-    HistoryIndex index = *index_;
+    stored::HistoryIndex index = *index_;
     pinned.first.slot = index.free_slot();
     index.names.emplace(version, pinned.first);
-    std::vector<HistoryArchive::Entry> entries;
+    std::vector<stored::HistoryArchive::Entry> entries;
     entries.push_back(
         {pinned.first.slot, {PartKind::kSnapshot, version}, std::move(pinned.second)});
     store(std::move(entries), std::move(index),

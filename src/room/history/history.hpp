@@ -26,12 +26,12 @@ class History {
   struct Answer {
     Value value = {};
     /// Set for a revert, which the room carries out.
-    PastVersion target = {};
+    stored::PastVersion target = {};
   };
   using Done = std::function<void(Result<Answer>)>;
 
   /// `ports` and `recent` must outlive it.
-  History(const Ports& ports, const Origin& object, RecentChanges& recent);
+  History(const Ports& ports, const stored::Origin& object, stored::RecentChanges& recent);
   History(const History&) = delete;
   History& operator=(const History&) = delete;
 
@@ -45,19 +45,19 @@ class History {
   bool segment_due(std::size_t snapshot_bytes) const;
   /// Archives the recent changes before `cut`, and erases expired segments. `checkpoint` is the
   /// room snapshot at `cut`, or null. REQUIRES: the log is durable up to `cut`.
-  void archive(RecentChanges::Cut cut, SharedBytes checkpoint, Done done);
+  void archive(stored::RecentChanges::Cut cut, SharedBytes checkpoint, Done done);
   /// Only erases the segments that have expired by `cut`. REQUIRES: as for archive().
-  void expire(RecentChanges::Cut cut, Done done);
+  void expire(stored::RecentChanges::Cut cut, Done done);
 
   /// The configured retention; no limit if the object is not configured.
-  Retention retention() const;
+  stored::Retention retention() const;
   /// Logs that stored bytes are damaged, and returns the error for a client.
   Error damage(const Error& cause) const { return archive_.failure(cause); }
   /// Whether no caller waits. A split may be in progress, and may be abandoned.
   bool idle() const;
 
  private:
-  using Segment = HistoryIndex::Segment;
+  using Segment = stored::HistoryIndex::Segment;
   /// Continues the running operation. A step that fails ends the operation instead.
   template <typename T>
   using Next = std::function<void(T)>;
@@ -74,16 +74,16 @@ class History {
   void start();
   void finish(Result<Answer> result);
   template <typename T>
-  HistoryArchive::Done<T> or_finish(Next<T> next);
+  stored::HistoryArchive::Done<T> or_finish(Next<T> next);
   template <typename T>
   void on_worker(std::function<Result<T>()> job, Next<T> next);
   /// Reads a part whose size the limit in bytes needs, then calls start(). False if there is none.
   bool measure_next();
   /// Replaces the stored index, less the segments that exceed the limit in bytes.
-  void store(std::vector<HistoryArchive::Entry> entries, HistoryIndex index,
+  void store(std::vector<stored::HistoryArchive::Entry> entries, stored::HistoryIndex index,
              std::function<void()> next);
   /// Returns the first version that `retention()` is sure to keep, from the index alone.
-  std::uint64_t first_needed(const RecentChanges::Cut& cut) const;
+  std::uint64_t first_needed(const stored::RecentChanges::Cut& cut) const;
 
   /// Splits an oversized segment, if there is one, once writes have calmed down.
   void plan_split();
@@ -98,30 +98,31 @@ class History {
   /// Finds the start of the range of versions that have not expired.
   void find_first(Next<std::uint64_t> next);
   void resolve(const VersionRef& at, std::uint64_t first, Next<std::uint64_t> next);
-  void fetch(std::uint64_t version, Next<PastVersion> next);
+  void fetch(std::uint64_t version, Next<stored::PastVersion> next);
   /// The same without the snapshot of a name.
-  void fetch_from_segment(std::uint64_t version, Next<PastVersion> next);
-  void add_checkpoint(HistorySlot slot, const PastVersion& past, Next<PastVersion> next);
+  void fetch_from_segment(std::uint64_t version, Next<stored::PastVersion> next);
+  void add_checkpoint(stored::HistorySlot slot, const stored::PastVersion& past,
+                      Next<stored::PastVersion> next);
 
   // Queries.
   void list(const HistoryQuery& query, std::uint64_t first);
   /// Appends the versions `from` to `to` to the list in `page`, and finishes with that.
   void list_range(std::uint64_t from, std::uint64_t to, const std::shared_ptr<Value>& page);
-  void read(const HistoryQuery& query, PastVersion past);
+  void read(const HistoryQuery& query, stored::PastVersion past);
   /// Searches the kept versions after `after`, and finishes with the IDs that none of them has.
-  void search_files(const std::shared_ptr<FileSearch>& search, std::uint64_t after,
+  void search_files(const std::shared_ptr<stored::FileSearch>& search, std::uint64_t after,
                     std::uint64_t first);
   void set_name(std::uint64_t version, const std::string& name);
-  void add_name(const PastVersion& past, const std::string& name);
+  void add_name(const stored::PastVersion& past, const std::string& name);
 
   const Ports& ports_;
   const std::string url_;
-  RecentChanges& recent_;
-  HistoryArchive archive_;
+  stored::RecentChanges& recent_;
+  stored::HistoryArchive archive_;
   /// Stored names beyond this version belong to versions that a restore has lost.
   std::uint64_t named_upto_;
   /// Loaded before the first operation, and again after a failed write.
-  std::optional<HistoryIndex> index_;
+  std::optional<stored::HistoryIndex> index_;
   /// The first is running.
   std::deque<Operation> queue_;
   CallbackScope scope_;

@@ -40,7 +40,7 @@ void HistoryRecorder::record_baseline(const bus::Message& message,
                                       std::function<void(const bus::Message&)> next) {
   room_.jobs.run(
       room_.jobs.is_large(), message,
-      [this](const bus::Message&) { return encode_snapshot(room_.state); },
+      [this](const bus::Message&) { return stored::encode_snapshot(room_.state); },
       [this, next = std::move(next)](const bus::Message& waiting, const Bytes& baseline) {
         room_.log.start_history(baseline);
         next(waiting);
@@ -48,12 +48,12 @@ void HistoryRecorder::record_baseline(const bus::Message& message,
 }
 
 void HistoryRecorder::store_snapshot(Bytes snapshot) {
-  const ObjectState& state = room_.state;
+  const stored::ObjectState& state = room_.state;
   if (!state.head.history) return room_.log.store_snapshot(std::move(snapshot));
   const bool archives = !room_.log.recording() || history().segment_due(snapshot.size());
   if (state.head.history->spans.empty() || (!archives && !history().retention().limited()))
     return room_.log.store_snapshot(std::move(snapshot));
-  const RecentChanges::Cut cut = state.recent->cut();
+  const stored::RecentChanges::Cut cut = state.recent->cut();
   const SharedBytes shared = share(std::move(snapshot));
   const auto fold = [this, cut, shared, archives](const Result<History::Answer>& result) {
     room_.jobs.when_free([this, cut, shared, archived = archives && result.ok()] {

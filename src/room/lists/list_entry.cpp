@@ -11,7 +11,7 @@
 namespace syncline::room {
 namespace {
 
-Result<Value> selected_value(const ObjectState& state, const access::Sight& sight) {
+Result<Value> selected_value(const stored::ObjectState& state, const access::Sight& sight) {
   Result<Value> value = read_value(*visible_copy(state, sight), {}, kQuickReadBytes);
   if (!value.ok() && value.error().code() != Code::kTooLarge) return value;
   if (value.ok()) {
@@ -29,7 +29,7 @@ Result<Value> selected_value(const ObjectState& state, const access::Sight& sigh
 
 }  // namespace
 
-void add_entry(const Head& head, const std::string& identity, const access::Token* token,
+void add_entry(const stored::Head& head, const std::string& identity, const access::Token* token,
                const Ports& ports, std::vector<bus::Entry>& entries) {
   if (head.deleted_ms) return;
   const access::Subject subject = head.subject(identity, token);
@@ -55,9 +55,9 @@ void answer_list_entry(const RoomServices& room, const bus::Message& message, co
       access::parse_selection(only.is_null() ? Value::array() : only);
   if (!selection.ok()) return room.refuse(message, selection.error());
   // A list judges a subdocument by its stored head, which lacks the rights of its parent.
-  const Head& head = room.state.head;
+  const stored::Head& head = room.state.head;
   std::vector<bus::Entry> listed;
-  add_entry(head.parent ? Head::decode(head.encode()).value() : head, message.identity,
+  add_entry(head.parent ? stored::Head::decode(head.encode()).value() : head, message.identity,
             message.token.get(), room.ports, listed);
   if (listed.empty()) return room.refuse(message, missing(room.url()));
   const bool selects = !(*selection)->empty();

@@ -12,7 +12,7 @@ namespace syncline::room {
 struct RoomServices;
 
 /// Appends the object of `head` to `entries` if it exists and the caller may read it.
-void add_entry(const Head& head, const std::string& identity, const access::Token* token,
+void add_entry(const stored::Head& head, const std::string& identity, const access::Token* token,
                const Ports& ports, std::vector<bus::Entry>& entries);
 
 /// The `op` of the bus::Inspect request. Its arguments are the list's `only`.

@@ -34,10 +34,10 @@ void ListNotices::publish_changes() {
 bool ListNotices::concerns(const ListTopics::Topic& topic, std::uint64_t after) const {
   if (!topic->selection) return false;
   const auto sight = sights_.find(topic);
-  const Tail& tail = room_.state.tail;
+  const stored::Tail& tail = room_.state.tail;
   if (sight == sights_.end() || after < tail.after()) return true;
-  return std::ranges::any_of(tail.since(after), [&](const TailEntry& entry) {
-    const MaskedUpdate* const masked = entry.masked_for(sight->second.get());
+  return std::ranges::any_of(tail.since(after), [&](const stored::TailEntry& entry) {
+    const stored::MaskedUpdate* const masked = entry.masked_for(sight->second.get());
     return masked == nullptr || !masked->is_blank;
   });
 }

@@ -16,9 +16,9 @@ Result<access::Selection> parse_list_selection(const std::vector<std::string>& o
   return std::move(selection);
 }
 
-Bytes timed_head(const Head& head) {
+Bytes timed_head(const stored::Head& head) {
   if (!head.rules.depends_on_time()) return {};
-  Head own = head;
+  stored::Head own = head;
   own.leave_parent();
   return own.encode();
 }

@@ -71,7 +71,7 @@ class ListTopics {
 };
 
 /// Encodes `head` with its inherited rights. Returns no bytes unless its rules depend on the time.
-Bytes timed_head(const Head& head);
+Bytes timed_head(const stored::Head& head);
 
 /// Reads the `only` of a live list. Errors: kMalformed.
 Result<access::Selection> parse_list_selection(const std::vector<std::string>& only);

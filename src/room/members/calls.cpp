@@ -92,16 +92,16 @@ std::optional<bus::Message> Calls::answer(const bus::Message& message, const bus
   return std::nullopt;
 }
 
-void Calls::remove_handler(MemberId id) {
+void Calls::remove_handler(stored::MemberId id) {
   if (handlers_.erase(id) != 0) fail_calls_to(id);
 }
 
 void Calls::drop_former_owners() {
-  for (const MemberId id : handlers_)
+  for (const stored::MemberId id : handlers_)
     if (!is_owner(*room_.subscribers.find(id))) fail_calls_to(id);
 }
 
-void Calls::fail_calls_to(MemberId handler) {
+void Calls::fail_calls_to(stored::MemberId handler) {
   std::erase_if(pending_, [&](const auto& entry) {
     const Call& call = entry.second;
     if (call.handler != handler) return false;

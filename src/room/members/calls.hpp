@@ -29,7 +29,7 @@ class Calls {
 
   bool idle() const { return pending_.empty(); }
   /// Fails the pending calls of a member that has left.
-  void remove_handler(MemberId id);
+  void remove_handler(stored::MemberId id);
   /// Fails the pending calls of the handlers that no longer own the object.
   void drop_former_owners();
   /// Fails all pending calls at once, because the room ends.
@@ -38,17 +38,17 @@ class Calls {
  private:
   struct Call {
     bus::Message request;
-    MemberId handler = 0;
+    stored::MemberId handler = 0;
     Handle timeout;
   };
 
   bool is_owner(const Member& member) const;
   const Member* handler_of(const std::string& action) const;
   void ask(const Member& handler, const bus::Message& message, std::string action, Value value);
-  void fail_calls_to(MemberId handler);
+  void fail_calls_to(stored::MemberId handler);
 
   const RoomServices& room_;
-  std::set<MemberId> handlers_;
+  std::set<stored::MemberId> handlers_;
   std::map<std::uint64_t, Call> pending_;
   std::uint64_t last_id_ = 0;
 };

@@ -28,13 +28,13 @@ const std::string& url_of(const Notice& notice) {
   return std::visit([](const auto& body) -> const std::string& { return body.url; }, notice);
 }
 
-std::vector<std::pair<std::string, Notice>> notices_of(const Head& head) {
+std::vector<std::pair<std::string, Notice>> notices_of(const stored::Head& head) {
   std::vector<std::pair<std::string, Notice>> notices;
-  for (const Invited& one : head.invited)
+  for (const stored::Invited& one : head.invited)
     if (one.pending)
       notices.emplace_back(one.identity, bus::Invitation{.url = head.url, .from = one.from});
   if (head.offered) notices.emplace_back(head.offered->to, head.offer());
-  for (const Declined& one : head.declined) notices.emplace_back(one.to, head.told(one));
+  for (const stored::Declined& one : head.declined) notices.emplace_back(one.to, head.told(one));
   return notices;
 }
 

@@ -16,9 +16,11 @@
 
 #include "bus/message.hpp"
 
-namespace syncline::room {
-
+namespace syncline::stored {
 struct Head;
+}
+
+namespace syncline::room {
 
 /// What somebody is asked, or answered, as they are told.
 using Notice = std::variant<bus::Invitation, bus::Offer, bus::Declined>;
@@ -28,7 +30,7 @@ bus::Body body_of(const Notice& notice);
 /// The object it is about.
 const std::string& url_of(const Notice& notice);
 /// The notices that `head` records, each with the identity that it is for.
-std::vector<std::pair<std::string, Notice>> notices_of(const Head& head);
+std::vector<std::pair<std::string, Notice>> notices_of(const stored::Head& head);
 
 /// Value type.
 class Invitations {

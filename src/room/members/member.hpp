@@ -58,7 +58,7 @@ struct Parked {
 };
 
 struct Member {
-  MemberId id = 0;
+  stored::MemberId id = 0;
   bus::Address session;
   std::string identity;
   std::shared_ptr<const access::Token> token;

@@ -31,34 +31,34 @@ void withdraw(PeopleChange& change, const std::string& identity, Notice notice) 
   change.notices.push_back({identity, std::move(notice), true});
 }
 
-void withdraw_offer(Head& head, PeopleChange& change) {
-  if (const std::optional<Offered> offered = std::exchange(head.offered, std::nullopt))
+void withdraw_offer(stored::Head& head, PeopleChange& change) {
+  if (const std::optional<stored::Offered> offered = std::exchange(head.offered, std::nullopt))
     withdraw(change, offered->to, bus::Offer{.url = head.url});
 }
 
 /// Withdraws an offer from or to `identity`.
-void withdraw_offer_of(Head& head, PeopleChange& change, const std::string& identity) {
+void withdraw_offer_of(stored::Head& head, PeopleChange& change, const std::string& identity) {
   if (head.offered && (head.offered->to == identity || head.offered->from == identity))
     withdraw_offer(head, change);
 }
 
-void withdraw_invitation(Head& head, PeopleChange& change, const std::string& identity) {
+void withdraw_invitation(stored::Head& head, PeopleChange& change, const std::string& identity) {
   head.invited.erase(identity);
   withdraw(change, identity, bus::Invitation{.url = head.url});
 }
 
 /// Removes the notice that `by` has declined `what`, if there is one.
-void withdraw_decline(Head& head, PeopleChange& change, std::string_view what,
+void withdraw_decline(stored::Head& head, PeopleChange& change, std::string_view what,
                       std::string_view by) {
   const auto found = std::ranges::find_if(
-      head.declined, [&](const Declined& one) { return one.what == what && one.by == by; });
+      head.declined, [&](const stored::Declined& one) { return one.what == what && one.by == by; });
   if (found == head.declined.end()) return;
   withdraw(change, found->to, head.told(*found));
   head.declined.erase(found);
 }
 
 /// The old owner stays among the invited, unless they `leave`.
-Result<PeopleChange> give_to(Head& head, const std::string& identity, bool leave) {
+Result<PeopleChange> give_to(stored::Head& head, const std::string& identity, bool leave) {
   PeopleChange change{.changed = true, .rights = ChangedRights::kAfterReply};
   const bool owned = !access::is_anonymous(head.owner);
   if (owned && !leave) SYNCLINE_TRY(add_invited(head, {head.owner, identity, false}));
@@ -71,7 +71,7 @@ Result<PeopleChange> give_to(Head& head, const std::string& identity, bool leave
   return change;
 }
 
-Result<PeopleChange> invite(Head& head, const Requester& by, const std::string& identity) {
+Result<PeopleChange> invite(stored::Head& head, const Requester& by, const std::string& identity) {
   SYNCLINE_TRY(add_invited(head, {identity, by.identity, true}));
   // The rules may name the invited.
   PeopleChange change{.changed = true, .rights = ChangedRights::kBeforeReply};
@@ -88,7 +88,8 @@ bool is_known_role(const std::string& role, const access::Rules& rules,
 
 /// Returns an empty name for null. The preset's roles need no rule, so that an object can get its
 /// members before it gets the preset.
-Result<std::string> read_role(const Value& role, const Head& head, const access::Policy* policy) {
+Result<std::string> read_role(const Value& role, const stored::Head& head,
+                              const access::Policy* policy) {
   if (role.is_null()) return std::string();
   if (!role.is_string())
     return Error(Code::kMalformed,
@@ -101,7 +102,7 @@ Result<std::string> read_role(const Value& role, const Head& head, const access:
                    "\": use editor or viewer, or first set rules that name member:" + name);
 }
 
-PeopleChange remove_member(Head& head, const std::string& identity) {
+PeopleChange remove_member(stored::Head& head, const std::string& identity) {
   if (head.find_invited(identity) == nullptr) return {};
   PeopleChange change{.rights = ChangedRights::kBeforeReply};
   head.leave_parent();
@@ -113,9 +114,9 @@ PeopleChange remove_member(Head& head, const std::string& identity) {
 
 }  // namespace
 
-Result<void> add_invited(Head& head, Invited invited) {
-  const Invited* const known = head.find_invited(invited.identity);
-  if (known == nullptr) SYNCLINE_TRY(check_invited(head.all_invited(), head.url, 1));
+Result<void> add_invited(stored::Head& head, stored::Invited invited) {
+  const stored::Invited* const known = head.find_invited(invited.identity);
+  if (known == nullptr) SYNCLINE_TRY(stored::check_invited(head.all_invited(), head.url, 1));
   if (known != nullptr) invited.role = known->role;
   head.leave_parent();
   head.kicked.erase(invited.identity);
@@ -124,9 +125,10 @@ Result<void> add_invited(Head& head, Invited invited) {
   return {};
 }
 
-std::optional<std::string> unknown_role_warning(const Head& head, const access::Policy* policy) {
+std::optional<std::string> unknown_role_warning(const stored::Head& head,
+                                                const access::Policy* policy) {
   std::set<std::string_view> seen{""};
-  for (const Invited& member : head.all_invited())
+  for (const stored::Invited& member : head.all_invited())
     if (seen.insert(member.role).second && !is_known_role(member.role, head.rules, policy))
       return "no rule names member:" + member.role + ", the role of " + member.identity +
              "; change that role, or set rules that name it" +
@@ -134,23 +136,25 @@ std::optional<std::string> unknown_role_warning(const Head& head, const access::
   return std::nullopt;
 }
 
-void note_membership_change(Head& head, const access::Policy* policy) {
+void note_membership_change(stored::Head& head, const access::Policy* policy) {
   if (head.rules.names_member() || (policy != nullptr && policy->rules().names_member()))
     ++head.epoch;
 }
 
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Invite& request) {
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::Invite& request) {
   SYNCLINE_TRY_ASSIGN(identity, named_identity(request.identity, "be invited"));
   Result<PeopleChange> change = invite(head, by, identity);
   if (change.ok()) note_membership_change(head, by.policy);
   return change;
 }
 
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::SetMember& request) {
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::SetMember& request) {
   SYNCLINE_TRY_ASSIGN(identity, named_identity(request.identity, "be members"));
   if (request.remove) return remove_member(head, identity);
   SYNCLINE_TRY_ASSIGN(role, read_role(request.role, head, by.policy));
-  const Invited* const known = head.find_invited(identity);
+  const stored::Invited* const known = head.find_invited(identity);
   if (known != nullptr && known->role == role) return PeopleChange();
   // A member that could not subscribe learns of its new role only by an invitation.
   const bool has_access =
@@ -163,7 +167,7 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::S
                  : invite(head, by, identity);
   if (!change.ok()) return change;
   head.leave_parent();
-  Invited member = *head.find_invited(identity);
+  stored::Invited member = *head.find_invited(identity);
   member.role = std::move(role);
   head.invited.set(std::move(member));
   // Only its former role may have allowed the offer.
@@ -173,7 +177,8 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::S
   return change;
 }
 
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Kick& request) {
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::Kick& request) {
   SYNCLINE_TRY_ASSIGN(
       identity, named_identity(request.identity, "be kicked: change the access rules instead"));
   if (identity == head.owner)
@@ -192,7 +197,8 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::K
   return change;
 }
 
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Transfer& request) {
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::Transfer& request) {
   SYNCLINE_TRY(head.check_epoch(request.if_epoch));
   PeopleChange change;
   if (request.to.empty()) {
@@ -213,19 +219,20 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::T
   head.leave_parent();
   withdraw_offer(head, change);
   withdraw_decline(head, change, bus::kOwnership, to);
-  head.offered = Offered{to, by.identity, by.now_ms + kOfferedForMs, request.leave};
+  head.offered = stored::Offered{to, by.identity, by.now_ms + kOfferedForMs, request.leave};
   change.changed = true;
   change.notices.push_back({to, head.offer()});
   return change;
 }
 
-Result<PeopleChange> change_people(Head& head, const Requester& by,
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
                                    const bus::TakeOver& /*request*/) {
   if (by.identity == head.owner) return PeopleChange();
   return give_to(head, by.identity, head.offered->leave);
 }
 
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Decline& request) {
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::Decline& request) {
   if (request.reason.size() > kReasonBytes)
     return Error(Code::kTooLarge,
                  "a reason can have at most " + std::to_string(kReasonBytes) + " bytes");
@@ -234,7 +241,7 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::D
     return Error(
         Code::kMalformed,
         "\"" + request.what + "\" cannot be declined: expected \"ownership\" or \"invitation\"");
-  const Invited* const invited = head.find_invited(by.identity);
+  const stored::Invited* const invited = head.find_invited(by.identity);
   std::string asked_by;
   if (ownership && head.offered && head.offered->to == by.identity) asked_by = head.offered->from;
   if (!ownership && invited != nullptr && invited->pending) asked_by = invited->from;
@@ -252,8 +259,9 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::D
   return change;
 }
 
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Heard& request) {
-  const auto is_theirs = [&](const Declined& one) {
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::Heard& request) {
+  const auto is_theirs = [&](const stored::Declined& one) {
     return one.to == by.identity && one.what == request.what && one.by == request.by;
   };
   PeopleChange change;
@@ -262,7 +270,8 @@ Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::H
   return change;
 }
 
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::SetAccess& request) {
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::SetAccess& request) {
   SYNCLINE_TRY(head.check_epoch(request.if_epoch));
   SYNCLINE_TRY_ASSIGN(rules, rules_for(request.access, head.owner));
   head.leave_parent();

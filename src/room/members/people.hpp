@@ -36,23 +36,32 @@ struct Requester {
   const access::Policy* policy = nullptr;
 };
 
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Invite& request);
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::SetMember& request);
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Kick& request);
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Transfer& request);
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::Invite& request);
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::SetMember& request);
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::Kick& request);
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::Transfer& request);
 /// REQUIRES: the object is offered to `by`, or is theirs already.
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::TakeOver& request);
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Decline& request);
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Heard& request);
-Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::SetAccess& request);
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::TakeOver& request);
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::Decline& request);
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::Heard& request);
+Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
+                                   const bus::SetAccess& request);
 
 /// Adds an identity to the list of invited, and lifts its ban. It keeps the role that it has.
 /// Error: kTooLarge.
-Result<void> add_invited(Head& head, Invited invited);
+Result<void> add_invited(stored::Head& head, stored::Invited invited);
 /// Names the first member whose role has no effect.
-std::optional<std::string> unknown_role_warning(const Head& head, const access::Policy* policy);
+std::optional<std::string> unknown_role_warning(const stored::Head& head,
+                                                const access::Policy* policy);
 /// Call it when a member has come or gone. If the object or the hub uses roles, it raises the
 /// epoch, so that all subscribers are notified.
-void note_membership_change(Head& head, const access::Policy* policy);
+void note_membership_change(stored::Head& head, const access::Policy* policy);
 
 }  // namespace syncline::room

@@ -9,9 +9,9 @@
 namespace syncline::room {
 namespace {
 
-bool is_blank(std::span<const TailEntry> batch, const Member& member) {
-  return std::ranges::all_of(batch, [&](const TailEntry& entry) {
-    const MaskedUpdate* const masked = entry.masked_for(member.sight.get());
+bool is_blank(std::span<const stored::TailEntry> batch, const Member& member) {
+  return std::ranges::all_of(batch, [&](const stored::TailEntry& entry) {
+    const stored::MaskedUpdate* const masked = entry.masked_for(member.sight.get());
     return masked != nullptr && masked->is_blank;
   });
 }
@@ -55,7 +55,7 @@ std::vector<bus::Part> with_blanks_joined(std::vector<bus::Part> parts) {
 
 }  // namespace
 
-Subscribers::Subscribers(const ObjectState& state)
+Subscribers::Subscribers(const stored::ObjectState& state)
     : state_(state),
       released_(state.seq),
       delivered_(state.seq),
@@ -90,7 +90,7 @@ Member* Subscribers::find(const bus::Address& session) {
   return found == members_.end() ? nullptr : &found->second;
 }
 
-Member* Subscribers::find(MemberId id) const {
+Member* Subscribers::find(stored::MemberId id) const {
   const auto found = by_id_.find(id);
   return found == by_id_.end() ? nullptr : found->second;
 }
@@ -103,7 +103,7 @@ void Subscribers::acknowledge(const ChangeOutput& change) {
   schedule_ack(*author);
 }
 
-void Subscribers::skip_rejected(MemberId author, std::uint64_t sequence) {
+void Subscribers::skip_rejected(stored::MemberId author, std::uint64_t sequence) {
   Member* const member = find(author);
   if (member == nullptr) return;
   member->acks.done(sequence);
@@ -122,9 +122,9 @@ void Subscribers::deliver() {
 void Subscribers::fan_out(std::uint64_t base) {
   std::size_t batch_bytes = 0;
   bool is_masked = false;
-  std::span<const TailEntry> batch = state_.tail.since(base);
-  batch = {batch.begin(), std::ranges::upper_bound(batch, released_, {}, &TailEntry::seq)};
-  for (const TailEntry& entry : batch) {
+  std::span<const stored::TailEntry> batch = state_.tail.since(base);
+  batch = {batch.begin(), std::ranges::upper_bound(batch, released_, {}, &stored::TailEntry::seq)};
+  for (const stored::TailEntry& entry : batch) {
     batch_bytes += entry.update->size();
     is_masked = is_masked || entry.masked;
     if (Member* const author = find(entry.member)) author->batch_bytes += entry.update->size();
@@ -199,7 +199,7 @@ void Subscribers::deliver_to(Member& member) {
 }
 
 void Subscribers::send_acks() {
-  for (const MemberId id : acks_due_) {
+  for (const stored::MemberId id : acks_due_) {
     Member* const member = find(id);
     if (member == nullptr) continue;
     member->ack_due = false;

@@ -19,7 +19,7 @@ class Subscribers {
   using Members = std::map<bus::Address, Member>;
 
   /// `state` must outlive this. All that it holds counts as released.
-  explicit Subscribers(const ObjectState& state);
+  explicit Subscribers(const stored::ObjectState& state);
   Subscribers(const Subscribers&) = delete;
   Subscribers& operator=(const Subscribers&) = delete;
 
@@ -32,7 +32,7 @@ class Subscribers {
   /// Both return null if there is no such member. An id is never reused, so it tells a member from
   /// an earlier or later subscription of the same session.
   Member* find(const bus::Address& session);
-  Member* find(MemberId id) const;
+  Member* find(stored::MemberId id) const;
   Members::iterator begin() { return members_.begin(); }
   Members::iterator end() { return members_.end(); }
   std::size_t size() const { return members_.size(); }
@@ -49,7 +49,7 @@ class Subscribers {
   /// Releases a durable change. The next deliver() sends it, and acknowledges it to its author.
   void acknowledge(const ChangeOutput& change);
   /// Counts a rejected update as answered, so that the author's later ones can be acknowledged.
-  void skip_rejected(MemberId author, std::uint64_t sequence);
+  void skip_rejected(stored::MemberId author, std::uint64_t sequence);
   /// Sends the changes that were released since the last call, then the acknowledgements.
   void deliver();
   /// Releases the changes up to `seq` without sending them. REQUIRES: no member is active.
@@ -92,16 +92,16 @@ class Subscribers {
   void schedule_ack(Member& member);
   void send_acks();
 
-  const ObjectState& state_;
+  const stored::ObjectState& state_;
   Members members_;
-  std::map<MemberId, Member*> by_id_;
-  MemberId last_id_ = 0;
+  std::map<stored::MemberId, Member*> by_id_;
+  stored::MemberId last_id_ = 0;
   std::uint64_t released_;
   /// The value of `released_` at the last deliver().
   std::uint64_t delivered_;
   std::optional<Withheld> withheld_;
   std::uint64_t released_epoch_;
-  std::vector<MemberId> acks_due_;
+  std::vector<stored::MemberId> acks_due_;
   std::vector<bus::Message> outbox_;
 };
 

@@ -23,8 +23,8 @@ void Views::forget_unused() {
     spots_.clear();
 }
 
-std::unique_ptr<const MaskedUpdates> Views::mask_for_each(ByteView update,
-                                                          const ObjectState& state) {
+std::unique_ptr<const stored::MaskedUpdates> Views::mask_for_each(
+    ByteView update, const stored::ObjectState& state) {
   if (spots_.size() >= kOpenSpots) spots_.clear();
   // The types that the update creates are inside a spot that is checked.
   std::set<crdt::ID> new_types;
@@ -45,7 +45,7 @@ std::unique_ptr<const MaskedUpdates> Views::mask_for_each(ByteView update,
     return true;
   });
 
-  MaskedUpdates all;
+  stored::MaskedUpdates all;
   std::map<std::string, SharedBytes> shared;
   std::size_t index = 0;
   bool has_unused = false;
@@ -70,20 +70,21 @@ std::unique_ptr<const MaskedUpdates> Views::mask_for_each(ByteView update,
           masked.differs || written.empty() ? syncline::share(std::move(masked.update)) : nullptr;
     }
     if (known->second && (is_blank || !written.empty()))
-      all.emplace(sight.get(), MaskedUpdate{known->second, is_blank});
+      all.emplace(sight.get(), stored::MaskedUpdate{known->second, is_blank});
   }
   if (has_unused) forget_unused();
-  return all.empty() ? nullptr : std::make_unique<const MaskedUpdates>(std::move(all));
+  return all.empty() ? nullptr : std::make_unique<const stored::MaskedUpdates>(std::move(all));
 }
 
-const Views::Shares& Views::shares_of(const crdt::UnitView& unit, const ObjectState& state) {
+const Views::Shares& Views::shares_of(const crdt::UnitView& unit,
+                                      const stored::ObjectState& state) {
   const Shares& of_type = shares_of(unit.parent, std::nullopt, state);
   return of_type.has_mixed && unit.key ? shares_of(unit.parent, unit.key, state) : of_type;
 }
 
 const Views::Shares& Views::shares_of(const crdt::TypeView& type,
                                       std::optional<std::string_view> key,
-                                      const ObjectState& state) {
+                                      const stored::ObjectState& state) {
   const auto share_of = [&](const access::Sight& sight) {
     access::Mask mask(sight, *state.doc, state.authorship);
     const access::Shown shown = mask.way_into(type).shown();

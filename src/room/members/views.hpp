@@ -22,7 +22,8 @@ class Views {
 
   /// Masks `update`, which the document has just applied, for the sights that are in use. Returns
   /// null if all of them get it as it is.
-  std::unique_ptr<const MaskedUpdates> mask(ByteView update, const ObjectState& state) {
+  std::unique_ptr<const stored::MaskedUpdates> mask(ByteView update,
+                                                    const stored::ObjectState& state) {
     return sights_.empty() ? nullptr : mask_for_each(update, state);
   }
 
@@ -38,12 +39,13 @@ class Views {
   /// A root or a nested type, and perhaps one key of it.
   using Spot = std::tuple<std::string, std::optional<crdt::ID>, std::optional<std::string>>;
 
-  std::unique_ptr<const MaskedUpdates> mask_for_each(ByteView update, const ObjectState& state);
+  std::unique_ptr<const stored::MaskedUpdates> mask_for_each(ByteView update,
+                                                             const stored::ObjectState& state);
   /// Drops the sights that are not in use any more.
   void forget_unused();
-  const Shares& shares_of(const crdt::UnitView& unit, const ObjectState& state);
+  const Shares& shares_of(const crdt::UnitView& unit, const stored::ObjectState& state);
   const Shares& shares_of(const crdt::TypeView& type, std::optional<std::string_view> key,
-                          const ObjectState& state);
+                          const stored::ObjectState& state);
 
   /// By Sight::key().
   std::map<std::string, std::weak_ptr<const access::Sight>> sights_;

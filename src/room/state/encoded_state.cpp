@@ -4,7 +4,7 @@
 
 namespace syncline::room {
 
-SharedBytes EncodedState::get(const ObjectState& state) {
+SharedBytes EncodedState::get(const stored::ObjectState& state) {
   if (is_current(state)) return bytes_;
   if (state.memory && state.memory->is_dominant()) {
     // Patching the last state, or converting a lazy document, would take further copies.
@@ -23,7 +23,7 @@ SharedBytes EncodedState::get(const ObjectState& state) {
   return bytes_ = std::move(bytes);
 }
 
-bool EncodedState::is_current(const ObjectState& state) const {
+bool EncodedState::is_current(const stored::ObjectState& state) const {
   return bytes_ && position_.seq == state.seq && position_.incarnation == state.head.incarnation;
 }
 

@@ -10,9 +10,9 @@ namespace syncline::room {
 class EncodedState {
  public:
   /// Returns the whole state of `state.doc` as a v1 update, without deleted content.
-  SharedBytes get(const ObjectState& state);
+  SharedBytes get(const stored::ObjectState& state);
   /// Whether get() would return at once.
-  bool is_current(const ObjectState& state) const;
+  bool is_current(const stored::ObjectState& state) const;
   bool empty() const { return bytes_ == nullptr; }
   std::size_t size() const { return empty() ? 0 : bytes_->size(); }
 

@@ -25,24 +25,25 @@ void fold_away(storage::Storage& storage, const std::string& url, std::uint64_t 
 
 }  // namespace
 
-RoomLog::RoomLog(const Ports& ports, ObjectState& state, Events& events)
+RoomLog::RoomLog(const Ports& ports, stored::ObjectState& state, Events& events)
     : ports_(ports),
       state_(state),
       events_(events),
       known_durably_(state.stored),
       replicated_(ports.replicator != nullptr && ports.replicator->replicates(state.head.url)) {}
 
-void RoomLog::append_update(Bytes update, const std::string& author, MemberId from,
-                            std::shared_ptr<const MaskedUpdates> masked) {
+void RoomLog::append_update(Bytes update, const std::string& author, stored::MemberId from,
+                            std::shared_ptr<const stored::MaskedUpdates> masked) {
   state_.next_seq(ports_.random);
   ++state_.unfolded_updates;
   state_.changed_ms = ports_.clock.wall_ms();
   const std::size_t bytes = update.size();
   std::vector<storage::Record> records;
   if (state_.head.durable) {
-    if (!state_.stored) record_event(EventKind::kCreated, author);
+    if (!state_.stored) record_event(stored::EventKind::kCreated, author);
     // The initial state of a create request is no change, but a Yjs client's first update is.
-    if (!skipped_as_ && (state_.stored || from != 0)) record_event(EventKind::kChanged, author);
+    if (!skipped_as_ && (state_.stored || from != 0))
+      record_event(stored::EventKind::kChanged, author);
     records.push_back({.object = state_.head.url,
                        .seq = state_.seq,
                        .kind = storage::RecordKind::kUpdate,
@@ -50,7 +51,7 @@ void RoomLog::append_update(Bytes update, const std::string& author, MemberId fr
                        .time_ms = state_.changed_ms,
                        .bytes = update});
     state_.unfolded_bytes += bytes;
-    record_change(records, HistoryChange::Kind::kUpdate);
+    record_change(records, stored::HistoryChange::Kind::kUpdate);
     const auto attach = [&](Bytes attached) {
       records.push_back({.object = state_.head.url,
                          .seq = state_.seq,
@@ -60,7 +61,7 @@ void RoomLog::append_update(Bytes update, const std::string& author, MemberId fr
                          .bytes = std::move(attached)});
     };
     for (const crdt::ClientId client : std::exchange(new_holders_, {}))
-      attach(Holders::record_for(client));
+      attach(stored::Holders::record_for(client));
     if (!new_credits_.empty()) attach(std::exchange(new_credits_, {}));
     if (head_changed_ || state_.owner_changed || !state_.stored)
       records.push_back(head_record(author));
@@ -79,13 +80,13 @@ void RoomLog::add_remote_update(bus::Part update) {
 }
 
 void RoomLog::append_head(const std::string& author) {
-  if (!state_.stored && !state_.head.deleted_ms) record_event(EventKind::kCreated, author);
+  if (!state_.stored && !state_.head.deleted_ms) record_event(stored::EventKind::kCreated, author);
   head_changed_ = state_.owner_changed = false;
   if (state_.head.durable) append({head_record(author)}, 0);
 }
 
 void RoomLog::append_compaction(Bytes snapshot, const std::string& author) {
-  if (!state_.stored) record_event(EventKind::kCreated, author);
+  if (!state_.stored) record_event(stored::EventKind::kCreated, author);
   state_.head.base_seq = state_.seq;
   state_.next_seq(ports_.random);
   // Clients resume from this number. It is never sent: the entry is dropped on its release.
@@ -100,19 +101,19 @@ void RoomLog::append_compaction(Bytes snapshot, const std::string& author) {
                      .author = author,
                      .time_ms = state_.changed_ms,
                      .bytes = std::move(snapshot)});
-  record_change(records, HistoryChange::Kind::kCompaction);
+  record_change(records, stored::HistoryChange::Kind::kCompaction);
   records.push_back(head_record(author));
   append(std::move(records), 0);
 }
 
-void RoomLog::add_credits(const Credits& credits) {
+void RoomLog::add_credits(const stored::Credits& credits) {
   if (!state_.head.durable) return;
   new_credits_ = credits.encode();
   if (!std::exchange(state_.head.has_credits, true)) head_changed_ = true;
 }
 
 void RoomLog::add_holder(crdt::ClientId client, const std::string& author) {
-  Holders& holders = state_.head.holders;
+  stored::Holders& holders = state_.head.holders;
   if (holders.size() < kHeadHolders) {
     holders.add(client, author);
     head_changed_ = true;
@@ -121,27 +122,29 @@ void RoomLog::add_holder(crdt::ClientId client, const std::string& author) {
   }
 }
 
-void RoomLog::record_event(EventKind kind, const std::string& author) {
+void RoomLog::record_event(stored::EventKind kind, const std::string& author) {
   if (state_.head.record_event(ports_.recorder, kind, author)) head_changed_ = true;
 }
 
-void RoomLog::record_change(std::vector<storage::Record>& records, HistoryChange::Kind kind) {
-  std::optional<HistoryNote> note = std::exchange(skipped_as_, std::nullopt);
+void RoomLog::record_change(std::vector<storage::Record>& records,
+                            stored::HistoryChange::Kind kind) {
+  std::optional<stored::HistoryNote> note = std::exchange(skipped_as_, std::nullopt);
   if (!recording()) return;
   // The update that creates a Yjs room is version 1, whatever it holds.
   if (state_.recent->last() == 0) note.reset();
   // An older hub would count it, so version numbers and names would shift with each takeover.
-  if (note == HistoryNote::kRejected && ports_.storage.has_older_readers()) note.reset();
+  if (note == stored::HistoryNote::kRejected && ports_.storage.has_older_readers()) note.reset();
   const storage::Record& record = records.front();
-  if (note == HistoryNote::kRejected)
+  if (note == stored::HistoryNote::kRejected)
     state_.recent->carry(record.seq, record.bytes);
   else if (note)
     state_.recent->skip(record.seq);
   else
     state_.recent->add(record.seq, {kind, record.author, record.time_ms, record.bytes});
-  if (kind == HistoryChange::Kind::kCompaction) note = HistoryNote::kCompaction;
+  if (kind == stored::HistoryChange::Kind::kCompaction) note = stored::HistoryNote::kCompaction;
   if (note)
-    records.push_back({.object = record.object, .seq = record.seq, .bytes = encode_note(*note)});
+    records.push_back(
+        {.object = record.object, .seq = record.seq, .bytes = stored::encode_note(*note)});
 }
 
 bool RoomLog::needs_baseline() const {
@@ -149,21 +152,22 @@ bool RoomLog::needs_baseline() const {
 }
 
 void RoomLog::start_history(ByteView baseline) {
-  std::optional<HistoryMark>& mark = state_.head.history;
+  std::optional<stored::HistoryMark>& mark = state_.head.history;
   if (!mark) {
-    mark = HistoryMark{.seq = state_.head.base_seq};
-    state_.recent = std::make_unique<RecentChanges>(*mark, std::span<const storage::Record>());
+    mark = stored::HistoryMark{.seq = state_.head.base_seq};
+    state_.recent =
+        std::make_unique<stored::RecentChanges>(*mark, std::span<const storage::Record>());
   }
   mark->spans.push_back({.after = state_.seq});
   head_changed_ = true;
   if (baseline.empty()) return;
   const std::int64_t now_ms = ports_.clock.wall_ms();
-  state_.recent->add(state_.seq, {HistoryChange::Kind::kBaseline, {}, now_ms, baseline});
+  state_.recent->add(state_.seq, {stored::HistoryChange::Kind::kBaseline, {}, now_ms, baseline});
   std::vector<storage::Record> records;
   records.push_back({.object = state_.head.url,
                      .seq = state_.seq,
                      .time_ms = now_ms,
-                     .bytes = encode_note(HistoryNote::kBaseline, baseline)});
+                     .bytes = stored::encode_note(stored::HistoryNote::kBaseline, baseline)});
   records.push_back(head_record({}));
   head_changed_ = state_.owner_changed = false;
   append(std::move(records), 0);
@@ -174,7 +178,7 @@ void RoomLog::stop_history() {
   head_changed_ = true;
 }
 
-void RoomLog::commit_archive(const RecentChanges::Cut& cut) {
+void RoomLog::commit_archive(const stored::RecentChanges::Cut& cut) {
   cut.mark_archived(*state_.head.history);
   append_head({});
 }
@@ -186,7 +190,7 @@ storage::Record RoomLog::head_record(const std::string& author) const {
           .kind = storage::RecordKind::kHead,
           .author = author,
           .time_ms = ports_.clock.wall_ms(),
-          .bytes = is_stripped ? stripped(state_.head).encode() : state_.head.encode()};
+          .bytes = is_stripped ? stored::stripped(state_.head).encode() : state_.head.encode()};
 }
 
 void RoomLog::append(std::vector<storage::Record> records, std::size_t update_bytes) {
@@ -276,7 +280,7 @@ void RoomLog::store_snapshot(Bytes snapshot) {
     // The room may have closed or moved by the end of the fold, so this does not wait for it.
     if (keep_from >= fold_.upto && state_.seq == fold_.upto && state_.changed_ms > 0 && !failed_ &&
         !state_.head.deleted_ms)
-      ports_.storage.append({time_record(state_)}, [](const auto&) {});
+      ports_.storage.append({stored::time_record(state_)}, [](const auto&) {});
   }});
 }
 
@@ -293,7 +297,7 @@ void RoomLog::finish_fold(const Result<void>& result) {
     // No data is lost: the log only stays long.
     log::warning("room",
                  state_.head.url + ": cannot store a snapshot: " + result.error().message());
-    fold_again_at_ = state_.unfolded_updates + kFoldUpdates;
+    fold_again_at_ = state_.unfolded_updates + stored::kFoldUpdates;
   }
   end_fold_waits();
 }
@@ -305,8 +309,8 @@ void RoomLog::end_fold_waits() {
 void RoomLog::drop_content() {
   // The head stays, so that the URL stays gone. If this fails, the content still does not come
   // back: the next incarnation ignores older records (Head::base_seq).
-  erase_attachments(ports_.storage, state_.head);
-  fold_away(ports_.storage, state_.head.url, state_.seq, kErasureRetries);
+  stored::erase_attachments(ports_.storage, state_.head);
+  fold_away(ports_.storage, state_.head.url, state_.seq, stored::kErasureRetries);
 }
 
 }  // namespace syncline::room

@@ -36,14 +36,14 @@ class RoomLog {
   };
 
   /// All arguments must outlive the log.
-  RoomLog(const Ports& ports, ObjectState& state, Events& events);
+  RoomLog(const Ports& ports, stored::ObjectState& state, Events& events);
   RoomLog(const RoomLog&) = delete;
   RoomLog& operator=(const RoomLog&) = delete;
 
   /// Gives `update` the next sequence number, adds it to the tail and appends it, together with the
   /// head if that has changed. `from`: the member that already has the update, or 0.
-  void append_update(Bytes update, const std::string& author, MemberId from,
-                     std::shared_ptr<const MaskedUpdates> masked = nullptr);
+  void append_update(Bytes update, const std::string& author, stored::MemberId from,
+                     std::shared_ptr<const stored::MaskedUpdates> masked = nullptr);
   /// Gives the next sequence number to an update that a replicator has stored already.
   void add_remote_update(bus::Part update);
   void append_head(const std::string& author);
@@ -53,13 +53,13 @@ class RoomLog {
   /// Makes `author` the holder of `client`. REQUIRES: the next append is an update by `author`.
   void add_holder(crdt::ClientId client, const std::string& author);
   /// Stores `credits`. REQUIRES: the next append is their update.
-  void add_credits(const Credits& credits);
+  void add_credits(const stored::Credits& credits);
   /// Adds a webhook event to the head, which the next append then includes. The appends record the
   /// creation and changes themselves.
-  void record_event(EventKind kind, const std::string& author);
+  void record_event(stored::EventKind kind, const std::string& author);
   /// Makes the next update no version and no webhook event, because it changes no content. `why` is
   /// kNoVersion or kRejected.
-  void skip_version(HistoryNote why) { skipped_as_ = why; }
+  void skip_version(stored::HistoryNote why) { skipped_as_ = why; }
   /// Makes the next append include the head.
   void mark_head_changed() { head_changed_ = true; }
   bool head_changed() const { return head_changed_; }
@@ -79,7 +79,7 @@ class RoomLog {
   void stop_history();
   /// Appends a head that lets the next fold drop the records up to `cut`. REQUIRES: the archive has
   /// them, durably.
-  void commit_archive(const RecentChanges::Cut& cut);
+  void commit_archive(const stored::RecentChanges::Cut& cut);
 
   Outputs& outputs() { return outputs_; }
   const Outputs& outputs() const { return outputs_; }
@@ -118,14 +118,14 @@ class RoomLog {
 
   storage::Record head_record(const std::string& author) const;
   /// Adds the change in `records.front()` to the history, with a note where a load needs one.
-  void record_change(std::vector<storage::Record>& records, HistoryChange::Kind kind);
+  void record_change(std::vector<storage::Record>& records, stored::HistoryChange::Kind kind);
   /// `update_bytes`: the size of the update among the records, or 0.
   void append(std::vector<storage::Record> records, std::size_t update_bytes);
   void on_appended(const Result<storage::Ticket>& result);
   void on_commit();
 
   const Ports& ports_;
-  ObjectState& state_;
+  stored::ObjectState& state_;
   Events& events_;
   Outputs outputs_;
   /// Client ids whose holder records go with the next update.
@@ -136,7 +136,7 @@ class RoomLog {
   std::uint64_t unreleased_ = 0;
   bool lingered_ = false;
   bool head_changed_ = false;
-  std::optional<HistoryNote> skipped_as_;
+  std::optional<stored::HistoryNote> skipped_as_;
   bool known_durably_;
   const bool replicated_;
   bool durable_posted_ = false;

@@ -82,7 +82,7 @@ std::optional<std::size_t> Capacity::reserve(const crdt::Doc& doc, std::size_t a
 
 bool Capacity::has_room(const crdt::Doc& doc, std::size_t bytes) {
   const auto fits = [&] { return *measured_ + added_ + bytes <= limit(); };
-  if (!measured_ || !fits() || added_ >= limit() / kWeighShare) {
+  if (!measured_ || !fits() || added_ >= limit() / stored::kWeighShare) {
     measured_ = doc.bytes();
     added_ = 0;
   }

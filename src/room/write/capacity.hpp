@@ -24,14 +24,14 @@ Result<void> check_initial_size(const crdt::Update& state, const std::string& ur
 class Capacity {
  public:
   /// `budget` and `share` may be null, and must outlive it.
-  explicit Capacity(std::size_t limit, const MemoryBudget* budget = nullptr,
-                    MemoryShare* share = nullptr)
+  explicit Capacity(std::size_t limit, const stored::MemoryBudget* budget = nullptr,
+                    stored::MemoryShare* share = nullptr)
       : limit_(limit), budget_(budget), share_(share) {}
 
-  std::size_t limit() const { return object_limit(limit_, budget_); }
+  std::size_t limit() const { return stored::object_limit(limit_, budget_); }
   /// Why the last write did not fit: object_full() or no_memory().
   Error error(const std::string& url) const {
-    return lacks_memory_ ? no_memory() : object_full(url, limit());
+    return lacks_memory_ ? stored::no_memory() : object_full(url, limit());
   }
 
   /// Returns the bytes by which `doc` would grow if that takes it past the limit. Otherwise returns
@@ -55,8 +55,8 @@ class Capacity {
                                      FunctionRef<std::size_t()> freed);
 
   std::size_t limit_;
-  const MemoryBudget* budget_;
-  MemoryShare* share_;
+  const stored::MemoryBudget* budget_;
+  stored::MemoryShare* share_;
   bool lacks_memory_ = false;
   std::optional<std::size_t> measured_;
   /// Estimated bytes of the writes since the document was measured.

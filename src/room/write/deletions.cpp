@@ -97,7 +97,7 @@ crdt::IdSet kept_of(const crdt::IdSet& deletes, const crdt::IdSet& kept, const c
 }
 
 void keep_replaced_values(crdt::Update& update, std::string_view importer,
-                          const ObjectState& state) {
+                          const stored::ObjectState& state) {
   const auto has_rejected = [&state](const auto& of) {
     return std::ranges::any_of(of.second, [&state](const crdt::Struct& one) {
       return one.is_item() &&
@@ -112,7 +112,7 @@ void keep_replaced_values(crdt::Update& update, std::string_view importer,
 }
 
 bool undoes_restore(const crdt::Update& update, const crdt::StateVector& theirs,
-                    const ObjectState& state) {
+                    const stored::ObjectState& state) {
   const auto is_newer = [&state](const auto& of) {
     return !state.compactions.is_retired(of.first) && crdt::clock_of(*state.doc, of.first) > 0;
   };

@@ -3,9 +3,11 @@
 
 #include "crdt/doc.hpp"
 
-namespace syncline::room {
-
+namespace syncline::stored {
 struct ObjectState;
+}
+
+namespace syncline::room {
 
 /// What it deletes of what is there; not the values that it replaces, nor what is in them: their
 /// keys would have none.
@@ -26,11 +28,11 @@ crdt::IdSet kept_of(const crdt::IdSet& deletes, const crdt::IdSet& kept, const c
 /// A document that holds a rejected replacement also holds the deletion of the value that stayed.
 /// Importing it must not apply that half, which would leave the key without a value.
 void keep_replaced_values(crdt::Update& update, std::string_view importer,
-                          const ObjectState& state);
+                          const stored::ObjectState& state);
 
 /// Whether a Yjs client's first state would delete content that a restore has brought back. Only a
 /// copy that holds nothing but templates gets this far, since those keep their IDs.
 bool undoes_restore(const crdt::Update& update, const crdt::StateVector& theirs,
-                    const ObjectState& state);
+                    const stored::ObjectState& state);
 
 }  // namespace syncline::room

@@ -100,7 +100,7 @@ Judgement taken_client_id(crdt::ClientId client, std::string_view writer) {
 }
 
 /// Whether the update brings structs of an object that was deleted here.
-bool unearths(const crdt::Update& update, const Head& head, const crdt::Doc& doc) {
+bool unearths(const crdt::Update& update, const stored::Head& head, const crdt::Doc& doc) {
   if (head.buried.empty()) return false;
   return std::ranges::any_of(update.structs, [&](const auto& of) {
     const auto added = first_new(of.second, crdt::clock_of(doc, of.first));
@@ -150,7 +150,7 @@ crdt::Update ready_part(const crdt::Update& update, const crdt::Doc& doc) {
 
 /// Content that the room refused before, and that comes again. Its place is taken by now, so it is
 /// nothing new; but it is not in the object either.
-crdt::IdSet refused_again(const crdt::Update& update, const Head& head) {
+crdt::IdSet refused_again(const crdt::Update& update, const stored::Head& head) {
   crdt::IdSet again;
   if (head.refused.empty()) return again;
   for (const auto& [client, structs] : update.structs) {
@@ -201,7 +201,7 @@ std::size_t count_ranges(const crdt::IdSet& set) {
 }
 
 /// Whether the head has room for the values that one writer would have replaced.
-bool remembers_kept(const Head& head, const crdt::IdSet& kept, std::string_view writer) {
+bool remembers_kept(const stored::Head& head, const crdt::IdSet& kept, std::string_view writer) {
   std::size_t all = count_ranges(kept);
   if (all > kRefusedRangesOfOne) return false;
   for (const auto& [identity, values] : head.kept)
@@ -210,7 +210,7 @@ bool remembers_kept(const Head& head, const crdt::IdSet& kept, std::string_view 
 }
 
 /// Whether the head has room to remember these units too. Neighbours are one range.
-bool remembers(const Head& head, const crdt::IdSet& refused, const access::Authors& authors,
+bool remembers(const stored::Head& head, const crdt::IdSet& refused, const access::Authors& authors,
                std::string_view writer) {
   crdt::IdSet both = head.refused;
   both.add(refused);
@@ -314,7 +314,7 @@ bool follows_rejected_deletion(const crdt::Update& update, const crdt::Doc& doc)
 class UpdateChecks {
  public:
   /// Consumes `update`.
-  UpdateChecks(crdt::Update& update, const crdt::Doc& doc, const Head& head,
+  UpdateChecks(crdt::Update& update, const crdt::Doc& doc, const stored::Head& head,
                const access::Authors& authors, const Writer& writer)
       : update_(update), doc_(doc), head_(head), authors_(authors), writer_(writer) {}
 
@@ -354,7 +354,7 @@ class UpdateChecks {
 
   crdt::Update& update_;
   const crdt::Doc& doc_;
-  const Head& head_;
+  const stored::Head& head_;
   const access::Authors& authors_;
   const Writer& writer_;
   /// Whether the update has structs that the room lacks.
@@ -554,8 +554,8 @@ Judgement UpdateChecks::check_paths_and_moves(Declared declared) {
                    "another client has moved, changed or removed a list element of " + head_.url +
                        " that this edit moves",
                    {});
-  if (Credits credits(equal.units, authors_, writer_.identity); !credits.empty())
-    out.credits = std::make_unique<Credits>(std::move(credits));
+  if (stored::Credits credits(equal.units, authors_, writer_.identity); !credits.empty())
+    out.credits = std::make_unique<stored::Credits>(std::move(credits));
   return out;
 }
 
@@ -581,7 +581,7 @@ Judgement UpdateChecks::accept_allowed(const Declared& declared) {
 
 }  // namespace
 
-Judgement judge(crdt::Update update, const crdt::Doc& doc, const Head& head,
+Judgement judge(crdt::Update update, const crdt::Doc& doc, const stored::Head& head,
                 const access::Authors& authors, const Writer& writer) {
   const crdt::IdSet again = refused_again(update, head);
   const bool tidies = writer.plain && tidies_up(update, doc);
@@ -601,8 +601,9 @@ Judgement judge(crdt::Update update, const crdt::Doc& doc, const Head& head,
 }
 
 std::optional<bus::UpdateRefused> judge_edit(const crdt::Update& update, const crdt::Doc& doc,
-                                             const Head& head, const access::Authors& authors,
-                                             const Writer& writer, const crdt::Tentative& marks) {
+                                             const stored::Head& head,
+                                             const access::Authors& authors, const Writer& writer,
+                                             const crdt::Tentative& marks) {
   const Partition partition(
       update, doc, head, authors, writer,
       {.marks = marks,

@@ -77,20 +77,20 @@ struct Judgement {
   /// Null in most judgements, which are moved several times.
   std::unique_ptr<crdt::IdSet> outrun;
   /// Of the elements that it moves within their lists. Null if there are none.
-  std::unique_ptr<Credits> credits;
+  std::unique_ptr<stored::Credits> credits;
   /// Without channel, sequence and epoch.
   std::optional<bus::UpdateRefused> refusal;
 };
 
 /// Thread: the document's.
-Judgement judge(crdt::Update update, const crdt::Doc& doc, const Head& head,
+Judgement judge(crdt::Update update, const crdt::Doc& doc, const stored::Head& head,
                 const access::Authors& authors, const Writer& writer);
 
 /// Of an edit that the room would make itself: why it is not allowed as a whole, if it is not.
 /// `marks` are those of the edit. REQUIRES: the verdict is not "none".
 std::optional<bus::UpdateRefused> judge_edit(const crdt::Update& update, const crdt::Doc& doc,
-                                             const Head& head, const access::Authors& authors,
-                                             const Writer& writer,
+                                             const stored::Head& head,
+                                             const access::Authors& authors, const Writer& writer,
                                              const crdt::Tentative& marks = {});
 
 }  // namespace syncline::room

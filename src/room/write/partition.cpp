@@ -13,7 +13,8 @@ namespace {
 
 /// Whether a struct names no subdocument whose room the writer may not take. Those of a public room
 /// are public, too.
-Result<void> may_take_room(const crdt::Struct& one, const Head& head, const Writer& writer) {
+Result<void> may_take_room(const crdt::Struct& one, const stored::Head& head,
+                           const Writer& writer) {
   if (one.kind != crdt::StructKind::kDoc || head.is_public()) return {};
   return check_room_of(one, head.url, writer.token);
 }
@@ -24,14 +25,14 @@ std::string writer_name(std::string_view identity) {
   return access::is_anonymous(identity) ? "an anonymous session" : std::string(identity);
 }
 
-bool may_take_rooms(const crdt::Update& update, const Head& head, const Writer& writer) {
+bool may_take_rooms(const crdt::Update& update, const stored::Head& head, const Writer& writer) {
   return std::ranges::all_of(update.structs, [&](const auto& of) {
     return std::ranges::all_of(
         of.second, [&](const crdt::Struct& one) { return may_take_room(one, head, writer).ok(); });
   });
 }
 
-Partition::Partition(const crdt::Update& update, const crdt::Doc& doc, const Head& head,
+Partition::Partition(const crdt::Update& update, const crdt::Doc& doc, const stored::Head& head,
                      const access::Authors& authors, const Writer& writer, const Declared& declared)
     : head_(head),
       authors_(authors),

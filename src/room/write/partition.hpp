@@ -13,12 +13,12 @@ namespace syncline::room {
 std::string writer_name(std::string_view identity);
 
 /// Whether the writer may write to the room of each subdocument that `update` names.
-bool may_take_rooms(const crdt::Update& update, const Head& head, const Writer& writer);
+bool may_take_rooms(const crdt::Update& update, const stored::Head& head, const Writer& writer);
 
 /// Its arguments must outlive it, except for `declared`.
 class Partition {
  public:
-  Partition(const crdt::Update& update, const crdt::Doc& doc, const Head& head,
+  Partition(const crdt::Update& update, const crdt::Doc& doc, const stored::Head& head,
             const access::Authors& authors, const Writer& writer, const Declared& declared);
 
   bool refuses() const { return !rest_.refused.empty() || !rest_.cut.empty(); }
@@ -36,7 +36,7 @@ class Partition {
   void refuse_denied(const crdt::Update& update, const crdt::Doc& doc, const Declared& declared,
                      bool compares, std::vector<bool>& refuse);
 
-  const Head& head_;
+  const stored::Head& head_;
   const access::Authors& authors_;
   const Writer& writer_;
   const access::Touches touches_;

@@ -46,11 +46,11 @@ Error precondition_failed(const std::string& why) {
 
 }  // namespace
 
-std::string version_of(const ObjectState& state) {
+std::string version_of(const stored::ObjectState& state) {
   return bus::object_version({state.head.incarnation, state.seq}, state.head.epoch);
 }
 
-Result<void> check_precondition(const bus::Message& message, const ObjectState& state,
+Result<void> check_precondition(const bus::Message& message, const stored::ObjectState& state,
                                 bool may_read, const access::Sight* sight) {
   const std::string& url = state.head.url;
   if (!may_read)

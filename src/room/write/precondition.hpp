@@ -7,14 +7,14 @@
 namespace syncline::room {
 
 /// The object's current version; see bus::object_version.
-std::string version_of(const ObjectState& state);
+std::string version_of(const stored::ObjectState& state);
 
 /// Checks `message.precondition`. Versions are those of the whole object. "*" refers to the
 /// request's target: the value that an edit addresses, the content for an import, otherwise the
 /// object. `may_read`: whether the sender may read the object, or the part of it that `sight`
 /// shows. Errors: kConflict with bus::kPreconditionFailed; kDenied without `may_read`, since the
 /// outcome would reveal content. REQUIRES: the message has a precondition.
-Result<void> check_precondition(const bus::Message& message, const ObjectState& state,
+Result<void> check_precondition(const bus::Message& message, const stored::ObjectState& state,
                                 bool may_read, const access::Sight* sight = nullptr);
 
 }  // namespace syncline::room

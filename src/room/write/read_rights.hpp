@@ -17,8 +17,8 @@ class ReadRights final : private access::Authors {
     kAll,      ///< the value and all that it could contain
   };
 
-  ReadRights(const access::Sight& sight, const ObjectState& state, std::string_view identity,
-             std::string_view root)
+  ReadRights(const access::Sight& sight, const stored::ObjectState& state,
+             std::string_view identity, std::string_view root)
       : sight_(sight), state_(state), identity_(identity), root_(root) {}
 
   /// `root` is in a copy with what the sight shows. Errors: kDenied, which names `pointer`.
@@ -30,7 +30,7 @@ class ReadRights final : private access::Authors {
   std::optional<std::string_view> author_of(crdt::ID unit) const override;
 
   const access::Sight& sight_;
-  const ObjectState& state_;
+  const stored::ObjectState& state_;
   const std::string_view identity_;
   const std::string_view root_;
 };

@@ -104,8 +104,9 @@ Result<Reverted> revert_copy(const crdt::Doc& doc, const crdt::Doc& past,
 }
 
 /// Returns the values of the object that stand for another creator's value in `reverted`.
-std::vector<crdt::ID> misattributed(const crdt::Doc& reverted, const PastState& target,
-                                    const access::Selection& only, const ObjectState& state) {
+std::vector<crdt::ID> misattributed(const crdt::Doc& reverted, const stored::PastState& target,
+                                    const access::Selection& only,
+                                    const stored::ObjectState& state) {
   const PastAuthors authors(state.authorship, target.authorship);
   std::vector<crdt::ID> found;
   each_counterpart(*target.doc, reverted, only, [&](crdt::ID old, crdt::ID current) {
@@ -126,8 +127,8 @@ std::vector<crdt::ID> misattributed(const crdt::Doc& reverted, const PastState& 
 
 /// Reverts a copy in which each value that stays has the creator that it had in `target`. Only the
 /// assignment knows which values it pairs, so it is repeated without those that it paired wrongly.
-Result<Reverted> revert_by_creator(const PastState& target, const access::Selection& only,
-                                   crdt::ClientId client, const ObjectState& state) {
+Result<Reverted> revert_by_creator(const stored::PastState& target, const access::Selection& only,
+                                   crdt::ClientId client, const stored::ObjectState& state) {
   const crdt::Doc& doc = *state.doc;
   crdt::IdSet removed;
   for (std::size_t round = 1;; ++round) {
@@ -154,9 +155,9 @@ bool asks_creators(const access::Rules& rules, const access::Policy* policy) {
          (policy != nullptr && std::ranges::any_of(policy->rules().rules(), asks));
 }
 
-Result<Write> write_of_revert(const PastState& target, const access::Selection& only,
-                              crdt::ClientId client, const Writer& writer, const ObjectState& state,
-                              bool by_creator) {
+Result<Write> write_of_revert(const stored::PastState& target, const access::Selection& only,
+                              crdt::ClientId client, const Writer& writer,
+                              const stored::ObjectState& state, bool by_creator) {
   const crdt::Doc& doc = *state.doc;
   const PastAuthors authors(state.authorship, target.authorship);
   while (crdt::clock_of(doc, client) > 0 || doc.writes_under(client) || state.is_retired(client))
@@ -175,7 +176,7 @@ Result<Write> write_of_revert(const PastState& target, const access::Selection& 
     if (current.client == client) restored.push_back({old, current});
     return true;
   });
-  auto credits = std::make_unique<Credits>(restored, authors, writer.identity);
+  auto credits = std::make_unique<stored::Credits>(restored, authors, writer.identity);
   const bool hides_author = !credits->empty() && by_creator;
   return Write{.judgement = {.update = std::move(update), .credits = std::move(credits)},
                .hides_author = hides_author};

@@ -25,7 +25,8 @@ bool tests_schema_name(const access::Policy* policy) {
 }
 
 /// Returns a warning for each map, list or text that `update` would remove from the object.
-std::vector<std::string> removal_warnings(const crdt::Update& update, const ObjectState& state) {
+std::vector<std::string> removal_warnings(const crdt::Update& update,
+                                          const stored::ObjectState& state) {
   const crdt::Doc& doc = *state.doc;
   std::set<std::string> paths;
   crdt::all_parts(doc, update.deletes, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
@@ -89,7 +90,7 @@ void SchemaChanges::receive(const bus::Message& message, const bus::SetSchema& r
 
 Result<SchemaChanges::Plan> SchemaChanges::plan_for(const bus::Message& message,
                                                     const bus::SetSchema& request) const {
-  const Head& head = room_.state.head;
+  const stored::Head& head = room_.state.head;
   Plan plan{.schema = request.schema.is_undefined() ? Value() : request.schema,
             .min_app_version = head.min_app_version,
             .is_dry_run = request.dry_run};
@@ -120,7 +121,7 @@ Result<void> SchemaChanges::authorize(const bus::Message& message, const Plan& p
     return Error(Code::kDenied, reads ? kPartialRead : "denied",
                  message.identity + " may not change the schema of " + room_.url() +
                      ": that needs the right to read all of it");
-  if (schema_name(plan.schema) != schema_name(room_.state.head.schema) &&
+  if (stored::schema_name(plan.schema) != stored::schema_name(room_.state.head.schema) &&
       tests_schema_name(room_.ports.policy) &&
       access::role_on(token, room_.url()) != access::Role::kAdmin)
     return Error(Code::kDenied, "denied",
@@ -131,7 +132,7 @@ Result<void> SchemaChanges::authorize(const bus::Message& message, const Plan& p
 }
 
 Result<Write> SchemaChanges::rehearse(Plan& plan, const Writer& writer) const {
-  const ObjectState& state = room_.state;
+  const stored::ObjectState& state = room_.state;
   const std::uint64_t memory_max = room_.ports.conversion_bytes;
   std::unique_ptr<object::SchemaGuard> guard;
   if (!plan.schema.is_null()) {
@@ -162,7 +163,7 @@ Result<Write> SchemaChanges::rehearse(Plan& plan, const Writer& writer) const {
 }
 
 void SchemaChanges::change_head(const Plan& plan) {
-  Head& head = room_.state.head;
+  stored::Head& head = room_.state.head;
   head.schema = plan.schema;
   head.min_app_version = plan.min_app_version;
   ++head.epoch;
@@ -181,7 +182,7 @@ void SchemaChanges::change_head(const Plan& plan) {
 }
 
 void SchemaChanges::finish(const bus::Message& message, const Plan& plan) {
-  const ObjectState& state = room_.state;
+  const stored::ObjectState& state = room_.state;
   if (plan.changes_head && !plan.is_dry_run) {
     room_.release_epoch();
     hooks_.rights_changed(message);

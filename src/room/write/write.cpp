@@ -33,7 +33,7 @@ crdt::IdSet collected_units(const crdt::Update& update, const crdt::Doc& doc) {
 }
 
 /// Whether `update` adds units, but changes no content.
-bool has_only_tombstones(const crdt::Update& update, const ObjectState& state) {
+bool has_only_tombstones(const crdt::Update& update, const stored::ObjectState& state) {
   for (const auto& [client, structs] : update.structs)
     for (const crdt::Struct& one : structs)
       if (one.is_item() && one.kind != crdt::StructKind::kDeleted) return false;
@@ -42,7 +42,7 @@ bool has_only_tombstones(const crdt::Update& update, const ObjectState& state) {
          access::trace(update, *state.doc, state.authorship).touches.empty();
 }
 
-Write judged_write(crdt::Update&& update, const Writer& writer, const ObjectState& state) {
+Write judged_write(crdt::Update&& update, const Writer& writer, const stored::ObjectState& state) {
   Write write{.judgement =
                   judge(std::move(update), *state.doc, state.head, state.authorship, writer)};
   const Judgement& judgement = write.judgement;
@@ -60,7 +60,7 @@ Write judged_write(crdt::Update&& update, const Writer& writer, const ObjectStat
 /// block its owner for good. The ID is therefore reserved for the identity that shows it, unless
 /// another one has already written under it. Returns the reserved IDs whose sessions are connected.
 std::set<crdt::ClientId> reserve_shown_ids(const crdt::Update& update, std::string_view writer,
-                                           ObjectState& state, const Presence& presence) {
+                                           stored::ObjectState& state, const Presence& presence) {
   std::set<crdt::ClientId> connected;
   for (const auto& [client, structs] : update.structs) {
     const std::string* const shown = presence.first_of(client);
@@ -103,7 +103,7 @@ Result<Rehearsal> record(EditOptions options, FunctionRef<Result<Bytes>(const Ed
 
 /// Makes `edit` in `copy`, under a client ID that the object leaves to the room.
 Result<Rehearsal> rehearse_in(crdt::Doc& copy, const bus::Edit& edit, const EditOptions& options,
-                              const ObjectState& state) {
+                              const stored::ObjectState& state) {
   // The document would give up its own client ID if an update used it.
   crdt::ClientId client = state.doc->client() ^ 0x80000000U;
   while (state.is_retired(client) || state.head.holders.find(client) != nullptr) ++client;
@@ -129,7 +129,7 @@ bool creates_type(const crdt::Update& update) {
 /// Copies only the paths of the edit's operations. Returns nullopt if that does not do.
 std::optional<Result<Rehearsal>> rehearse_on_paths(const bus::Edit& edit,
                                                    const EditOptions& options, const Writer& writer,
-                                                   const ObjectState& state) {
+                                                   const stored::ObjectState& state) {
   if (edit.ops.size() > kEditOps) return std::nullopt;
   std::vector<PathCopy::Visit> visits;
   const Value removal;
@@ -160,7 +160,7 @@ std::optional<Result<Rehearsal>> rehearse_on_paths(const bus::Edit& edit,
 }
 
 Result<Rehearsal> rehearse(const bus::Edit& edit, const EditOptions& options, const Writer& writer,
-                           const ObjectState& state) {
+                           const stored::ObjectState& state) {
   if (auto made = rehearse_on_paths(edit, options, writer, state)) return *std::move(made);
   if (writer.sight == nullptr)
     return record(options,
@@ -172,7 +172,7 @@ Result<Rehearsal> rehearse(const bus::Edit& edit, const EditOptions& options, co
 
 /// Judges `edit` by making it in a copy of the document.
 Result<Write> write_in_grain(const bus::Edit& edit, content::Grain grain, const Writer& writer,
-                             const ObjectState& state, std::uint64_t memory_max) {
+                             const stored::ObjectState& state, std::uint64_t memory_max) {
   std::optional<ReadRights> rights;
   if (writer.sight != nullptr) rights.emplace(*writer.sight, state, writer.identity, edit.root);
   const EditOptions options{.grain = grain,
@@ -197,7 +197,7 @@ Result<Write> write_in_grain(const bus::Edit& edit, content::Grain grain, const 
   if (!is_masked) return Write{.judgement = {}, .edit = &edit, .grain = grain};
   const EqualMoves equal = find_equal_moves(update, *state.doc, state.authorship,
                                             crdt::unapplied_moves(*state.doc, marks.moves));
-  auto credits = std::make_unique<Credits>(equal.units, state.authorship, writer.identity);
+  auto credits = std::make_unique<stored::Credits>(equal.units, state.authorship, writer.identity);
   return Write{.judgement = {.update = std::move(update), .credits = std::move(credits)},
                .warnings = std::move(warnings),
                .results = std::move(results)};
@@ -211,7 +211,7 @@ bus::UpdateRefused refusal_for(const Error& error) {
   out.reason = error.reason();
   out.message = error.message();
   // Without a correction, clients keep the edit and send it again.
-  out.correction = is_no_memory(error) ? bus::Correction::kNone : bus::Correction::kRebuild;
+  out.correction = stored::is_no_memory(error) ? bus::Correction::kNone : bus::Correction::kRebuild;
   return out;
 }
 
@@ -225,7 +225,7 @@ bus::UpdateRefused gap_refusal(const std::string& detail) {
 
 Write Write::rejected(const Error& error) { return rejected_by(refusal_for(error)); }
 
-Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
+Write write_of_update(crdt::Update update, Writer writer, stored::ObjectState& state,
                       const Presence& presence) {
   if (const access::ViewMark view = access::take_view_marks(update);
       view != access::kWholeView && view != access::mark_of(writer.sight))
@@ -249,7 +249,7 @@ Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
 }
 
 Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool may_read,
-                            const ObjectState& state, std::uint64_t memory_max) {
+                            const stored::ObjectState& state, std::uint64_t memory_max) {
   if (writer.verdict.verdict != access::Verdict::kByPath && writer.sight == nullptr)
     return Write{.judgement = {}, .edit = &edit};
   Result<Write> write = write_in_grain(edit, content::Grain::kFine, writer, state, memory_max);

@@ -35,7 +35,7 @@ struct Write {
   /// What the subscribers are sent; empty if nothing changed.
   Bytes relay = {};
   /// What partial subscribers are sent instead, if any.
-  std::unique_ptr<const MaskedUpdates> masked = nullptr;
+  std::unique_ptr<const stored::MaskedUpdates> masked = nullptr;
   /// About an editor's document.
   std::vector<std::string> warnings = {};
   /// Of the operations of an edit.
@@ -61,10 +61,10 @@ bus::UpdateRefused gap_refusal(const std::string& detail = {});
 // These apply the access rules. They do not change the document, and are safe on a worker.
 
 /// Also reserves the client IDs that other sessions show in `presence`.
-Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
+Write write_of_update(crdt::Update update, Writer writer, stored::ObjectState& state,
                       const Presence& presence);
 /// `edit` must outlive the write. If the writer `may_read` not, no result reveals content.
 Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool may_read,
-                            const ObjectState& state, std::uint64_t memory_max);
+                            const stored::ObjectState& state, std::uint64_t memory_max);
 
 }  // namespace syncline::room

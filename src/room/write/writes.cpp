@@ -89,7 +89,7 @@ Writes::~Writes() {
 // ---- every write --------------------------------------------------------------------------------
 
 Result<void> Writes::make_edit(Write& write, const std::string& author) {
-  ObjectState& state = room_.state;
+  stored::ObjectState& state = room_.state;
   state.doc->use_hot_keys();
   content::MoveLog moves;
   std::optional<content::WriteLog> among_peers;
@@ -118,13 +118,13 @@ Result<void> Writes::make_edit(Write& write, const std::string& author) {
   const std::vector<bus::EditOp>& ops = write.edit->ops;
   if (!moves.entries().empty() && (ops.size() == 1 || bus::is_conditional(ops)))
     write.judgement.credits =
-        std::make_unique<Credits>(reordered_units(moves), state.authorship, author);
+        std::make_unique<stored::Credits>(reordered_units(moves), state.authorship, author);
   return {};
 }
 
 Result<void> Writes::check(Write& write, const Author& author, Random& random) {
   if (!write.is(Outcome::kTaken)) return {};
-  ObjectState& state = room_.state;
+  stored::ObjectState& state = room_.state;
   crdt::Update& update = write.judgement.update;
   if (!write.is_first)
     write.excess = write.edit != nullptr ? capacity_.reserve(*state.doc, *write.edit)
@@ -173,7 +173,7 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
 }
 
 void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) {
-  Head& head = room_.state.head;
+  stored::Head& head = room_.state.head;
   RoomLog& log = room_.log;
   Judgement& judgement = write.judgement;
   const bool changed = !write.relay.empty();
@@ -195,7 +195,7 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
     if (!write.subdocuments.empty())
       on_subdocuments_(write.subdocuments, {author.identity, author.token});
     if (judgement.credits && !judgement.credits->empty()) log.add_credits(*judgement.credits);
-    if (write.only_reserves_ids) log.skip_version(HistoryNote::kRejected);
+    if (write.only_reserves_ids) log.skip_version(stored::HistoryNote::kRejected);
     log_update(std::move(write.relay), author.identity, author.member, std::move(write.masked));
     if (write.hides_author) room_.state.tail.forget_last_author();
     // Copies that have these units with content, including the author's, must delete them.
@@ -203,7 +203,7 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
     gone.add(judgement.refused);
     if (judgement.outrun) gone.add(*judgement.outrun);
     if (!gone.empty()) {
-      log.skip_version(HistoryNote::kNoVersion);
+      log.skip_version(stored::HistoryNote::kNoVersion);
       log_update(crdt::encode_update_v1({.structs = {}, .deletes = gone}), author.identity, 0);
     }
   }
@@ -214,8 +214,8 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
     log.outputs().push(ChangeOutput{changed ? room_.state.seq : 0, author.member, sequence});
 }
 
-void Writes::log_update(Bytes update, const std::string& author, MemberId from,
-                        std::unique_ptr<const MaskedUpdates> masked) {
+void Writes::log_update(Bytes update, const std::string& author, stored::MemberId from,
+                        std::unique_ptr<const stored::MaskedUpdates> masked) {
   room_.log.append_update(std::move(update), author, from, std::move(masked));
   room_.state.tail.trim(room_.subscribers.delivered_to_all());
   written_ = true;
@@ -324,7 +324,7 @@ void Writes::edit(const bus::Message& message, const bus::Edit& edit) {
       });
 }
 
-void Writes::revert(const bus::Message& message, const PastVersion& target,
+void Writes::revert(const bus::Message& message, const stored::PastVersion& target,
                     const access::Selection& only, std::function<Error(const Error&)> damaged) {
   // The object may have changed while the version was read.
   Result<void> allowed = room_.life == Life::kOpen ? room_.gate.judge(message) : room_.ended();
@@ -339,7 +339,7 @@ void Writes::revert(const bus::Message& message, const PastVersion& target,
       [this, target, only, is_unreadable, client = object::draw_client_id(room_.ports.random),
        by_creator = asks_creators(room_.state.head.rules, room_.ports.policy)](
           const bus::Message&, const Writer& writer) -> Result<Write> {
-        const Result<PastState> past = target.rebuild();
+        const Result<stored::PastState> past = target.rebuild();
         *is_unreadable = !past.ok();
         if (!past.ok()) return past.error();
         return write_of_revert(*past, only, client, writer, room_.state, by_creator);
@@ -348,7 +348,7 @@ void Writes::revert(const bus::Message& message, const PastVersion& target,
           const bus::Message& request, const Result<Write>& write) {
         if (*is_unreadable) return room_.refuse(request, damaged(write.error()));
         if (reply_failure(request, write)) return;
-        const ObjectState& state = room_.state;
+        const stored::ObjectState& state = room_.state;
         room_.send(request.from,
                    bus::ValueReply{.request = bus::request_of(request.body),
                                    .value = Value::object({{"version", state.recent->last()},
@@ -367,7 +367,7 @@ void Writes::import(const bus::Message& message, const bus::Edit& edit) {
       [this, is_trimmed](const bus::Message& request, Writer writer) -> Result<Write> {
         const ByteView bytes = *std::get<bus::Edit>(request.body).import;
         const crdt::Doc& doc = *room_.state.doc;
-        if (lacks_memory_for(bytes, room_)) return no_memory();
+        if (lacks_memory_for(bytes, room_)) return stored::no_memory();
         SYNCLINE_TRY_ASSIGN(decoded, crdt::decode_update_v1(bytes));
         SYNCLINE_TRY(crdt::check_root_kinds(doc, bytes));
         // A conditional import is applied whole or not at all.
@@ -491,7 +491,7 @@ void Writes::check_update(Write& write, const Member& member, bool relayed, Rand
 
 Result<Write> Writes::integrate(const Member& member, const bus::Update& update, Random& random) {
   const ByteView bytes = bytes_of(update);
-  const ObjectState& state = room_.state;
+  const stored::ObjectState& state = room_.state;
   // A rejection also lists content that was rejected before, which an outline cannot tell.
   if (bytes.size() >= kOutlineBytes && state.head.refused.empty()) {
     SYNCLINE_TRY_ASSIGN(outline, crdt::outline_update_v1(bytes, state.doc->state_vector()));
@@ -506,7 +506,7 @@ Result<Write> Writes::integrate(const Member& member, const bus::Update& update,
       return Write::rejected(object_full(room_.url(), limit));
     }
     if (outline.bytes_added > bytes.size() / 2 && lacks_memory_for(bytes, room_))
-      return Write::rejected(no_memory());
+      return Write::rejected(stored::no_memory());
   }
   SYNCLINE_TRY_ASSIGN(decoded, crdt::decode_update_v1(bytes));
   // This leaves a lazily loaded document unread.
@@ -550,7 +550,7 @@ void Writes::finish_update(Member& member, const bus::Update& update, bool is_co
 // By its first sync step 2, a client has shown its own ID in its presence.
 void Writes::note_template(const Member& member, const crdt::StateVector& clocks) {
   if (member.verdict.verdict == access::Verdict::kNone || room_.log.replicated()) return;
-  ObjectState& state = room_.state;
+  stored::ObjectState& state = room_.state;
   if (state.head.templates.add(clocks, presence_.states().own_id(member.session)) && state.stored)
     room_.log_head(member.identity);
 }
@@ -560,7 +560,7 @@ void Writes::note_late_template(const Member& member, ByteView update) {
   const std::uint64_t clients = start.var_uint();
   start.var_uint();  // the first client's number of structs
   const crdt::ClientId client = start.var_uint();
-  if (clients == 0 || clients > kTemplateClients || start.var_uint() != 0) return;
+  if (clients == 0 || clients > stored::kTemplateClients || start.var_uint() != 0) return;
   if (presence_.states().own_id(member.session).value_or(client) == client) return;
   if (const Result<crdt::Update> decoded = crdt::decode_update_v1(update); decoded.ok())
     note_template(member, crdt::state_vector_of(*decoded));

@@ -20,9 +20,11 @@
 #include "room/write/pending_updates.hpp"
 #include "room/write/write.hpp"
 
-namespace syncline::room {
-
+namespace syncline::stored {
 struct PastVersion;
+}
+
+namespace syncline::room {
 
 /// Identity. Thread: the room's executor, except where noted.
 class Writes {
@@ -43,8 +45,8 @@ class Writes {
   void update(const bus::Message& message, const bus::Update& update);
   void edit(const bus::Message& message, const bus::Edit& edit);
   /// `damaged` makes the reply from the reason why `target` cannot be read.
-  void revert(const bus::Message& message, const PastVersion& target, const access::Selection& only,
-              std::function<Error(const Error&)> damaged);
+  void revert(const bus::Message& message, const stored::PastVersion& target,
+              const access::Selection& only, std::function<Error(const Error&)> damaged);
   /// Logs the head and the first state of a new object, then calls `done` with `message`.
   void create(const bus::Message& message, std::optional<crdt::Update> initial,
               std::function<void(const bus::Message&)> done);
@@ -77,7 +79,7 @@ class Writes {
     const std::string& identity;
     const std::shared_ptr<const access::Token>& token;
     /// The member that already has the change, or 0.
-    MemberId member = 0;
+    stored::MemberId member = 0;
     /// Null if it reads the whole object.
     const access::Sight* sight = nullptr;
   };
@@ -88,8 +90,8 @@ class Writes {
   Result<void> make_edit(Write& write, const std::string& author);
   /// Logs a write that check() has applied. If `sequence` is not 0, acknowledges it to its author.
   void commit(Write& write, const Author& author, std::uint64_t sequence = 0);
-  void log_update(Bytes update, const std::string& author, MemberId from,
-                  std::unique_ptr<const MaskedUpdates> masked = nullptr);
+  void log_update(Bytes update, const std::string& author, stored::MemberId from,
+                  std::unique_ptr<const stored::MaskedUpdates> masked = nullptr);
 
   void import(const bus::Message& message, const bus::Edit& edit);
 

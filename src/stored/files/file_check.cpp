@@ -5,7 +5,7 @@
 #include "bus/files.hpp"
 #include "storage/attachment_keys.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 void FileCheck::add_object(const Head& head) {
   if (head.has_files && !head.deleted_ms) objects_[head.origin().incarnation] = head.url;
@@ -44,4 +44,4 @@ std::optional<std::string> FileCheck::object_of(const std::string& key) const {
   return found == objects_.end() ? std::nullopt : std::optional(found->second);
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -9,7 +9,7 @@
 
 #include "stored/files/file_store.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Takes the stored keys in any order. Value type.
 class FileCheck {
@@ -31,4 +31,4 @@ class FileCheck {
   std::map<std::string, std::size_t> part_bytes_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -6,7 +6,7 @@
 #include "crdt/inspect.hpp"
 #include "crdt/rewrite.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 namespace {
 
 constexpr std::size_t kSearchedIdDigits = 32;
@@ -95,4 +95,4 @@ Result<void> FileSearch::search_change(const crdt::Doc& doc, ByteView update) {
   return {};
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

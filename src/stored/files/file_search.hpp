@@ -13,7 +13,7 @@
 
 #include "crdt/doc.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Value type. Thread: any.
 class FileSearch {
@@ -37,4 +37,4 @@ class FileSearch {
   Ids missing_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

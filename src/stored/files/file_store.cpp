@@ -12,7 +12,7 @@
 #include "stored/read_head.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 namespace {
 
 constexpr std::uint8_t kFileFormat = 1;
@@ -289,4 +289,4 @@ void FileStore::erase_batch(Erasure erasure, std::uint64_t end) const {
       });
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

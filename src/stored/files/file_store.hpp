@@ -18,7 +18,7 @@
 #include "storage/storage.hpp"
 #include "stored/head.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Value type.
 struct FileRecord {
@@ -115,4 +115,4 @@ class FileStore {
   Origin object_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -9,7 +9,7 @@
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 namespace {
 
 constexpr std::uint64_t kArchiveFormat = 1;
@@ -158,4 +158,4 @@ void HistoryArchive::erase(storage::Storage& storage, const Head& tombstone) {
                });
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -16,7 +16,7 @@
 #include "stored/head.hpp"
 #include "stored/history/index.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// The slot of an archive's index.
 inline constexpr HistorySlot kIndexSlot = 0;
@@ -98,4 +98,4 @@ class HistoryArchive {
   CallbackScope scope_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

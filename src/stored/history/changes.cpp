@@ -7,7 +7,7 @@
 #include "crdt/update.hpp"
 #include "stored/holders.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 namespace {
 
 /// Stands in the place of a change's kind. It resets the authors and the time, so that the changes
@@ -139,4 +139,4 @@ void RecentChanges::drop(const Cut& archived) {
   SYNCLINE_CHECK(counted.ok(), "the changes after a cut can be read alone");
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

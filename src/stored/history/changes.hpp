@@ -12,7 +12,7 @@
 #include "storage/storage.hpp"
 #include "stored/history/mark.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// One step of a history. It refers to the bytes that it was read from.
 struct HistoryChange {
@@ -97,4 +97,4 @@ class RecentChanges {
   bool has_compaction_ = false;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -4,7 +4,7 @@
 #include "stored/history/changes.hpp"
 #include "stored/object_state.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 void HistoryCheck::add_object(const Head& head) {
   if (head.history && !head.deleted_ms)
@@ -52,4 +52,4 @@ std::optional<std::string> HistoryCheck::object_of(const std::string& key) const
   return found == objects_.end() ? std::nullopt : std::optional(found->second.url);
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

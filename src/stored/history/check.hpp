@@ -8,7 +8,7 @@
 
 #include "stored/history/archive.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Takes all objects and history parts of one database, in any order.
 class HistoryCheck {
@@ -34,4 +34,4 @@ class HistoryCheck {
   std::map<std::string, HistoryPart> parts_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace syncline::room {
+namespace syncline::stored {
 
 std::uint64_t HistoryIndex::version_named(const std::string& name) const {
   for (const auto& [version, named] : names)
@@ -115,4 +115,4 @@ HistoryIndex HistoryIndex::read(encoding::Reader& reader) {
   return index;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -8,7 +8,7 @@
 
 #include "encoding/lib0.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Numbers one stored part of an archive, from 1. The numbers of erased parts are used again.
 using HistorySlot = std::uint64_t;
@@ -62,4 +62,4 @@ struct HistoryIndex {
   static HistoryIndex read(encoding::Reader& reader);
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -9,7 +9,7 @@
 
 #include "encoding/lib0.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Value type.
 struct HistoryMark {
@@ -89,4 +89,4 @@ inline std::optional<HistoryNote> note_in(ByteView record) {
   return static_cast<HistoryNote>(record[kNotePrefixBytes - 1]);
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

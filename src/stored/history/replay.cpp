@@ -5,7 +5,7 @@
 #include "stored/history/changes.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 namespace {
 
 Result<void> replay_change(const HistoryChange& change, PastState& past) {
@@ -108,4 +108,4 @@ Result<std::vector<SegmentPiece>> split_segment(const PastVersion& whole) {
   return pieces;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -7,7 +7,7 @@
 
 #include "stored/object_state.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// Value type; copies share their bytes. Thread: any.
 struct PastVersion {
@@ -42,4 +42,4 @@ struct SegmentPiece {
 /// Splits a segment where timely folds would have. `whole` is its last version. Error: kMalformed.
 Result<std::vector<SegmentPiece>> split_segment(const PastVersion& whole);
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -7,7 +7,7 @@
 #include "encoding/fields.hpp"
 #include "encoding/json.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 namespace {
 
 constexpr double kDayMs = 24 * 60 * 60 * 1000;
@@ -78,4 +78,4 @@ const Retention* HistorySettings::find(std::string_view url) const {
   return nullptr;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

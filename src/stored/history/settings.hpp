@@ -9,7 +9,7 @@
 #include "base/result.hpp"
 #include "syncline/value.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// A version expires when it passes any limit; 0 means none. The newest version and named ones
 /// never expire.
@@ -47,4 +47,4 @@ class HistorySettings {
   std::vector<Entry> entries_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -6,7 +6,7 @@
 #include "base/log.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 Error no_memory() {
   return {Code::kUnavailable, "memory",
@@ -83,4 +83,4 @@ std::uint64_t MemoryBudget::available(Use use) const {
   return limit() - (reserve >> static_cast<int>(use));
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

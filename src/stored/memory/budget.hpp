@@ -10,7 +10,7 @@
 #include "base/result.hpp"
 #include "syncline/handle.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 /// The 503 "memory" error.
 Error no_memory();
@@ -67,4 +67,4 @@ class MemoryBudget {
   bool is_exhausted_ = false;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -6,7 +6,7 @@
 #include "stored/object_state.hpp"
 #include "stored/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 using crdt::Footprint;
 
@@ -93,4 +93,4 @@ std::size_t object_limit(std::size_t object_bytes, const MemoryBudget* budget) {
   return static_cast<std::size_t>(std::min<std::uint64_t>(object_bytes, budget->object_bytes()));
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

@@ -9,7 +9,7 @@
 #include "stored/memory/budget.hpp"
 #include "syncline/handle.hpp"
 
-namespace syncline::room {
+namespace syncline::stored {
 
 struct ObjectState;
 
@@ -55,4 +55,4 @@ class MemoryShare {
 /// The size to which an object may grow under `object_bytes` and `budget`, which may be null.
 std::size_t object_limit(std::size_t object_bytes, const MemoryBudget* budget);
 
-}  // namespace syncline::room
+}  // namespace syncline::stored

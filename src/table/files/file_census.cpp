@@ -4,7 +4,7 @@
 #include "stored/files/file_store.hpp"
 #include "table/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 void FileCensus::refresh(std::function<void()> done) {
   if (!waiting_.empty()) return waiting_.push_back(std::move(done));
@@ -20,12 +20,12 @@ void FileCensus::count(const std::string& after, FileTotals sum, Duration pause)
                         pause](const Result<std::vector<storage::ListEntry>>& page) mutable {
     if (page.ok()) {
       for (const storage::ListEntry& entry : *page) {
-        const auto record = FileRecord::decode(entry.head);
+        const auto record = stored::FileRecord::decode(entry.head);
         if (!record.ok() || !*record || !(*record)->complete) continue;
         ++sum.files;
         sum.bytes += (*record)->size;
       }
-      if (page->size() == kListEntries)
+      if (page->size() == room::kListEntries)
         return count(page->back().object, sum, pause + kCensusPausePerPage);
       totals_ = sum;
     }
@@ -34,7 +34,7 @@ void FileCensus::count(const std::string& after, FileTotals sum, Duration pause)
     timeout_.reset();
     answer();
   };
-  ports_.storage.list(std::string(storage::kFileRecordPrefix) + "**", after, kListEntries,
+  ports_.storage.list(std::string(storage::kFileRecordPrefix) + "**", after, room::kListEntries,
                       scope_.bind(on_page));
 }
 
@@ -42,4 +42,4 @@ void FileCensus::answer() {
   for (const auto& done : std::exchange(waiting_, {})) done();
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -11,7 +11,7 @@
 #include "base/callback_scope.hpp"
 #include "room/ports.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 struct FileTotals {
   std::uint64_t files = 0;
@@ -21,7 +21,7 @@ struct FileTotals {
 /// One per hub. Identity. Thread: the executor of its ports.
 class FileCensus {
  public:
-  explicit FileCensus(Ports ports) : ports_(std::move(ports)) {}
+  explicit FileCensus(room::Ports ports) : ports_(std::move(ports)) {}
 
   /// Counts again, unless the last count is recent. Calls `done`, possibly at once, and within
   /// kCensusWait even if the storage does not answer.
@@ -34,7 +34,7 @@ class FileCensus {
   void count(const std::string& after, FileTotals sum, Duration pause);
   void answer();
 
-  const Ports ports_;
+  const room::Ports ports_;
   std::optional<FileTotals> totals_;
   bool is_counting_ = false;
   Duration due_{};
@@ -43,4 +43,4 @@ class FileCensus {
   CallbackScope scope_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table

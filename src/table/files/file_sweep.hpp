@@ -14,12 +14,12 @@
 #include "room/ports.hpp"
 #include "stored/head.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 /// One per hub. Identity. Thread: the executor of its ports.
 class FileSweep {
  public:
-  explicit FileSweep(Ports ports) : ports_(std::move(ports)) {}
+  explicit FileSweep(room::Ports ports) : ports_(std::move(ports)) {}
 
   /// Sweeps in the background, now and kFileSweepPause after each sweep. One in progress starts
   /// over.
@@ -30,12 +30,12 @@ class FileSweep {
   void scan_parts(const std::string& after);
   void visit_next();
   void erase_next_orphan();
-  void visit(const Origin& object, const std::vector<std::string>& incomplete,
-             const Head& head) const;
+  void visit(const stored::Origin& object, const std::vector<std::string>& incomplete,
+             const stored::Head& head) const;
 
-  const Ports ports_;
+  const room::Ports ports_;
   /// The objects that have files, and the IDs of the incomplete ones.
-  std::map<Origin, std::vector<std::string>> objects_;
+  std::map<stored::Origin, std::vector<std::string>> objects_;
   /// The keys of the records that the scan has found, and of those that were empty or missing.
   std::set<std::string> recorded_;
   std::set<std::string> orphans_;
@@ -43,4 +43,4 @@ class FileSweep {
   CallbackScope scope_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -5,7 +5,7 @@
 
 #include "access/standing.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
 using WhoKind = access::Who::Kind;
@@ -65,7 +65,7 @@ bool has_timed_read_rule(const access::Rules& rules, const access::Standing& sta
 
 }  // namespace
 
-Audience audience_of(const Head& head) {
+Audience audience_of(const stored::Head& head) {
   Audience names;
   bool has_invited = false;
   for (const access::Who* const who : possible_readers(head.rules)) {
@@ -84,7 +84,8 @@ Audience audience_of(const Head& head) {
       return {kAllCallers};
   }
   if (has_invited)
-    for (const Invited& one : head.all_invited()) names.push_back(identity_name(one.identity));
+    for (const stored::Invited& one : head.all_invited())
+      names.push_back(identity_name(one.identity));
   return without_duplicates(std::move(names));
 }
 
@@ -106,7 +107,7 @@ Audience audience_of(const ListCaller& caller) {
   return without_duplicates(std::move(names));
 }
 
-bool reads_by_time(const Head& head, const ListCaller& caller) {
+bool reads_by_time(const stored::Head& head, const ListCaller& caller) {
   if (head.deleted_ms || !head.rules.depends_on_time()) return false;
   access::Subject subject = head.subject(caller.identity, caller.token);
   if (subject.grant == access::Role::kNone || subject.grant == access::Role::kAdmin) return false;
@@ -130,4 +131,4 @@ bool policy_reads_by_time(const ListCaller& caller) {
   return has_timed_read_rule(rules, access::Standing(rules, rules, subject, any_time));
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

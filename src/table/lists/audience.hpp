@@ -8,7 +8,7 @@
 #include "access/policy.hpp"
 #include "stored/head.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 struct ListCaller {
   std::string identity;
@@ -21,12 +21,12 @@ struct ListCaller {
 /// Names of identities, groups and roles, in ascending order. One name stands for all callers. A
 /// caller who may read an object shares a name with it, or has a grant of `owner` or `admin` on it.
 using Audience = std::vector<std::string>;
-Audience audience_of(const Head& head);
+Audience audience_of(const stored::Head& head);
 Audience audience_of(const ListCaller& caller);
 
 /// Whether time alone might change what the caller may read of the object.
-bool reads_by_time(const Head& head, const ListCaller& caller);
+bool reads_by_time(const stored::Head& head, const ListCaller& caller);
 /// The same for the hub's own rules, and any object.
 bool policy_reads_by_time(const ListCaller& caller);
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -8,9 +8,9 @@
 #include "room/lists/list_entry.hpp"
 #include "table/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
-ListPage::ListPage(const Ports& ports, bus::Message watch, Hooks hooks)
+ListPage::ListPage(const room::Ports& ports, bus::Message watch, Hooks hooks)
     : ports_(ports), watch_(std::move(watch)), hooks_(std::move(hooks)) {
   wake();
 }
@@ -69,8 +69,9 @@ SharedBytes ListPage::keep(const Value& about) const {
   Bytes bytes = writer.take();
   if (*hooks_.session_bytes + bytes.size() > kListBytesPerSession) {
     Value failed = Value::object();
-    set_entry_error(failed, {Code::kTooLarge, "the live lists of this connection exceed " +
-                                                  std::to_string(kListBytesPerSession) + " bytes"});
+    room::set_entry_error(failed,
+                          {Code::kTooLarge, "the live lists of this connection exceed " +
+                                                std::to_string(kListBytesPerSession) + " bytes"});
     encoding::Writer other;
     other.any(failed);
     bytes = other.take();
@@ -124,7 +125,7 @@ void ListPage::finish_round() {
 }
 
 void ListPage::read_entry(const std::string& url) {
-  ask(url, bus::Inspect{.url = url, .op = kListEntryOp, .arguments = query().only},
+  ask(url, bus::Inspect{.url = url, .op = room::kListEntryOp, .arguments = query().only},
       [this, url](const Result<bus::Body>& reply) {
         if (covers(url)) entry_read(url, reply);
         continue_round();
@@ -157,13 +158,13 @@ void ListPage::entry_read(const std::string& url, const Result<bus::Body>& reply
     return;
   }
   Value about = encoding::Reader(*listed->second).any();
-  set_entry_error(about, error);
+  room::set_entry_error(about, error);
   listed->second = keep(about);
 }
 
 void ListPage::list_more() {
   const std::uint64_t wanted =
-      std::min<std::uint64_t>(query().limit + 1 - entries_.size(), kListEntries);
+      std::min<std::uint64_t>(query().limit + 1 - entries_.size(), room::kListEntries);
   ask(bus::Address(bus::kRooms),
       bus::List{.glob = query().glob, .after = known_upto_, .limit = wanted},
       [this, wanted](Result<bus::Body> reply) { listed(wanted, std::move(reply)); });
@@ -213,4 +214,4 @@ void ListPage::publish() {
     ports_.bus.send({.from = watch_.to, .to = watch_.from, .body = std::move(change)});
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

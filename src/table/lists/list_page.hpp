@@ -17,7 +17,7 @@
 #include "room/ports.hpp"
 #include "table/lists/audience.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 /// Identity. Thread: the executor of its ports.
 class ListPage {
@@ -34,7 +34,7 @@ class ListPage {
 
   /// `watch` has a valid WatchList with a canonical glob. `ports` must outlive the page. The first
   /// round starts in a later turn.
-  ListPage(const Ports& ports, bus::Message watch, Hooks hooks);
+  ListPage(const room::Ports& ports, bus::Message watch, Hooks hooks);
 
   /// The object at `url` may have changed. Without a URL, any may have.
   void touch(const std::string& url);
@@ -66,7 +66,7 @@ class ListPage {
   void listed(std::uint64_t wanted, Result<bus::Body> reply);
   void publish();
 
-  const Ports& ports_;
+  const room::Ports& ports_;
   const bus::Message watch_;
   const Hooks hooks_;
 
@@ -95,4 +95,4 @@ class ListPage {
   CallbackScope scope_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table

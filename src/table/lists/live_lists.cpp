@@ -5,7 +5,7 @@
 #include "table/directory.hpp"
 #include "table/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
 Error closed_list() { return {Code::kUnavailable, "cancelled", "the list was closed"}; }
@@ -17,7 +17,7 @@ Error outdated_cluster() {
 
 }  // namespace
 
-LiveLists::LiveLists(Ports ports)
+LiveLists::LiveLists(room::Ports ports)
     : ports_(std::move(ports)),
       attached_(ports_.bus.attach(bus::Address(bus::kLists), *this,
                                   [this](bus::Message message) { receive(std::move(message)); })) {}
@@ -43,9 +43,10 @@ void LiveLists::receive(bus::Message message) {
 void LiveLists::topic_changed(const TopicChanged& notice) {
   const auto topic = topics_.find(notice.topic);
   if (topic == topics_.end()) return;
-  std::optional<Head> timed;
+  std::optional<stored::Head> timed;
   if (notice.depends_on_time) {
-    if (Result<Head> head = Head::decode(notice.head); head.ok()) timed = *std::move(head);
+    if (Result<stored::Head> head = stored::Head::decode(notice.head); head.ok())
+      timed = *std::move(head);
     topic->second.depends_on_time |= !timed;
   }
   for (ListPage* const page : topic->second.pages) {
@@ -70,10 +71,11 @@ Result<void> LiveLists::validate(const bus::Address& session, bus::WatchList& re
   SYNCLINE_TRY_ASSIGN(after, list_start(request.after));
   request.glob = std::move(glob);
   request.after = std::move(after);
-  SYNCLINE_TRY(parse_list_selection(request.only));
-  if (request.limit == 0 || request.limit > kListEntries)
+  SYNCLINE_TRY(room::parse_list_selection(request.only));
+  if (request.limit == 0 || request.limit > room::kListEntries)
     return Error(Code::kMalformed, "invalid limit " + std::to_string(request.limit) +
-                                       ": a live list has 1 to " + std::to_string(kListEntries) +
+                                       ": a live list has 1 to " +
+                                       std::to_string(room::kListEntries) +
                                        " entries; use `after` for the next page");
   if (lists_of(session).size() >= kListsPerSession)
     return Error(
@@ -158,4 +160,4 @@ void LiveLists::take_reply(bus::Body reply) {
                         result = std::move(result)]() mutable { on_reply(std::move(result)); });
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -13,13 +13,13 @@
 #include "table/internal.hpp"
 #include "table/lists/list_page.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 /// The receiver at bus::kLists; one per hub, on the thread of its directory. Identity. Thread: the
 /// executor of its ports.
 class LiveLists final : private bus::Gate {
  public:
-  explicit LiveLists(Ports ports);
+  explicit LiveLists(room::Ports ports);
   LiveLists(const LiveLists&) = delete;
   LiveLists& operator=(const LiveLists&) = delete;
 
@@ -56,7 +56,7 @@ class LiveLists final : private bus::Gate {
   void ask(bus::Message request, ListPage::OnReply on_reply);
   void take_reply(bus::Body reply);
 
-  const Ports ports_;
+  const room::Ports ports_;
   std::map<ListId, Watched> lists_;
   std::map<std::uint64_t, Topic> topics_;
   std::map<TopicKey, std::uint64_t> topic_numbers_;
@@ -67,4 +67,4 @@ class LiveLists final : private bus::Gate {
   Handle attached_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table

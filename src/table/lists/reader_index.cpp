@@ -9,7 +9,7 @@
 #include "storage/attachment_keys.hpp"
 #include "stored/read_head.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
 /// The URLs from `first` up to, but without, `end`.
@@ -82,7 +82,7 @@ void ReaderIndex::put(const storage::ListEntry& stored) {
       if (named->second.empty()) by_name_.erase(named);
     }
   }
-  const Result<Head> head = read_head(stored.object, stored.head);
+  const Result<stored::Head> head = stored::read_head(stored.object, stored.head);
   if (!head.ok() || head->deleted_ms) return;
   auto& [url, names] = *objects_.try_emplace(stored.object).first;
   for (std::string& name : audience_of(*head)) {
@@ -136,11 +136,11 @@ void ReaderIndex::read_heads(const std::string& after) {
     if (!page.ok()) return void(state_ = State::kEmpty);
     for (const storage::ListEntry& stored : *page)
       if (!storage::is_attachment_key(stored.object)) put(stored);
-    if (page->size() == kListEntries && !storage::is_attachment_key(page->back().object))
+    if (page->size() == room::kListEntries && !storage::is_attachment_key(page->back().object))
       return read_heads(page->back().object);
     state_ = State::kBuilt;
   };
-  storage_.list({}, after, kListEntries, scope_.bind(on_page));
+  storage_.list({}, after, room::kListEntries, scope_.bind(on_page));
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -14,7 +14,7 @@
 #include "storage/head_source.hpp"
 #include "table/lists/audience.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 /// One per hub. Identity. Thread: the storage's executor.
 class ReaderIndex {
@@ -59,4 +59,4 @@ class ReaderIndex {
   CallbackScope scope_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table

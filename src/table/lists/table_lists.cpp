@@ -6,11 +6,11 @@
 #include "room/lists/list_entry.hpp"
 #include "table/lists/audience.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
-bus::Message topic_changed(const bus::Bus& bus, const ListTopic& topic, const std::string& url,
-                           const Bytes& head) {
+bus::Message topic_changed(const bus::Bus& bus, const room::ListTopic& topic,
+                           const std::string& url, const Bytes& head) {
   return internal_message(bus,
                           bus::is_remote(topic.watcher) ? topic.watcher : bus::Address(bus::kLists),
                           TopicChanged{topic.number, url, !head.empty(), head});
@@ -18,7 +18,8 @@ bus::Message topic_changed(const bus::Bus& bus, const ListTopic& topic, const st
 
 }  // namespace
 
-TableLists::TableLists(const Ports& ports) : ports_(ports), topics_(ports.bus, topic_changed) {}
+TableLists::TableLists(const room::Ports& ports)
+    : ports_(ports), topics_(ports.bus, topic_changed) {}
 
 bool TableLists::receive(const bus::Message& message, bool is_closing) {
   if (const auto* list = internal_in<ListVolatile>(message)) {
@@ -26,7 +27,7 @@ bool TableLists::receive(const bus::Message& message, bool is_closing) {
     VolatileListed listed{list->listing, std::vector<bus::Entry>()};
     if (!is_closing) listed = list_volatile(*list);
     // A hub that is stopping must not fail the lists of the others.
-    if (is_closing && !is_remote) listed.entries = shutting_down();
+    if (is_closing && !is_remote) listed.entries = room::shutting_down();
     send_internal(ports_.bus, is_remote ? message.from : bus::Address(bus::kRooms),
                   std::move(listed));
   } else if (const auto* request = internal_in<WatchTopic>(message)) {
@@ -40,17 +41,18 @@ bool TableLists::receive(const bus::Message& message, bool is_closing) {
 }
 
 void TableLists::watch(const bus::Address& watcher, const WatchTopic& request) {
-  const ListTopics::Topic topic = topics_.add(watcher, request.topic, request.glob, request.only);
+  const room::ListTopics::Topic topic =
+      topics_.add(watcher, request.topic, request.glob, request.only);
   if (!bus::is_remote(watcher)) return;
   // A hub of an earlier version ignores VolatileListed::depends_on_time.
-  for (const Head* const head : volatile_heads(request.glob))
+  for (const stored::Head* const head : volatile_heads(request.glob))
     if (head->rules.depends_on_time())
-      ports_.bus.send(topics_.notice(*topic, head->url, timed_head(*head)));
+      ports_.bus.send(topics_.notice(*topic, head->url, room::timed_head(*head)));
 }
 
-std::vector<const Head*> TableLists::volatile_heads(const std::string& glob) const {
+std::vector<const stored::Head*> TableLists::volatile_heads(const std::string& glob) const {
   const std::string prefix(glob_prefix(glob));
-  std::vector<const Head*> heads;
+  std::vector<const stored::Head*> heads;
   for (auto at = volatile_.lower_bound(prefix);
        at != volatile_.end() && at->first.starts_with(prefix); ++at)
     if (glob_match(glob, at->first)) heads.push_back(at->second);
@@ -60,12 +62,12 @@ std::vector<const Head*> TableLists::volatile_heads(const std::string& glob) con
 VolatileListed TableLists::list_volatile(const ListVolatile& request) const {
   const ListCaller caller{request.identity, request.token.get(), ports_.policy};
   VolatileListed listed{request.listing, std::vector<bus::Entry>()};
-  for (const Head* const head : volatile_heads(request.glob)) {
+  for (const stored::Head* const head : volatile_heads(request.glob)) {
     if (head->url <= request.after) continue;
-    add_entry(*head, caller.identity, caller.token, ports_, *listed.entries);
+    room::add_entry(*head, caller.identity, caller.token, ports_, *listed.entries);
     listed.depends_on_time |= reads_by_time(*head, caller);
   }
   return listed;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -10,18 +10,18 @@
 #include "room/ports.hpp"
 #include "table/internal.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 /// Part of a RoomTable. Identity. Thread: the executor of its ports.
 class TableLists {
  public:
   /// `ports` must outlive it.
-  explicit TableLists(const Ports& ports);
+  explicit TableLists(const room::Ports& ports);
 
-  ListTopics& topics() { return topics_; }
+  room::ListTopics& topics() { return topics_; }
 
   /// `head` must stay valid until remove_volatile().
-  void add_volatile(const Head& head) { volatile_[head.url] = &head; }
+  void add_volatile(const stored::Head& head) { volatile_[head.url] = &head; }
   void remove_volatile(const std::string& url) { volatile_.erase(url); }
 
   /// Handles ListVolatile, WatchTopic and UnwatchTopic. Returns false for another message.
@@ -29,12 +29,12 @@ class TableLists {
 
  private:
   void watch(const bus::Address& watcher, const WatchTopic& request);
-  std::vector<const Head*> volatile_heads(const std::string& glob) const;
+  std::vector<const stored::Head*> volatile_heads(const std::string& glob) const;
   VolatileListed list_volatile(const ListVolatile& request) const;
 
-  const Ports& ports_;
-  ListTopics topics_;
-  std::map<std::string, const Head*> volatile_;
+  const room::Ports& ports_;
+  room::ListTopics topics_;
+  std::map<std::string, const stored::Head*> volatile_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table

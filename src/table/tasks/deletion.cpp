@@ -11,7 +11,7 @@
 #include "table/families.hpp"
 #include "table/tasks/task.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
 class Deletion final : public RequestTask {
@@ -22,17 +22,18 @@ class Deletion final : public RequestTask {
 
  private:
   Step start() override {
-    auto next = then(Next<std::optional<Head>>([this](std::optional<Head> head) {
+    auto next = then(Next<std::optional<stored::Head>>([this](std::optional<stored::Head> head) {
       // Without a readable head, the object counts as unowned.
-      head_ =
-          head ? *std::move(head) : new_head({.rules = access::Rules::closed()}, url(), 0, ports());
+      head_ = head ? *std::move(head)
+                   : room::new_head({.rules = access::Rules::closed()}, url(), 0, ports());
       return inherit();
     }));
-    auto on_head = [next](Result<std::optional<Head>> head) mutable {
-      if (!head.ok() && head.error().code() == Code::kMalformed) head = std::optional<Head>();
+    auto on_head = [next](Result<std::optional<stored::Head>> head) mutable {
+      if (!head.ok() && head.error().code() == Code::kMalformed)
+        head = std::optional<stored::Head>();
       next(std::move(head));
     };
-    read_head(ports().storage, url(), std::move(on_head));
+    stored::read_head(ports().storage, url(), std::move(on_head));
     return {};
   }
 
@@ -50,15 +51,15 @@ class Deletion final : public RequestTask {
     if (!head_.restoring.empty()) {
       if (!deletes() || !authorize_operator(ports(), message()).ok())
         return refuse(being_restored(url()));
-      Head tombstone = head_;
+      stored::Head tombstone = head_;
       tombstone.restoring.clear();
       return store(std::move(tombstone));
     }
     // A crash has left the content of a deleted object.
     if (head_.deleted_ms) return store(head_);
 
-    const Outputs none;
-    const RoomGate gate(head_, none, ports().clock, ports().counters, ports().policy);
+    const room::Outputs none;
+    const room::RoomGate gate(head_, none, ports().clock, ports().counters, ports().policy);
     if (const Result<void> valid = check_replacement(gate); !valid.ok())
       return refuse(valid.error());
     bus::Message deletion = message();
@@ -68,36 +69,37 @@ class Deletion final : public RequestTask {
     return bury();
   }
 
-  Result<void> check_replacement(const RoomGate& gate) const {
+  Result<void> check_replacement(const room::RoomGate& gate) const {
     if (deletes()) return {};
     const auto& create = std::get<bus::Create>(message().body);
     // A retry of an earlier request does not ask for a replacement.
     if (!create.nonce.empty() && (create.nonce == head_.nonce || head_.buries(create.nonce)))
       return object_.error;
-    SYNCLINE_TRY_ASSIGN(creation, judge_creation(create, message().identity, message().token.get(),
-                                                 gate.circumstances()));
+    SYNCLINE_TRY_ASSIGN(creation,
+                        room::judge_creation(create, message().identity, message().token.get(),
+                                             gate.circumstances()));
     return bus::check_app_version(message().app_version, creation.head.min_app_version, url());
   }
 
   Step bury() {
     const auto find_writers = [stored = object_.stored, head = head_,
-                               memory = ports().memory](Random& random) -> Result<Writers> {
-      return stored ? writers_of(*stored, head, random, memory) : Writers();
+                               memory = ports().memory](Random& random) -> Result<stored::Writers> {
+      return stored ? stored::writers_of(*stored, head, random, memory) : stored::Writers();
     };
-    return compute<Writers>(find_writers, [this](const Writers& writers) {
+    return compute<stored::Writers>(find_writers, [this](const stored::Writers& writers) {
       log::warning("room", url() + " cannot be loaded, and is deleted at the request of " +
                                message().identity);
-      return store(tombstone_of(head_, writers, deleter()));
+      return store(stored::tombstone_of(head_, writers, deleter()));
     });
   }
 
-  Step store(Head tombstone) {
+  Step store(stored::Head tombstone) {
     if (!locks().is_current(url())) return start_over();
     tombstone.base_seq = 0;
-    return append({reset_record(stripped(tombstone))}, [this, tombstone] {
+    return append({reset_record(stored::stripped(tombstone))}, [this, tombstone] {
       replace_notices(head_, tombstone);
-      erase_attachments(ports().storage, tombstone);
-      erase_restored(ports().storage, head_);
+      stored::erase_attachments(ports().storage, tombstone);
+      stored::erase_restored(ports().storage, head_);
       const bool was_gone = head_.deleted_ms && head_.restoring.empty();
       return deletes() && !was_gone ? finish({}) : start_over();
     });
@@ -111,7 +113,7 @@ class Deletion final : public RequestTask {
 
   const Unloadable object_;
   Families& families_;
-  Head head_;
+  stored::Head head_;
 };
 
 }  // namespace
@@ -126,4 +128,4 @@ std::shared_ptr<Task> deletion(const TaskContext& context, const bus::Message& m
   return std::make_shared<Deletion>(context, message, std::move(object), families);
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -5,7 +5,7 @@
 #include "stored/read_head.hpp"
 #include "table/tasks/task.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
 class HeadEdit : public Task {
@@ -23,24 +23,24 @@ class HeadEdit : public Task {
 
 class StoredOutboxEdit final : public HeadEdit {
  public:
-  StoredOutboxEdit(const TaskContext& context, OutboxEdit edit, Edited done)
+  StoredOutboxEdit(const TaskContext& context, stored::OutboxEdit edit, Edited done)
       : HeadEdit(context, std::move(done)), edit_(std::move(edit)) {}
 
  private:
   Step start() override {
     return load(url(), [this](const storage::Stored& stored) -> Step {
       const bool exists = !stored.head.empty();
-      SYNCLINE_TRY_ASSIGN(head, exists ? read_head(url(), stored.head) : Head());
+      SYNCLINE_TRY_ASSIGN(head, exists ? stored::read_head(url(), stored.head) : stored::Head());
       if (!stored.tail.empty()) head.outbox.extend_to(stored.tail.back().time_ms);
       if (!edit_(head.outbox) || !exists) return finish();
       // Not through append(), which would make live lists load the object.
-      ports().storage.append({head_record(head, last_seq(stored))},
+      ports().storage.append({head_record(head, stored::last_seq(stored))},
                              then(Next<>([this] { return finish(); })));
       return {};
     });
   }
 
-  const OutboxEdit edit_;
+  const stored::OutboxEdit edit_;
 };
 
 class SubdocumentCreation final : public HeadEdit {
@@ -50,9 +50,9 @@ class SubdocumentCreation final : public HeadEdit {
 
  private:
   Step start() override {
-    Head head =
-        new_head({.owner = naming_.rights->owner, .parent = naming_.parent}, url(), 0, ports());
-    head.record_event(ports().recorder, EventKind::kCreated, naming_.by.identity);
+    stored::Head head = room::new_head({.owner = naming_.rights->owner, .parent = naming_.parent},
+                                       url(), 0, ports());
+    head.record_event(ports().recorder, stored::EventKind::kCreated, naming_.by.identity);
     storage::Record record = head_record(head, 0);
     record.author = naming_.by.identity;
     return append({std::move(record)}, [this] { return finish(); });
@@ -63,7 +63,8 @@ class SubdocumentCreation final : public HeadEdit {
 
 }  // namespace
 
-std::shared_ptr<Task> outbox_edit(const TaskContext& context, OutboxEdit edit, Edited done) {
+std::shared_ptr<Task> outbox_edit(const TaskContext& context, stored::OutboxEdit edit,
+                                  Edited done) {
   return std::make_shared<StoredOutboxEdit>(context, std::move(edit), std::move(done));
 }
 
@@ -71,4 +72,4 @@ std::shared_ptr<Task> subdocument_creation(const TaskContext& context, Naming na
   return std::make_shared<SubdocumentCreation>(context, std::move(naming), std::move(done));
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

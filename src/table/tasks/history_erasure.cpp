@@ -8,12 +8,12 @@
 #include "table/tasks/rewrite.hpp"
 #include "table/tasks/task.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
 class HistoryErasure final : public RequestTask {
  public:
-  HistoryErasure(const TaskContext& context, const bus::Message& message, Origin object)
+  HistoryErasure(const TaskContext& context, const bus::Message& message, stored::Origin object)
       : RequestTask(context, message), object_(std::move(object)) {}
 
  private:
@@ -23,8 +23,8 @@ class HistoryErasure final : public RequestTask {
   }
 
   Step rewrite(storage::Stored stored) {
-    if (stored.head.empty()) return missing(url());
-    SYNCLINE_TRY_ASSIGN(head, read_head(url(), stored.head));
+    if (stored.head.empty()) return room::missing(url());
+    SYNCLINE_TRY_ASSIGN(head, stored::read_head(url(), stored.head));
     if (head.deleted_ms || head.origin() != object_)
       return Error(Code::kGone, url() + " was deleted");
     const RewriteOptions options{message().identity, ports().clock.wall_ms(), ports().object_bytes,
@@ -40,9 +40,10 @@ class HistoryErasure final : public RequestTask {
   }
 
   Step store(const Keys& parts) {
-    Records records = erasing_records(parts);
+    Records records = stored::erasing_records(parts);
     if (result_.head.history)
-      std::ranges::move(HistoryPart().records(history_key(object_.incarnation, kIndexSlot)),
+      std::ranges::move(stored::HistoryPart().records(
+                            stored::history_key(object_.incarnation, stored::kIndexSlot)),
                         std::back_inserter(records));
     records.push_back({.object = url(), .kind = storage::RecordKind::kReset});
     std::ranges::move(result_.records, std::back_inserter(records));
@@ -54,15 +55,15 @@ class HistoryErasure final : public RequestTask {
     });
   }
 
-  const Origin object_;
+  const stored::Origin object_;
   Rewritten result_;
 };
 
 }  // namespace
 
 std::shared_ptr<Task> history_erasure(const TaskContext& context, const bus::Message& message,
-                                      Origin object) {
+                                      stored::Origin object) {
   return std::make_shared<HistoryErasure>(context, message, std::move(object));
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -10,7 +10,7 @@
 #include "stored/read_head.hpp"
 #include "table/tasks/task.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
 struct Alias {
@@ -25,18 +25,19 @@ struct Alias {
   }
 };
 
-void erase_in_head(Head& head, const Alias& alias, bool lifts_kick) {
-  std::vector<Invited> members = head.invited.entries();
-  std::size_t dropped =
-      std::erase_if(members, [&](const Invited& one) { return one.identity == alias.from; });
-  for (Invited& one : members) alias.apply(one.from);
-  head.invited = InvitedList(std::move(members));
+void erase_in_head(stored::Head& head, const Alias& alias, bool lifts_kick) {
+  std::vector<stored::Invited> members = head.invited.entries();
+  std::size_t dropped = std::erase_if(
+      members, [&](const stored::Invited& one) { return one.identity == alias.from; });
+  for (stored::Invited& one : members) alias.apply(one.from);
+  head.invited = stored::InvitedList(std::move(members));
   if (lifts_kick) dropped += head.kicked.erase(alias.from);
   if (dropped > 0) ++head.epoch;
   if (head.offered && (head.offered->to == alias.from || head.offered->from == alias.from))
     head.offered.reset();
-  std::erase_if(head.declined,
-                [&](const Declined& one) { return one.to == alias.from || one.by == alias.from; });
+  std::erase_if(head.declined, [&](const stored::Declined& one) {
+    return one.to == alias.from || one.by == alias.from;
+  });
   head.kept.erase(alias.from);
   head.holders.rename(alias.from, alias.to);
   head.outbox.rename(alias.from, alias.to);
@@ -45,7 +46,7 @@ void erase_in_head(Head& head, const Alias& alias, bool lifts_kick) {
 }
 
 /// The places that only a decision about the object's rights can clear.
-Value::Array remains_in(const Head& head, const std::string& identity) {
+Value::Array remains_in(const stored::Head& head, const std::string& identity) {
   Value::Array places;
   if (head.owner == identity) places.emplace_back("owner");
   if (head.rules.print().to_json().find(Value(identity).to_json()) != std::string::npos)
@@ -55,21 +56,22 @@ Value::Array remains_in(const Head& head, const std::string& identity) {
 }
 
 /// Whether the snapshot or the log names the identity.
-Result<bool> is_logged(const storage::Stored& stored, const Head& head, const Alias& alias) {
+Result<bool> is_logged(const storage::Stored& stored, const stored::Head& head,
+                       const Alias& alias) {
   std::vector<ByteView> snapshots{stored.snapshot};
   bool expects_snapshot = head.is_compacted() && stored.upto <= head.base_seq;
   for (const storage::Record& record : stored.tail) {
     if (record.author == alias.from) return true;
     if (record.seq > head.base_seq && std::exchange(expects_snapshot, false))
       snapshots.emplace_back(record.bytes);
-    if (note_in(record.bytes) == HistoryNote::kBaseline)
-      snapshots.push_back(ByteView(record.bytes).subspan(kNotePrefixBytes));
-    if (!Credits::is_record(record.bytes)) continue;
-    SYNCLINE_TRY_ASSIGN(credits, Credits::decode(record.bytes));
+    if (stored::note_in(record.bytes) == stored::HistoryNote::kBaseline)
+      snapshots.push_back(ByteView(record.bytes).subspan(stored::kNotePrefixBytes));
+    if (!stored::Credits::is_record(record.bytes)) continue;
+    SYNCLINE_TRY_ASSIGN(credits, stored::Credits::decode(record.bytes));
     if (credits.names(alias.from)) return true;
   }
   for (const ByteView snapshot : snapshots) {
-    SYNCLINE_TRY_ASSIGN(renamed, rename_in_snapshot(snapshot, alias.from, alias.to));
+    SYNCLINE_TRY_ASSIGN(renamed, stored::rename_in_snapshot(snapshot, alias.from, alias.to));
     if (renamed) return true;
   }
   return false;
@@ -77,12 +79,13 @@ Result<bool> is_logged(const storage::Stored& stored, const Head& head, const Al
 
 /// Returns nullopt if `changes` lack the identity.
 Result<std::optional<Bytes>> rename_in_segment(ByteView changes, const Alias& alias) {
-  RecentChanges copy({}, {});
+  stored::RecentChanges copy({}, {});
   bool is_found = false;
   Result<std::optional<Bytes>> snapshot = std::optional<Bytes>();
-  SYNCLINE_TRY(scan_changes(changes, 0, [&](HistoryChange change, std::uint64_t) {
-    const bool is_update = change.kind == HistoryChange::Kind::kUpdate;
-    snapshot = rename_in_snapshot(is_update ? ByteView() : change.bytes, alias.from, alias.to);
+  SYNCLINE_TRY(stored::scan_changes(changes, 0, [&](stored::HistoryChange change, std::uint64_t) {
+    const bool is_update = change.kind == stored::HistoryChange::Kind::kUpdate;
+    snapshot =
+        stored::rename_in_snapshot(is_update ? ByteView() : change.bytes, alias.from, alias.to);
     if (!snapshot.ok()) return false;
     is_found = is_found || *snapshot || change.by == alias.from;
     if (*snapshot) change.bytes = **snapshot;
@@ -99,12 +102,13 @@ Result<std::vector<storage::Record>> rename_in_part(const std::string& key, stor
                                                     const Alias& alias) {
   // The earlier records of an interrupted write may name anyone.
   bool is_changed = stored.tail.size() > 1;
-  SYNCLINE_TRY_ASSIGN(part, HistoryPart::decode(std::move(stored)));
+  SYNCLINE_TRY_ASSIGN(part, stored::HistoryPart::decode(std::move(stored)));
   if (!part) return std::vector<storage::Record>();
   for (auto& [version, named] : part->index.names) is_changed |= alias.apply(named.by);
-  SYNCLINE_TRY_ASSIGN(content, part->label.kind == HistoryLabel::Kind::kSegment
-                                   ? rename_in_segment(part->content, alias)
-                                   : rename_in_snapshot(part->content, alias.from, alias.to));
+  SYNCLINE_TRY_ASSIGN(content,
+                      part->label.kind == stored::HistoryLabel::Kind::kSegment
+                          ? rename_in_segment(part->content, alias)
+                          : stored::rename_in_snapshot(part->content, alias.from, alias.to));
   if (!content && !is_changed) return std::vector<storage::Record>();
   if (content) part->content = *std::move(content);
   return std::move(*part).records(key);
@@ -112,16 +116,16 @@ Result<std::vector<storage::Record>> rename_in_part(const std::string& key, stor
 
 /// What replaces an object's log.
 struct Folded {
-  ObjectState state;
+  stored::ObjectState state;
   Bytes snapshot = {};
 };
 
 Result<Folded> fold_with_alias(const storage::Stored& stored, const Alias& alias, Random& random,
-                               MemoryBudget* memory) {
-  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, memory));
+                               stored::MemoryBudget* memory) {
+  SYNCLINE_TRY_ASSIGN(state, stored::load_state(stored, random, memory));
   state.authorship.rename(alias.from, alias.to);
   state.head.holders.rename(alias.from, alias.to);
-  Bytes snapshot = encode_snapshot(state);
+  Bytes snapshot = stored::encode_snapshot(state);
   state.guard.reset();
   state.doc.reset();
   return Folded{std::move(state), std::move(snapshot)};
@@ -136,10 +140,10 @@ class IdentityErasure final : public RequestTask {
     SYNCLINE_TRY_ASSIGN(identity, bus::identity_url(text_argument(message(), "identity")));
     if (access::is_anonymous(identity))
       return Error(Code::kMalformed, "the anonymous identity cannot be erased");
-    alias_ = {identity, "hyperty://erased.invalid/" + draw_incarnation(ports().random)};
+    alias_ = {identity, "hyperty://erased.invalid/" + stored::draw_incarnation(ports().random)};
     return load(url(), [this](storage::Stored stored) -> Step {
-      if (stored.head.empty()) return missing(url());
-      SYNCLINE_TRY_ASSIGN(head, read_head(url(), stored.head));
+      if (stored.head.empty()) return room::missing(url());
+      SYNCLINE_TRY_ASSIGN(head, stored::read_head(url(), stored.head));
       stored_ = std::move(stored);
       before_ = head;
       head_ = std::move(head);
@@ -153,7 +157,7 @@ class IdentityErasure final : public RequestTask {
     erase_in_head(head_, alias_, flag("lift_kicks"));
     if (!head_.parent || head_.owner != alias_.from) return visit_log();
     // A subdocument stores its parent's owner only when it is written.
-    return load_head(head_.parent->url, [this](const Head& parent) {
+    return load_head(head_.parent->url, [this](const stored::Head& parent) {
       if (parent.origin() == head_.parent && !access::is_anonymous(parent.owner))
         head_.owner = parent.owner;
       return visit_log();
@@ -166,7 +170,7 @@ class IdentityErasure final : public RequestTask {
       return is_found || head_ != before_ ? end_search() : visit_files();
     }
     if (head_.deleted_ms) {
-      folded_.state.seq = last_seq(stored_);
+      folded_.state.seq = stored::last_seq(stored_);
       return replace_log();
     }
     return compute<Folded>(
@@ -182,7 +186,7 @@ class IdentityErasure final : public RequestTask {
   /// Moves the versions in the log to the archive, where they can be rewritten.
   Step archive_log() {
     if (!head_.history || head_.history->spans.empty()) return replace_log();
-    const RecentChanges::Cut cut = folded_.state.recent->cut();
+    const stored::RecentChanges::Cut cut = folded_.state.recent->cut();
     history_.emplace(ports(), head_.origin(), *folded_.state.recent);
     history_->archive(cut, cut.seq == folded_.state.seq ? share(folded_.snapshot) : nullptr,
                       then(Next<>([this, cut] {
@@ -200,7 +204,7 @@ class IdentityErasure final : public RequestTask {
       return fold(seq, std::move(folded_.snapshot), seq, [this] {
         if (folded_.state.changed_ms == 0 || folded_.state.seq == head_.base_seq)
           return visit_files();
-        return append({time_record(folded_.state)}, [this] { return visit_files(); });
+        return append({stored::time_record(folded_.state)}, [this] { return visit_files(); });
       });
     });
   }
@@ -208,15 +212,15 @@ class IdentityErasure final : public RequestTask {
   Step visit_files() {
     if (head_.deleted_ms) {
       // A crash may have interrupted the deletion.
-      if (!flag("dry_run")) erase_attachments(ports().storage, head_);
+      if (!flag("dry_run")) stored::erase_attachments(ports().storage, head_);
       return report(is_locked());
     }
-    return list_files(head_, [this](FileStore::Records files) {
+    return list_files(head_, [this](stored::FileStore::Records files) {
       Records records;
       for (auto& [id, file] : files) {
         // Closing the room has started the erasure of the incomplete ones.
         if (alias_.apply(file.by) && (file.complete || !is_locked()))
-          records.push_back({.object = FileKey{head_.origin().incarnation, id}.record(),
+          records.push_back({.object = stored::FileKey{head_.origin().incarnation, id}.record(),
                              .kind = storage::RecordKind::kReset,
                              .bytes = file.encode()});
       }
@@ -261,10 +265,10 @@ class IdentityErasure final : public RequestTask {
 
   Alias alias_;
   storage::Stored stored_;
-  Head before_;
-  Head head_;
+  stored::Head before_;
+  stored::Head head_;
   Folded folded_;
-  std::optional<History> history_;
+  std::optional<room::History> history_;
   /// Those that this pass has yet to visit.
   Keys parts_;
 };
@@ -275,4 +279,4 @@ std::shared_ptr<Task> identity_erasure(const TaskContext& context, const bus::Me
   return std::make_shared<IdentityErasure>(context, message);
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -8,9 +8,9 @@
 #include "room/services.hpp"
 #include "table/tasks/task.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
-Result<void> authorize_operator(const Ports& ports, const bus::Message& message) {
+Result<void> authorize_operator(const room::Ports& ports, const bus::Message& message) {
   if (ports.replicator != nullptr)
     return Error(Code::kMalformed, "unsupported",
                  "a peer cannot restore objects or erase identities");
@@ -45,12 +45,12 @@ void Maintenance::receive(const bus::Message& message) {
                               "unknown maintenance operation " + encoding::write_json_short(op)});
 }
 
-void Maintenance::receive(const RoomServices& room, const bus::Message& message) {
+void Maintenance::receive(const room::RoomServices& room, const bus::Message& message) {
   const TaskContext context{ports_, locks_, message.to};
   if (bus::is_maintenance(message.body, bus::maintenance_op::kUsage)) {
     if (!room.gate.sight(message.identity, message.token.get()))
       return enqueue(message, usage_report(context, message, room.state));
-    return room.refuse(message, {Code::kDenied, kPartialRead,
+    return room.refuse(message, {Code::kDenied, room::kPartialRead,
                                  message.identity + " may read only a part of " + room.url() +
                                      ", and its usage covers all of it"});
   }
@@ -63,7 +63,7 @@ void Maintenance::receive(const RoomServices& room, const bus::Message& message)
 
 void Maintenance::enqueue(const bus::Message& message, std::shared_ptr<Task> task) {
   auto& queue = tasks_[message.to];
-  if (queue.size() >= kWaitingMessages)
+  if (queue.size() >= room::kWaitingMessages)
     return ports_.bus.refuse(message, {Code::kUnavailable, "busy",
                                        "too many requests wait for " + message.to + "; try again"});
   queue.push_back(std::move(task));
@@ -79,4 +79,4 @@ void Maintenance::start_next(const std::string& url) {
   }));
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

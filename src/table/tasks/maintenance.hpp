@@ -14,7 +14,7 @@
 #include "room/events.hpp"
 #include "room/ports.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 class Task;
 
@@ -41,7 +41,7 @@ class ObjectLocks {
 };
 
 /// Fails on a peer, and for a token without the grant `**=admin`.
-Result<void> authorize_operator(const Ports& ports, const bus::Message& message);
+Result<void> authorize_operator(const room::Ports& ports, const bus::Message& message);
 
 /// Returns an argument of a bus::Maintain; null if it is missing.
 Value argument(const bus::Message& message, std::string_view name);
@@ -52,12 +52,12 @@ std::string text_argument(const bus::Message& message, std::string_view name);
 class Maintenance {
  public:
   /// The arguments must outlive it.
-  Maintenance(const Ports& ports, ObjectLocks& locks) : ports_(ports), locks_(locks) {}
+  Maintenance(const room::Ports& ports, ObjectLocks& locks) : ports_(ports), locks_(locks) {}
 
   /// REQUIRES: bus::is_for_operators().
   void receive(const bus::Message& message);
   /// Takes another bus::Maintain, whose sender may administer the object.
-  void receive(const RoomServices& room, const bus::Message& message);
+  void receive(const room::RoomServices& room, const bus::Message& message);
 
   bool has_task(const std::string& url) const { return tasks_.contains(url); }
 
@@ -65,11 +65,11 @@ class Maintenance {
   void enqueue(const bus::Message& message, std::shared_ptr<Task> task);
   void start_next(const std::string& url);
 
-  const Ports& ports_;
+  const room::Ports& ports_;
   ObjectLocks& locks_;
   /// By URL. The first task of each is running.
   std::map<std::string, std::deque<std::shared_ptr<Task>>> tasks_;
   CallbackScope scope_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::table

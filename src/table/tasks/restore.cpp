@@ -14,14 +14,14 @@
 #include "table/tasks/task.hpp"
 #include "table/tuning.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
-Result<storage::Stored> stored_in(const Ports& ports, const bus::Message& message,
+Result<storage::Stored> stored_in(const room::Ports& ports, const bus::Message& message,
                                   const std::string& key) {
   const SharedBytes& bytes = std::get<bus::Maintain>(message.body).bytes;
   if (bytes && ports.memory != nullptr) SYNCLINE_TRY(ports.memory->check_update(bytes->size()));
-  return decode_stored(key, bytes ? ByteView(*bytes) : ByteView());
+  return stored::decode_stored(key, bytes ? ByteView(*bytes) : ByteView());
 }
 
 Error interrupted_restore(const std::string& url) {
@@ -29,13 +29,13 @@ Error interrupted_restore(const std::string& url) {
           url + " or a file of it was deleted during its restore: repeat the command"};
 }
 
-std::string state_name(const Head& head, std::uint64_t seq) {
+std::string state_name(const stored::Head& head, std::uint64_t seq) {
   return head.incarnation + "@" + std::to_string(std::max(head.base_seq, seq));
 }
 
 /// Names the settings that differ, as `describe` does.
-Value::Array changed_settings(const Head& a, const Head& b) {
-  const auto same_member = [](const Invited& one, const Invited& other) {
+Value::Array changed_settings(const stored::Head& a, const stored::Head& b) {
+  const auto same_member = [](const stored::Invited& one, const stored::Invited& other) {
     return one.identity == other.identity && one.role == other.role;
   };
   Value::Array names;
@@ -56,11 +56,11 @@ class ObjectRestore final : public RequestTask {
  private:
   Step start() override {
     SYNCLINE_TRY_ASSIGN(stored, stored_in(ports(), message(), url()));
-    SYNCLINE_TRY_ASSIGN(head, read_head(url(), stored.head));
+    SYNCLINE_TRY_ASSIGN(head, stored::read_head(url(), stored.head));
     const std::string_view base = bus::base_of(head.incarnation);
     if (head.deleted_ms || !head.durable || base.empty() || base.find_first_of("/*") != base.npos)
       return Error(Code::kMalformed, "the backup has no valid metadata for " + url());
-    backup_name_ = state_name(head, last_seq(stored));
+    backup_name_ = state_name(head, stored::last_seq(stored));
     backup_ = std::move(stored);
     head_ = std::move(head);
     return commits() ? lock([this] { return survey(); }) : survey();
@@ -84,14 +84,15 @@ class ObjectRestore final : public RequestTask {
       present_ = std::move(stored).value_or(storage::Stored());
       present_head_ = {.url = url(), .deleted_ms = ports().clock.wall_ms(), .is_childless = true};
       if (!present_.head.empty()) {
-        SYNCLINE_TRY_ASSIGN(head, read_head(url(), present_.head));
+        SYNCLINE_TRY_ASSIGN(head, stored::read_head(url(), present_.head));
         present_head_ = std::move(head);
       }
-      return list_files(head_, [this](const FileStore::Records& files) { return decide(files); });
+      return list_files(head_,
+                        [this](const stored::FileStore::Records& files) { return decide(files); });
     });
   }
 
-  Step decide(const FileStore::Records& files) {
+  Step decide(const stored::FileStore::Records& files) {
     SYNCLINE_TRY(find_missing(files));
     if (is_unchanged()) return report("unchanged");
     if (exists() && !flag("replace"))
@@ -104,7 +105,7 @@ class ObjectRestore final : public RequestTask {
     return present_head_.deleted_ms ? store_placeholder(present_head_) : delete_other();
   }
 
-  Result<void> find_missing(const FileStore::Records& files) {
+  Result<void> find_missing(const stored::FileStore::Records& files) {
     const Value wanted = argument(message(), "files");
     if (!wanted.is_array() || !std::ranges::all_of(wanted.items(), &Value::is_string))
       return Error(Code::kMalformed, "invalid argument \"files\": expected an array of IDs");
@@ -124,9 +125,9 @@ class ObjectRestore final : public RequestTask {
 
   /// Whether the object is as the backup has it, or as an earlier run has left it.
   bool is_unchanged() const {
-    const std::string name = state_name(present_head_, last_seq(present_));
+    const std::string name = state_name(present_head_, stored::last_seq(present_));
     return is_live() && missing_.empty() && changed_settings(present_head_, head_).empty() &&
-           (name == backup_name_ || present_head_.restored == Restored{backup_name_, name});
+           (name == backup_name_ || present_head_.restored == stored::Restored{backup_name_, name});
   }
 
   Step report(const char* outcome = nullptr) {
@@ -147,7 +148,7 @@ class ObjectRestore final : public RequestTask {
                    "the deleted files of " + url() + " are still being erased");
     // A crash may have interrupted it.
     if (polls_++ == 0) {
-      const FileStore store(ports().storage, head_.origin());
+      const stored::FileStore store(ports().storage, head_.origin());
       if (is_prepared() || is_damaged_)
         for (const std::string& id : erased_) store.erase_if_incomplete(id);
       else
@@ -161,25 +162,25 @@ class ObjectRestore final : public RequestTask {
 
   Step delete_other() {
     const auto find_writers = [stored = std::move(present_), head = present_head_,
-                               memory = ports().memory](Random& random) -> Result<Writers> {
-      return writers_of(stored, head, random, memory);
+                               memory = ports().memory](Random& random) -> Result<stored::Writers> {
+      return stored::writers_of(stored, head, random, memory);
     };
-    return compute<Writers>(find_writers, [this](const Writers& writers) {
-      return store_placeholder(tombstone_of(present_head_, writers, deleter()));
+    return compute<stored::Writers>(find_writers, [this](const stored::Writers& writers) {
+      return store_placeholder(stored::tombstone_of(present_head_, writers, deleter()));
     });
   }
 
-  Step store_placeholder(const Head& deleted) {
-    Head placeholder = stripped(deleted);
+  Step store_placeholder(const stored::Head& deleted) {
+    stored::Head placeholder = stored::stripped(deleted);
     placeholder.restoring = head_.origin().incarnation;
     return list_history(head_, [this, placeholder](const Keys& leftovers) {
-      Records records = erasing_records(leftovers);
+      Records records = stored::erasing_records(leftovers);
       records.push_back(reset_record(placeholder));
       return append(std::move(records), [this] {
         replace_notices(present_head_, {});
-        erase_restored(ports().storage, present_head_);
+        stored::erase_restored(ports().storage, present_head_);
         if (present_head_.origin() != head_.origin())
-          erase_attachments(ports().storage, present_head_);
+          stored::erase_attachments(ports().storage, present_head_);
         // The list waits for the last appends of the erasures that the placeholder has stopped.
         return list_files(head_, [this](const auto&) { return report(); });
       });
@@ -211,17 +212,18 @@ class ObjectRestore final : public RequestTask {
   }
 
   Step store_copy() {
-    if (backup_.upto == 0) return store_head(copied_log(), last_seq(backup_));
+    if (backup_.upto == 0) return store_head(copied_log(), stored::last_seq(backup_));
     return append(copied_log(), [this] {
       return fold(backup_.upto, std::move(backup_.snapshot), 0,
-                  [this] { return store_head({}, last_seq(backup_)); });
+                  [this] { return store_head({}, stored::last_seq(backup_)); });
     });
   }
 
   Step store_head(Records records, std::uint64_t seq) {
     head_.epoch = std::max(head_.epoch, present_head_.epoch) + 1;
     head_.outbox = present_head_.outbox;
-    head_.record_event(ports().recorder, is_live() ? EventKind::kChanged : EventKind::kCreated,
+    head_.record_event(ports().recorder,
+                       is_live() ? stored::EventKind::kChanged : stored::EventKind::kCreated,
                        message().identity);
     records.push_back(head_record(head_, seq));
     return append(std::move(records), [this] {
@@ -233,12 +235,12 @@ class ObjectRestore final : public RequestTask {
   /// For `begin`, only its head, and its last sequence number as `upto`.
   storage::Stored backup_;
   std::string backup_name_;
-  Head head_;
+  stored::Head head_;
   Records log_;
 
   storage::Stored present_;
   /// A tombstone without an incarnation if the URL has nothing readable.
-  Head present_head_;
+  stored::Head present_head_;
   bool is_damaged_ = false;
 
   /// The backup's files that the hub lacks, and the files whose erasure has to end first.
@@ -257,26 +259,26 @@ class AttachmentRestore final : public RequestTask {
   Step start() override {
     SYNCLINE_TRY_ASSIGN(stored, stored_in(ports(), message(), key_));
     stored_ = std::move(stored);
-    return load_head(url(), [this](const Head& head) { return validate(head); });
+    return load_head(url(), [this](const stored::Head& head) { return validate(head); });
   }
 
-  Step validate(const Head& head) {
+  Step validate(const stored::Head& head) {
     const std::string base = head.deleted_ms ? head.restoring : head.origin().incarnation;
     if (base.empty()) return interrupted_restore(url());
-    if (head.deleted_ms && key_.starts_with(history_prefix(base))) return store();
-    if (!storage::is_file_key(key_) || FileKey::parse(key_).incarnation != base)
+    if (head.deleted_ms && key_.starts_with(stored::history_prefix(base))) return store();
+    if (!storage::is_file_key(key_) || stored::FileKey::parse(key_).incarnation != base)
       return interrupted_restore(url());
     if (!storage::is_file_record_key(key_)) {
-      SYNCLINE_TRY(FileStore(ports().storage, {url(), base})
+      SYNCLINE_TRY(stored::FileStore(ports().storage, {url(), base})
                        .check_space(stored_.tail.empty() ? 0 : stored_.tail.back().bytes.size()));
-      stored_.head = restored_part_head(ports().clock.wall_ms());
+      stored_.head = stored::restored_part_head(ports().clock.wall_ms());
       return store();
     }
     // An open room would not learn of the file.
     if (!is_locked()) return lock([this] { return start(); });
-    SYNCLINE_TRY_ASSIGN(file, FileRecord::decode(stored_.head));
+    SYNCLINE_TRY_ASSIGN(file, stored::FileRecord::decode(stored_.head));
     // A FileSweep erases parts that have waited too long for their record.
-    const std::string first = FileKey::parse(key_).part(0);
+    const std::string first = stored::FileKey::parse(key_).part(0);
     return list(first.substr(0, first.rfind('/')) + "/*",
                 [this, count = file ? file->parts() : 0](const Keys& parts) {
                   return parts.size() >= count ? store() : interrupted_restore(url());
@@ -304,4 +306,4 @@ std::shared_ptr<Task> attachment_restore(const TaskContext& context, const bus::
   return std::make_shared<AttachmentRestore>(context, message);
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

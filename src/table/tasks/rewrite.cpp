@@ -3,24 +3,25 @@
 #include <algorithm>
 #include <utility>
 
-namespace syncline::room {
+namespace syncline::table {
 namespace {
 
 /// The closed room, the copy, its ID map and its records take as much as an update of the whole
 /// object.
-Result<ObjectState> load_to_rewrite(const storage::Stored& stored, Random& random,
-                                    MemoryBudget* memory) {
-  if (memory == nullptr) return load_state(stored, random);
+Result<stored::ObjectState> load_to_rewrite(const storage::Stored& stored, Random& random,
+                                            stored::MemoryBudget* memory) {
+  if (memory == nullptr) return stored::load_state(stored, random);
   std::uint64_t bytes = stored.snapshot.size();
   for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
   SYNCLINE_TRY(memory->check_update(bytes));
-  SYNCLINE_TRY_ASSIGN(state, load_state(stored, random, memory));
+  SYNCLINE_TRY_ASSIGN(state, stored::load_state(stored, random, memory));
   SYNCLINE_TRY(memory->check_update(bytes + crdt::Footprint::counted(*state.doc).bytes));
   return std::move(state);
 }
 
 /// REQUIRES: the document has been rewritten.
-Rewritten next_incarnation(ObjectState& state, const RewriteOptions& options, Random& random) {
+Rewritten next_incarnation(stored::ObjectState& state, const RewriteOptions& options,
+                           Random& random) {
   Rewritten out{.head = state.head, .records = {}};
   out.head.reincarnate(random);
   out.head.base_seq = state.seq;
@@ -31,29 +32,30 @@ Rewritten next_incarnation(ObjectState& state, const RewriteOptions& options, Ra
                            .time_ms = time_ms,
                            .bytes = std::move(bytes)});
   };
-  add(state.changed_ms, encode_snapshot(state));
+  add(state.changed_ms, stored::encode_snapshot(state));
   if (out.head.history && out.head.history->recording()) {
-    add(options.now_ms, encode_note(HistoryNote::kNoVersion));
-    add(options.now_ms, encode_note(HistoryNote::kBaseline, out.records.front().bytes));
+    add(options.now_ms, stored::encode_note(stored::HistoryNote::kNoVersion));
+    add(options.now_ms,
+        stored::encode_note(stored::HistoryNote::kBaseline, out.records.front().bytes));
   }
   return out;
 }
 
 /// One state of an object, as far as its clients' IDs are concerned.
 struct Lineage {
-  Head head;
+  stored::Head head;
   crdt::StateVector clocks;
-  CompactionHistory compactions = {};
+  stored::CompactionHistory compactions = {};
   std::uint64_t seq = 0;
   crdt::IdSet deleted = {};
 };
 
-Lineage lineage_of(const ObjectState& state) {
+Lineage lineage_of(const stored::ObjectState& state) {
   return {state.head, state.doc->state_vector(), state.compactions, state.seq};
 }
 
-Result<Lineage> read_lineage(const storage::Stored& stored, const Head& head, Random& random,
-                             MemoryBudget* memory) {
+Result<Lineage> read_lineage(const storage::Stored& stored, const stored::Head& head,
+                             Random& random, stored::MemoryBudget* memory) {
   if (head.deleted_ms) return Lineage{head, head.buried};
   SYNCLINE_TRY_ASSIGN(state, load_to_rewrite(stored, random, memory));
   Lineage live = lineage_of(state);
@@ -88,9 +90,9 @@ Result<Rewritten> without_history(const storage::Stored& stored, const RewriteOp
   SYNCLINE_TRY_ASSIGN(state, load_to_rewrite(stored, random, options.memory));
   const std::size_t bytes_before = crdt::encoded_size(*state.doc);
   state.compact(random, options.object_bytes);
-  if (std::optional<HistoryMark>& mark = state.head.history) {
+  if (std::optional<stored::HistoryMark>& mark = state.head.history) {
     const bool records = mark->recording();
-    mark = HistoryMark{.versions = state.recent->last(), .seq = state.seq};
+    mark = stored::HistoryMark{.versions = state.recent->last(), .seq = state.seq};
     if (records) mark->spans.push_back({.after = state.seq});
   }
   Rewritten out = next_incarnation(state, options, random);
@@ -99,13 +101,13 @@ Result<Rewritten> without_history(const storage::Stored& stored, const RewriteOp
   return out;
 }
 
-Result<Rewritten> rolled_back(const storage::Stored& current, const Head& current_head,
+Result<Rewritten> rolled_back(const storage::Stored& current, const stored::Head& current_head,
                               const storage::Stored& backup, const RewriteOptions& options,
                               Random& random) {
   SYNCLINE_TRY_ASSIGN(now, read_lineage(current, current_head, random, options.memory));
   SYNCLINE_TRY_ASSIGN(state, load_to_rewrite(backup, random, options.memory));
   Lineage then = lineage_of(state);
-  Head& head = state.head;
+  stored::Head& head = state.head;
   const bool is_same = now.head.origin() == head.origin();
   if (is_same && !now.head.templates.empty()) head.templates = now.head.templates;
   const crdt::IdMap::Runs runs = state.rewrite(random, options.object_bytes);
@@ -135,4 +137,4 @@ Result<Rewritten> rolled_back(const storage::Stored& current, const Head& curren
   return next_incarnation(state, options, random);
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

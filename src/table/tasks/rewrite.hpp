@@ -6,11 +6,11 @@
 
 #include "stored/object_state.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 /// What an append needs to start the new incarnation.
 struct Rewritten {
-  Head head;
+  stored::Head head;
   /// They precede the head, and have the sequence number `head.base_seq + 1`.
   std::vector<storage::Record> records;
   /// The sizes of the document as an update. Only without_history() sets them.
@@ -24,7 +24,7 @@ struct RewriteOptions {
   std::int64_t now_ms = 0;
   /// As Ports::object_bytes.
   std::size_t object_bytes = 0;
-  MemoryBudget* memory = nullptr;
+  stored::MemoryBudget* memory = nullptr;
 };
 
 /// Compacts the object, and makes that state the only version. Errors: as load_state().
@@ -34,8 +34,8 @@ Result<Rewritten> without_history(const storage::Stored& stored, const RewriteOp
 /// Compacts `backup` as the successor of `current`, which is the same object or a tombstone.
 /// Clients then take all that `current` had beyond it for deleted, and reapply only their unsent
 /// edits. Errors: as load_state().
-Result<Rewritten> rolled_back(const storage::Stored& current, const Head& current_head,
+Result<Rewritten> rolled_back(const storage::Stored& current, const stored::Head& current_head,
                               const storage::Stored& backup, const RewriteOptions& options,
                               Random& random);
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -11,7 +11,7 @@
 #include "stored/history/archive.hpp"
 #include "stored/read_head.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 void Task::run(std::function<void()> ended) {
   ended_ = std::move(ended);
@@ -67,23 +67,23 @@ Result<void> Task::list(const std::string& glob, Next<Keys> next) {
   return {};
 }
 
-Result<void> Task::load_head(const std::string& object, Next<Head> next) {
-  read_head(ports().storage, object,
-            then(Next<std::optional<Head>>([next = std::move(next)](auto head) {
-              return next(std::move(head).value_or(Head()));
-            })));
+Result<void> Task::load_head(const std::string& object, Next<stored::Head> next) {
+  stored::read_head(ports().storage, object,
+                    then(Next<std::optional<stored::Head>>([next = std::move(next)](auto head) {
+                      return next(std::move(head).value_or(stored::Head()));
+                    })));
   return {};
 }
 
-Result<void> Task::list_files(const Head& object, Next<FileStore::Records> next) {
+Result<void> Task::list_files(const stored::Head& object, Next<stored::FileStore::Records> next) {
   if (!object.has_files) return next({});
-  FileStore(ports().storage, object.origin()).list(then(std::move(next)));
+  stored::FileStore(ports().storage, object.origin()).list(then(std::move(next)));
   return {};
 }
 
-Result<void> Task::list_history(const Head& object, Next<Keys> next) {
+Result<void> Task::list_history(const stored::Head& object, Next<Keys> next) {
   if (!object.history) return next({});
-  return list(history_prefix(object.origin().incarnation) + "*", std::move(next));
+  return list(stored::history_prefix(object.origin().incarnation) + "*", std::move(next));
 }
 
 Result<void> Task::append(Records records, Next<> next) {
@@ -113,13 +113,13 @@ Result<void> Task::fold(std::uint64_t upto, Bytes snapshot, std::uint64_t keep_f
 void Task::start_job(std::function<void(Random&)> job, std::function<void()> done) {
   job_ = run_job(
       ports().workers, ports().executor,
-      [job = std::move(job), random = DrawnRandom(ports().random.next())]() mutable {
+      [job = std::move(job), random = room::DrawnRandom(ports().random.next())]() mutable {
         job(random);
       },
       std::move(done));
 }
 
-storage::Record Task::head_record(const Head& head, std::uint64_t seq) const {
+storage::Record Task::head_record(const stored::Head& head, std::uint64_t seq) const {
   return {.object = url(),
           .seq = seq,
           .kind = storage::RecordKind::kHead,
@@ -127,16 +127,16 @@ storage::Record Task::head_record(const Head& head, std::uint64_t seq) const {
           .bytes = head.encode()};
 }
 
-storage::Record Task::reset_record(const Head& head) const {
+storage::Record Task::reset_record(const stored::Head& head) const {
   return {.object = url(), .kind = storage::RecordKind::kReset, .bytes = head.encode()};
 }
 
-void Task::replace_notices(const Head& before, const Head& after) const {
+void Task::replace_notices(const stored::Head& before, const stored::Head& after) const {
   const bus::Address directory(bus::kRooms);
-  for (const auto& [identity, notice] : notices_of(before))
+  for (const auto& [identity, notice] : room::notices_of(before))
     send_internal(ports().bus, directory, NoticeRemoved{identity, notice});
   if (after.deleted_ms) return;
-  for (const auto& [identity, notice] : notices_of(after))
+  for (const auto& [identity, notice] : room::notices_of(after))
     if (!std::holds_alternative<bus::Offer>(notice) || after.is_on_offer(ports().clock.wall_ms()))
       send_internal(ports().bus, directory, NoticeAdded{identity, notice});
 }
@@ -166,4 +166,4 @@ void RequestTask::fail(const Error& error) {
                                             ": see the hub's log, and repeat the request"));
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::table

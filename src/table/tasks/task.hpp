@@ -11,12 +11,12 @@
 #include "table/internal.hpp"
 #include "table/tasks/maintenance.hpp"
 
-namespace syncline::room {
+namespace syncline::table {
 
 class Families;
 
 struct TaskContext {
-  const Ports& ports;
+  const room::Ports& ports;
   ObjectLocks& locks;
   std::string url;
 };
@@ -55,9 +55,9 @@ class Task {
   Step load_unless_damaged(const std::string& key, Next<std::optional<storage::Stored>> next);
   Step list(const std::string& glob, Next<Keys> next);
   /// A missing object gives a head without a URL.
-  Step load_head(const std::string& object, Next<Head> next);
-  Step list_files(const Head& object, Next<FileStore::Records> next);
-  Step list_history(const Head& object, Next<Keys> next);
+  Step load_head(const std::string& object, Next<stored::Head> next);
+  Step list_files(const stored::Head& object, Next<stored::FileStore::Records> next);
+  Step list_history(const stored::Head& object, Next<Keys> next);
   Step append(Records records, Next<> next);
   Step fold(std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from, Next<> next);
   /// Runs `job` on a worker. It must own all that it uses, because the task may be destroyed.
@@ -67,13 +67,13 @@ class Task {
   template <typename... T>
   auto then(Next<T...> next);
 
-  storage::Record head_record(const Head& head, std::uint64_t seq) const;
+  storage::Record head_record(const stored::Head& head, std::uint64_t seq) const;
   /// Replaces all that is stored under the URL.
-  storage::Record reset_record(const Head& head) const;
+  storage::Record reset_record(const stored::Head& head) const;
   /// Replaces the invitations, offers and declines that the directory knows.
-  void replace_notices(const Head& before, const Head& after) const;
+  void replace_notices(const stored::Head& before, const stored::Head& after) const;
 
-  const Ports& ports() const { return context_.ports; }
+  const room::Ports& ports() const { return context_.ports; }
   ObjectLocks& locks() const { return context_.locks; }
   const std::string& url() const { return context_.url; }
   bool is_locked() const { return is_locked_; }
@@ -104,7 +104,9 @@ class RequestTask : public Task {
 
   const bus::Message& message() const { return message_; }
   bool flag(std::string_view name) const { return argument(message_, name) == Value(true); }
-  Deleter deleter() const { return {message_.identity, ports().clock.wall_ms(), ports().recorder}; }
+  stored::Deleter deleter() const {
+    return {message_.identity, ports().clock.wall_ms(), ports().recorder};
+  }
 
  private:
   void fail(const Error& error) override;
@@ -134,10 +136,10 @@ Task::Step Task::compute(std::function<Result<T>(Random&)> job, Next<T> next) {
 // ---- the tasks that Maintenance queues
 
 std::shared_ptr<Task> usage_report(const TaskContext& context, const bus::Message& message,
-                                   const ObjectState& state);
+                                   const stored::ObjectState& state);
 /// `object`: the one whose rules have allowed it.
 std::shared_ptr<Task> history_erasure(const TaskContext& context, const bus::Message& message,
-                                      Origin object);
+                                      stored::Origin object);
 std::shared_ptr<Task> identity_erasure(const TaskContext& context, const bus::Message& message);
 /// Begins or commits a restore.
 std::shared_ptr<Task> object_restore(const TaskContext& context, const bus::Message& message);
@@ -157,8 +159,8 @@ Error being_restored(const std::string& url);
 /// `message`: an unconditional bus::Delete, or a bus::Create that replaces the object.
 std::shared_ptr<Task> deletion(const TaskContext& context, const bus::Message& message,
                                Unloadable object, Families& families);
-std::shared_ptr<Task> outbox_edit(const TaskContext& context, OutboxEdit edit, Edited done);
+std::shared_ptr<Task> outbox_edit(const TaskContext& context, stored::OutboxEdit edit, Edited done);
 /// Stores the head of a subdocument that no client has opened yet.
 std::shared_ptr<Task> subdocument_creation(const TaskContext& context, Naming naming, Edited done);
 
-}  // namespace syncline::room
+}  // namespace syncline::table

@@ -150,7 +150,7 @@ TEST_F(ShardTest, ASubdocumentFollowsAParentOnAnotherShard) {
 
   // The subdocument stays loaded while its parent is unloaded and loaded again.
   alice.leave(parent);
-  executor_.advance(2 * room::kIdleBeforeUnload);
+  executor_.advance(2 * table::kIdleBeforeUnload);
   ASSERT_EQ(hosts_[1].rooms().loaded(), 0U);
   alice.send(parent, bus::Kick{.request = 4, .url = parent, .identity = kBob});
   run();
@@ -173,7 +173,7 @@ TEST_F(ShardTest, ShutdownStoresTheWritesAndSubdocumentsOfEveryShard) {
   EXPECT_TRUE(alice.has<bus::Ack>());
   const std::optional<storage::Stored> stored = storage_.stored(url_of(page));
   ASSERT_TRUE(stored);
-  EXPECT_EQ(room::Head::decode(stored->head)->parent.value().url, parent);
+  EXPECT_EQ(stored::Head::decode(stored->head)->parent.value().url, parent);
 }
 
 TEST_F(ShardTest, AWriterIsPausedWhileAnotherThreadOrItsDiskFallsBehind) {

@@ -121,7 +121,7 @@ TEST_F(ConditionalTest, AnEmptyObjectCanBeSeeded) {
 
 TEST_F(ConditionalTest, AConditionalRequestDoesNotDiscardADamagedObject) {
   create();
-  executor_.advance(2 * room::kIdleBeforeUnload);
+  executor_.advance(2 * table::kIdleBeforeUnload);
   storage_.append({{.object = "comm://example.org/board",
                     .seq = 1000,
                     .kind = storage::RecordKind::kUpdate,

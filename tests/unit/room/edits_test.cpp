@@ -9,6 +9,8 @@
 namespace syncline::room {
 namespace {
 
+using namespace stored;
+
 class EditsTest : public ::testing::Test {
  protected:
   Result<Bytes> edit(std::vector<bus::EditOp> ops, std::string root = "data",

@@ -9,6 +9,8 @@
 namespace syncline::room {
 namespace {
 
+using namespace stored;
+
 Head full_head() {
   Head head;
   head.url = "comm://example.org/board";

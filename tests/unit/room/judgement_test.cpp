@@ -8,6 +8,8 @@
 namespace syncline::room {
 namespace {
 
+using namespace stored;
+
 using Outcome = Judgement::Outcome;
 
 constexpr const char* kAlice = "hyperty://example.org/alice";

@@ -26,6 +26,9 @@
 
 namespace syncline::room::testing {
 
+using namespace stored;
+using namespace table;
+
 inline constexpr const char* kAlice = "hyperty://example.org/alice";
 inline constexpr const char* kBob = "hyperty://example.org/bob";
 inline constexpr const char* kCarol = "hyperty://example.org/carol";

@@ -9,6 +9,8 @@
 namespace syncline::room {
 namespace {
 
+using namespace stored;
+
 TailEntry entry(std::uint64_t seq, MemberId member = 0, std::size_t bytes = 1) {
   return {seq, "by " + std::to_string(seq), share(Bytes(bytes)), member};
 }

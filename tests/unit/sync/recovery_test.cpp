@@ -34,7 +34,7 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
   }
 
   void outrun_log() {
-    for (std::size_t i = 0; i <= 2 * room::kTailUpdates; ++i) {
+    for (std::size_t i = 0; i <= 2 * stored::kTailUpdates; ++i) {
       (*hers_)["count"] = i;
       settle();
     }
@@ -529,7 +529,7 @@ Value with_pictures(Value object) {
 TEST_P(RecoveryTest, ARejectionDownloadsNothing) {
   begin(with_pictures(accounts_));
   // More than the hub's log keeps.
-  for (std::size_t n = 0; n < 2 * room::kTailUpdates; ++n) {
+  for (std::size_t n = 0; n < 2 * stored::kTailUpdates; ++n) {
     (n % 2 == 0 ? *hers_ : *his_)["n"] = n;
     settle();
   }

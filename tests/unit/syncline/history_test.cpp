@@ -9,7 +9,7 @@ namespace {
 TEST(SyncerHistory, ListsReadsNamesAndRevertsVersions) {
   HubProcess hub(
       {.hub = {.listen = "127.0.0.1:0"},
-       .settings = {.history = room::HistorySettings::parse(Value::array({"**"})).value()}});
+       .settings = {.history = stored::HistorySettings::parse(Value::array({"**"})).value()}});
   Syncer alice({.identity = kAlice, .hub = "ws://" + hub.address()});
   const Value first = Value::object({{"title", "Plan"}});
   const DataObject board = alice.create(kBoard, first).get();

@@ -10,7 +10,7 @@ class Roles : public ::testing::Test {
  protected:
   HubProcess hub_{
       {.hub = {.listen = "127.0.0.1:0"},
-       .settings = {.history = room::HistorySettings::parse(Value::array({"**"})).value()}}};
+       .settings = {.history = stored::HistorySettings::parse(Value::array({"**"})).value()}}};
   Syncer alice_{through(hub_, kAlice)};
   Syncer bob_{through(hub_, kBob)};
   const DataObject board_ =

@@ -184,7 +184,7 @@ TEST(WebhookDelivery, KeepsOnlyTheNewestEventsOfAnObjectThatIsRecreatedOften) {
   ASSERT_TRUE(rig.await(rig.create(kBoard)));
   rig.respond = [](const Attempt&) { return 204; };
   rig.world.run_for(2 * kRetryMost);
-  EXPECT_EQ(rig.accepted().size(), room::kEventsPerReceiver);
+  EXPECT_EQ(rig.accepted().size(), stored::kEventsPerReceiver);
   EXPECT_TRUE(rig.types().ends_with("created deleted created"));
 }
 
@@ -192,12 +192,12 @@ TEST(WebhookDelivery, StoresNothingForObjectsAndEventsThatNoReceiverWants) {
   Rig rig;
   Receiver picky = receiver_at("main");
   picky.objects = {kBoard + "/*"};
-  picky.events = {room::EventKind::kDeleted};
+  picky.events = {stored::EventKind::kDeleted};
   rig.configure({picky});
   rig.disk.watch([](std::span<const storage::Record> records) {
     for (const storage::Record& record : records)
       EXPECT_FALSE(record.object == kBoard && record.kind == storage::RecordKind::kHead &&
-                   room::Head::may_have_events(record.bytes));
+                   stored::Head::may_have_events(record.bytes));
   });
   for (const std::string& url : {kBoard, kBoard + "/1", kBoard + "/volatile"}) {
     ASSERT_TRUE(rig.await(rig.create(url, !url.ends_with("volatile"))));

@@ -18,9 +18,9 @@ TEST(WebhookReceiver, TakesRoomNamesAndUrlsAsObjects) {
   const Receiver receiver =
       parse_text("[{" + kRequired + R"(, "objects": ["my docs/*", "comm://example.org/**"]}])")
           ->at(0);
-  EXPECT_TRUE(receiver.wants("yjs://local/my%20docs/a", room::EventKind::kChanged));
-  EXPECT_TRUE(receiver.wants(kBoard, room::EventKind::kDeleted));
-  EXPECT_FALSE(receiver.wants("yjs://local/other", room::EventKind::kChanged));
+  EXPECT_TRUE(receiver.wants("yjs://local/my%20docs/a", stored::EventKind::kChanged));
+  EXPECT_TRUE(receiver.wants(kBoard, stored::EventKind::kDeleted));
+  EXPECT_FALSE(receiver.wants("yjs://local/other", stored::EventKind::kChanged));
 }
 
 TEST(WebhookReceiver, KeepsItsIdWhenItsPositionOrItsNamedUrlChanges) {
@@ -63,7 +63,7 @@ TEST(WebhookReceiver, NamesTheWrongKeyButNeverASecretOrAUrl) {
 }
 
 TEST(WebhookRequest, HasTheDocumentedPayloadAndTheSignatureOfTheReferenceLibrary) {
-  const room::OutboxEvent event{.id = "abc", .time_ms = 1'709'251'199'007, .authors = {kAlice}};
+  const stored::OutboxEvent event{.id = "abc", .time_ms = 1'709'251'199'007, .authors = {kAlice}};
   const transport::OutgoingRequest request =
       make_request(parse_text("[{" + kRequired + "}]")->at(0), "yjs://local/docs/a%20b", event,
                    1'709'251'205'999, adapters::hmac_sha256);

@@ -15,7 +15,7 @@ TEST(WebhookRecovery, DeliversAnAcknowledgedChangeAfterACrashWithoutLoadingTheOb
   rig.world.run_for(1s);
   ASSERT_TRUE(rig.await(rig.change(kBoard, kBob)));
   rig.world.run_for(500ms);
-  const room::OutboxEvent last{.id = "0", .time_ms = rig.node.wall_ms()};
+  const stored::OutboxEvent last{.id = "0", .time_ms = rig.node.wall_ms()};
   ASSERT_TRUE(rig.await(rig.change(kBoard, kBob)));
   rig.crash_and_restart();
   rig.world.run_for(1s);
@@ -68,9 +68,9 @@ class Backend {
   explicit Backend(Rig& rig) : rig_(rig) {}
 
   int respond(const Attempt& attempt, bool accepts) {
-    const room::Head head = rig_.stored_head(attempt.object());
+    const stored::Head head = rig_.stored_head(attempt.object());
     EXPECT_EQ(
-        std::ranges::count(head.outbox.events(), attempt.id.substr(4), &room::OutboxEvent::id), 1)
+        std::ranges::count(head.outbox.events(), attempt.id.substr(4), &stored::OutboxEvent::id), 1)
         << "the event is not durable";
     EXPECT_EQ(bodies_.try_emplace(attempt.id, attempt.body).first->second, attempt.body);
     if (accepts && handled_.insert(attempt.id).second)
@@ -81,8 +81,9 @@ class Backend {
   std::string state_of(const std::string& url) const {
     const std::optional<storage::Stored> stored = rig_.disk.durable().load(url);
     if (!stored) return "";
-    const room::Head head = rig_.stored_head(url);
-    return head.deleted_ms ? "deleted" : head.incarnation + std::to_string(room::last_seq(*stored));
+    const stored::Head head = rig_.stored_head(url);
+    return head.deleted_ms ? "deleted"
+                           : head.incarnation + std::to_string(stored::last_seq(*stored));
   }
 
   std::map<std::string, std::string> seen;

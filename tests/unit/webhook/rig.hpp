@@ -108,8 +108,8 @@ class Rig final : private transport::HttpClient {
   Counters counters(std::size_t receiver = 0) const {
     return host->webhooks().dispatcher().counters().at(receiver);
   }
-  room::Head stored_head(const std::string& url) const {
-    return room::Head::decode(disk.durable().load(url).value().head).value();
+  stored::Head stored_head(const std::string& url) const {
+    return stored::Head::decode(disk.durable().load(url).value().head).value();
   }
 
   simulation::World world;
