@@ -13,6 +13,7 @@
 #include "hub/hub.hpp"
 #include "server/hub_keys.hpp"
 #include "server/settings.hpp"
+#include "stored/memory/budget.hpp"
 #include "syncline/local_peer.hpp"
 #include "syncline/runtime.hpp"
 #include "transport/http_client.hpp"
