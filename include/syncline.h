@@ -110,9 +110,9 @@ SYNCLINE_API int syncline_poll(syncline_syncer* syncer, char** out);
 /// In poll mode, gives a file descriptor that is readable while syncline_poll() has work. Do not
 /// read or close it. On Windows it is the HANDLE of an event.
 SYNCLINE_API int syncline_descriptor(syncline_syncer* syncer, intptr_t* descriptor, char** out);
-/// Waits for the hub to take all edits, and then calls syncline_wipe(). If that would lose an edit,
-/// it fails with 409 "unsent_edits" or "rejected_edits" instead, deletes nothing, and the syncer
-/// goes on. Option: timeout, 5000 by default.
+/// Waits until the hub has all edits and copies, and then calls syncline_wipe(). If that would lose
+/// an edit, it fails with 409 "unsent_edits" or "rejected_edits" instead, deletes nothing, and the
+/// syncer goes on. Option: timeout, for the next object to finish; 5000 by default.
 SYNCLINE_API int syncline_sign_out(syncline_syncer* syncer, const char* options, char** out);
 /// Ends a syncer that has a hub, and deletes its data file with all unsent edits. The
 /// handle must still be released.

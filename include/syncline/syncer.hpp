@@ -455,9 +455,10 @@ class Syncer {
   /// Returns the sorted URLs of the subscribed objects, including those in `data`. A hosting syncer
   /// returns all hosted objects that it may read.
   Pending<std::vector<std::string>> objects();
-  /// Waits at most `timeout` for the hub to take all edits, and then calls wipe(). If that would
-  /// lose an edit, it throws kConflict "unsent_edits" or "rejected_edits" instead, deletes nothing,
-  /// and the syncer goes on. It also throws as wipe() does.
+  /// Waits until the hub has all edits and copies, or no object has finished for `timeout`, and
+  /// then calls wipe(). If that would lose an edit, it throws kConflict "unsent_edits" or
+  /// "rejected_edits" instead, deletes nothing, and the syncer goes on. It also throws as wipe()
+  /// does.
   void sign_out(std::chrono::milliseconds timeout = std::chrono::seconds(5));
   /// Ends this syncer as its destructor does, and deletes the data file with its unsent
   /// and parked edits. Later calls throw kUnavailable. Throws kMalformed without a hub, kConflict
@@ -512,6 +513,7 @@ class Syncer {
 
  private:
   friend class PeerCommands;
+  friend Pending<Unit> prepare_sign_out(Syncer& syncer, std::chrono::milliseconds timeout);
   friend void trace_messages(Syncer& syncer,
                              std::function<void(bool, std::string_view, const std::string&)> trace);
   Handle handle_action(const std::string& url, const std::string& action,

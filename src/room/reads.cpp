@@ -19,6 +19,13 @@
 namespace syncline::room {
 namespace {
 
+/// Whether `incarnation` is of another object at this URL, which the hub has never deleted. Objects
+/// in memory and those of peers change their incarnation without a loss.
+bool has_lost(const Head& head, std::string_view incarnation) {
+  return bus::base_of(incarnation) != bus::base_of(head.incarnation) &&
+         head.buried_nonces.empty() && head.durable && !head.url.starts_with("peer://");
+}
+
 struct Extent {
   std::size_t bytes = 0;
   std::size_t content_bytes = 0;
@@ -172,6 +179,7 @@ void Reads::id_map(const bus::Message& message, const bus::IdMapRequest& request
       [&state = room_.state, from = request.incarnation](const bus::Message&) {
         Value map = state.compactions.id_map_reply(from, state.head.incarnation);
         if (state.head.was_restored_after(from)) map.set("rolled_back", true);
+        if (has_lost(state.head, from)) map.set("lost", true);
         return map;
       },
       [this](const bus::Message& asked, Value map) { reply(asked, std::move(map)); });

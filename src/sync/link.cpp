@@ -75,6 +75,12 @@ void Link::restart(const std::string& why) {
   if (state_ == State::kGreeting || state_ == State::kUp) down({Code::kUnavailable, why});
 }
 
+void Link::connect_now() {
+  if (state_ != State::kWaiting) return;
+  timer_.reset();
+  connect();
+}
+
 bool Link::send(const bus::Body& body) {
   SYNCLINE_CHECK(up(), "a message is sent on a link that is not up");
   Bytes message = bus::encode(body);

@@ -62,8 +62,13 @@ class Link final : public transport::ConnectionEvents {
   void stop();
   /// Gives the connection up and begins anew, as if it had broken.
   void restart(const std::string& why);
+  /// Ends the pause before the next attempt to connect, if it is in one.
+  void connect_now();
 
   bool up() const { return state_ == State::kUp; }
+  bool connecting() const {
+    return !up() && state_ != State::kStopped && state_ != State::kWaiting;
+  }
   /// Whether the host accepts `tentative_update`.
   bool takes_tentative() const { return takes_tentative_; }
   bool takes_whole() const { return takes_whole_; }

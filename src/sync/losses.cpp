@@ -18,7 +18,7 @@ std::string first_urls(const std::set<std::string>& urls) {
 
 }  // namespace
 
-Result<void> Losses::require_none(const std::string& cause) const {
+Result<void> Losses::require_none() const {
   if (!unsent.empty())
     return Error(Code::kConflict, "unsent_edits",
                  "cannot sign out: the hub lacks edits of " + first_urls(unsent) +

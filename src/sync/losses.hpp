@@ -12,10 +12,11 @@ namespace syncline::sync {
 struct Losses {
   std::set<std::string> unsent;
   std::set<std::string> rejected;
+  /// Why sending has failed, or empty.
+  std::string cause;
 
-  /// Fails with kConflict "unsent_edits" or "rejected_edits" if there is one. `cause` is why
-  /// sending has failed, or empty.
-  Result<void> require_none(const std::string& cause) const;
+  /// Fails with kConflict "unsent_edits" or "rejected_edits" if there is one.
+  Result<void> require_none() const;
 };
 
 }  // namespace syncline::sync

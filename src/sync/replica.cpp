@@ -224,7 +224,7 @@ void Replica::subscribe(Want want) {
   const bool compacted = recovery_.needs_id_map();
   bus::Subscribe request{.url = url_, .only = selection_.ask(compacted && !edits_.empty())};
   // The room answers in order, so the map comes first.
-  if (compacted)
+  if (compacted || recovery_.is_replaced())
     context_->request(
         bus::IdMapRequest{.url = url_, .incarnation = position_->incarnation}, Repeat::kNo,
         [weak = weak_from_this(), attempt = attempt_](Result<Answer> answer) {

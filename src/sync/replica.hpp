@@ -132,6 +132,9 @@ class Replica final : public object::LiveObjectEvents,
     return !settled(edits_.made()) || (creation_.is_open() && !creation_.merges());
   }
 
+  /// Whether the hub did not know the object when it last answered, in this run or an earlier one.
+  bool is_missing() const { return missing_; }
+
   /// Whether it is the same here and in the room, with the first `made` local changes settled.
   /// Errors: why it will not be for now: it is followed no more, waits for a decision, or the host
   /// does not know it.

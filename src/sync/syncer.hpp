@@ -263,6 +263,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void drop(const std::string& url, std::uint64_t id, Done<void> done);
   /// Returns what would be lost if the storage were deleted now.
   Losses losses() const;
+  /// Connects, and waits until the edits are sent and the hub has answered for each copy. It gives
+  /// up when no copy has finished for `timeout`, and never fails: losses() has the result.
+  void prepare_sign_out(Duration timeout, Done<void> done);
 
  private:
   // LinkEvents
@@ -320,6 +323,15 @@ class Syncer final : private LinkEvents, private ReplicaContext {
                    Done<Object> done);
   /// Nobody answers now: the objects begin as local ones.
   void create_offline(const std::string& url);
+  /// One prepare_sign_out(). It ends at `deadline`, unless fewer than `copies` are left by then.
+  struct SignOut {
+    Duration timeout;
+    Duration connect_by;
+    Duration deadline;
+    std::size_t copies;
+    Done<void> done;
+  };
+  void continue_sign_out(SignOut wait);
 
   ReplicaContext& context() { return *this; }
   /// Applies the options `strict_lists` and `typed_forms` to JSON operations.

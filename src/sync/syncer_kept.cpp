@@ -17,6 +17,13 @@ Error no_rejected_edit(const std::string& url, std::uint64_t id) {
   return {Code::kNotFound, url + " has no rejected edit with the ID " + std::to_string(id)};
 }
 
+/// Whether the hub may lack content of `replica`, and waiting can change that. Without a hub in
+/// reach, only the content counts that it is known to lack.
+bool is_behind(const Replica& replica, bool has_hub) {
+  const Result<bool> in_step = replica.in_step(replica.edits().made());
+  return in_step.ok() && !*in_step && (has_hub || replica.has_unsent());
+}
+
 }  // namespace
 
 void Syncer::open_store() {
@@ -154,12 +161,43 @@ std::vector<Parked> Syncer::parked() const {
 Losses Syncer::losses() const {
   Losses losses;
   for (const auto& [url, replica] : replicas_) {
-    // This may be the last copy of an object that the hub has lost.
-    const bool is_lost = !replica->awaits_upgrade() && replica->unknown() != nullptr;
-    if (is_lost || replica->has_unsent()) losses.unsent.insert(url);
+    // A restored hub may lack the object, or edits that it had acknowledged.
+    if (!replica->has_unsent() && !replica->is_missing() && !is_behind(*replica, link_.up()))
+      continue;
+    losses.unsent.insert(url);
+    if (const Error* const why = replica->unknown()) losses.cause = why->message();
   }
+  if (down_) losses.cause = down_->message();
   for (const Parked& edit : parked()) losses.rejected.insert(edit.url);
   return losses;
+}
+
+void Syncer::prepare_sign_out(Duration timeout, Done<void> done) {
+  when_ready([this, timeout, done = std::move(done)](const Result<void>& ready) {
+    if (!ready.ok()) return done({});
+    link_.connect_now();
+    continue_sign_out({.timeout = timeout,
+                       .connect_by = clock_.now() + tuning::kSignOutConnect,
+                       .deadline = clock_.now() + timeout,
+                       .copies = replicas_.size(),
+                       .done = done});
+  });
+}
+
+void Syncer::continue_sign_out(SignOut wait) {
+  const Duration now = clock_.now();
+  const bool has_hub = link_.up() || (link_.connecting() && now < wait.connect_by);
+  const auto copies = static_cast<std::size_t>(std::ranges::count_if(
+      replicas_, [&](const auto& entry) { return is_behind(*entry.second, has_hub); }));
+  if (copies < wait.copies) {
+    wait.copies = copies;
+    wait.deadline = now + wait.timeout;
+  }
+  if (copies == 0 || now >= wait.deadline || hopeless() != nullptr) return wait.done({});
+  executor_
+      .after(tuning::kSignOutPoll,
+             scope_.bind([this, wait = std::move(wait)] { continue_sign_out(wait); }))
+      .release();
 }
 
 void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {

@@ -89,6 +89,10 @@ inline constexpr std::size_t kStoredListed = 256;
 /// A create waits for the answer of a host that seems to be there. Past it: the object begins as a
 /// local one, and the answer comes when it comes.
 inline constexpr Duration kCreateOnline = seconds(2);
+/// A sign-out waits for an attempt to connect. Past it: the syncer counts as offline.
+inline constexpr Duration kSignOutConnect = seconds(3);
+/// How often a sign-out counts the copies that it waits for. Each count visits all of them.
+inline constexpr Duration kSignOutPoll = std::chrono::milliseconds(10);
 
 /// A first state of this size is loaded without the syncer's lock. A smaller one takes less than a
 /// millisecond.

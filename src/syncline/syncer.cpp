@@ -21,6 +21,7 @@
 #include "syncline/create_request.hpp"
 #include "syncline/encrypted_storage.hpp"
 #include "syncline/late_shutdown.hpp"
+#include "syncline/sign_out.hpp"
 #include "syncline/syncer_impl.hpp"
 #include "syncline/token_source.hpp"
 
@@ -303,22 +304,19 @@ void Syncer::Impl::require_wipeable(const std::string& call) const {
                 call + " cannot be called inside a callback or transaction: call it afterwards");
 }
 
+Pending<Unit> Syncer::Impl::prepare_sign_out(std::chrono::milliseconds timeout) {
+  require_wipeable("sign_out()");
+  return ask<Unit>([&](auto done) {
+    syncer->prepare_sign_out(std::min(timeout, kSignOutTimeoutMax), unit(std::move(done)));
+  });
+}
+
 void Syncer::Impl::sign_out(std::chrono::milliseconds timeout) {
   require_wipeable("sign_out()");
-  const auto flushed = std::make_shared<std::optional<Result<void>>>();
+  if (timeout.count() > 0) prepare_sign_out(timeout).get();
   Executor::Guard guard = runtime->enter();
   require_open();
-  if (!syncer->losses().unsent.empty()) {
-    syncer->flush([flushed](const Result<void>& result) { *flushed = result; });
-    guard.reset();
-    runtime->wait([flushed] { return flushed->has_value(); },
-                  std::min(timeout, kSignOutTimeoutMax));
-    guard = runtime->enter();
-    require_open();
-  }
-  std::string cause = connection && connection->error ? connection->error->message() : "";
-  if (*flushed && !(*flushed)->ok()) cause = (*flushed)->error().message();
-  syncer->losses().require_none(cause).or_throw();
+  syncer->losses().require_none().or_throw();
   // Under the same guard, so that no other thread writes after the check.
   closed = true;
   syncer->abandon();
@@ -536,6 +534,10 @@ Handle Syncer::on_violation(Callback<void(const std::string& url, const Error&)>
 }
 
 void Syncer::poll() { impl_->runtime->poll(); }
+
+Pending<Unit> prepare_sign_out(Syncer& syncer, std::chrono::milliseconds timeout) {
+  return syncer.impl_->prepare_sign_out(timeout);
+}
 
 void trace_messages(Syncer& syncer, MessageTrace trace) {
   Syncer::Impl& impl = *syncer.impl_;

@@ -101,7 +101,8 @@ class Syncer::Impl {
   /// Deletes `impl`: at once, or after the callback or transaction that the calling thread is in.
   static void destroy(Impl* impl);
 
-  /// As Syncer::sign_out() and Syncer::wipe().
+  /// As syncline::prepare_sign_out(), Syncer::sign_out() and Syncer::wipe().
+  Pending<Unit> prepare_sign_out(std::chrono::milliseconds timeout);
   void sign_out(std::chrono::milliseconds timeout);
   void wipe();
   /// Throws kUnavailable once the syncer is closed.

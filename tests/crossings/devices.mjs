@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { DEADLINE, startHub, temporaryDirectory, unique } from "../e2e/support.mjs";
+import { DEADLINE, run, startHub, temporaryDirectory, unique } from "../e2e/support.mjs";
 import { Cable } from "./data/cable.mjs";
 import { patterns } from "./data/options.mjs";
 import { Program } from "./data/program.mjs";
@@ -148,10 +148,53 @@ const COLUMNS = {
     await assert.rejects(cell.call("sign out", { value: DEADLINE }), { code: "409 rejected_edits" });
     assert.deepEqual(await cell.call("reports"), ["403 denied"]);
   },
+
+  async "safe sign-out after a restore"(cell) {
+    const backup = await backUp();
+    await cell.sendAndLeave();
+    await restore(backup);
+    await cell.start(tokenOf("ann"));
+    await cell.call("sign out", { value: DEADLINE });
+    assert.equal(await cell.noteOnHub(), cell.note);
+    await cell.expectWiped();
+  },
+
+  async "safe sign-out of a lost object"(cell) {
+    await cell.sendAndLeave();
+    await restore(firstBackup);
+    // The device remembers the hub's answer.
+    for (const isOnline of [true, false]) {
+      await cell.leave();
+      if (!isOnline) cell.cable.refuse();
+      await cell.start(tokenOf("ann"));
+      await assert.rejects(cell.call("sign out", { value: DEADLINE }), { code: "409 unsent_edits" });
+    }
+    await cell.call("forget");
+    await cell.call("sign out", { value: DEADLINE });
+    await cell.expectGone(cell.secret, cell.note);
+  },
+
+  async "a new object in place of a lost one"(cell) {
+    await cell.sendAndLeave();
+    await restore(firstBackup);
+    await cell.meetNewObject();
+    assert.deepEqual(await cell.call("reports"), ["410 lost"]);
+    await cell.call("resume");
+    await cell.call("catch up");
+    assert.deepEqual(await carl.read(cell.url), { secret: cell.secret, note: cell.note, log: ["new"] });
+  },
+
+  async "a new object in place of a deleted one"(cell) {
+    await cell.sendAndLeave();
+    await carl.delete(cell.url);
+    await cell.meetNewObject();
+    assert.deepEqual(await cell.call("reports"), []);
+  },
 };
 
 /** These columns are about what a storage keeps. */
-const NEED_STORAGE = ["another user's offline start", "another user's offline start after a short run", "safe sign-out before an upgrade", "safe sign-out of a rejected edit"];
+const NEED_STORAGE = ["another user's offline start", "another user's offline start after a short run", "safe sign-out before an upgrade", "safe sign-out of a rejected edit",
+  "safe sign-out after a restore", "safe sign-out of a lost object", "a new object in place of a lost one", "a new object in place of a deleted one"];
 
 /** A token as an identity provider issues it. Only the hub knows the identity for its subject. */
 function tokenOf(name, seconds = 3600) {
@@ -204,6 +247,21 @@ class Cell {
     this.cable.plug();
   }
 
+  async sendAndLeave() {
+    this.cable.plug();
+    await eventually(() => this.call("connected"), true);
+    await this.call("catch up");
+    await this.leave();
+  }
+
+  /** Carl creates another object at the URL, and Ann's copy learns of that. */
+  async meetNewObject() {
+    await carl.create(this.url, { log: ["new"] }, { access: "open" });
+    await this.start(tokenOf("ann"));
+    await this.call("subscribe");
+    await eventually(() => this.call("read", { path: ["log"] }), ["new"]);
+  }
+
   async noteOnHub() {
     return (await carl.read(this.url)).note;
   }
@@ -244,11 +302,33 @@ async function eventually(read, expected) {
   assert.deepEqual(await read(), expected);
 }
 
+async function succeed(...words) {
+  const { status, stderr } = await run([...words, "--data", hub.data]);
+  assert.equal(status, 0, stderr);
+}
+
+async function backUp() {
+  const file = join(temporaryDirectory(), "backup.db");
+  await succeed("backup", file);
+  return file;
+}
+
+/** Restores the whole hub. Carl's copies must not bring anything back. */
+async function restore(backup) {
+  await Promise.all([carl.close(), hub.stop()]);
+  await succeed("restore", backup);
+  hub = await startHub({ data: hub.data, port: hub.port, more: ["--config", config] });
+  carl = startCarl();
+}
+
 const auth = { secret: randomUUID(), domain: "example.org", grants: [{ who: "*", object: "**", role: "writer" }] };
 const config = join(temporaryDirectory(), "hub.json");
 writeFileSync(config, JSON.stringify({ auth }));
-const hub = await startHub({ more: ["--config", config] });
-const carl = new Syncer({ url: hub.url, token: tokenOf("carl"), WebSocket, appVersion: 2 });
+let hub = await startHub({ more: ["--config", config] });
+const startCarl = () => new Syncer({ url: hub.url, token: tokenOf("carl"), WebSocket, appVersion: 2 });
+let carl = startCarl();
+await carl.create(unique());
+const firstBackup = await backUp();
 const programs = Object.fromEntries(ROWS.map(({ language }) => [language, new Program("Ann", language)]));
 test.after(async () => {
   for (const program of Object.values(programs)) program.close();

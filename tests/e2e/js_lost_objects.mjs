@@ -1,9 +1,11 @@
 // Which copies create an object again that the hub has lost, and with which rights.
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import test from "node:test";
+import { liveText } from "@syncline/client";
 import { until } from "./providers.mjs";
 import { connect, continues, id, startSite, waits } from "./restored_hub.mjs";
-import { temporaryDirectory } from "./support.mjs";
+import { DEADLINE, run, temporaryDirectory } from "./support.mjs";
 
 const URL = "acme/salaries";
 const SCHEMA = { properties: { ann: { type: "number" } } };
@@ -157,4 +159,152 @@ test("any copy creates an open object without an owner again", async (t) => {
   his.value.n++;
   await connect(bob);
   assert.deepEqual(await bob.read(URL), { n: 2 });
+});
+
+// ---- A real backup and restore. tests/crossings/devices.mjs has the cases that all languages share. ----
+
+/** Resolves to a site with a backup, and a function that restores it. */
+async function backedUpSite(t, before = (ann) => ann.create("acme/old")) {
+  t.mock.method(console, "warn", () => {});
+  const [site, file] = [await startSite(t), join(temporaryDirectory(), "hub.db")];
+  const command = async (name) => assert.equal((await run([name, file, "--data", site.data])).status, 0);
+  await site.ask("ann", before);
+  await command("backup");
+  return { site, restore: () => site.restart(() => command("restore")) };
+}
+
+test("signOut() keeps the closed copy of a lost object, until its owner has opened it", async (t) => {
+  const { site, restore } = await backedUpSite(t);
+  const ann = await site.tab("ann");
+  await ann.create(URL, { ann: 100 }, { access: "private" });
+  await ann.unsubscribe(URL);
+  await restore();
+  await connect(ann);
+  await assert.rejects(ann.signOut({ timeout: DEADLINE }), { reason: "unsent_edits", message: /salaries/ });
+  await ann.open(URL);
+  await ann.signOut({ timeout: DEADLINE });
+  assert.deepEqual(await site.ask("ann", (asking) => asking.read(URL)), { ann: 100 });
+});
+
+test("signOut() sends what a restore has taken from closed copies, a few at a time", async (t) => {
+  const urls = Array.from({ length: 30 }, (_, n) => `acme/${n}`);
+  const { site, restore } = await backedUpSite(t, (ann) => Promise.all(urls.map((url) => ann.create(url, { old: true }))));
+  const ann = await site.tab("ann");
+  await Promise.all(urls.map(async (url) => {
+    const { value } = await ann.subscribe(url);
+    delete value.old;
+    value.url = url;
+    await ann.unsubscribe(url);
+  }));
+  await restore();
+  await connect(ann);
+  let most = 0;
+  ann.socket.on("message", () => (most = Math.max(most, ann.subscriptions.objects.length)));
+  await ann.signOut({ timeout: DEADLINE });
+  assert.deepEqual(await site.ask("ann", (asking) => Promise.all(urls.map((url) => asking.read(url)))), urls.map((url) => ({ url })));
+  assert.equal(most, 8);
+});
+
+test("signOut() passes over copies that were deleted, withdrawn or not durable, and sends no join request", async (t) => {
+  const site = await startSite(t);
+  const [ann, bob] = [await site.tab("ann", { stored: false }), await site.tab("bob")];
+  const urls = ["acme/deleted", "acme/kicked", "acme/withdrawn", "acme/memory"];
+  for (const url of urls) {
+    await ann.create(url, { n: 1 }, { access: "private", invite: [id("bob")], durable: url !== "acme/memory" });
+    await bob.subscribe(url);
+    await bob.unsubscribe(url);
+  }
+  await Promise.all([ann.delete(urls[0]), ann.kick(urls[1], id("bob")), ann.removeMember(urls[2], id("bob")), ann.unsubscribe(urls[3])]);
+  await site.restart();
+  const onJoin = t.mock.fn(() => false);
+  (await ann.subscribe(urls[2])).handle("subscribe", onJoin);
+  await Promise.all([connect(ann), connect(bob)]);
+  await ann.ping();
+  await bob.signOut({ timeout: DEADLINE });
+  assert.deepEqual([await (await site.tab("bob")).objects(), onJoin.mock.callCount()], [[], 0]);
+});
+
+test("signOut() fails if a connected hub does not answer for a closed copy", async (t) => {
+  const ann = await (await startSite(t)).tab("ann");
+  await ann.create(URL);
+  await ann.unsubscribe(URL);
+  ann.socket.pause();
+  await assert.rejects(ann.signOut({ timeout: 10 }), { reason: "unsent_edits" });
+  ann.socket.resume();
+  await ann.signOut({ timeout: DEADLINE });
+});
+
+const reasonsOf = async (tab) => (await tab.rejected()).map(({ error }) => `${error.code} ${error.reason}`);
+
+for (const how of ["in memory", "stored", "reloaded", "in two tabs"]) {
+  test(`the owner's copy is kept if her second device has created the lost object afresh (${how})`, async (t) => {
+    const { site, restore } = await backedUpSite(t);
+    const initial = { title: "", notes: [] };
+    let ann = await site.tab("ann", { stored: how !== "in memory" });
+    let hers = await ann.open(URL, { initial });
+    Object.assign(hers.value, { title: "Pay", body: liveText("text") });
+    hers.value.notes.push({ id: "acknowledged" });
+    hers.doc.getText("draft").insert(0, "bold", { bold: true });
+    await hers.flush();
+    const second = how === "in two tabs" && (await site.tab("ann"));
+    const seconds = second && (await second.open(URL, { initial }));
+    await restore();
+    hers.value.notes.push({ id: "offline" });
+    await site.ask("ann", async (device) => (await device.open(URL, { initial })).value.notes.push({ id: "new" }) && device.flush());
+    if (how === "reloaded") {
+      await ann.close();
+      ann = await site.tab("ann", { offline: true });
+      hers = await ann.open(URL, { initial });
+    }
+    for (const [tab, copy] of second ? [[ann, hers], [second, seconds]] : [[ann, hers]]) {
+      await connect(tab);
+      await until(() => copy.value.title === "", "the new object");
+    }
+    if (how !== "in memory") {
+      await Promise.all([ann.save(), second && second.save()]);
+      ann = await site.tab("ann");
+      hers = await ann.open(URL);
+    }
+    assert.deepEqual(await reasonsOf(ann), ["410 lost"]);
+    const [edit] = await ann.rejected();
+    const notes = [{ id: "acknowledged" }, { id: "offline" }];
+    assert.deepEqual(Object.fromEntries(edit.writes.map(({ root, path, value, inserted }) => [path[0] ?? root, value ?? inserted])), { title: "Pay", notes, body: "text", draft: "bold" });
+    await ann.resume(edit);
+    await ann.flush();
+    assert.deepEqual(await ann.read(URL), { title: "Pay", notes: [{ id: "new" }, ...notes], body: "text" });
+    assert.deepEqual(hers.doc.getText("draft").toDelta(), [{ insert: "bold", attributes: { bold: true } }]);
+  });
+}
+
+test("a member's waiting copy is kept with its unsent edits, if the lost object is created afresh", async (t) => {
+  const { site, restore } = await backedUpSite(t);
+  const share = (content) => site.ask("ann", (ann) => ann.open(URL, { initial: content, access: "members" }).then(() => ann.setMember(URL, id("bob"), "editor")));
+  await share({ notes: ["first"] });
+  const bob = await site.tab("bob");
+  const his = await bob.open(URL);
+  await restore();
+  await connect(bob);
+  await waits(his, 404);
+  his.value.notes.push("waiting");
+  await share({ notes: [] });
+  await continues(his);
+  assert.deepEqual([await reasonsOf(bob), his.toJSON()], [["410 lost"], { notes: [] }]);
+  await bob.resume(his.rejected[0]);
+  await bob.flush();
+  assert.deepEqual(await bob.read(URL), { notes: ["first", "waiting"] });
+});
+
+test("the owner's copy is kept if another device wins the race to create the lost object", async (t) => {
+  const { site, restore } = await backedUpSite(t);
+  const ann = await site.tab("ann");
+  const hers = await ann.open(URL, { initial: { ann: 100 } });
+  await restore();
+  const { send } = ann.requests;
+  t.mock.method(ann.requests, "send", async function (request, options) {
+    if (request.type === "create") await site.ask("ann", (device) => device.open(URL));
+    return send.call(this, request, options);
+  });
+  await connect(ann);
+  await until(() => hers.value.ann === undefined, "the new object");
+  assert.deepEqual(hers.rejected.map(({ error, writes }) => [error.reason, writes[0].value]), [["lost", 100]]);
 });

@@ -24,9 +24,10 @@ syncline_ledger(releases releases)
 syncline_ledger(members members)
 syncline_ledger(restores restores)
 syncline_ledger(sign_outs sign_outs)
+syncline_ledger(lost_objects lost_objects)
 syncline_ledger(devices devices)
-# Its seeds wait real seconds.
-set_property(TEST ledger.devices APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=12)
+# Their seeds wait real seconds, or restore the hub.
+set_property(TEST ledger.devices ledger.lost_objects APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=12)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
 
 add_test(NAME ledger.peers

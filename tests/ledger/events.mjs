@@ -11,6 +11,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isWithin, kindOf, nodesOf, RULES, storedAt } from "./board.mjs";
 import { withValue } from "./edit.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
+import { loseObject } from "./lost_objects.mjs";
 import { Fault } from "./model.mjs";
 import { someMigration } from "./releases.mjs";
 import { signOut } from "./sign_outs.mjs";
@@ -117,12 +118,6 @@ async function revert({ hub, ledger }, _writer, fraction, path = []) {
   ledger.synced("reverter");
 }
 
-async function restart(run, writer, how) {
-  await writer.close(how);
-  run.copies.delete(writer);
-  await run.open(writer);
-}
-
 /** The hub gets the writer's edits, and the connection breaks before any answer arrives. */
 async function loseAnswers(run, writer) {
   await run.push(writer);
@@ -130,7 +125,7 @@ async function loseAnswers(run, writer) {
   await writer.settle();
 }
 
-const KILL = { isLocal: true, weight: 5, for: (writer) => writer.file, perform: (run, writer) => restart(run, writer, { crash: true }) };
+const KILL = { isLocal: true, weight: 5, for: (writer) => writer.file, perform: (run, writer) => run.restart(writer, { crash: true }) };
 
 export const EVENTS = {
   sync: { weight: 35, for: isClient, perform: (run, writer) => run.sync(writer) },
@@ -164,7 +159,7 @@ export const EVENTS = {
     async perform(run, writer) {
       await run.save(writer);
       await run.push(writer);
-      await restart(run, writer);
+      await run.restart(writer);
     },
   },
   // Until its next sync a client hears nothing, so a long wait makes its socket look dead.
@@ -224,11 +219,11 @@ export const EVENTS = {
     for: (writer) => writer.file || isTab(writer),
     async perform(run, writer) {
       await run.save(writer);
-      await restart(run, writer);
+      await run.restart(writer);
     },
   },
   "stall disk": { needs: "reloads", weight: 8, for: isTab, perform: (_run, writer) => writer.disk.stall() },
-  reload: { needs: "reloads", weight: 10, for: isTab, perform: (run, writer) => restart(run, writer, { crash: false }) },
+  reload: { needs: "reloads", weight: 10, for: isTab, perform: (run, writer) => run.restart(writer, { crash: false }) },
   crash: {
     needs: "reloads",
     weight: 5,
@@ -238,7 +233,7 @@ export const EVENTS = {
         edit.onlyOnHub = true;
         edit.mayBeLost ||= edit.delivered === Infinity;
       }
-      await restart(run, writer, { crash: true });
+      await run.restart(writer, { crash: true });
     },
   },
 
@@ -259,6 +254,9 @@ export const EVENTS = {
 
   "sign out": { needs: "sign-outs", weight: 10, for: (writer) => writer.file || isTab(writer), perform: (run, writer) => signOut(run, writer, { hasNetwork: true }) },
   "sign out on a dead link": { needs: "sign-outs", isLocal: true, weight: 10, for: (writer) => writer.file || isTab(writer), perform: (run, writer) => signOut(run, writer, { hasNetwork: false }) },
+
+  "lose the object": { needs: "lost objects", weight: 4, perform: loseObject },
+  "lose the object and sign out": { needs: "lost objects", weight: 4, for: isClient, perform: loseObject },
 
   "lose power": { needs: "device options", ...KILL },
   // After a real second without an acknowledgement, a program holds its next edits back.

@@ -66,6 +66,12 @@ export const PROFILES = {
     features: { "two places": 0.5, "sign-outs": 1, stalls: 0.5, offline: 0.8, reloads: 0.4, restarts: 0.4, undo: 0.2, compaction: 0.2, schema: 0.2, rules: 0.2, resuming: 0.3 },
     members: ALL_MEMBERS,
   },
+  lost_objects: {
+    steps: 40,
+    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.4], bob: ["javascript", 0.5], cat: ["cpp", 0.5], pam: ["python", 0.5], cid: ["c", 0.5] },
+    features: { "two places": 0.5, "lost objects": 1, "owner's copy": 0.4, stalls: 0.5, offline: 0.8, restarts: 0.4 },
+    members: ALL_MEMBERS,
+  },
   devices: {
     steps: 60,
     writers: { ann: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 1], pam: ["python", 0.6], cid: ["c", 0.7] },

@@ -8,6 +8,7 @@ import { INITIAL, LAYOUT, RULES, SCHEMA, toYjs } from "./board.mjs";
 import { chooseEdit, EDITS_MAX, halvesOf, performEdit } from "./edit.mjs";
 import { EVENTS } from "./events.mjs";
 import { Files } from "./files.mjs";
+import { OWNING_WRITER } from "./lost_objects.mjs";
 import { Fault, Ledger, userOf } from "./model.mjs";
 import { auditPresence } from "./presence.mjs";
 import { Releases } from "./releases.mjs";
@@ -70,9 +71,9 @@ export class Run {
   async #start() {
     const { seed, features, writers } = this.setup;
     clock.reset(new Chance(seed));
-    const doc = new Y.Doc();
-    for (const [key, value] of Object.entries(structuredClone(INITIAL))) doc.getMap("data").set(key, toYjs(LAYOUT.members[key], value));
-    await this.hub.create(doc, { schema: features.includes("schema") ? SCHEMA : undefined, rules: features.includes("rules") && RULES });
+    if (features.includes("lost objects")) await this.hub.backUp();
+    await this.hub.nextRoom();
+    await this.createObject();
     this.hub.secrets = features.includes("hidden paths") ? new Secrets(this.hub) : null;
     await this.hub.secrets?.start();
     Object.assign(this.ledger, { hasSecrets: Boolean(this.hub.secrets), hasSchema: features.includes("schema"), hasTabs: Object.values(writers).includes("second tab") });
@@ -91,6 +92,14 @@ export class Run {
       await this.sync(writer);
       await this.save(writer);
     }
+  }
+
+  createObject() {
+    const { features } = this.setup;
+    const doc = new Y.Doc();
+    for (const [key, value] of Object.entries(structuredClone(INITIAL))) doc.getMap("data").set(key, toYjs(LAYOUT.members[key], value));
+    const identity = features.includes("owner's copy") ? `hyperty://example.org/${OWNING_WRITER}` : undefined;
+    return this.hub.create(doc, { schema: features.includes("schema") ? SCHEMA : undefined, rules: features.includes("rules") && RULES, identity });
   }
 
   #newWriter(name, kind) {
@@ -152,6 +161,12 @@ export class Run {
     });
     await opening;
     if (this.setup.features.includes("presence")) await writer.setPresence({ name: writer.name, round: 1 });
+  }
+
+  async restart(writer, how) {
+    await writer.close(how);
+    this.copies.delete(writer);
+    await this.open(writer);
   }
 
   async save(writer) {

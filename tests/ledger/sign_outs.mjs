@@ -7,7 +7,7 @@ import { clock } from "./world/clock.mjs";
 const TIMEOUTS = { network: 60_000, deadLink: 10 };
 
 /** Lets the call finish. A program answers no other request meanwhile, so this moves only its frames. */
-async function outcomeOf(run, writer, hasNetwork) {
+export async function outcomeOf(run, writer, hasNetwork) {
   let outcome = null;
   const call = writer.signOut(hasNetwork ? TIMEOUTS.network : TIMEOUTS.deadLink).then((reason) => (outcome = { reason }));
   call.catch(() => (outcome = {}));

@@ -8,6 +8,7 @@
 #include "bus/edit_operations.hpp"
 #include "content/likeness.hpp"
 #include "syncline/peer_commands.hpp"
+#include "syncline/sign_out.hpp"
 
 namespace syncline::python {
 namespace {
@@ -269,6 +270,7 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
       {"set_schema", set_schema},
       {"get", get},
       {"flush", [](C c) { return c.syncer.flush(); }},
+      {"prepare_sign_out", [](C c) { return prepare_sign_out(c.syncer, c.duration("timeout")); }},
       {"catch_up", [](C c) { return c.syncer.catch_up(c.url()); }},
       {"save", [](C c) { return c.syncer.save(); }},
       {"resume", [](C c) { return c.syncer.resume(c.parked()); }},

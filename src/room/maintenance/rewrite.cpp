@@ -107,6 +107,9 @@ Result<Rewritten> rolled_back(const storage::Stored& current, const storage::Sto
   Head& head = state.head;
   const bool is_same = now.head.origin() == head.origin();
   if (is_same && !now.head.templates.empty()) head.templates = now.head.templates;
+  // The copies of an object that was deleted or replaced since the backup must not count as lost.
+  if (head.buried_nonces.empty())
+    head.buried_nonces = is_same ? now.head.buried_nonces : std::vector{now.head.nonce};
   const crdt::IdMap::Runs runs = state.rewrite(random, options.object_bytes);
 
   if (is_same && now.head.incarnation != head.incarnation &&

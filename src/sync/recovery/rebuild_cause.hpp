@@ -25,6 +25,8 @@ struct RebuildCause {
   /// The access rule that the hub named in its first rejection, if any.
   std::string rule;
   bool is_compacted = false;
+  /// Another object has the URL of a stored copy. The reply to `id_map` says why.
+  bool is_replaced = false;
   /// The hub has sent the map from the replica's IDs to the compacted ones.
   bool has_id_map = false;
   /// Another client's edit competes with a queued creation or move.

@@ -87,8 +87,10 @@ Result<void> Recovery::set_id_map(const Value& reply) {
     const Value* const value = reply.find(name);
     return value != nullptr && *value == Value(true);
   };
-  Compaction compaction{
-      .to = to->string(), .restored = flag("restored"), .rolled_back = flag("rolled_back")};
+  Compaction compaction{.to = to->string(),
+                        .restored = flag("restored"),
+                        .rolled_back = flag("rolled_back"),
+                        .lost = flag("lost")};
   if (map != nullptr && map->kind() == Value::Kind::kBinary) {
     SYNCLINE_TRY_ASSIGN(ids, crdt::IdMap::decode(map->binary()));
     compaction.ids = std::move(ids);
@@ -112,6 +114,9 @@ Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
     cause_.rejection = Error(Code::kGone, "recreated", copy.url + " was deleted and made anew");
     cause_.last_event = RebuildCause::Event::kRecreated;
   }
+  const bool was_replaced =
+      std::exchange(cause_.is_replaced, replaced && !cause_.is_compacted && edits.is_durable());
+  if (cause_.is_replaced && !was_replaced) return Step::kAskWhole;
   cause_.has_new_view =
       !copy.is_empty && access::view_of_copy(hub) != access::view_of_copy(copy.doc.state_vector());
   cause_.has_rival =
@@ -240,6 +245,12 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
 void Recovery::add_hub_losses(Outcome& out, const Copy& copy, const Kept& confirmed,
                               const Queue& queue, bool has_same_ids) const {
   crdt::Doc& hub = *out.rebased.doc;
+  // An object that was created from another copy may have all that the hub had acknowledged.
+  const auto is_lost = [&] {
+    return copy.was_missing ||
+           (cause_.is_replaced && compaction_ && compaction_->lost &&
+            !hub.state_vector().covers(base_document(confirmed, 0)->state_vector()));
+  };
   if (has_same_ids) {
     ParkedEdit& beyond = out.losses.emplace_back(
         find_beyond(confirmed, queue, copy.doc, hub, not_taken_back_.value_or(crdt::IdSet())));
@@ -249,7 +260,7 @@ void Recovery::add_hub_losses(Outcome& out, const Copy& copy, const Kept& confir
                                           "; other clients may restore it, but the hub rejects it "
                                           "from this one: " +
                                           out.why.message());
-  } else if (cause_.is_compacted ? compaction_->restored && !compaction_->ids : copy.was_missing) {
+  } else if (cause_.is_compacted ? compaction_->restored && !compaction_->ids : is_lost()) {
     crdt::Doc nothing({});
     const std::string message =
         cause_.is_compacted

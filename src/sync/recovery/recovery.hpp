@@ -68,6 +68,7 @@ class Recovery {
   /// since the next one deletes that content before the rebase has described it.
   bool has_rejected_restore() const { return not_taken_back_.has_value(); }
   bool needs_id_map() const { return cause_.is_compacted; }
+  bool is_replaced() const { return cause_.is_replaced; }
 
   /// Whether the coming rebase can start from the confirmed state and the rest of the hub's log.
   bool can_resume() const {
@@ -105,6 +106,8 @@ class Recovery {
     bool restored = false;
     /// `ids` leads across a restore of this object.
     bool rolled_back = false;
+    /// `to` is of another object, and the hub has never deleted the replica's.
+    bool lost = false;
   };
 
   /// The result refers to `copy`, `confirmed` and the ID map. `hub` is the state in `answer`.

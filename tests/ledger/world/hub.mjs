@@ -78,11 +78,15 @@ export class Hub {
     assert.equal(status, 0, stderr);
   }
 
-  /** Creates the object of a new run from a Y.Doc. Its content is version 2. */
-  async create(doc, { schema, rules }) {
+  /** Chooses the room of a new run. */
+  async nextRoom() {
     if (this.room) await this.request("DELETE", "");
     this.room = `board-${++this.#rooms}`;
-    await this.ok("POST", "", { objects: "", body: { url: this.room, access: rules ? { version: 2, rules } : "open", schema } });
+  }
+
+  /** Creates the run's object from a Y.Doc. Its content is version 2. */
+  async create(doc, { schema, rules, identity }) {
+    await this.ok("POST", "", { objects: "", identity, body: { url: this.room, access: rules ? { version: 2, rules } : "open", schema } });
     await this.ok("POST", "/update", { body: Y.encodeStateAsUpdate(doc) });
   }
 

@@ -57,7 +57,7 @@ export class Link {
     for (const frame of frames) connection.socket.send(frame);
     await roundTrip(connection.socket);
     this.hub.touch();
-    await this.hub.content();
+    await this.hub.content().catch((error) => error.code === 404 || Promise.reject(error)); // it may have lost the object
     return true;
   }
 

@@ -69,6 +69,11 @@ export class JavaScriptWriter {
     await turn();
   }
 
+  /** Lets the copy create its object, if the hub lacks that. */
+  allowCreation() {
+    return this.#syncer.open(this.hub.room);
+  }
+
   async select(only) {
     this.only = only;
     this.#syncer.subscribe(this.hub.room, { only }).catch(() => {}); // the page may end first

@@ -7,6 +7,7 @@ import { SynclineError } from "./error.js";
 export const OBJECT = "object";
 export const CREATION = "creation";
 export const EDIT = "edit/";
+export const LOST = "lost";
 export const MERGED = "merged/";
 export const REBUILT = "rebuilt";
 

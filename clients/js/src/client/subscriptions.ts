@@ -2,6 +2,7 @@
 import * as Y from "yjs";
 import { closedError, SynclineError } from "../base/error.js";
 import { CREATION, EDIT, OBJECT } from "../base/records.js";
+import { isTransient } from "../protocol/requests.js";
 import { editorDocuments } from "../document/duplicates.js";
 import { REJECTED } from "../rejected/rejected.js";
 import { Journal } from "../storage/journal.js";
@@ -89,6 +90,18 @@ export class Subscriptions {
     stored?.catch(() => {});
     await Promise.all(this.objects.map((object) => object.flush()));
     await stored;
+  }
+
+  /** Returns the URL of each copy, with a function that resolves when the hub has all of that copy. */
+  async uploads(): Promise<Map<string, () => Promise<void>>> {
+    const unqueued = new Set(this.store ? await this.unqueued(this.store) : []);
+    const urls = [...unqueued, ...this.unsent, ...(await this.urls())];
+    return new Map(
+      urls.map((url) => [
+        url,
+        () => (unqueued.has(url) ? this.flushCopy(url) : this.syncCopy(url)),
+      ]),
+    );
   }
 
   /** The URLs of the open objects with edits that the hub lacks, or which it has lost. */
@@ -189,7 +202,7 @@ export class Subscriptions {
 
   private async flushCopy(url: string): Promise<void> {
     const known = this.all.get(url);
-    const subscription = known ?? Object.assign(this.add(url, AS_STORED), { isBorrowed: true });
+    const subscription = this.borrow(url);
     const object = await subscription.opened;
     if (!subscription.tabs)
       throw new SynclineError(
@@ -200,6 +213,29 @@ export class Subscriptions {
     if (known) await subscription.tabs.collect();
     await object.flush();
     if (subscription.isBorrowed) await subscription.close().catch(() => {});
+  }
+
+  /** Waits for the hub's answer to the copy of `url`, which shows what a restored hub lacks, and sends that. */
+  private async syncCopy(url: string): Promise<void> {
+    // Without the right to read, a subscription would send the owner a join request.
+    if (!this.all.has(url) && (await this.isDenied(url))) return;
+    const subscription = this.borrow(url);
+    const object = await subscription.opened;
+    if (object.channel === 0 && !object.waiting && !object.ended)
+      await Promise.race([object.once("synced"), object.once("waiting"), object.once("ended")]);
+    await object.flush();
+    if (subscription.isBorrowed) await subscription.close().catch(() => {});
+  }
+
+  private isDenied(url: string): Promise<boolean> {
+    return this.session.requests.send({ type: "describe", url }, { repeatable: true }).then(
+      () => false,
+      (error: SynclineError) => (isTransient(error) ? Promise.reject(error) : error.code === 403),
+    );
+  }
+
+  private borrow(url: string): Subscription {
+    return this.all.get(url) ?? Object.assign(this.add(url, AS_STORED), { isBorrowed: true });
   }
 
   private add(url: string, intent: Intent, doc = new Y.Doc()): Subscription {

@@ -40,6 +40,7 @@ import { isConditional, mayWrite, sendEdit } from "../replica/edit.js";
 import type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from "../replica/edit.js";
 import type { Wire } from "../replica/wire.js";
 import type { Content, DataObject } from "./data_object.js";
+import { uploadAll } from "./final_upload.js";
 import { LiveLists } from "./live_list.js";
 import type { LiveList, WatchListOptions } from "./live_list.js";
 import { changeSchema } from "./schema_change.js";
@@ -91,7 +92,7 @@ export interface SubscribeOptions {
 }
 
 export interface SignOutOptions {
-  /** Milliseconds to wait for the hub to take the unsent edits. 5 s by default; may be Infinity. */
+  /** Milliseconds to wait for the hub to finish the next object. 5 s by default; may be Infinity. */
   timeout?: number;
 }
 
@@ -539,22 +540,22 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /**
-   * Sends all edits of this user, and then wipes. If that would lose an edit, it deletes nothing and the syncer goes on.
+   * Sends all that the hub lacks of this user's edits and copies, and then wipes. If that would lose an edit, it deletes nothing and the syncer goes on.
    * Without a token, it signs out the device's last user. Errors: 409 "unsent_edits" or "rejected_edits"; 401; those of `wipe`.
    */
   async signOut({ timeout = 5000, ...rest }: SignOutOptions = {}): Promise<void> {
     refuseUnknown(rest);
     if (typeof timeout !== "number" || !(timeout >= 0)) throw invalidOption("timeout", "a number of milliseconds");
-    let stored = await this.storedLosses();
-    let cause: Error | null = null;
-    if (stored.unsent.length + this.subscriptions.unsent.length > 0) {
-      this.reconnect();
-      await atMost(timeout, this.offline(this.flush().catch((error: Error) => (cause = error))));
-      stored = await this.storedLosses();
-    }
+    await this.resumed;
+    const uploads = this.state === "closed" ? new Map() : await this.subscriptions.uploads();
+    if (uploads.size > 0) this.reconnect();
+    const { unanswered, cause } = await uploadAll(uploads, (until) => this.offline(until), timeout);
+    // Offline, a copy counts as saved unless the hub is known to lack a part of it.
+    const inDoubt = this.state === "connected" ? unanswered : [];
+    const stored = await this.storedLosses();
     // The syncer closes in this turn, so no write comes between.
     requireNoLoss(
-      { ...stored, unsent: [...this.subscriptions.unsent, ...stored.unsent], rejected: [...stored.rejected, ...this.wire.rejected.list().map(({ url }) => url)] },
+      { ...stored, unsent: [...this.subscriptions.unsent, ...stored.unsent, ...inDoubt], rejected: [...stored.rejected, ...this.wire.rejected.list().map(({ url }) => url)] },
       cause ?? this.failure,
     );
     await this.closeAndWipe(requireNoLoss);
@@ -653,6 +654,9 @@ export class Syncer extends Emitter<SyncerEvents> {
       },
       get tentative() {
         return link.features.includes("tentative");
+      },
+      get idMaps() {
+        return link.features.includes("compaction");
       },
       ...writes,
       hub: this,

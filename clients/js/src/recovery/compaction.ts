@@ -10,6 +10,8 @@ export interface MapAnswer {
   restored?: boolean;
   /** The map leads across a restore of this object. */
   rolled_back?: boolean;
+  /** The hub has another object at this URL, and has never deleted that of the old incarnation. */
+  lost?: boolean;
 }
 
 /** By old incarnation, newest first. */

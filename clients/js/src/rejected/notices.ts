@@ -5,7 +5,7 @@ import { stateOf } from "../document/incarnation.js";
 import type { Refusal } from "./events.js";
 import { movedMeanwhile } from "./overtaken.js";
 import type { RejectedEdits } from "./rejected.js";
-import { describe } from "./resume/describe.js";
+import { describe, describeContent } from "./resume/describe.js";
 import type { Described } from "./resume/describe.js";
 import type { History } from "./resume/timeline.js";
 import { writesOf } from "./writes.js";
@@ -35,9 +35,7 @@ export class Notices {
 
   /** Whether the document is being replaced by another object at the same URL. */
   get replacing(): boolean {
-    return this.waiting.some(
-      ({ error }) => error.reason === "recreated" || error.reason === "exists",
-    );
+    return this.waiting.some(({ error }) => ["recreated", "exists", "lost"].includes(error.reason));
   }
 
   /** Keeps `writes` for the program, and queues their event. */
@@ -99,6 +97,11 @@ export class Notices {
     const writes = writesOf(stateOf(doc), doc);
     for (const write of writes) delete write.origin;
     this.add(error, [], writes);
+  }
+
+  /** Keeps all of `doc` as one edit, which can be resumed in another object. */
+  addLostCopy(error: SynclineError, doc: Y.Doc): void {
+    this.keep(error, [], describeContent(doc));
   }
 
   /** Queues the events for the edits that other tabs have kept as rejected. */

@@ -74,6 +74,9 @@ export class Attachment {
       await this.negotiate({});
     } catch (error) {
       this.phase = "idle";
+      const isLost = (error as SynclineError).code === 404 && replica.rights.metadata.durable;
+      if (isLost && replica.lineage.confirmed && !owner.object.ended)
+        replica.journal?.setLost(true);
       if (this.waitsAfter(error as SynclineError)) return;
       // A stored copy outlives a rejected token.
       const staysOffline = replica.journal && owner.handedOut && session.state() === "refused";

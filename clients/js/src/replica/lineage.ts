@@ -84,6 +84,17 @@ export class Lineage {
     );
   }
 
+  /** Whether the hub's `incarnation` is of another object than the one that it had confirmed. */
+  isReplacedBy(incarnation: string): boolean {
+    return this.confirmed && baseOf(this.incarnation) !== baseOf(incarnation);
+  }
+
+  /** Gives up creating the lost object again, and returns true. Copies that may all do so merge instead. */
+  yieldsToNewObject(): boolean {
+    if (!hasNoRightsToKeep(this.copy.rights.metadata)) this.creation = null;
+    return !this.creation;
+  }
+
   /** False if the document began with content of its own, which the hub's object never had. */
   beganAsHubObject(compaction: Compaction | null, clocks: Map<number, number>): boolean {
     const { creation } = this;

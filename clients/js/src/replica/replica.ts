@@ -14,7 +14,14 @@ import { Selection } from "../protocol/selection.js";
 import type { Cause } from "../document/changes.js";
 import { isUnusedRoom } from "../document/creation.js";
 import type { Creation } from "../document/creation.js";
-import { clocksOf, isOfAnother, markRefused, stateOf, unmarked } from "../document/incarnation.js";
+import {
+  baseOf,
+  clocksOf,
+  isOfAnother,
+  markRefused,
+  stateOf,
+  unmarked,
+} from "../document/incarnation.js";
 import { Remote } from "../document/remote.js";
 import { documentOf, tidiesUp } from "../document/updates.js";
 import { viewOf, viewOfDocument } from "../document/view_mark.js";
@@ -317,9 +324,18 @@ export class Replica {
       this.lineage.creation = null;
       this.continueAs(to);
     }
-    const { creation } = this.lineage;
     const from = this.lineage.incarnationAt(to);
-    const compaction = from === to ? null : this.compactions.get(from, to);
+    const isReplaced = this.lineage.isReplacedBy(to);
+    const mapped = from === to ? null : this.compactions.get(from, to);
+    if (isReplaced && !this.notices.replacing) {
+      if (!mapped && this.wire.idMaps) {
+        this.compactions.want(from);
+        return this.reopen();
+      }
+      if (mapped?.answer.lost) this.keepLostCopy(message);
+    }
+    const { creation } = this.lineage;
+    const compaction = isReplaced ? null : mapped;
     const isSameObject = this.lineage.beganAsHubObject(compaction, clocks);
     const sharesIds = isSameObject && !compaction;
     const changesView = viewOf(clocks) !== viewOfDocument(doc) && clocksOf(doc).size > 0;
@@ -383,6 +399,7 @@ export class Replica {
     this.selection.hold(viewOf(clocks));
     this.journal?.select(this.selection.held, this.selection.view);
     this.journal?.described(this.rights.metadata, position.incarnation);
+    this.journal?.setLost(false);
     const log = missing.map(({ update }) => update);
     // The hub rejects all edits of a reader, who would be told twice.
     const along = this.mayWrite ? clocksAlong(log, clocks, this.outbox.items) : [];
@@ -606,6 +623,20 @@ export class Replica {
     if (!isResent) this.recovery.settle(item, { kind: "rejected", error, paths, partly });
     if (!meetsRival(reason)) undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
     this.rebuild({ wait: !meetsRival(reason), isRejection: true });
+  }
+
+  /** Keeps the document as a rejected edit, because the hub has lost its object and has another one at that URL. */
+  private keepLostCopy({ position, state_vector }: Subscribed): void {
+    const { doc, lineage, recovery, url } = this;
+    if (!lineage.yieldsToNewObject()) return;
+    // Another tab has kept it, or the new object was created from a copy with all that was acknowledged.
+    const isKept = baseOf(this.compactions.stored.incarnation) === baseOf(position.incarnation);
+    if (isKept || !hasMore(this.confirmedDoc, state_vector, [])) return;
+    const message = `the hub had lost ${url}, and another object has since been created at that URL`;
+    recovery.abandon(doc);
+    this.unqueued.stored = null;
+    this.notices.addLostCopy(new SynclineError(410, "lost", message), doc);
+    recovery.begin({ wait: false });
   }
 
   /** Nothing of a deleted object may be mixed into the new one at its URL. */

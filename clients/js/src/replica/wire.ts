@@ -24,6 +24,8 @@ export interface Wire {
   readonly wholeUpdates: boolean;
   /** Whether the hub checks the moves that an update declares. */
   readonly moves: boolean;
+  /** Whether the hub accepts `id_map`. */
+  readonly idMaps: boolean;
   /** The receiver of each channel's messages. Replicas add and remove themselves. */
   readonly channels: Map<number, { received(message: Message): void }>;
   readonly rejected: RejectedEdits;

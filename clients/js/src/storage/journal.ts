@@ -2,6 +2,7 @@
 //
 //   object                 the metadata, incarnation, view and selected paths, once the hub has confirmed the object
 //   creation               the request that will create the object, until then
+//   lost                   the hub has answered that it does not know the object, and has not had it since
 //   rebuilt                "ID INCARNATION", with a new ID whenever a tab rebuilds the copy
 //   base/INCARNATION/ID    an update that the hub has (base.ts)
 //   edit/ID                a local update that the hub has not acknowledged (edit_record.ts)
@@ -22,6 +23,7 @@ import {
   decodeRecord,
   EDIT,
   encodeRecord,
+  LOST,
   MERGED,
   OBJECT,
   REBUILT,
@@ -213,6 +215,12 @@ export class Journal {
     this.delete(CREATION);
   }
 
+  /** Notes whether the hub has lost the object, so that a sign-out keeps this copy. */
+  setLost(isLost: boolean): void {
+    if (isLost) this.put(LOST, true);
+    else this.delete(LOST);
+  }
+
   /** Stores an update that the hub has. */
   received(update: Uint8Array): void {
     this.base.add(update);
@@ -312,7 +320,7 @@ export class Journal {
 
   /** Deletes the copy. Rejected edits, merged edits, crossings and reported units stay. */
   clear(): void {
-    for (const key of [OBJECT, CREATION, REBUILT, MAPS]) this.delete(key);
+    for (const key of [OBJECT, CREATION, LOST, REBUILT, MAPS]) this.delete(key);
     this.forget([...this.edits.keys()]);
     this.base.clear();
   }

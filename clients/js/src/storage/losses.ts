@@ -1,5 +1,6 @@
 // What deleting a user's data would lose.
 import { SynclineError } from "../base/error.js";
+import { LOST } from "../base/records.js";
 import { REJECTED } from "../rejected/rejected.js";
 import { editedIn, keysIn } from "./parts.js";
 import type { Storage } from "./storage.js";
@@ -18,8 +19,10 @@ export async function lossesIn(storage: Storage, prefixes: string[]): Promise<Lo
   const losses: Losses = { unsent: [], rejected: [] };
   for (const prefix of prefixes) {
     losses.unsent.push(...(await editedIn(storage, prefix)));
-    for (const [url, key] of await keysIn(storage, prefix))
+    for (const [url, key] of await keysIn(storage, prefix)) {
+      if (key === LOST) losses.unsent.push(url);
       if (key.startsWith(REJECTED)) losses.rejected.push(url);
+    }
   }
   return losses;
 }

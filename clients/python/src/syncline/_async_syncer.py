@@ -41,15 +41,13 @@ class AsyncSyncer(Calls, Awaiting):
         await self._end(self._close_session)
 
     async def sign_out(self, *, timeout: float = 5) -> None:
-        """Waits at most `timeout` seconds for the hub to take all edits, and then wipes.
+        """Waits until the hub has all edits and copies, and then wipes.
 
-        If that would lose an edit, it raises ConflictError with the reason "unsent_edits" or
-        "rejected_edits" instead, deletes nothing, and the syncer goes on.
+        It stops waiting when no object has finished for `timeout` seconds. If the wipe would lose
+        an edit, it raises ConflictError with the reason "unsent_edits" or "rejected_edits"
+        instead, deletes nothing, and the syncer goes on.
         """
-        if await self._end(self._try_sign_out):
-            return
-        with contextlib.suppress(Error):
-            await self.flush(timeout=timeout)
+        await self._perform(self._sign_out_request(timeout))
         await self._end(lambda: self._wipe_session(spares_edits=True))
 
     async def wipe(self) -> None:

@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import inspect
+import math
 import os
 import threading
 import weakref
@@ -300,15 +301,9 @@ class Connection(ABC):
             self._dispatcher.deliver()
         report_log_records()
 
-    def _try_sign_out(self) -> bool:
-        """Wipes, or returns False if edits are still to be sent."""
-        try:
-            self._wipe_session(spares_edits=True)
-        except Error as error:
-            if error.reason == "unsent_edits":
-                return False
-            raise
-        return True
+    def _sign_out_request(self, timeout: float) -> Request[None]:
+        """The wait before a sign-out. The library ends it, since each finished object extends it."""
+        return Request("prepare_sign_out", math.inf, {"timeout": _checked_timeout(timeout)})
 
     def _wipe_session(self, *, spares_edits: bool = False) -> None:
         try:

@@ -1,6 +1,5 @@
 """Syncer: the client whose requests block."""
 
-import contextlib
 import threading
 import time
 from typing import TYPE_CHECKING, Any
@@ -42,15 +41,13 @@ class Syncer(Calls, Blocking):
         self._close_session()
 
     def sign_out(self, *, timeout: float = 5) -> None:
-        """Waits at most `timeout` seconds for the hub to take all edits, and then wipes.
+        """Waits until the hub has all edits and copies, and then wipes.
 
-        If that would lose an edit, it raises ConflictError with the reason "unsent_edits" or
-        "rejected_edits" instead, deletes nothing, and the syncer goes on.
+        It stops waiting when no object has finished for `timeout` seconds. If the wipe would lose
+        an edit, it raises ConflictError with the reason "unsent_edits" or "rejected_edits"
+        instead, deletes nothing, and the syncer goes on.
         """
-        if self._try_sign_out():
-            return
-        with contextlib.suppress(Error):
-            self.flush(timeout=timeout)
+        self._perform(self._sign_out_request(timeout))
         self._wipe_session(spares_edits=True)
 
     def wipe(self) -> None:

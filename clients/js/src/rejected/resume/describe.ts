@@ -1,8 +1,9 @@
 // Leads from the writes of reports to their patches.
+import type * as Y from "yjs";
 import type { SynclineError } from "../../base/error.js";
 import { placeOf } from "../../document/insertions.js";
 import { deleteSetOf, itemAt, unitsIn } from "../../document/updates.js";
-import { Version } from "../../document/version.js";
+import { CURRENT, kindOf, Version } from "../../document/version.js";
 import { groupBy } from "../overtaken_groups.js";
 import type { Patch } from "./patch.js";
 import { PatchBuilder, surroundingsOf } from "./patch_builder.js";
@@ -33,6 +34,27 @@ export function describe(reports: Report[], history: () => History): Described[]
   for (const related of groupBy(reports, (report) => sourcesOf(report)[0]?.doc))
     describeInOneDocument(related, history).forEach((each, at) => parts.set(related[at]!, each));
   return reports.map((report) => parts.get(report)!);
+}
+
+/** Describes the content of `doc` as one edit of an empty document. */
+export function describeContent(doc: Y.Doc): Described {
+  const empty = new Version(() => false);
+  const builder = new PatchBuilder(empty, CURRENT, surroundingsOf(empty));
+  const writes: TracedWrite[] = [];
+  for (const [root, type] of doc.share) {
+    for (const [key, value] of CURRENT.members(type)) {
+      writes.push({ type: "set", root, path: [key], value: CURRENT.json(value) });
+      builder.add(CURRENT.member(type, key));
+    }
+    if (type._length === 0) continue;
+    const inserted =
+      kindOf(type) === "text"
+        ? (CURRENT.json(type) as string)
+        : CURRENT.elements(type).map(({ value }) => CURRENT.json(value));
+    writes.push({ type: "splice", root, path: [], index: 0, removed: 0, inserted });
+    builder.add(type._start);
+  }
+  return { writes, patch: builder.finish(doc, false) };
 }
 
 /** The groups come in the order of their paths, in which removed records get their old indexes back. */
