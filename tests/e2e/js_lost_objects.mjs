@@ -170,7 +170,7 @@ async function backedUpSite(t, before = (ann) => ann.create("acme/old")) {
   const command = async (name) => assert.equal((await run([name, file, "--data", site.data])).status, 0);
   await site.ask("ann", before);
   await command("backup");
-  return { site, restore: () => site.restart(() => command("restore")) };
+  return { site, file, restore: () => site.restart(() => command("restore")) };
 }
 
 test("signOut() keeps the closed copy of a lost object, until its owner has opened it", async (t) => {
@@ -307,4 +307,19 @@ test("the owner's copy is kept if another device wins the race to create the los
   await connect(ann);
   await until(() => hers.value.ann === undefined, "the new object");
   assert.deepEqual(hers.rejected.map(({ error, writes }) => [error.reason, writes[0].value]), [["lost", 100]]);
+});
+
+test("the copy of a deleted object is not kept if an earlier object is restored at its URL", async (t) => {
+  const { site, file } = await backedUpSite(t, (ann) => ann.create(URL, { ann: 1 }));
+  const ann = await site.tab("ann");
+  await ann.delete(URL);
+  const hers = await ann.create(URL, { ann: 2 });
+  await ann.goOffline();
+  await site.ask("ann", (device) => device.delete(URL));
+  const { status, stderr } = await run(["restore", file, "--hub", site.env.SYNCLINE_HUB, "--only", URL, "--replace"]);
+  assert.equal(status, 0, stderr);
+  hers.on("refused", () => {});
+  await connect(ann);
+  await until(() => hers.value.ann === 1, "the restored object");
+  assert.deepEqual(hers.rejected, []);
 });
