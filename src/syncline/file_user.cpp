@@ -1,9 +1,11 @@
 #include "syncline/file_user.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "access/claims.hpp"
+#include "access/login.hpp"
 #include "bus/address.hpp"
 #include "sync/replica_store.hpp"
 #include "sync/token_subject.hpp"
@@ -14,6 +16,26 @@ namespace {
 
 /// How long the token function and the hub together may delay a start that the file could serve.
 constexpr std::chrono::seconds kUserCheckTimeout{3};
+constexpr std::string_view kIdentityScheme = "hyperty://";
+
+/// Whether `claim`, or a member of it at any depth, is the text `subject`.
+bool holds_subject(const Value& claim, const std::string& subject) {
+  if (!claim.is_object()) return access::text_of_claim(claim) == subject;
+  return std::ranges::any_of(claim.members(), [&subject](const auto& member) {
+    return holds_subject(member.second, subject);
+  });
+}
+
+/// Whether a hub may name `owner` for a provider's token that lacks the owner's stored subject.
+bool may_be_owners(const Value& claims, const sync::StoreOwner& owner) {
+  // Without `sub`, the subject consists of claims that may have changed.
+  if (!owner.subject.empty() && claims.find("sub") != nullptr) return false;
+  if (owner.identity == bus::kAnonymous) return true;
+  // A hub makes the identity from one claim. Only the hub knows which.
+  const std::string_view rest = std::string_view(owner.identity).substr(kIdentityScheme.size());
+  const auto subject = access::subject_of(rest.substr(0, rest.find('/')), owner.identity);
+  return subject && holds_subject(claims, *subject);
+}
 
 }  // namespace
 
@@ -23,14 +45,13 @@ std::string FileUser::identify(SyncerOptions& options, const sync::StoreOwner& o
   if (!token || (token->empty() && !options.new_token)) return owner.identity;
   if (std::string bearer = access::bearer_of(*token); bus::identity_url(bearer).ok()) return bearer;
   const std::string subject = sync::subject_of(*token);
-  const bool is_comparable = !subject.empty() && !owner.subject.empty();
-  if (is_comparable && subject == owner.subject) return owner.identity;
+  if (!subject.empty() && subject == owner.subject) return owner.identity;
   try {
     const std::string named = ask_identity(options.hub, {options.proxy, options.headers}, *token,
                                            deadline - std::chrono::steady_clock::now());
     return named == bus::kAnonymous ? owner.identity : named;
   } catch (const Error& error) {
-    if (is_comparable)
+    if (!subject.empty() && !may_be_owners(access::payload_of(*token), owner))
       throw Error(
           Code::kConflict, "other_identity",
           "the data file belongs to " + owner.identity +

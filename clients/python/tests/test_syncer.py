@@ -307,20 +307,23 @@ def test_a_token_or_a_token_function_names_the_identity(tmp_path, url):
             syncline.Syncer(hub=hub.url, token=lambda: None)
 
 
+AUTH = {"secret": "s" * 32, "domain": "example.org"}
+
+
+def provider_token(claims):
+    def encoded(data):
+        return base64.urlsafe_b64encode(data).rstrip(b"=")
+
+    text = b".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
+    return (text + b"." + encoded(hmac.digest(AUTH["secret"].encode(), text, "sha256"))).decode()
+
+
 def test_a_data_file_opens_for_its_users_provider_token_even_if_that_has_expired(tmp_path):
-    secret = b"s" * 32
-
     def start(name, expires=2**32):
-        def encoded(data):
-            return base64.urlsafe_b64encode(data).rstrip(b"=")
+        token = provider_token({"sub": name, "exp": expires})
+        return syncline.Syncer(hub=hub.url, data=tmp_path / "ann.db", token=token)
 
-        parts = ({"alg": "HS256"}, {"sub": name, "exp": expires})
-        text = b".".join(encoded(json.dumps(part).encode()) for part in parts)
-        token = text + b"." + encoded(hmac.digest(secret, text, "sha256"))
-        return syncline.Syncer(hub=hub.url, data=tmp_path / "ann.db", token=token.decode())
-
-    auth = {"secret": secret.decode(), "domain": "example.org"}
-    with Hub(tmp_path, config={"auth": auth}) as hub:
+    with Hub(tmp_path, config={"auth": AUTH}) as hub:
         for expires in (2**32, 2**32, 1):
             with start("ann", expires) as syncer:
                 assert syncer.identity == identity("ann")
@@ -329,6 +332,59 @@ def test_a_data_file_opens_for_its_users_provider_token_even_if_that_has_expired
         for visitor in ("junk", lambda: "junk", lambda: "", lambda: None):
             with pytest.raises(syncline.UnauthenticatedError):
                 syncline.Syncer(hub=hub.url, data=tmp_path / "ann.db", token=visitor)
+
+
+@pytest.mark.parametrize(
+    ("name", "own", "other"),
+    [
+        ("ann", {"sub": "ann"}, {"sub": "bob", "friends": ["ann"]}),
+        ("auth0|65a3", {"sub": "auth0|65a3"}, {"sub": "auth0|65A3"}),
+        ("~~YS8vYg", {"sub": "a//b"}, {"sub": "a/b"}),
+        ("9007199254740993", {"sub": 9007199254740993}, {"sub": 9007199254740992}),
+        ("ann", {"sub": "1", "oid": "ann"}, {"sub": "2", "oid": "bob"}),
+        ("7", {"user": {"id": 7}}, {"user": {"id": 8}}),
+    ],
+)
+def test_a_data_file_that_no_hub_has_seen_opens_only_for_its_users_claims(
+    tmp_path, name, own, other
+):
+    with absent_hub() as hub:
+        options = {"hub": hub, "data": tmp_path / "ann.db"}
+        with syncline.Syncer(**options, identity=identity(name)) as first:
+            owner = first.identity
+        with raises(syncline.ConflictError, "other_identity"):
+            syncline.Syncer(**options, token=provider_token(other))
+        with syncline.Syncer(**options, token=provider_token(own)) as syncer:
+            assert syncer.identity == owner
+
+
+@pytest.mark.parametrize(
+    ("config", "first", "renewed", "other"),
+    [
+        ({"auth": AUTH}, {"sub": 1, "ver": 1}, {"sub": 1, "ver": 2}, {"sub": 2, "ver": 1}),
+        (
+            {"auth": {**AUTH, "subject_claim": "uid"}},
+            {"uid": "ann", "roles": []},
+            {"uid": "ann", "roles": ["editor"]},
+            {"uid": "bob", "roles": []},
+        ),
+        ({}, {"sub": "ann"}, {"sub": "ann", "roles": ["editor"]}, {"sub": "bob"}),
+    ],
+)
+def test_a_data_file_knows_its_user_offline_after_her_other_claims_have_changed(
+    tmp_path, config, first, renewed, other
+):
+    file = tmp_path / "ann.db"
+    with (
+        Hub(tmp_path, config=config) as hub,
+        syncline.Syncer(hub=hub.url, data=file, token=provider_token(first)) as syncer,
+    ):
+        owner = syncer.identity
+    with absent_hub() as hub:
+        with raises(syncline.ConflictError, "other_identity"):
+            syncline.Syncer(hub=hub, data=file, token=provider_token(other))
+        with syncline.Syncer(hub=hub, data=file, token=provider_token(renewed)) as syncer:
+            assert syncer.identity == owner
 
 
 def test_wipe_closes_the_syncer_and_deletes_its_data_file(connect, tmp_path, url):
