@@ -243,6 +243,57 @@ test("a syncer without objects may change its user, but sends no waiting edit of
   assert.deepEqual([await reading, await changing.read(url), changing.identity], [{}, {}, "hyperty://example.org/bob"]);
 });
 
+/** A syncer of Alice, whose session has ended. `become` sets the token and the network, and waits for the next attempt's outcome. */
+async function signedOut() {
+  let [token, Network, socket] = [tokenOf("alice"), WebSocket];
+  const Socket = function (...all) {
+    return (socket = new Network(...all));
+  };
+  const page = start({ token: () => token, WebSocket: Socket });
+  page.become = async (...next) => {
+    [token, Network] = next;
+    for (;;) {
+      page.reconnect();
+      const { state, error } = await within(page.once("state"), "an attempt");
+      if (state !== "connecting") return error?.reason ?? state;
+    }
+  };
+  await reaches(page, "connected");
+  token = "";
+  socket.terminate();
+  while (page.state !== "refused") await page.become("", WebSocket);
+  return page;
+}
+
+test("a request that waits offline after a 401 is not sent as the next user's", async () => {
+  const { url } = await start({ token: tokenOf("carol") }).create(unique(), {}, { access: "open" });
+  const page = await signedOut();
+  await page.become("", NoNetwork);
+  const refusal = assert.rejects(page.edit(url, [{ op: "set", pointer: "/by", value: "alice" }]), { code: 401, reason: "other_identity" });
+  await page.become(tokenOf("bob"), WebSocket);
+  await refusal;
+  assert.deepEqual(await page.read(url), {});
+});
+
+test("a request that the next user makes while he connects is sent as his", async () => {
+  const page = await signedOut();
+  const signIn = page.become(tokenOf("bob"), WebSocket);
+  const { owner } = await page.create(unique(), {});
+  assert.deepEqual([await signIn, owner], ["connected", "hyperty://example.org/bob"]);
+});
+
+test("a document that is edited after a 401 is not sent as the next user's", async () => {
+  const carol = start({ token: tokenOf("carol") });
+  const { url } = await carol.create(unique(), {}, { access: "open" });
+  const [page, doc] = [await signedOut(), new Y.Doc()];
+  await page.become("", NoNetwork);
+  doc.getMap("data").set("by", "alice");
+  const refusal = assert.rejects(page.subscribe(url, { doc }), { code: 401, reason: "other_identity" });
+  await page.become(tokenOf("bob"), WebSocket);
+  await refusal;
+  assert.deepEqual(await carol.read(url), {});
+});
+
 test("a kick deletes the copy that a closed tab has added to, and another denial keeps it", async () => {
   const [storage, owner] = [memoryStorage(), start({ token: tokenOf("carol") })];
   const [kicked, denied] = [await owner.create(unique(), {}, { access: "open" }), await owner.create(unique(), {}, { access: "open" })];

@@ -154,7 +154,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   private identityNow: string;
   /** The identity of the last connection, unless that was anonymous. */
   private lastUser = "";
-  /** Whether the hub has rejected the client for good since then, so that no request of that user is waiting. */
+  /** Whether the hub has rejected the last attempt for good, so that no request from before this attempt is waiting. */
   private wasRefused = false;
   /** Why the last connection or attempt has ended. Null while connected. */
   private failure: SynclineError | null = null;
@@ -694,8 +694,10 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   private stateChanged(state: ConnectionState, error: SynclineError | null): void {
-    if (state !== "connecting") this.failure = error;
-    this.wasRefused ||= state === "refused";
+    if (state !== "connecting") {
+      this.failure = error;
+      this.wasRefused = state === "refused";
+    }
     if (state !== "connected") {
       const why = error ?? new SynclineError(503, "unavailable", "the connection was lost");
       if (state !== "connecting") this.wire.files.disconnected(why);
@@ -714,7 +716,6 @@ export class Syncer extends Emitter<SyncerEvents> {
     if (user) return this.link.refuse(new SynclineError(401, "other_identity", `the objects of ${user} are open, but the hub names ${identity}: use a new Syncer`));
     if (earlier && !this.wasRefused) this.requests.failAll(new SynclineError(401, "other_identity", `the request was made as ${earlier}, but the hub now names ${identity}`), READS);
     this.lastUser = identity === ANONYMOUS ? "" : identity;
-    this.wasRefused = false;
     this.identityNow = identity;
     this.requests.connected();
     this.subscriptions.connected();

@@ -132,9 +132,10 @@ export class Requests {
     for (const nonce of [...this.pings.keys()]) this.ponged(nonce, error);
   }
 
+  /** `except` spares no patient request, since that subscribes with a document that may have edits. */
   failAll(error: SynclineError, except: MessageName[] = []): void {
-    for (const [id, { message }] of [...this.waiting])
-      if (!except.includes(message.type)) this.settle(id, error);
+    for (const [id, { message, patient }] of [...this.waiting])
+      if (patient || !except.includes(message.type)) this.settle(id, error);
   }
 
   ponged(nonce: number, error: SynclineError | null = null): void {
