@@ -35,9 +35,11 @@ void Syncer::Impl::note_connection(const Error* down) {
   // No warning: being offline is normal, and Python prints warnings by default.
   if (runtime->set_offline_cause(down != nullptr ? down->message() : ""))
     log::info("sync", down != nullptr ? "not connected: " + down->message() : "connected");
-  const bool same = connection && (down == nullptr ? connection->connected
-                                                   : connection->error &&
-                                                         connection->error->code() == down->code());
+  const bool same =
+      connection &&
+      (down == nullptr ? connection->connected
+                       : connection->error && connection->error->code() == down->code() &&
+                             connection->error->reason() == down->reason());
   if (same) return;
   connection = {.connected = down == nullptr,
                 .error = down != nullptr ? std::optional(*down) : std::nullopt};

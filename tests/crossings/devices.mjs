@@ -45,6 +45,18 @@ const COLUMNS = {
     await eventually(() => cell.noteOnHub(), cell.note);
   },
 
+  async "another user's token after an empty one"(cell) {
+    await cell.call("set token", { value: "" });
+    cell.cable.plug();
+    await eventually(() => cell.call("connection error"), "401 unauthenticated");
+    await cell.call("assign", { path: ["note"], value: "later" });
+    await cell.call("set token", { value: tokenOf("bob") });
+    await eventually(() => cell.call("connection error"), "401 other_identity");
+    assert.equal(await cell.noteOnHub(), undefined);
+    await cell.call("set token", { value: tokenOf("ann") });
+    await eventually(() => cell.noteOnHub(), "later");
+  },
+
   async "another user's start"(cell) {
     await cell.leave();
     if (cell.row.hasOneUser) {
@@ -79,6 +91,20 @@ const COLUMNS = {
     cell.cable.refuse();
     if (cell.row.hasOneUser) await assert.rejects(cell.start(tokenOf("bob")), { code: "409 other_identity" });
     else assert.deepEqual(await cell.start(tokenOf("bob")).then(() => cell.call("objects")), []);
+  },
+
+  async "another user's offline start after a first run offline"(cell) {
+    await cell.call("wipe");
+    await cell.leave();
+    cell.cable.refuse();
+    await cell.start(tokenOf("ann"), { identity: ANN });
+    await cell.leave();
+    cell.cable.refuse();
+    if (cell.row.hasOneUser) await assert.rejects(cell.start(tokenOf("bob")), { code: "409 other_identity" });
+    else assert.deepEqual(await cell.start(tokenOf("bob")).then(() => cell.call("objects")), []);
+    await cell.leave();
+    cell.cable.refuse();
+    await cell.start(tokenOf("ann", -600));
   },
 
   async kick(cell) {
@@ -151,7 +177,7 @@ const COLUMNS = {
 };
 
 /** These columns are about what a storage keeps. */
-const NEED_STORAGE = ["another user's offline start", "another user's offline start after a short run", "safe sign-out before an upgrade", "safe sign-out of a rejected edit"];
+const NEED_STORAGE = ["another user's offline start", "another user's offline start after a short run", "another user's offline start after a first run offline", "safe sign-out before an upgrade", "safe sign-out of a rejected edit"];
 
 /** A token as an identity provider issues it. Only the hub knows the identity for its subject. */
 function tokenOf(name, seconds = 3600) {
@@ -190,10 +216,10 @@ class Cell {
     return this.program.call(op, { url: this.url, ...fields });
   }
 
-  async start(token) {
+  async start(token, options = {}) {
     const { language, storage } = this.row;
     const data = storage && join(this.#folder, "device.db");
-    await this.program.start({ hub: `ws://127.0.0.1:${this.cable.port}`, token, data, ...this.row.options, ...(language === "javascript" && { storage }) });
+    await this.program.start({ hub: `ws://127.0.0.1:${this.cable.port}`, token, data, ...this.row.options, ...options, ...(language === "javascript" && { storage }) });
     this.isRunning = true;
   }
 
