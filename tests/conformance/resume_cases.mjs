@@ -74,6 +74,7 @@ export const CASES = {
     ours: [["remove", "/words/0"], ["remove", "/rows/0"]], theirs: [["move", "/words/0", "words"], ["move", "/rows/0", "done"]], then: [["remove", "/words/1"], ["remove", "/done/0"]],
   },
   "two removals of a record give no report": { ours: [["remove", "/todo/0"]], theirs: [["remove", "/todo/0"], ["push", "/done", { id: "a" }]], records: [] },
+  "a move is overtaken by a removal in its record": { ours: [MOVE], theirs: [["remove", "/todo/0/tags/0"]], error: "moved_meanwhile" },
   "an overtaken move fails": { ours: [MOVE], theirs: [TICK], error: "moved_meanwhile" },
   "a changed text blocks no other record": {
     ours: [["type", "/todo/0/notes", TYPING], ["set", "/todo/1/done", true]], theirs: [MOVE, MOVE, RETYPE], error: "text_changed", then: [["set", "/done/1/done", true]],
@@ -160,8 +161,21 @@ const REDONE = {
   "an overwrite": [(at) => ["set", `${at}/done`, true], "done"],
   "a removal": [(at) => ["remove", `${at}/tags/0`], "tags"],
 };
-for (const name of ["denied work keeps its kinds", "a removed record is put back", "a record is removed from a moved one", "a removal from a removed list is kept as a report"])
-  CASES[`${name}, also if it was redone`] = { ...CASES[name], redo: true };
+const ALSO_REDONE = [
+  "denied work keeps its kinds",
+  "a removed record is put back",
+  "a record is removed from a moved one",
+  "a removal from a removed list is kept as a report",
+  "a removal follows its record",
+  "a removal follows an unchanged value",
+  "a move is overtaken by a removal in its record",
+  "work before an overtaken move follows its record",
+  "work after an overtaken move follows its record",
+  "work around an overtaken move keeps its order",
+  "work before a move puts a removed record back",
+  "work after a move puts a removed record back",
+];
+for (const name of ALSO_REDONE) CASES[`${name}, also if it was redone`] = { ...CASES[name], redo: true };
 for (const [name, [editIn, member]] of Object.entries(REDONE)) {
   const [edit, records] = [editIn("/todo/2"), [["c", member]]];
   const redone = { ours: [edit], redo: true, records };

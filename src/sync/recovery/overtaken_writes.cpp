@@ -10,6 +10,7 @@
 #include "object/roots.hpp"
 #include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_removals.hpp"
+#include "sync/recovery/undone_edits.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 
@@ -241,6 +242,26 @@ crdt::IdSet initial_content(const Queue& queue, const crdt::Doc& local,
                              [&](crdt::ID id) { return units.contains(id) && has_seen(id); }));
   }
   return content;
+}
+
+NoWrites cancelled_writes(const UndoneEdits& undone, const Queue& queue, const crdt::Doc& local) {
+  if (undone.spared.empty()) return {};
+  crdt::IdSet in_place;
+  crdt::all_parts(local, undone.copies, [&](const crdt::UnitView* unit, const auto& part) {
+    if (unit == nullptr || unit->is_gc()) return true;
+    const std::optional<crdt::ID>& holder = unit->parent.holder;
+    if (!unit->deleted ||
+        (is_among(holder, undone.copies) && crdt::live_type_at(local, *holder) != nullptr))
+      in_place.add(part.client, part.clock, part.length);
+    return true;
+  });
+  crdt::IdSet units = undone.sources_of(in_place);
+  for (const Outbox::Entry& entry : queue)
+    if (!entry.refused && !entry.relayed)
+      units = minus(std::move(units), units_of(decoded(*entry.update)));
+  const crdt::IdSet copies = undone.copies_of(units);
+  units.add(copies);
+  return {copies, common(undone.spared, units)};
 }
 
 Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,

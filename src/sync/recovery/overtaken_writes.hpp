@@ -10,6 +10,8 @@
 
 namespace syncline::sync {
 
+struct UndoneEdits;
+
 /// The error for a move, or for a write inside an element, that another client's move has
 /// overtaken.
 Error moved_meanwhile(const std::string& what, const std::string& url);
@@ -43,6 +45,10 @@ struct NoWrites {
   crdt::IdSet inserted = {};
   crdt::IdSet deleted = {};
 };
+
+/// Returns the removals and copies that cancel out. The others count as they were made: a copy of
+/// what `queue` has written, and a removal that `local` shows as redone.
+NoWrites cancelled_writes(const UndoneEdits& undone, const Queue& queue, const crdt::Doc& local);
 
 /// Returns the writes of `queue` inside the live records of `local` that are `gone`. `local` is the
 /// `confirmed` state with `queue`. Rejected entries do not count, nor do those that a hub with the

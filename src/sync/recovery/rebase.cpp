@@ -209,7 +209,7 @@ class Rebaser {
       std::vector<crdt::Move>& moves = entry->tentative.moves;
       std::erase_if(moves, [this](const crdt::Move& move) { return only_inserts(move); });
       const bool is_outdated =
-          !has_reached(update, known_) && reapplier_->has_outdated_move(update, moves);
+          !moves.empty() && !has_reached(update, known_) && has_outdated_move(update, moves);
       if (is_outdated && !std::exchange(entry->refused, true)) entry->rejection = options_.outdated;
       if (options_.overruled && !is_cancelled && !entry->refused && !has_reached(update, known_) &&
           restore.overrules(update, entry->tentative.units)) {
@@ -240,7 +240,12 @@ class Rebaser {
   /// Sets the writes of `queue` that are inside removed records, and the others without a place.
   void describe_losses(const Queue& queue, Rebased& out) const {
     Overtaken inside = overtaken(queue);
-    if (const crdt::IdSet rest = minus(lost_, inside.units); !rest.empty())
+    const auto is_live = [this](crdt::ID old) { return is_live_type(old); };
+    Overtaken around;
+    if (reapplier_ && view_ == old_view_)
+      around =
+          find_writes_around_moves(before_, options_.confirmed, queue, undone_, is_live, accepted_);
+    if (const crdt::IdSet rest = minus(minus(lost_, inside.units), around.units); !rest.empty())
       out.placeless = object::restorable_difference(*without(before_, rest), before_);
     // A place that a compaction has dropped has a reason of its own.
     const bool is_compacted = !options_.has_same_ids && overlap(lost_, inside.units);
@@ -248,11 +253,7 @@ class Rebaser {
     report.insert(report.begin(), inside.changes.begin(), inside.changes.end());
     mark_groups(out.placeless, queue, before_);
     mark_groups(out.overtaken, queue, before_);
-    if (!reapplier_ || view_ != old_view_) return;
-    const auto is_live = [this](crdt::ID old) { return is_live_type(old); };
-    std::ranges::move(
-        find_writes_around_moves(before_, options_.confirmed, queue, is_live, accepted_),
-        std::back_inserter(out.overtaken));
+    std::ranges::move(around.changes, std::back_inserter(out.overtaken));
   }
 
   /// Whether the new document shows a shared type of the old one.
@@ -288,7 +289,7 @@ class Rebaser {
       const std::optional<crdt::ID> holder = crdt::unit_at(before_, old)->parent.holder;
       return old.clock < accepted_.get(old.client) && (!holder || is_live_type(*holder));
     };
-    NoWrites ignored = cancelled_writes(queue);
+    NoWrites ignored = cancelled_writes(undone_, queue, before_);
     ignored.inserted.add(initial_content(queue, before_, has_seen));
     return find_overtaken(
         before_, [this] { return options_.confirmed; }, queue, is_gone, {}, ignored);
@@ -321,26 +322,10 @@ class Rebaser {
   }
 
  private:
-  /// Returns the removals and copies that cancel out. The others count as they were made: a copy of
-  /// what `queue` has written, and a removal that was redone.
-  NoWrites cancelled_writes(const Queue& queue) const {
-    if (undone_.spared.empty()) return {};
-    crdt::IdSet in_place;
-    crdt::all_parts(before_, undone_.copies, [&](const crdt::UnitView* unit, const auto& part) {
-      if (unit == nullptr || unit->is_gc()) return true;
-      const std::optional<crdt::ID>& holder = unit->parent.holder;
-      if (!unit->deleted ||
-          (is_among(holder, undone_.copies) && crdt::live_type_at(before_, *holder) != nullptr))
-        in_place.add(part.client, part.clock, part.length);
-      return true;
-    });
-    crdt::IdSet units = undone_.sources_of(in_place);
-    for (const Outbox::Entry& entry : queue)
-      if (!entry.refused && !entry.relayed)
-        units = minus(std::move(units), units_of(decoded(*entry.update)));
-    const crdt::IdSet copies = undone_.copies_of(units);
-    units.add(copies);
-    return {copies, common(undone_.spared, units)};
+  /// Judges what `update` deletes by the sources of cancelled copies, which a compaction may lack.
+  bool has_outdated_move(crdt::Update update, std::span<const crdt::Move> moves) const {
+    update.deletes.add(undone_.sources_of(update.deletes));
+    return reapplier_->has_outdated_move(update, moves);
   }
 
   /// A restore undoes such an edit without a report, as if it had been acknowledged.

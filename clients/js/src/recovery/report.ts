@@ -8,6 +8,7 @@ import type { Queued } from "../queue/edit.js";
 import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../rejected/overtaken.js";
 import { OvertakenMoves } from "../rejected/overtaken_moves.js";
 import { removedElements } from "../rejected/overtaken_removals.js";
+import type { Effect } from "../rejected/resume/timeline.js";
 import { joinTypingRuns } from "../rejected/typing_runs.js";
 import type { Write } from "../rejected/writes.js";
 import { droppedWrites } from "./dropped_defaults.js";
@@ -65,12 +66,22 @@ function rejections({ steps, outcomes, docs }: Finished): Report[] {
 function lostPlaces(rebase: Finished): Report[] {
   const { docs, merges, origin, outcomes } = rebase;
   const moves = overtakenMoves(rebase);
-  const inCopies = new Set(standing(rebase).filter((item) => moves.writesOnlyInCopies(item)));
+  // An edit that an undo has cancelled in part may still have writes, such as a redo.
+  const whole = { ...rebase, isUndone: () => false };
+  const edits = standing(whole);
+  const cancelledIn = (doc: Y.Doc): Effect => {
+    const cancelled = rebase.undone.map((each) => each.cancelledIn(edits, doc));
+    return {
+      inserted: cancelled.flatMap(({ inserted }) => inserted),
+      deleted: cancelled.flatMap(({ deleted }) => deleted),
+    };
+  };
+  const inCopies = new Set(edits.filter((item) => moves.writesOnlyInCopies(item)));
   const aroundMoves = moves.isEmpty
     ? []
     : [
-        moves.writesInSources(unsent(rebase), docs.context.base),
-        moves.writesInCopies([...inCopies]),
+        moves.writesInSources(unsent(whole), docs.context.base, cancelledIn),
+        moves.writesInCopies([...inCopies], cancelledIn(docs.before)),
       ];
   const steps = rebase.steps.filter(
     ({ item, lost }) =>
@@ -81,7 +92,7 @@ function lostPlaces(rebase: Finished): Report[] {
   );
   const unrestored = lostIn(steps.filter(({ item }) => item.restores));
   const unplaced = lostIn(steps.filter(({ item }) => !item.restores));
-  const overtaken = origin.initial ? [] : overtakenWrites(rebase);
+  const overtaken = origin.initial ? [] : rebase.losses.overtaken(edits, cancelledIn(docs.before));
   const units = deletionsFrom(overtakenUnits(overtaken));
   const placeless = unplaced.filter((write) => !isAmong(write, units));
   // A place that a compaction has dropped has a reason of its own.
@@ -105,16 +116,6 @@ function lostPlaces(rebase: Finished): Report[] {
       report(movedMeanwhile("writes were", docs.context.url), writes),
     ),
   ].filter(({ writes }) => writes.length > 0);
-}
-
-/** An edit that an undo has cancelled in part may still have writes, such as a redo. */
-function overtakenWrites(rebase: Finished): Write[] {
-  const edits = standing({ ...rebase, isUndone: () => false });
-  const cancelled = rebase.undone.map((each) => each.cancelledIn(edits));
-  return rebase.losses.overtaken(edits, {
-    inserted: cancelled.flatMap(({ inserted }) => inserted),
-    deleted: cancelled.flatMap(({ deleted }) => deleted),
-  });
 }
 
 /** A restore undoes such an edit without a report, as if it had been acknowledged. */
@@ -153,9 +154,11 @@ function overtakenMoves({ docs, origin, steps, outcomes }: Finished): OvertakenM
     const outcome = outcomes.get(item);
     return outcome?.kind === "rejected" && outcome.error.reason === "moved_meanwhile";
   };
-  const isGone = (id: Y.ID): boolean =>
-    !Y.isDeleted(queue.written, id) && docs.targets.item(id)?.deleted !== false;
-  return new OvertakenMoves(docs.before, items, new Set(items.filter(isOutdated)), isGone);
+  const isShown = (id: Y.ID): boolean => docs.targets.item(id)?.deleted === false;
+  const sourceOf = (id: Y.ID): Y.ID => docs.ids.sourceOf(id);
+  const isGone = (id: Y.ID): boolean => !Y.isDeleted(queue.written, sourceOf(id)) && !isShown(id);
+  const outdated = new Set(items.filter(isOutdated));
+  return new OvertakenMoves(docs.before, items, outdated, { isGone, isShown, sourceOf });
 }
 
 /** Finds the removals that the hub's `updates` make too. Another client may have moved those elements. */
@@ -169,7 +172,7 @@ export function contestedIn(rebase: Finished, updates: Uint8Array[]): Contested 
   return {
     unsent: edits,
     elements: elements.filter((id) =>
-      ids.find(id) ? Y.isDeleted(deleted, ids.find(id)!) : ids.isDropped(id),
+      ids.find(id) ? Y.isDeleted(deleted, ids.find(id)!) : ids.isDropped(ids.sourceOf(id)),
     ),
   };
 }

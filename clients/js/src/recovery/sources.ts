@@ -1,7 +1,7 @@
 // Compares the moves of a queued edit with their sources in a rebuilt document.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import { idKey, insertionsOf, itemsIn, unitsOf } from "../document/insertions.js";
+import { idKey, idsIn, insertionsOf, itemsIn, unitsOf } from "../document/insertions.js";
 import type { Insertion } from "../document/insertions.js";
 import {
   deletionsFrom,
@@ -10,6 +10,7 @@ import {
   outside,
   rangeOf,
   structsIn,
+  unitAt,
   unitsIn,
 } from "../document/updates.js";
 import type { Deletions } from "../document/updates.js";
@@ -109,6 +110,9 @@ export class Sources {
     const dropped =
       sources.length > 0
         ? unitsIn(this.deleted)
+            .flatMap((units) =>
+              ids.yieldsAny(units) ? idsIn(units).map((id) => unitAt(ids.sourceOf(id))) : units,
+            )
             .flatMap((units) => ids.absent(units))
             .filter((gap) => ids.isDropped(gap))
         : [];

@@ -4,7 +4,7 @@
 // derives the same new ID, and finds an edit that another one has already reapplied. The hub may also have
 // accepted the original of a reapplied unit, which then stands for it.
 import * as Y from "yjs";
-import { isLive } from "../document/insertions.js";
+import { idKey, isLive } from "../document/insertions.js";
 import { predecessorsOf, successorOf, successorsOf } from "../document/successors.js";
 import { itemAt, rangeOf, structsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
@@ -32,8 +32,8 @@ const byClock = (a: { clock: number }, b: { clock: number }): number => a.clock 
 export class Translation {
   /** By old client and clock: the units that yield to a rival, and what stands for them. */
   private readonly yielded = new Map<number, Map<number, Y.ID | null>>();
-  /** The IDs of those that do so because an undo has cancelled them. They have no rival. */
-  readonly cancelled = new Set<string>();
+  /** By their IDs, those that do so because an undo has cancelled them: a copy's source, or the unit itself. They have no rival. */
+  readonly cancelled = new Map<string, Y.ID>();
   /** By old client. It holds while the new document has this many `clients`. */
   private readonly known = new Map<number, Clients & { clients: number }>();
 
@@ -52,6 +52,11 @@ export class Translation {
     if (!this.yielded.has(ours.client)) this.yielded.set(ours.client, new Map());
     this.yielded.get(ours.client)!.set(ours.clock, theirs);
   };
+
+  /** The source of a cancelled copy. Any other unit is its own. */
+  sourceOf(id: Y.ID): Y.ID {
+    return this.cancelled.get(idKey(id)) ?? id;
+  }
 
   yields(client: number, clock: number): boolean {
     return this.yielded.get(client)?.has(clock) ?? false;

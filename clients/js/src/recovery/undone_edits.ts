@@ -252,12 +252,12 @@ export class UndoneEdits {
 
   /**
    * The removals and copies that are no writes, since they cancel out. The others count as they were made:
-   * a copy of what `edits` have written, and a removal that was redone.
+   * a copy of what `edits` have written, and a removal that `doc` shows as redone.
    */
-  cancelledIn(edits: Edit[]): Effect {
+  cancelledIn(edits: Edit[], doc: Y.Doc): Effect {
     const written = deletionsFrom(edits.flatMap(({ update }) => unitsInserted(update)));
     const isInPlace = (copy: Y.ID): boolean => {
-      const item = itemAt(this.before, copy);
+      const item = itemAt(doc, copy);
       const holder = item && holderOf(item);
       return (
         item?.deleted === false ||
@@ -277,7 +277,7 @@ export class UndoneEdits {
 
   private give(old: Y.ID, now: Y.ID | null): void {
     this.ids.give(old, now);
-    this.ids.cancelled.add(idKey(old));
+    this.ids.cancelled.set(idKey(old), this.sourceOf(old));
   }
 
   private atHub(old: Units[]): Units[] {

@@ -2,11 +2,12 @@
 // made again, but its other edits of the record can. src/sync/recovery/overtaken_moves.cpp does the same.
 import * as Y from "yjs";
 import { idKey, isLive } from "../document/insertions.js";
-import { deletionsFrom, documentOf, structsIn, updateOf } from "../document/updates.js";
+import { deletionsFrom, documentOf, itemAt, structsIn, updateOf } from "../document/updates.js";
 import type { Move } from "../writing/move_log.js";
 import type { Edit } from "../queue/edit.js";
 import { writesOvertaken } from "./overtaken.js";
 import { holdersOf, unitsChangedBy } from "./overtaken_groups.js";
+import type { Effect } from "./resume/timeline.js";
 import type { Write } from "./writes.js";
 
 /** An update that only uses up the IDs of `update`. */
@@ -18,28 +19,38 @@ function withoutEffect(update: Uint8Array): Uint8Array {
   );
 }
 
+/** What the new document has for the units of the old one. */
+interface Rebuilt {
+  /** The hub had this type, and no longer has it. */
+  isGone: (id: Y.ID) => boolean;
+  isShown: (id: Y.ID) => boolean;
+  /** The source of a cancelled copy. Any other unit is its own. */
+  sourceOf: (id: Y.ID) => Y.ID;
+}
+
 export class OvertakenMoves {
   private readonly sources = new Set<string>();
   private readonly copies = new Set<string>();
 
-  /** `local` has applied `queue`, which includes the `outdated` moves. `isGone`: the hub had this type, and no longer has it. */
+  /** `local` has applied `queue`, which includes the `outdated` moves. */
   constructor(
     private readonly local: Y.Doc,
     private readonly queue: readonly Edit[],
     private readonly outdated: ReadonlySet<Edit>,
-    isGone: (id: Y.ID) => boolean,
+    { isGone, isShown, sourceOf }: Rebuilt,
   ) {
     // From the first source of each record to its last copy.
     const chains = new Map<string, Move>();
     for (const edit of queue) {
       for (const { from, to } of edit.declared?.moves ?? []) {
         const earlier = chains.get(idKey(from));
-        if (earlier || outdated.has(edit))
-          chains.set(idKey(to), { from: earlier?.from ?? from, to });
+        // A redo continues the move that was undone.
+        const first = earlier?.from ?? (edit.restored ? sourceOf(from) : from);
+        if (earlier || outdated.has(edit)) chains.set(idKey(to), { from: first, to });
       }
     }
     for (const { from, to } of chains.values()) {
-      if (!isLive(local, to) || !isGone(from)) continue;
+      if (!isLive(local, to) || !isGone(from) || isShown(to)) continue;
       this.sources.add(idKey(from));
       // Otherwise the report of a record around the copy may have these writes.
       if (!holdersOf(to, local).some(isGone)) this.copies.add(idKey(to));
@@ -51,16 +62,28 @@ export class OvertakenMoves {
   }
 
   /** The writes of `edits` before the moves. `local` has forgotten their places, so this needs the `confirmed` state. */
-  writesInSources(edits: Edit[], confirmed: Uint8Array[]): Write[] {
+  writesInSources(
+    edits: Edit[],
+    confirmed: Uint8Array[],
+    cancelledIn: (doc: Y.Doc) => Effect,
+  ): Write[] {
+    const moving = this.movingEdits();
     const unmoved = documentOf([
       ...confirmed,
-      ...this.queue.map((edit) =>
-        this.outdated.has(edit) ? withoutEffect(edit.update) : edit.update,
-      ),
+      ...this.queue.map((edit) => (moving.has(edit) ? withoutEffect(edit.update) : edit.update)),
     ]);
     for (const [name, root] of this.local.share)
       unmoved.get(name, root.constructor as typeof Y.AbstractType);
-    return writesOvertaken(edits, unmoved, (id) => this.sources.has(idKey(id)));
+    const placed = edits.filter(
+      (edit) =>
+        !moving.has(edit) && (edit.restored ?? []).every(({ copy }) => itemAt(unmoved, copy)),
+    );
+    return writesOvertaken(
+      placed,
+      unmoved,
+      (id) => this.sources.has(idKey(id)),
+      cancelledIn(unmoved),
+    );
   }
 
   /** An edit that also writes elsewhere was rejected whole, and must not be resumed in part. */
@@ -77,7 +100,20 @@ export class OvertakenMoves {
     );
   }
 
-  writesInCopies(edits: Edit[]): Write[] {
-    return writesOvertaken(edits, this.local, (id) => this.copies.has(idKey(id)));
+  writesInCopies(edits: Edit[], cancelled: Effect): Write[] {
+    return writesOvertaken(edits, this.local, (id) => this.copies.has(idKey(id)), cancelled);
+  }
+
+  /** The outdated moves, and all others that lead on from a source, such as an undo. */
+  private movingEdits(): Set<Edit> {
+    const [edits, records] = [new Set(this.outdated), new Set(this.sources)];
+    for (const edit of this.queue) {
+      for (const { from, to } of edit.declared?.moves ?? []) {
+        if (!records.has(idKey(from))) continue;
+        records.add(idKey(to));
+        edits.add(edit);
+      }
+    }
+    return edits;
   }
 }
