@@ -146,17 +146,27 @@ void RoomTable::lock(const std::string& url, const std::function<void(Result<voi
 }
 
 void RoomTable::start_task(const std::string& url, std::shared_ptr<Task> task) {
-  (loading_[url].task = std::move(task))->run_locked();
+  (loading_[url].holder = std::move(task))->run_locked();
 }
 
 void RoomTable::unlock(const std::string& url) {
   Loading& loading = loading_.at(url);
   // The task is the caller, so it must outlive this turn.
-  if (loading.task) ports_.executor.post([ended = std::move(loading.task)] {});
+  if (loading.holder) ports_.executor.post([ended = std::move(loading.holder)] {});
+  // After a rejected deletion, another load would only fail again.
+  if (const auto object = std::exchange(loading.unloadable, nullptr))
+    return reject_or_delete(url, *object);
   loading.waiting.empty() && loading.named.empty() ? void(loading_.erase(url)) : start_load(url);
 }
 
+void RoomTable::put_back(bus::Message request) {
+  Loading& loading = loading_.at(request.to);
+  loading.unloadable.reset();
+  loading.waiting.push_front(std::move(request));
+}
+
 void RoomTable::announce(const std::string& url) {
+  loading_.at(url).unloadable.reset();
   list_topics().notify(url);
   families_.publish_stored(url);
 }
@@ -343,8 +353,10 @@ void RoomTable::reject_or_delete(const std::string& url, Unloadable object) {
     const bool deletes = std::holds_alternative<bus::Delete>(message.body) ||
                          (is_damaged && std::holds_alternative<bus::Create>(message.body));
     // A precondition would need the document.
-    if (deletes && !message.precondition)
+    if (deletes && !message.precondition) {
+      loading_.at(url).unloadable = std::make_shared<const Unloadable>(object);
       return start_task(url, deletion({ports_, *this, url}, message, std::move(object), families_));
+    }
     refuse(message, object.error);
   }
   loading_.erase(url);
@@ -563,7 +575,7 @@ void RoomTable::close(std::function<void()> done) {
   const std::shared_ptr<void> barrier(
       nullptr, [all, &executor = ports_.executor](void*) { executor.post(std::move(*all)); });
   for (auto& [url, loading] : loading_)
-    if (loading.task || !loading.named.empty()) loading.barrier = barrier;
+    if (loading.holder || !loading.named.empty()) loading.barrier = barrier;
   std::vector<std::shared_ptr<room::Room>> rooms;
   for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
   // In a cluster, other hubs wait for these objects, and a snapshot would only delay them.

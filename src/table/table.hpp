@@ -94,12 +94,14 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
     std::vector<std::shared_ptr<const Naming>> named;
     /// Of with_room().
     std::vector<std::function<void(room::Room&)>> tasks;
-    /// Of close(), which waits for `task`, and for subdocuments that were named before.
+    /// Of close(), which waits for `holder`, and for subdocuments that were named before.
     std::shared_ptr<void> barrier;
     /// The room that lock() waits for.
     std::shared_ptr<room::Room> closing;
-    /// Set by start_task().
-    std::shared_ptr<Task> task;
+    /// The task that start_task() has given the lock.
+    std::shared_ptr<Task> holder;
+    /// Why it has no room, until the holder may have changed that.
+    std::shared_ptr<const Unloadable> unloadable;
     /// Set by abandon().
     bool outdated = false;
     /// A large create request among `waiting`, and the result of validating it on a worker.
@@ -132,9 +134,7 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
   bool is_current(const std::string& url) const override {
     return !closing_ && !loading_.at(url).outdated;
   }
-  void put_back(bus::Message request) override {
-    loading_.at(request.to).waiting.push_front(std::move(request));
-  }
+  void put_back(bus::Message request) override;
   /// Gives `task` the lock. REQUIRES: the object has no room, and no load or task is running.
   void start_task(const std::string& url, std::shared_ptr<Task> task);
   /// Posts `retry` when the last copy of the result is destroyed, unless it was released.

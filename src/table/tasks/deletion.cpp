@@ -39,10 +39,16 @@ class Deletion final : public RequestTask {
 
   Step inherit() {
     if (!head_.parent || head_.deleted_ms) return decide();
-    families_.look_up(*head_.parent, then(Next<Families::Rights>([this](Families::Rights rights) {
-      if (rights) head_.inherit(std::move(rights));
-      return decide();
-    })));
+    auto next = then(Next<>([this] { return decide(); }));
+    families_.look_up(*head_.parent,
+                      scope_.bind([this, next](const Result<Families::Rights>& rights) mutable {
+                        if (!rights.ok() && rights.error().code() != Code::kInternal)
+                          return next(Step(rights.error()));
+                        // It counts as unowned too if its parent's head is unreadable.
+                        if (!rights.ok()) head_.owner.clear();
+                        if (rights.ok() && *rights) head_.inherit(*rights);
+                        next(Step());
+                      }));
     return {};
   }
 
@@ -114,6 +120,7 @@ class Deletion final : public RequestTask {
   const Unloadable object_;
   Families& families_;
   stored::Head head_;
+  CallbackScope scope_;
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
-// Task: work on the stored form of one object, as a chain of asynchronous steps. A task that writes
-// holds the object's lock, so no room and no other task can write meanwhile.
+// Task: work on the stored form of one object, as a chain of asynchronous steps. Before it writes
+// to the object's own key, it must hold the lock, so that no room and no other task writes
+// meanwhile.
 #pragma once
 
 #include <memory>

@@ -51,6 +51,29 @@ TEST_F(DamagedObjectTest, OnlyTheOwnerDeletesIt) {
   EXPECT_EQ(bob_.take_one<bus::Refused>().code, Code::kGone);
 }
 
+TEST_F(DamagedObjectTest, RejectedDeletionsThatWaitTogetherShareOneLoad) {
+  damage_content();
+  storage_.loads = 0;
+  for (bus::RequestId id = 1; id <= 50; ++id)
+    bob_.send(kBoard, bus::Delete{.request = id, .url = kBoard});
+  run();
+  EXPECT_EQ(bob_.take_all<bus::Refused>().size(), 50U);
+  EXPECT_EQ(storage_.loads, 1);
+}
+
+TEST_F(DamagedObjectTest, ASubdocumentOfAnUnreadableParentCountsAsUnowned) {
+  const char* const page = "yjs://local/page";
+  subscribe(alice_);
+  alice_.update(alice_.make([](crdt::Map data) { data.set("p", crdt::Subdoc{.guid = "page"}); }));
+  run();
+  restart();
+  storage_.append({{.object = page, .seq = 1, .bytes = {9, 9, 9}}}, [](const auto&) {});
+  store(storage::RecordKind::kHead, 1, {7, 200});
+  bob_.send(page, bus::Delete{.request = 1, .url = page});
+  run();
+  EXPECT_TRUE(bob_.has<bus::Done>()) << bob_.names();
+}
+
 TEST_F(DamagedObjectTest, OnlyTheOwnerReplacesIt) {
   damage_content();
   const Bytes state = bob_.edit("b", 2);
