@@ -5,6 +5,7 @@
 #   tools/setup.sh browsers       Firefox and WebKit, for one job of `make soak`
 #   tools/setup.sh generators     openapi-generator and what its Go and Python clients need, for another
 #   tools/setup.sh file-systems   the programs that format XFS, btrfs and ext4, for a third
+#   tools/setup.sh litestream     Litestream from conda-forge, for a fourth; it needs micromamba
 #   tools/setup.sh ports-TARGET   the system's part of one target of `make ports` (tools/ports/setup.sh)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -100,5 +101,9 @@ case $1 in
   generators)
     python_requirements tests/e2e/generated_clients/requirements.txt .installed-generators
     openapi_generator ;;
+  litestream)
+    [ -x build/litestream/bin/litestream ] ||
+      micromamba create -q -y -p "$PWD/build/litestream" -c conda-forge litestream=0.5.10 >&2 ||
+      fail "micromamba could not install Litestream (is it installed, and conda-forge reachable?)" ;;
   ports-macos) python_requirements tests/ports/requirements.txt .installed-ports ;;
 esac

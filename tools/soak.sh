@@ -66,6 +66,10 @@ printf 'crossings_data node tests/crossings/data.mjs build/release/syncline --dr
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
 printf 'cluster_ledger env SYNCLINE_LEDGER_UPDATES=100000 SYNCLINE_LEDGER_FAULTS=30 node tests/e2e/cluster_ledger.mjs build/release/syncline\n' >>"$plan"
 printf 'file_systems node tests/e2e/file_systems.mjs build/release/syncline\n' >>"$plan"
+printf 'litestream node tests/e2e/litestream.mjs build/release/syncline build/litestream/bin/litestream\n' >>"$plan"
+for limit in data as config; do
+  printf 'memory_%s env SYNCLINE_MEMORY_LIMIT=%s SYNCLINE_LOAD_SECONDS=%d node tests/e2e/memory_load.mjs build/release/syncline\n' "$limit" "$limit" $((minutes * 60))
+done >>"$plan"
 printf 'file_kills env SYNCLINE_KILLS=30 node tests/e2e/files.mjs build/release/syncline\n' >>"$plan"
 printf 'cluster_file_kills env SYNCLINE_KILLS=30 node tests/e2e/cluster_applications.mjs build/release/syncline\n' >>"$plan"
 printf 'ClusterSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=-Partial*:Applications*:Conditions*\n' $((minutes * 100)) >>"$plan"
@@ -123,6 +127,7 @@ if planned build/tsan; then
 fi
 if planned build/releases; then tests/upgrade/build_release.sh "$released"; fi
 if planned '^file_systems '; then tools/setup.sh file-systems; fi
+if planned '^litestream '; then tools/setup.sh litestream; fi
 if planned '^browsers '; then tools/setup.sh browsers; fi
 if planned '^generated_clients '; then tools/setup.sh generators; fi
 

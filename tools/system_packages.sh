@@ -111,6 +111,7 @@ target() {
       programs want firefox-esr
       want WebKitWebDriver webkit2gtk-driver program WebKitWebDriver
       want Xvfb xvfb program Xvfb ;;
+    litestream) ;;
     file-systems)
       want mkfs.xfs xfsprogs program mkfs.xfs
       want mkfs.btrfs btrfs-progs program mkfs.btrfs

@@ -12,7 +12,9 @@ namespace {
 
 /// Enough that the hub stores many in one commit, and few enough to bound the memory of both sides.
 constexpr std::size_t kRequestsAtOnce = 128;
-/// The wait after the hub reports a rate limit.
+/// Of one item while the hub lacks memory. All but the first are made after a pause, and alone.
+constexpr int kMemoryAttempts = 3;
+/// The wait after the hub reports a rate limit, or lacks memory.
 constexpr std::chrono::seconds kRateLimitPause{1};
 
 }  // namespace
@@ -77,7 +79,9 @@ void BulkRun::collect() {
     if (const Result<void> outcome = finish(); outcome.ok()) {
       ++finished_;
       window_ = std::min(window_ + 1, kRequestsAtOnce);
-    } else if (outcome.error().code() == Code::kTooFast) {
+    } else if (outcome.error().code() == Code::kTooFast ||
+               (outcome.error().reason() == "memory" &&
+                ++memory_failures_[index] < kMemoryAttempts)) {
       retry_later(index, outcome.error());
     } else if (outcome.error().reason() == storage::kClusterFault &&
                repeated_.insert(index).second) {

@@ -6,6 +6,7 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -73,6 +74,7 @@ class BulkRun {
 
   std::deque<std::size_t> waiting_;
   std::set<std::size_t> repeated_;
+  std::map<std::size_t, int> memory_failures_;
   std::size_t running_ = 0;
   /// How many requests may run. It starts again from one after a rate limit.
   std::size_t window_;

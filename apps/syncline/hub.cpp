@@ -99,7 +99,7 @@ int serve(const Hub& arguments) {
     warn_of_unused_data(arguments);
     use_cluster(*nats, options);
   }
-  adapters::os::return_large_blocks();
+  adapters::os::configure_allocator();
   raise_file_limit(settings.limits.connections, options.threads);
   server::log_certificate(settings);
   const auto hub =

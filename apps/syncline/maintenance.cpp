@@ -265,7 +265,8 @@ int run(const Restore& arguments) {
                  backup + " is a client's data file, not a backup of a hub");
   };
   const adapters::Replacement restored =
-      adapters::restore_database(backup, arguments.data, decode).take_or_throw();
+      adapters::restore_database(backup, arguments.data, decode, stored::drop_offer)
+          .take_or_throw();
   const adapters::Findings& findings = restored.findings;
   print_findings(findings);
   print("restored " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +

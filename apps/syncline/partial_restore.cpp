@@ -16,6 +16,7 @@
 #include "stored/read_head.hpp"
 #include "stored/stored_codec.hpp"
 #include "table.hpp"
+#include "terminal.hpp"
 
 namespace syncline::command {
 namespace {
@@ -209,6 +210,58 @@ class BulkRestore final : public BulkRun {
   std::multiset<std::string> outcomes_;
 };
 
+/// Keeps the backup's deleted objects deleted.
+class TombstoneSender final : public BulkRun {
+ public:
+  TombstoneSender(Client& client, const RestorePlan& plan, bool is_dry_run)
+      : BulkRun(client, plan.tombstones.size(), "deleted object"),
+        tombstones_(plan.tombstones.begin(), plan.tombstones.end()),
+        is_dry_run_(is_dry_run) {}
+
+ private:
+  bool start(std::size_t index) override {
+    const auto& [url, head] = tombstones_[index];
+    const bus::Maintain request{
+        .url = url,
+        .op = op::kRestoreTombstone,
+        .arguments = Value::object({{"dry_run", is_dry_run_}}),
+        .bytes = share(stored::encode_stored({.head = head, .snapshot = {}, .tail = {}}))};
+    send(index, [&](sync::Syncer& syncer, const Report& report) {
+      syncer.query(request, [this, report](const Result<Value>& reply) {
+        report([this, reply] { return finish(reply); });
+      });
+    });
+    return true;
+  }
+
+  Result<void> finish(const Result<Value>& reply) {
+    // An older hub lacks the operation.
+    if (!reply.ok() && reply.error().code() != Code::kMalformed) return reply.error();
+    if (!reply.ok()) ++unsupported_;
+    if (reply.ok() && (*reply)["outcome"] == Value("deleted")) ++stored_;
+    return {};
+  }
+
+  std::string failure(std::size_t index) const override {
+    return "cannot mark " + tombstones_[index].first + " as deleted";
+  }
+  std::string successes() const override {
+    return std::to_string(stored_) + (is_dry_run_ ? " would be" : "") + " marked as deleted";
+  }
+  void show_summary(const std::string& line) override {
+    if (stored_ > 0) note(line.substr(0, line.size() - 1));
+    if (unsupported_ > 0)
+      note("the hub did not mark " + std::to_string(unsupported_) +
+           " objects as deleted, so clients may create them again: upgrade it, and repeat the "
+           "command");
+  }
+
+  const std::vector<std::pair<std::string, Bytes>> tombstones_;
+  const bool is_dry_run_;
+  std::size_t stored_ = 0;
+  std::size_t unsupported_ = 0;
+};
+
 }  // namespace
 
 adapters::KeySelection select_objects(const std::string& pattern) {
@@ -216,15 +269,18 @@ adapters::KeySelection select_objects(const std::string& pattern) {
   if (pattern.empty()) throw Usage{"--only is empty: name the objects, or give '**' for all"};
   return [glob = object_glob(pattern)](std::vector<storage::ListEntry> keys) {
     std::set<std::string> incarnations;
+    bool has_object = false;
     std::erase_if(keys, [&](const storage::ListEntry& key) {
       if (storage::is_attachment_key(key.object)) return false;
       if (key.object.find("://") == std::string::npos)
         throw Error(Code::kConflict, "--only needs the data of a hub, not of a client or peer");
       const bool matches = glob_match(glob, key.object);
       const Result<stored::Head> head = stored::read_head(key.object, key.head);
+      has_object |= !head.ok() && matches;
       if (!head.ok()) return !matches;
-      if (head->deleted_ms || !(matches || (head->parent && glob_match(glob, head->parent->url))))
-        return true;
+      if (!matches && !(head->parent && glob_match(glob, head->parent->url))) return true;
+      if (head->deleted_ms) return !head->restoring.empty();
+      has_object = true;
       incarnations.insert(head->origin().incarnation);
       return false;
     });
@@ -232,16 +288,16 @@ adapters::KeySelection select_objects(const std::string& pattern) {
       return storage::is_attachment_key(key.object) &&
              !incarnations.contains(incarnation_in(key.object));
     });
-    if (keys.empty()) throw Error(Code::kNotFound, "no stored object matches " + glob);
+    if (!has_object) throw Error(Code::kNotFound, "no stored object matches " + glob);
     return keys;
   };
 }
 
 void RestorePlan::add(const std::string& key, const storage::Stored& stored) {
-  std::size_t bytes = stored.snapshot.size();
-  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
+  const std::size_t bytes = stored::size_of(stored);
   if (!storage::is_attachment_key(key)) {
     const stored::Head head = stored::read_head(key, stored.head).value();
+    if (head.deleted_ms) return void(tombstones[key] = stored.head);
     objects[key] = {.outline = {.head = stored.head,
                                 .snapshot = {},
                                 .upto = stored::last_seq(stored),
@@ -270,6 +326,7 @@ int send_objects(const Restore& arguments, const std::string& backup, const Rest
     adapters::read_database(backup, [&](const adapters::KeyReader& read) {
       status = BulkRestore(hub, plan, read, arguments).run();
     }).or_throw();
+    if (TombstoneSender(hub, plan, arguments.dry_run).run() != kDone) status = kFailed;
   });
   return status;
 }

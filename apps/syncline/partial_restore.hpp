@@ -10,8 +10,8 @@
 
 namespace syncline::command {
 
-/// Selects the objects that match `pattern`, with their subdocuments, histories and files, but no
-/// deleted ones. Throws Usage; the selection throws if it is empty.
+/// Selects the objects that match `pattern`, with their subdocuments, histories and files, and the
+/// tombstones of deleted ones. Throws Usage; the selection throws if it has no object.
 adapters::KeySelection select_objects(const std::string& pattern);
 
 /// The keys to send, without their content.
@@ -37,6 +37,8 @@ struct RestorePlan {
 
   /// By URL.
   std::map<std::string, Object> objects;
+  /// The heads of deleted objects, by URL.
+  std::map<std::string, Bytes> tombstones;
   /// By incarnation.
   std::map<std::string, Attachments> attachments;
 };

@@ -93,10 +93,15 @@ void Bus::send(Message message) {
 
 void Bus::deliver(Message message) {
   if (!message.recipients.empty()) return deliver_to_each(std::move(message));
+  const RequestId request = monitor_ != nullptr ? request_of(message.body) : 0;
+  if (request >= Monitor::kFirstNumber) monitor_->routing(message);
   if (interceptor_ != nullptr && interceptor_->intercept(message)) return;
   if (holding_ && is_object(message.to) && shard_of(message.to) == shard_)
     return held_.push_back(std::move(message));
   if (gateway_ != nullptr && shard_of(message.to) == shard_ && gateway_->take(message)) return;
+  if (monitor_ != nullptr && is_request(message.body) && is_object(message.to) &&
+      shard_of(message.to) == shard_)
+    monitor_->delivering(message);
   const auto found = attached_.find(message.to);
   if (found == attached_.end()) {
     if (const std::size_t shard = shard_of(message.to); shard != shard_) {

@@ -14,6 +14,7 @@
 
 #include "bus/gateway.hpp"
 #include "bus/message.hpp"
+#include "bus/monitor.hpp"
 #include "syncline/handle.hpp"
 
 namespace syncline::bus {
@@ -85,6 +86,8 @@ class Bus {
 
   /// Null removes it.
   void set_interceptor(Interceptor* interceptor) { interceptor_ = interceptor; }
+  /// Null removes it.
+  void set_monitor(Monitor* monitor) { monitor_ = monitor; }
   /// The address that replies to a request for the canonical `url` come from.
   Address unalias(Address url) const {
     return interceptor_ != nullptr ? interceptor_->unalias(std::move(url)) : url;
@@ -119,6 +122,7 @@ class Bus {
   std::size_t shards_;
   Router router_;
   Interceptor* interceptor_ = nullptr;
+  Monitor* monitor_ = nullptr;
   std::deque<Message> queue_;
   std::vector<Message> held_;
   bool holding_ = false;

@@ -15,6 +15,7 @@ inline constexpr const char* kEraseIdentity = "erase_identity";
 inline constexpr const char* kRestoreBegin = "restore_begin";
 inline constexpr const char* kRestorePut = "restore_put";
 inline constexpr const char* kRestoreCommit = "restore_commit";
+inline constexpr const char* kRestoreTombstone = "restore_tombstone";
 }  // namespace maintenance_op
 
 inline bool is_maintenance(const Body& body, std::string_view op) {

@@ -43,7 +43,8 @@ bool needs_claim(const bus::Message& message) {
   const auto* const subscribe = std::get_if<bus::Subscribe>(&message.body);
   if (subscribe != nullptr) return subscribe->create_open;
   return std::holds_alternative<bus::Create>(message.body) || is_internal(message) ||
-         bus::is_maintenance(message.body, bus::maintenance_op::kRestoreBegin);
+         bus::is_maintenance(message.body, bus::maintenance_op::kRestoreBegin) ||
+         bus::is_maintenance(message.body, bus::maintenance_op::kRestoreTombstone);
 }
 
 bool names_member(const Value& access) {

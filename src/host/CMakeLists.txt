@@ -1,6 +1,7 @@
 syncline_find_dependency(zstd zstd.h)
 
 syncline_layer(host SOURCES
+  audit.cpp
   authorization_backend.cpp
   authorization_requests.cpp
   authorizer.cpp

@@ -6,12 +6,14 @@
 #include <vector>
 
 #include "bus/address.hpp"
+#include "host/audit.hpp"
 #include "host/authorizer.hpp"
 #include "host/hocuspocus.hpp"
 #include "host/sync_api_session.hpp"
 #include "host/tuning.hpp"
 #include "host/webhooks.hpp"
 #include "host/y_session.hpp"
+#include "stored/memory/share.hpp"
 
 namespace syncline::host {
 namespace {
@@ -38,6 +40,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
       logins_(executor, options.verifier ? *options.verifier : local_),
       links_(clock, options.verifier ? *options.verifier : local_, options.policy),
       bus_(options.shard, options.group ? options.group->size() : 1),
+      audit_(options.audits ? std::make_unique<Audit>(executor, bus_) : nullptr),
       authorizer_(std::make_unique<Authorizer>(executor, clock, random, bus_,
                                                first_thread_of(*this, options.shard))),
       shard_(executor, *this, bus_, *backlog_,
@@ -250,6 +253,9 @@ void Host::send_statistics(std::size_t home, std::uint64_t id) {
   if (const Quotas* quotas = ports_.quotas; shard == 0 && quotas != nullptr && quotas->enabled())
     statistics.quotas = quotas->counters();
   if (file_census_) statistics.files = file_census_->totals();
+  if (shard == 0) statistics.database_bytes = rooms_.ports().storage.database_bytes();
+  if (stored::MemoryBudget* const memory = rooms_.ports().memory; shard == 0 && memory != nullptr)
+    statistics.memory = {.used_bytes = memory->used(), .limit_bytes = memory->limit()};
   shard_.post(home, [id, shard, statistics](Host& self) {
     Collection& collection = self.collections_.at(id);
     collection.shards[shard] = statistics;

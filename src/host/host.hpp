@@ -33,6 +33,7 @@
 
 namespace syncline::host {
 
+class Audit;
 class Authorizer;
 class SyncApiSession;
 class Webhooks;
@@ -67,6 +68,8 @@ struct HostOptions {
   Quotas* quotas = nullptr;
   /// Shared too; null: memory is not limited.
   stored::MemoryBudget* memory = nullptr;
+  /// Whether administrative requests are logged.
+  bool audits = false;
 };
 
 /// What one host is doing and has done.
@@ -81,6 +84,13 @@ struct HostStatistics {
   std::optional<QuotaCounters> quotas = {};
   /// Of the whole storage; only in the first shard's.
   std::optional<table::FileTotals> files = {};
+  std::optional<std::uint64_t> database_bytes = {};
+  /// Of the whole process; only in the first shard's, and only if memory is limited.
+  struct Memory {
+    std::uint64_t used_bytes = 0;
+    std::uint64_t limit_bytes = 0;
+  };
+  std::optional<Memory> memory = {};
 };
 
 /// Identity. Thread: its executor.
@@ -180,6 +190,8 @@ class Host {
   Logins logins_;
   FileLinks links_;
   bus::Bus bus_;
+  /// Null unless HostOptions::audits.
+  const std::unique_ptr<Audit> audit_;
   const std::unique_ptr<Authorizer> authorizer_;
   Shard shard_;
   SessionGate gate_;

@@ -180,4 +180,11 @@ inline constexpr Duration kAuthorizationRetryAfterMost = seconds(60);
 /// How often expired answers are removed.
 inline constexpr Duration kAuthorizationSweep = seconds(10);
 
+// ---- audit
+
+/// How long an administrative request may lack a reply. Past it: its outcome is logged as unknown.
+inline constexpr Duration kAuditWait = seconds(60);
+/// Of a URL, identity or role in an audit line. Past it: the text is cut.
+inline constexpr std::size_t kAuditFieldBytes = 1024;
+
 }  // namespace syncline::host::tuning

@@ -108,6 +108,15 @@ void add_file_metrics(MetricsPage& page, const table::FileTotals& totals) {
   page.add(totals.bytes);
 }
 
+void add_memory_metrics(MetricsPage& page, const Shards& shards) {
+  page.begin("memory_bytes", "gauge", "The memory of the process that counts towards its limit.");
+  page.add(shards.front().memory->used_bytes);
+  page.begin("memory_limit_bytes", "gauge", "That limit.");
+  page.add(shards.front().memory->limit_bytes);
+  page.begin("memory_refusals_total", "counter", "Requests and updates that got 503 memory.");
+  page.add(sum_over(shards, [](const auto& shard) { return shard.counters.memory_refusals; }));
+}
+
 void add_port_metrics(MetricsPage& page, const Shards& shards, const PortStatistics& port) {
   page.begin("logins_rejected_total", "counter", "Requests and connections without a valid token.");
   page.add(sum_over(shards, &host::HostStatistics::logins_rejected));
@@ -163,6 +172,14 @@ std::string metrics_text(const Shards& shards, const PortStatistics& port) {
     page.add(shards[i].counters.updates, thread_label(i));
   page.begin("list_objects_examined_total", "counter", "Stored objects that lists have examined.");
   page.add(total(&room::Counters::list_examined));
+  page.begin("damaged_loads_total", "counter",
+             "Loads that met a damaged object. The log names it.");
+  page.add(total(&room::Counters::damaged_loads));
+  if (const std::optional<std::uint64_t> bytes = shards.front().database_bytes) {
+    page.begin("database_bytes", "gauge", "The size of the database, with its write-ahead log.");
+    page.add(*bytes);
+  }
+  if (shards.front().memory) add_memory_metrics(page, shards);
   if (shards.front().files) add_file_metrics(page, *shards.front().files);
   add_port_metrics(page, shards, port);
   if (shards.front().cluster) add_cluster_metrics(page, shards);

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 #include "base/executor.hpp"
 
@@ -41,6 +42,11 @@ struct Counters {
     update_bytes += bytes;
   }
 
+  /// Counts the answer to a request or update that failed with `reason`.
+  void rejected(std::string_view reason) {
+    if (reason == "memory") ++memory_refusals;
+  }
+
   /// What somebody wrote and others were sent.
   std::uint64_t updates = 0;
   std::uint64_t update_bytes = 0;
@@ -58,6 +64,8 @@ struct Counters {
   std::uint64_t list_examined = 0;
   /// Loaded objects at kNearlyFullPercent of the size limit or more.
   std::uint64_t objects_nearly_full = 0;
+  std::uint64_t memory_refusals = 0;
+  std::uint64_t damaged_loads = 0;
 };
 
 }  // namespace syncline::room

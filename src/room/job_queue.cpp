@@ -5,6 +5,7 @@
 
 #include "base/check.hpp"
 #include "crdt/inspect.hpp"
+#include "room/eviction.hpp"
 
 namespace syncline::room {
 
@@ -41,12 +42,19 @@ Handle JobQueue::after(Duration delay, std::function<void()> task) {
 
 void JobQueue::start(std::function<void()> job, std::function<void()> done) {
   SYNCLINE_CHECK(!running(), "a room runs one job at a time");
+  after_eviction(ports_, std::exchange(expected_bytes_, 0), job_,
+                 [this, job = std::move(job), done = std::move(done)]() mutable {
+                   begin_work(std::move(job), std::move(done));
+                 });
+}
+
+void JobQueue::begin_work(std::function<void()> job, std::function<void()> done) {
   std::optional<Handle> work = state_.memory->begin_work();
   if (!work) {
     job_ = ports_.executor.after(kMemoryRetry,
                                  [this, job = std::move(job), done = std::move(done)]() mutable {
                                    const Handle timer = std::exchange(job_, {});
-                                   start(std::move(job), std::move(done));
+                                   begin_work(std::move(job), std::move(done));
                                  });
     return;
   }

@@ -42,6 +42,9 @@ class JobQueue {
   bool is_unread() const { return unread_units_ > 0; }
   void mark_read() { unread_units_ = 0; }
 
+  /// Lets the next job unload idle rooms if it could not take `bytes` of memory beside them.
+  void expect(std::uint64_t bytes) { expected_bytes_ = bytes; }
+
   /// Calls `done(work())`: at once, or, if `large`, with `work` on a worker. Until `done`, the room
   /// changes nothing that `work` can see, so references to members stay valid. `work` may change
   /// the document, its guard, the authorship, the holders of client IDs, and the fields of its own
@@ -74,12 +77,15 @@ class JobQueue {
 
   /// Runs `job` on a worker, then `done` in a turn. REQUIRES: !running().
   void start(std::function<void()> job, std::function<void()> done);
+  /// The same, once the work of other objects leaves the memory for it.
+  void begin_work(std::function<void()> job, std::function<void()> done);
   std::function<void()> bind_free(std::function<void()> task);
 
   const Ports& ports_;
   const stored::ObjectState& state_;
   Turns& turns_;
   std::uint64_t unread_units_ = 0;
+  std::uint64_t expected_bytes_ = 0;
   bool large_ = false;
   Fifo<Deferred> deferred_;
   /// The memory that the running job may take.

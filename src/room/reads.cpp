@@ -147,7 +147,13 @@ void Reads::read(const bus::Message& message) {
     if (quick.ok() || quick.error().reason() != content::kConversionTooLarge)
       return answer(message, std::move(quick));
   }
-  room_.jobs.run(true, message, read_within(memory_max), answer);
+  stored::MemoryShare& memory = *room_.state.memory;
+  room_.jobs.expect(memory.read_bytes());
+  const auto read = [&memory, memory_max, read_within](const bus::Message& request) {
+    return memory.convert(memory_max, memory.read_bytes(),
+                          [&](std::uint64_t allowed) { return read_within(allowed)(request); });
+  };
+  room_.jobs.run(true, message, read, answer);
 }
 
 void Reads::describe(const bus::Message& message, bool has_history, Files& files) {

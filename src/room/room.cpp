@@ -2,6 +2,7 @@
 #include "room/room.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "access/warnings.hpp"
@@ -25,6 +26,17 @@ bool needs_structs(const bus::Message& message) {
          std::holds_alternative<bus::SetMember>(message.body) ||
          std::holds_alternative<bus::Kick>(message.body) ||
          std::holds_alternative<bus::Transfer>(message.body);
+}
+
+/// Whether handling `message` may read the structs at all. Deleting and leaving never do.
+bool may_wake(const bus::Message& message) {
+  if (const auto* subscribe = std::get_if<bus::Subscribe>(&message.body))
+    return subscribe->state_vector.size() > 1 || !subscribe->only.is_null();
+  return needs_structs(message) || std::holds_alternative<bus::Read>(message.body) ||
+         std::holds_alternative<bus::Edit>(message.body) ||
+         std::holds_alternative<bus::Describe>(message.body) ||
+         std::holds_alternative<bus::Inspect>(message.body) ||
+         std::holds_alternative<bus::History>(message.body);
 }
 
 /// Whether handling `message` may add a version or read one.
@@ -66,6 +78,8 @@ Room::Room(Ports ports, RoomEvents& events, stored::ObjectState state)
 
 Room::~Room() {
   if (ports_.workers == nullptr || jobs_.running() || !jobs_.is_large()) return;
+  // Other work is waiting for this memory.
+  if (ports_.memory != nullptr && ports_.memory->is_evicting()) return;
   // Freeing a large document takes long too.
   state_.guard.reset();
   ports_.workers->run(ports_.executor, [doc = std::shared_ptr(std::move(state_.doc))] {}, {})
@@ -114,6 +128,9 @@ void Room::answer_as_missing(bus::Message message) {
 }
 
 void Room::dispatch(const bus::Message& message) {
+  if (jobs_.is_unread() && (may_wake(message) || gate_.reads_data(message)) &&
+      !state_.memory->wake(*state_.doc))
+    return wake_after_eviction(message);
   if (jobs_.is_unread() && (needs_structs(message) || gate_.reads_data(message)))
     return materialize(message);
   if (concerns_history(message) && !history_.follow_configuration())
@@ -187,6 +204,15 @@ void Room::dispatch(const bus::Message& message) {
           SYNCLINE_CHECK(false, "the gate lets only messages to rooms pass");
       },
       message.body);
+}
+
+void Room::wake_after_eviction(const bus::Message& message) {
+  jobs_.expect(std::numeric_limits<std::uint64_t>::max());
+  jobs_.run(
+      true, message, [this](const bus::Message&) { return state_.memory->wake(*state_.doc); },
+      [this](const bus::Message& waiting, bool fits) {
+        fits ? dispatch(waiting) : writes_.reject(waiting, stored::no_memory());
+      });
 }
 
 void Room::materialize(const bus::Message& message) {

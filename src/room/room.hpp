@@ -119,6 +119,8 @@ class Room final : public std::enable_shared_from_this<Room>,
   void dispatch(const bus::Message& message);
   /// Reads the structs of a lazily loaded document, then dispatches `message`.
   void materialize(const bus::Message& message);
+  /// Dispatches `message` if the structs fit into memory without the idle rooms.
+  void wake_after_eviction(const bus::Message& message);
   void create_again(const bus::Message& message, const bus::Create& request);
   void answer_created(const bus::Message& message);
   void subscribe(const bus::Message& message, const bus::Subscribe& subscribe);

@@ -38,6 +38,7 @@ void RoomServices::send(const bus::Address& to, bus::Body body) const {
 }
 
 void RoomServices::refuse(const bus::Message& request, const Error& error, std::string rule) const {
+  ports.counters.rejected(error.reason());
   if (const bus::Update* update = std::get_if<bus::Update>(&request.body)) {
     send(request.from, bus::UpdateRefused{.sequence = update->sequence,
                                           .code = error.code(),

@@ -246,5 +246,10 @@ inline constexpr std::size_t kRevertRounds = 4;
 
 /// How often a job that waits for memory asks again.
 inline constexpr Duration kMemoryRetry = std::chrono::milliseconds(10);
+/// How often it asks whether the idle rooms are unloaded.
+inline constexpr Duration kEvictionPoll = std::chrono::milliseconds(1);
+/// What writing an editor's document usually takes for each byte of Markdown or XML, and of JSON.
+inline constexpr std::uint64_t kTextConversionFactor = 256;
+inline constexpr std::uint64_t kJsonConversionFactor = 16;
 
 }  // namespace syncline::room

@@ -10,6 +10,7 @@
 #include "server/cluster_copier.hpp"
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
+#include "stored/read_head.hpp"
 
 namespace syncline::server {
 namespace {
@@ -143,7 +144,8 @@ ClusterRestore copy_to_cluster(const adapters::NatsOptions& nats, const std::str
 
   ClusterRestore restore;
   std::size_t started = 0;
-  const auto copy = [&](const std::string& url, const storage::Stored& stored) -> Result<void> {
+  const auto copy = [&](const std::string& url, storage::Stored stored) -> Result<void> {
+    stored::drop_offer(url, stored.head);
     progress(started++, summary.entries);
     SYNCLINE_TRY_ASSIGN(done, copier.begin_copy());
     if (!present.contains(url)) {

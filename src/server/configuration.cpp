@@ -10,6 +10,7 @@
 #include "hub/responses.hpp"
 #include "server/auth_section.hpp"
 #include "server/files.hpp"
+#include "server/secrets.hpp"
 
 namespace syncline::server {
 namespace {
@@ -72,9 +73,10 @@ std::string known_keys() {
   return keys;
 }
 
-void read_sections(const Value& file, const Reading& reading, Settings& out) {
+void read_sections(Value file, const Reading& reading, Settings& out) {
   if (!file.is_object())
     throw Error(Code::kMalformed, "expected a JSON object with any of the keys " + known_keys());
+  const bool has_secrets = resolve_secrets(file);
   Value policy = Value::object();
   for (const auto& [key, value] : file.members()) {
     if (const auto* const section = std::ranges::find(kSections, key, &Section::key);
@@ -87,9 +89,7 @@ void read_sections(const Value& file, const Reading& reading, Settings& out) {
                   "unknown field " + hub::quote(key) + ": expected one of " + known_keys());
   }
   out.policy = access::Policy::parse(policy).take_or_throw();
-  const Value* const auth = file.find("auth");
-  if (!out.webhooks.empty() || out.authorization || out.link_secret ||
-      (auth != nullptr && auth->find("secret") != nullptr))
+  if (has_secrets)
     if (const auto warning = exposure_warning(reading.path)) reading.warnings.push_back(*warning);
   if (out.provider) out.policy.set_login(std::make_shared<access::Login>(out.provider->login));
 }

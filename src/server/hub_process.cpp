@@ -25,12 +25,6 @@ std::function<Handle()> make_lock() {
   };
 }
 
-/// The default needs 1.5 GiB. Another value is the operator's choice.
-std::uint64_t conversion_limit(const hub::Limits& limits, const stored::MemoryBudget& memory) {
-  if (limits.conversion_bytes != room::kConversionBytes) return limits.conversion_bytes;
-  return std::min(room::kConversionBytes, memory.limit() / 3);
-}
-
 }  // namespace
 
 HubProcess::HubProcess(HubProcessOptions options)
@@ -38,7 +32,7 @@ HubProcess::HubProcess(HubProcessOptions options)
           [bytes = options.settings.limits.memory_bytes] {
             return bytes != 0 ? bytes : adapters::os::memory_limit();
           },
-          make_lock()),
+          make_lock(), {adapters::os::memory_used, adapters::os::trim_heap}),
       quotas_(make_lock()),
       threads_(options.threads),
       keys_(options.http_client) {
@@ -133,7 +127,7 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .handshake = options.hub.limits.handshake,
                           .stalled = options.hub.limits.stalled,
                           .object_bytes = options.hub.limits.object_bytes,
-                          .conversion_bytes = conversion_limit(options.hub.limits, memory_),
+                          .conversion_bytes = options.hub.limits.conversion_bytes,
                           .files = options.hub.limits.files,
                           .cluster = thread.cluster.get(),
                           .workers = &workers_,
@@ -141,7 +135,8 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .shard = shard,
                           .replicator = peer_ ? &peer_->replicator() : nullptr,
                           .quotas = &quotas_,
-                          .memory = peer_ ? nullptr : &memory_});
+                          .memory = peer_ ? nullptr : &memory_,
+                          .audits = !peer_});
     if (shard == 0 && !options.cluster)
       default_link_secret_ = host::draw_link_secret(thread.runtime.random());
     if (options.http_client) thread.http_client = options.http_client(executor);

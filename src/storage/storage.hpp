@@ -68,6 +68,14 @@ struct ListEntry {
   friend bool operator==(const ListEntry&, const ListEntry&) = default;
 };
 
+/// What Storage::scrub() removes. Each includes the one before it.
+enum class Scrub : std::uint8_t {
+  /// Earlier heads, and dropped records and snapshots.
+  kContent,
+  /// The names of authors that no record has. Finding those reads all records.
+  kAuthors,
+};
+
 /// Thread: calls and callbacks happen on the executor that the storage was made for. Callbacks
 /// never come from inside the call itself. Those of appends come in order of the calls; any other
 /// one comes after those of the appends made before its call. A callback may destroy the storage; a
@@ -114,6 +122,11 @@ class Storage {
   /// `glob` (base/glob.hpp; empty: all). Sees every append made before the call.
   virtual void list(const std::string& glob, const std::string& after, std::size_t limit,
                     std::function<void(Result<std::vector<ListEntry>>)> done) = 0;
+
+  /// Starts to remove from the storage's files what earlier calls have replaced or dropped.
+  virtual void scrub(Scrub /*what*/) {}
+  /// The size of the storage's files; nullopt if it has none of its own.
+  virtual std::optional<std::uint64_t> database_bytes() const { return std::nullopt; }
 
   /// Null if the storage does not track its heads. Lists then scan it.
   virtual HeadSource* head_source() { return nullptr; }

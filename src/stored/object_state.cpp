@@ -275,6 +275,12 @@ Writers writers_of(const storage::Stored& stored, const Head& head, Random& rand
   return {std::move(clocks), state.compactions.retired_runs()};
 }
 
+std::size_t size_of(const storage::Stored& stored) {
+  std::size_t bytes = stored.snapshot.size();
+  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
+  return bytes;
+}
+
 std::uint64_t last_seq(const storage::Stored& stored) {
   std::uint64_t seq = stored.upto;
   for (const storage::Record& record : stored.tail) seq = std::max(seq, record.seq);
@@ -338,7 +344,7 @@ Result<PastState> past_of_snapshot(ByteView snapshot) {
   state.head.url = "a version";
   state.doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.cleanup = false});
   if (!snapshot.empty()) SYNCLINE_TRY(read_snapshot(snapshot, state));
-  return PastState{std::move(state.doc), std::move(state.authorship)};
+  return PastState{nullptr, std::move(state.doc), std::move(state.authorship)};
 }
 
 }  // namespace syncline::stored

@@ -97,6 +97,8 @@ Writers writers_of(const ObjectState& state);
 Writers writers_of(const storage::Stored& stored, const Head& head, Random& random,
                    MemoryBudget* memory);
 
+/// The bytes of its snapshot and its log.
+std::size_t size_of(const storage::Stored& stored);
 /// The newest sequence number that was ever given out for a stored object.
 std::uint64_t last_seq(const storage::Stored& stored);
 
@@ -113,6 +115,8 @@ storage::Record time_record(const ObjectState& state);
 
 /// What a history keeps of one version.
 struct PastState {
+  /// Null unless it was rebuilt.
+  std::unique_ptr<MemoryShare> memory;
   std::unique_ptr<crdt::Doc> doc;
   /// Empty for some versions that earlier releases have archived.
   access::Authorship authorship;

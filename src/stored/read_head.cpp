@@ -22,4 +22,9 @@ void read_head(storage::Storage& storage, const std::string& url,
                });
 }
 
+void drop_offer(const std::string& key, Bytes& head) {
+  Result<Head> read = read_head(key, head);
+  if (read.ok() && std::exchange(read->offered, std::nullopt)) head = read->encode();
+}
+
 }  // namespace syncline::stored

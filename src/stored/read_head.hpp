@@ -18,4 +18,8 @@ Result<Head> read_head(const std::string& url, ByteView bytes);
 void read_head(storage::Storage& storage, const std::string& url,
                std::function<void(Result<std::optional<Head>>)> done);
 
+/// Changes a stored head as a restore does. It drops the offer of ownership, which may have been
+/// withdrawn since the backup. Other keys, and heads that cannot be read, stay as they are.
+void drop_offer(const std::string& key, Bytes& head);
+
 }  // namespace syncline::stored

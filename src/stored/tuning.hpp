@@ -113,11 +113,15 @@ inline constexpr int kErasureRetries = 3;
 /// Kept free for the program, connections and requests, but at most a quarter of the limit. Loads
 /// may use half of it, and small objects three quarters. Past that: 503 "memory".
 inline constexpr std::uint64_t kMemoryReserveBytes = std::uint64_t{128} << 20;
-/// A document below this size is small. The limit is read again after as much growth.
+/// A document below this size is small. The process is measured again after as much growth.
 inline constexpr std::uint64_t kSmallObjectBytes = std::uint64_t{1} << 20;
 /// What a room takes without content, and the least growth after which it is measured again.
 inline constexpr std::uint64_t kRoomBytes = 4096;
 /// An update is held about this many times on its way from the connection to the disk.
 inline constexpr std::uint64_t kUpdateCopies = 6;
+/// A snapshot or update below this size is read without asking the budget.
+inline constexpr std::uint64_t kUncheckedBytes = std::uint64_t{64} << 10;
+/// The heap is trimmed once about this much has been freed, which takes a few milliseconds.
+inline constexpr std::uint64_t kTrimBytes = std::uint64_t{4} << 20;
 
 }  // namespace syncline::stored

@@ -11,6 +11,7 @@
 #include "bus/maintenance.hpp"
 #include "crdt/memory_estimate.hpp"
 #include "room/drawn_random.hpp"
+#include "room/eviction.hpp"
 #include "room/gate.hpp"
 #include "room/lists/list_entry.hpp"
 #include "room/room.hpp"
@@ -240,15 +241,20 @@ void RoomTable::resolve(bus::Message message) {
   if (subscribe != nullptr && subscribe->request != 0 && !message.plain)
     ports_.bus.send(
         {.from = url, .to = message.from, .body = bus::Provisional{.request = subscribe->request}});
+  const auto* const create = std::get_if<bus::Create>(&message.body);
+  const std::uint64_t bytes = create != nullptr ? stored::kUpdateCopies * create->state.size() : 0;
   waiting.push_back(std::move(message));
-  if (first) start_load(url);
+  if (first) start_load(url, bytes);
 }
 
-void RoomTable::start_load(const std::string& url) {
-  loading_.at(url).outdated = false;
-  ports_.storage.load(url, scope_.bind([this, url](Result<std::optional<storage::Stored>> stored) {
-    loaded(url, std::move(stored));
-  }));
+void RoomTable::start_load(const std::string& url, std::uint64_t bytes) {
+  room::after_eviction(ports_, bytes, loading_.at(url).job, [this, url] {
+    loading_.at(url).outdated = false;
+    ports_.storage.load(url,
+                        scope_.bind([this, url](Result<std::optional<storage::Stored>> stored) {
+                          loaded(url, std::move(stored));
+                        }));
+  });
 }
 
 void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Stored>> stored) {
@@ -299,8 +305,7 @@ bool RoomTable::validate_large_create(const std::string& url,
 }
 
 void RoomTable::decode(const std::string& url, storage::Stored stored) {
-  std::size_t bytes = stored.snapshot.size();
-  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
+  const std::size_t bytes = stored::size_of(stored);
   const auto source = std::make_shared<storage::Stored>(std::move(stored));
   const auto finish = [this, url, source](Result<stored::ObjectState> state) {
     if (!state.ok() && stored::is_no_memory(state.error())) return load_without_memory(url, source);
@@ -329,6 +334,7 @@ void RoomTable::decoded(const std::string& url, Result<stored::ObjectState> stat
 }
 
 void RoomTable::load_damaged(const std::string& url, const Error& damage) {
+  ++ports_.counters.damaged_loads;
   log::error("room", url + " cannot be loaded: " + damage.message());
   // Its writers are not buried, since their copies may be the only whole ones.
   reject_or_delete(
@@ -338,6 +344,9 @@ void RoomTable::load_damaged(const std::string& url, const Error& damage) {
 
 void RoomTable::load_without_memory(const std::string& url,
                                     std::shared_ptr<storage::Stored> stored) {
+  if (ports_.memory != nullptr && !ports_.memory->evict_for(ports_.memory->limit()).expired() &&
+      !std::exchange(loading_.at(url).has_evicted, true))
+    return start_load(url, ports_.memory->limit());
   if (const Duration now = ports_.clock.now(); now >= tell_failure_at_) {
     tell_failure_at_ = now + kFailureTold;
     log::warning("room", url + " cannot be loaded: " + stored::no_memory().message());
@@ -456,6 +465,7 @@ std::shared_ptr<room::Room> RoomTable::attach(stored::ObjectState state) {
   loaded.attached = ports_.bus.attach(
       room->url(), room->gate(), [this, &loaded, weak = std::weak_ptr(room)](bus::Message message) {
         if (bus::is_for_operators(message.body)) return maintenance_.receive(message);
+        loaded.counted_idle.reset();
         if (!is_survey(message)) loaded.is_only_listed = false;
         if (const auto alive = weak.lock()) alive->receive(std::move(message));
       });
@@ -469,6 +479,7 @@ void RoomTable::detach(const std::string& url) {
   lists_.remove_volatile(url);
   const auto room = rooms_.extract(url);
   if (!room.empty()) families_.leave(url);
+  memory_.check_soon();
 }
 
 // ---- subdocuments ------------------------------------------------------------------------------
@@ -525,9 +536,19 @@ void RoomTable::load_subdocument(const std::string& url, stored::ObjectState sta
 void RoomTable::on_idle(room::Room& room) {
   const auto found = rooms_.find(room.url());
   if (found == rooms_.end() || closing_ || !room.unloadable()) return;
+  found->second.counted_idle = memory_.count_idle_room();
+  memory_.check_soon();
   const Duration delay = found->second.is_only_listed ? Duration() : kIdleBeforeUnload;
   found->second.idle_timer =
       ports_.executor.after(delay, [this, url = room.url()] { look_idle(url); });
+}
+
+/// Without a fold, which would take more memory.
+void RoomTable::unload_idle() {
+  std::vector<std::string> urls;
+  for (auto& [url, loaded] : rooms_)
+    if (std::exchange(loaded.counted_idle, {})) urls.push_back(url);
+  for (const std::string& url : urls) forget_if_idle(url);
 }
 
 void RoomTable::look_idle(const std::string& url) {

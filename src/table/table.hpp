@@ -16,6 +16,7 @@
 #include "table/families.hpp"
 #include "table/internal.hpp"
 #include "table/lists/table_lists.hpp"
+#include "table/memory_watch.hpp"
 #include "table/tasks/maintenance.hpp"
 
 namespace syncline::stored {
@@ -84,6 +85,8 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
     std::shared_ptr<room::Room> room;
     Handle attached;
     Handle idle_timer;
+    /// Of MemoryWatch, until the room is used again.
+    Handle counted_idle;
     /// Only lists have used it, so it is unloaded as soon as it is idle.
     bool is_only_listed = false;
   };
@@ -104,6 +107,8 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
     std::shared_ptr<const Unloadable> unloadable;
     /// Set by abandon().
     bool outdated = false;
+    /// Memory was short, and the load was repeated without the idle rooms.
+    bool has_evicted = false;
     /// A large create request among `waiting`, and the result of validating it on a worker.
     const bus::Message* validated = nullptr;
     std::optional<Result<room::Creation>> creation;
@@ -142,7 +147,8 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
 
   // Loading.
   void resolve(bus::Message message);
-  void start_load(const std::string& url);
+  /// Unloads idle rooms first, if `bytes` would not fit beside them.
+  void start_load(const std::string& url, std::uint64_t bytes = 0);
   void loaded(const std::string& url, Result<std::optional<storage::Stored>> stored);
   /// Starts a worker on the first large create request that waits, if there is one that is not
   /// validated. `stored` is then passed to loaded() again.
@@ -166,6 +172,7 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
               const stored::Head* tombstone);
   std::shared_ptr<room::Room> attach(stored::ObjectState state);
   void detach(const std::string& url);
+  void unload_idle();
   void look_idle(const std::string& url);
   void forget_if_idle(const std::string& url);
 
@@ -180,6 +187,7 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
   void receive(const bus::Message& message);
 
   void refuse(const bus::Message& message, const Error& error) {
+    ports_.counters.rejected(error.reason());
     ports_.bus.refuse(message, error);
   }
 
@@ -190,6 +198,7 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
   std::map<std::string, Loading> loading_;
   Families families_;
   Maintenance maintenance_{ports_, *this};
+  MemoryWatch memory_{ports_, [this] { unload_idle(); }};
   bool closing_ = false;
   /// When a log that fails is worth a line again.
   Duration tell_failure_at_{};

@@ -15,6 +15,10 @@ namespace syncline::table {
 inline constexpr Duration kIdleBeforeUnload = std::chrono::seconds(30);
 /// Between two lines about objects that cannot be stored: on a full disk every write would be one.
 inline constexpr Duration kFailureTold = std::chrono::minutes(1);
+/// From the use of a room to the next measurement of the process.
+inline constexpr Duration kMemoryCheckPause = std::chrono::seconds(1);
+/// What a task takes for each byte that it has loaded, if it rewrites the object.
+inline constexpr std::uint64_t kRewriteCopies = 7;
 
 // ---- restoring
 

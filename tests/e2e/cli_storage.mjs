@@ -1,12 +1,14 @@
 // A hub's files as an operator meets them: damage, a full disk, check, backup and restore.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { DEADLINE, as, holds, run, startHub, syncer, temporaryDirectory } from "./support.mjs";
+import { metricOf } from "./tables.mjs";
 
 const PAGE = 4096;
 const url = (name) => `comm://example.org/${name}`;
@@ -54,6 +56,8 @@ test("check names the objects on a damaged page; the hub serves the others and l
     assert.equal(written.status, damaged.includes(name) ? 500 : 204, written.body);
   }
   assert.equal(await status(hub, "GET", "/readyz"), 200);
+  assert.ok((await metricOf(hub, "damaged_loads_total")) >= damaged.length);
+  assert.ok((await metricOf(hub, "database_bytes")) >= bytes.length / 2);
   assert.match((await run(["check", "--data", data])).stdout, new RegExp(`^damaged: ${named[0]}: `));
 
   const [replaced, ...deleted] = damaged;
@@ -113,6 +117,65 @@ test("a backup of a running hub is restored, and a client that is ahead resends 
   await eventually(async () => (await stored()).after === 2, "the change that the backup lacks");
   assert.deepEqual(await stored(), { before: 1, after: 2, since: 3 });
   await hub.stop();
+});
+
+test("erasures and deletions reach the files of a running hub", async () => {
+  const hub = await startHub();
+  const eve = "hyperty://example.org/eve-4711";
+  const isStored = (secret) => readdirSync(hub.data).some((name) => readFileSync(join(hub.data, name)).includes(secret));
+  for (const name of ["plan", "draft"]) assert.equal(await status(hub, "POST", "/api/v1/objects", { url: url(name), access: "open", data: { secret: `secret of ${name}` } }), 201);
+  assert.equal((await run(["set", url("plan"), "/note", "1", "--identity", eve], hub.env)).status, 0);
+  assert.equal(await status(hub, "DELETE", `${object("plan")}/data/secret`), 204);
+  const erasures = {
+    "secret of plan": ["compact", url("plan"), "--erase-history", ...as("alice")],
+    "secret of draft": ["delete", url("draft"), ...as("alice")],
+    [eve]: ["erase-identity", eve],
+  };
+  for (const [secret, words] of Object.entries(erasures)) {
+    assert.ok(isStored(secret), secret);
+    assert.equal((await run(words, hub.env)).status, 0);
+    await eventually(() => !isStored(secret), `the erasure of ${secret}`);
+  }
+  assert.equal((await run(["set", url("plan"), "/note", "2", "--identity", eve], hub.env)).status, 0);
+  await hub.stop("SIGKILL");
+  assert.equal((await run(["check", "--data", hub.data])).status, 0);
+});
+
+test("a hub does not start on a restore that was killed", async () => {
+  const hub = await startHub();
+  const [backup, data] = [join(temporaryDirectory(), "backup.db"), temporaryDirectory()];
+  await create(hub, "plan", { text: text(1_000_000) });
+  await run(["backup", backup, "--data", hub.data]);
+  await hub.stop();
+  // What the command has written when it is killed.
+  writeFileSync(join(data, "syncline.db.tmp"), readFileSync(backup).subarray(0, 10 * PAGE));
+  const started = await run(["hub", "--listen", "127.0.0.1:0", "--data", data]);
+  assert.deepEqual([started.status, /restore .* has not finished: repeat/.test(started.stderr)], [1, true], started.stderr);
+  assert.equal((await run(["restore", backup, "--data", data])).status, 0);
+  const restored = await startHub({ data });
+  assert.equal(await status(restored, "GET", object("plan")), 200);
+  await restored.stop();
+});
+
+test("restore and repair refuse a database that another program has open", async (t) => {
+  const hub = await startHub();
+  const backup = join(temporaryDirectory(), "backup.db");
+  await create(hub, "plan", { text: "on a bad sector" });
+  await run(["backup", backup, "--data", hub.data]);
+  await hub.stop();
+  const file = join(hub.data, "syncline.db");
+  writeFileSync(file, readFileSync(file, "latin1").replaceAll("bad sector", "??????????"), "latin1");
+  const script = "import sqlite3, sys; c = sqlite3.connect(sys.argv[1]); print(c.execute('SELECT 1 FROM log').description, flush=True); input()";
+  const reader = spawn("python3", ["-c", script, file]);
+  t.after(() => reader.kill());
+  await once(reader.stdout, "data");
+  for (const words of [["restore", backup], ["check", "--repair"]]) {
+    const refused = await run([...words, "--data", hub.data]);
+    assert.deepEqual([refused.status, /another program.*stop it first/.test(refused.stderr)], [1, true], refused.stderr);
+  }
+  reader.kill();
+  await once(reader, "exit");
+  assert.equal((await run(["restore", backup, "--data", hub.data])).status, 0);
 });
 
 test("wrong files are rejected with the reason", async () => {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import test from "node:test";
+import { SignJWT } from "jose";
 import { makeCertificate, makeKey, reload, signToken, startProvider, writeTemporary } from "./identity_provider.mjs";
 import { configWith, startLoginHub, statusOf } from "./login_support.mjs";
 import { tokenIssuer } from "./providers.mjs";
@@ -54,6 +55,34 @@ test("a wrong configuration is reported with the key and the cause", async () =>
   const started = await run(["hub", "--listen", "127.0.0.1:0", "--data", data, "--config", config]);
   assert.deepEqual([started.status, existsSync(data)], [2, false]);
   assert.match(started.stderr, /auth: expected a JSON object/);
+});
+
+test("each secret can come from the environment", async (t) => {
+  const secret = "a secret of more than thirty-two bytes";
+  const hook = { env: "HOOK_SECRET" };
+  const config = {
+    auth: { secret: { env: "LOGIN_SECRET" }, authorize_url: "https://127.0.0.1:1/authorize", authorize_secret: hook },
+    links: { secret: { env: "LOGIN_SECRET" } },
+    webhooks: [{ url: "http://127.0.0.1:1/hook", secret: [hook], objects: "none" }],
+  };
+  const env = { LOGIN_SECRET: secret, HOOK_SECRET: `whsec_${Buffer.from(secret).toString("base64")}` };
+  const checkWith = (file, variables) => run(["hub", "--check-config", "--config", writeTemporary(file)], variables);
+  const valid = await checkWith(config, env);
+  assert.equal(valid.status, 0, valid.stderr);
+  for (const [file, variables, why] of [
+    [config, { ...env, HOOK_SECRET: "" }, /auth.authorize_secret: the environment variable HOOK_SECRET is not set/],
+    [config, { ...env, LOGIN_SECRET: "hunter2" }, /secret: expected a string of at least 32 bytes\n/],
+    [{ links: { secret: { env: "LOGIN_SECRET", default: "" } } }, env, /links.secret: expected a string, or \{"env"/],
+  ]) {
+    const { status, stderr } = await checkWith(file, variables);
+    assert.deepEqual([status, why.test(stderr), stderr.includes("hunter2")], [2, true, false], stderr);
+  }
+
+  const file = writeTemporary(configWith({ secret: config.auth.secret }));
+  const hub = await startHub({ through: ["env", `LOGIN_SECRET=${secret}`], more: ["--config", file] });
+  t.after(() => hub.stop());
+  const signed = (key) => new SignJWT({ sub: "ann" }).setProtectedHeader({ alg: "HS256" }).setExpirationTime("1h").sign(Buffer.from(key));
+  assert.deepEqual([await statusOf(hub, await signed(secret)), await statusOf(hub, await signed(`${secret}!`))], [200, 401]);
 });
 
 test("SIGHUP applies all files or none", async (t) => {

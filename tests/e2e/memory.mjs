@@ -7,11 +7,12 @@ import { WebSocket } from "ws";
 import { deleteWhatCannotBeLoaded, errorOf, fill, withMemory } from "./memory_support.mjs";
 import { until } from "./providers.mjs";
 import { noise, request, succeeds } from "./space_support.mjs";
-import { startHub, temporaryDirectory } from "./support.mjs";
+import { as, run, startHub, temporaryDirectory } from "./support.mjs";
+import { metricOf, storeTables, unlessShort } from "./tables.mjs";
 import { MIB } from "./volume.mjs";
+import { writeConfig } from "./webhook_receiver.mjs";
 
-function starter(t, through = []) {
-  const data = temporaryDirectory();
+function starter(t, through = [], data = temporaryDirectory()) {
   return async (options = []) => {
     const hub = await startHub({ data, through, more: ["--threads", "2", ...options] });
     t.after(() => hub.stop("SIGKILL"));
@@ -19,13 +20,23 @@ function starter(t, through = []) {
   };
 }
 
+/** Subscribes to an empty part of the object, so that the hub cannot unload it. */
+async function keepLoaded(t, hub, url) {
+  const syncer = new Syncer({ url: hub.url, identity: "hyperty://example.org/alice", WebSocket });
+  t.after(() => syncer.close());
+  await syncer.subscribe(url, { only: ["/none"] });
+  return syncer;
+}
+
 test("a hub under ulimit -d outlives objects that fill it, also after a kill", { skip: process.platform !== "linux" }, async (t) => {
   const start = starter(t, ["prlimit", `--data=${576 * MIB}`, "--core=0"]);
   let hub = await start();
   const draw = () => noise(12 * MIB);
   assert.equal(await fill(hub, "first", draw), "413 object_full");
+  const reader = await keepLoaded(t, hub, "first");
   assert.equal(await fill(hub, "second", draw), "503 memory");
   await succeeds(hub, "POST", "", { url: "small", data: { note: noise(50_000) } });
+  await reader.close();
   await hub.stop("SIGKILL");
   hub = await start();
   await succeeds(hub, "GET", "/first/update");
@@ -34,12 +45,65 @@ test("a hub under ulimit -d outlives objects that fill it, also after a kill", {
   for (const key of "abc") await succeeds(hub, "PUT", `/second/data/${key}`, draw());
 });
 
+for (const resource of ["data", "as"]) {
+  test(`a hub under the rlimit ${resource} reads and migrates more tables than fit`, { skip: process.platform !== "linux" }, async (t) => {
+    const [data, count] = [temporaryDirectory(), 60];
+    const filler = await startHub({ data });
+    await storeTables(filler, count);
+    await filler.stop();
+    const hub = await starter(t, ["prlimit", `--${resource}=${256 * MIB}`, "--core=0"], data)();
+    for (let n = 0; n < count; n++) assert.equal((await succeeds(hub, "GET", `/table${n}/data/rows/1/name`)).json, "row 1");
+    const schema = writeConfig({ required: ["rows"] });
+    const migrated = await run(["schema", "table1*", schema, ...as("alice")], hub.env);
+    assert.equal(migrated.status, 0, migrated.stderr);
+    assert.equal(await metricOf(hub, "memory_limit_bytes"), 256 * MIB);
+    assert.ok((await metricOf(hub, "memory_bytes")) < 256 * MIB);
+  });
+
+  test(`an object with a history cannot outgrow the rlimit ${resource}`, { skip: process.platform !== "linux" }, async (t) => {
+    const hub = await starter(t, ["prlimit", `--${resource}=${320 * MIB}`, "--core=0"])(["--config", writeConfig({ history: ["**"] })]);
+    assert.match(await fill(hub, "album", () => noise(4 * MIB)), /^(413 object_full|503 memory)$/);
+    await unlessShort(hub, "POST", "/album/revert", { at: 2 });
+    await succeeds(hub, "DELETE", "/album");
+  });
+}
+
+test("objects in use are not unloaded, so a further one gets 503 until they are closed", async (t) => {
+  const start = starter(t);
+  let hub = await start();
+  await storeTables(hub, 30);
+  await hub.stop();
+  hub = await start(withMemory(64));
+  const reader = new Syncer({ url: hub.url, identity: "hyperty://example.org/alice", WebSocket });
+  t.after(() => reader.close());
+  let n = 0;
+  while (await unlessShort(hub, "GET", `/table${n}/data/rows/0`)) await reader.subscribe(`table${n++}`);
+  assert.ok(n > 3);
+  assert.ok((await metricOf(hub, "memory_refusals_total")) > 0);
+  await reader.close();
+  await until(async () => (await metricOf(hub, "sessions")) === 0, "the end of the session");
+  await succeeds(hub, "GET", `/table${n}/data/rows/0`);
+});
+
+test("a small hub converts Markdown that fits, and rejects what does not", async (t) => {
+  const hub = await starter(t)(withMemory(512));
+  const write = (paragraphs) => {
+    const address = `http://127.0.0.1:${hub.port}/api/v1/objects/handbook/data?identity=hyperty://example.org/alice&as=markdown&editor=tiptap&root=default`;
+    const text = "A paragraph has some words, and **bold** ones, in it to fill the line a little more.\n\n".repeat(paragraphs);
+    return fetch(address, { method: "PUT", headers: { "Content-Type": "application/json" }, body: JSON.stringify(text) });
+  };
+  await succeeds(hub, "POST", "", { url: "handbook" });
+  assert.equal((await write(12_000)).status, 204);
+  assert.equal((await write(100_000)).status, 413);
+});
+
 test("a client's edit waits for the memory that deleted values free", async (t) => {
   const hub = await starter(t)(withMemory(64));
   const identity = "hyperty://example.org/alice";
   const syncer = new Syncer({ url: hub.url, identity, WebSocket });
   t.after(() => syncer.close());
   assert.equal(await fill(hub, "full", () => noise(MIB)), "503 memory");
+  await keepLoaded(t, hub, "full");
   await succeeds(hub, "POST", "", { url: "board" });
   const board = await syncer.subscribe("board");
   const rejections = async () => /^syncline_updates_refused_total (\d+)/m.exec(await (await fetch(`http://127.0.0.1:${hub.port}/metrics`)).text())[1];

@@ -9,15 +9,25 @@ namespace syncline::adapters::os {
 
 inline constexpr std::uint64_t kNoMemoryLimit = std::numeric_limits<std::uint64_t>::max();
 
-/// In bytes: the least of the cgroup limit, RLIMIT_AS and RLIMIT_DATA. Windows reports no limit.
+/// In bytes: the least of the cgroup's limits, RLIMIT_AS, RLIMIT_DATA and the machine's memory.
+/// Windows reports no limit.
 std::uint64_t memory_limit();
+
+/// The bytes of this process that count towards `limit`. If that is one of its rlimits, they are
+/// what it has mapped, less the allocator's free memory. Otherwise they are its anonymous resident
+/// memory. 0 on systems other than Linux.
+std::uint64_t memory_used(std::uint64_t limit);
 
 /// The least limit of the process's cgroups, of version 1 or 2, and of their ancestors. `root` is
 /// put before /proc and /sys. Not on Windows.
 std::uint64_t cgroup_memory_limit(const std::string& root = {});
 
-/// Makes the allocator return large blocks to the system when they are freed. It affects the whole
-/// process.
-void return_large_blocks();
+/// Makes the allocator return large blocks to the system when they are freed. Under an rlimit, all
+/// threads share one heap, because each further one takes address space. It affects the whole
+/// process, so call it before other threads start.
+void configure_allocator();
+
+/// Returns the allocator's free pages to the system.
+void trim_heap();
 
 }  // namespace syncline::adapters::os

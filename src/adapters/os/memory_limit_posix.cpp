@@ -1,7 +1,9 @@
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <fstream>
+#include <vector>
 
 #include "adapters/os/memory_limit.hpp"
 
@@ -10,6 +12,26 @@
 #endif
 
 namespace syncline::adapters::os {
+namespace {
+
+template <typename Resource>
+std::uint64_t soft_limit(Resource resource) {
+  rlimit limit{};
+  const bool is_set = ::getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
+  return is_set ? limit.rlim_cur : kNoMemoryLimit;
+}
+
+std::uint64_t page_bytes() { return static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)); }
+
+std::uint64_t free_heap_bytes() {
+#if defined(__GLIBC__) && (__GLIBC__ > 2 || __GLIBC_MINOR__ >= 33)
+  return ::mallinfo2().fordblks;
+#else
+  return 0;
+#endif
+}
+
+}  // namespace
 
 std::uint64_t cgroup_memory_limit(const std::string& root) {
   std::uint64_t least = kNoMemoryLimit;
@@ -20,27 +42,49 @@ std::uint64_t cgroup_memory_limit(const std::string& root) {
     const std::string mount = root + (is_v2 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory");
     for (std::string folder = mount + line.substr(line.find('/')); folder.size() >= mount.size();
          folder.resize(folder.rfind('/'))) {
-      std::ifstream file(folder + (is_v2 ? "/memory.max" : "/memory.limit_in_bytes"));
-      if (std::uint64_t bytes = 0; file >> bytes) least = std::min(least, bytes);
+      for (const char* name : is_v2 ? std::vector{"/memory.max", "/memory.high"}
+                                    : std::vector{"/memory.limit_in_bytes"}) {
+        std::ifstream file(folder + name);
+        if (std::uint64_t bytes = 0; file >> bytes) least = std::min(least, bytes);
+      }
     }
   }
   return least;
 }
 
 std::uint64_t memory_limit() {
-  std::uint64_t least = cgroup_memory_limit();
-  for (const auto resource : {RLIMIT_AS, RLIMIT_DATA})
-    if (rlimit limit{}; ::getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
-      least = std::min<std::uint64_t>(least, limit.rlim_cur);
-  return least;
+  const long pages = ::sysconf(_SC_PHYS_PAGES);
+  const std::uint64_t machine =
+      pages > 0 ? static_cast<std::uint64_t>(pages) * page_bytes() : kNoMemoryLimit;
+  return std::min({machine, cgroup_memory_limit(), soft_limit(RLIMIT_AS), soft_limit(RLIMIT_DATA)});
 }
 
-void return_large_blocks() {
+std::uint64_t memory_used(std::uint64_t limit) {
+  // In pages; see proc_pid_statm(5).
+  std::uint64_t size = 0, resident = 0, shared = 0, unused = 0, data = 0;
+  if (!(std::ifstream("/proc/self/statm") >> size >> resident >> shared >> unused >> unused >>
+        data))
+    return 0;
+  const bool counts_all = limit == soft_limit(RLIMIT_AS);
+  if (!counts_all && limit != soft_limit(RLIMIT_DATA)) return (resident - shared) * page_bytes();
+  const std::uint64_t mapped = (counts_all ? size : data) * page_bytes();
+  return mapped - std::min(mapped, free_heap_bytes());
+}
+
+void configure_allocator() {
 #ifdef __GLIBC__
   // By default both thresholds rise, until the heap of each thread keeps 64 MiB or more.
   constexpr int kLargeBlockBytes = 1 << 20;
   ::mallopt(M_MMAP_THRESHOLD, kLargeBlockBytes);
   ::mallopt(M_TRIM_THRESHOLD, 2 * kLargeBlockBytes);
+  if (std::min(soft_limit(RLIMIT_AS), soft_limit(RLIMIT_DATA)) != kNoMemoryLimit)
+    ::mallopt(M_ARENA_MAX, 1);
+#endif
+}
+
+void trim_heap() {
+#ifdef __GLIBC__
+  ::malloc_trim(0);
 #endif
 }
 

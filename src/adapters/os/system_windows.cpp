@@ -115,6 +115,10 @@ std::vector<Bytes> stored_authorities() {
 
 std::uint64_t memory_limit() { return kNoMemoryLimit; }
 
-void return_large_blocks() {}
+std::uint64_t memory_used(std::uint64_t) { return 0; }
+
+void configure_allocator() {}
+
+void trim_heap() {}
 
 }  // namespace syncline::adapters::os

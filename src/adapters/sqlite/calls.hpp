@@ -50,6 +50,10 @@ struct RepairCall {
   std::promise<bool> repaired;  ///< whether reading again may help
 };
 
+struct ScrubCall {
+  storage::Scrub what;
+};
+
 struct LoadCall {
   const Caller* caller;
   std::uint64_t call;
@@ -115,7 +119,7 @@ class CallQueue {
   bool stopped_ = false;
 };
 
-using WriteCall = std::variant<AppendCall, FoldCall, RepairCall>;
+using WriteCall = std::variant<AppendCall, FoldCall, RepairCall, ScrubCall>;
 using ReadCall = std::variant<LoadCall, ListCall>;
 
 enum class WriteState : std::uint8_t {

@@ -238,6 +238,14 @@ Result<bool> Database::truncate_log() {
   return true;
 }
 
+bool Database::is_open_elsewhere() {
+  const int code =
+      sqlite3_exec(connection_->handle,
+                   "PRAGMA busy_timeout=0; PRAGMA locking_mode=EXCLUSIVE; BEGIN EXCLUSIVE; COMMIT",
+                   nullptr, nullptr, nullptr);
+  return (code & 0xff) == SQLITE_BUSY;
+}
+
 void Database::keep_log_on_close(bool keep) {
   sqlite3_db_config(connection_->handle, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, keep ? 1 : 0, nullptr);
 }
@@ -246,9 +254,11 @@ Result<void> Database::checkpoint() {
   *wal_pages_ = 0;  // the next commit tells anew; until then there is nothing more to do
   int frames = 0;
   int copied = 0;
-  if (sqlite3_wal_checkpoint_v2(connection_->handle, "main", SQLITE_CHECKPOINT_PASSIVE, &frames,
-                                &copied) != SQLITE_OK)
-    return connection_->error();
+  const int code = sqlite3_wal_checkpoint_v2(connection_->handle, "main", SQLITE_CHECKPOINT_PASSIVE,
+                                             &frames, &copied);
+  // Another process, such as Litestream, is making a checkpoint.
+  if ((code & 0xff) == SQLITE_BUSY) return {};
+  if (code != SQLITE_OK) return connection_->error();
   if (copied == frames) return {};
   // A reader holds the rest back. The disk may be full when it ends, so the space is taken now.
   SYNCLINE_TRY_ASSIGN(pages, query_integer("PRAGMA page_count"));

@@ -145,6 +145,9 @@ class Database {
   /// Copies the whole write-ahead log back and empties its file. False: a reader still needs it.
   Result<bool> truncate_log();
 
+  /// Whether another connection has the file open. If not, this one keeps the others out from now.
+  bool is_open_elsewhere();
+
   /// Whether closing leaves the write-ahead log as it is, instead of copying it back.
   void keep_log_on_close(bool keep);
 

@@ -117,11 +117,7 @@ bool is_log_stuck(const std::string& path) {
   Result<Database> database = Database::open(path, Database::Mode::kReadWrite, {});
   if (!database.ok()) return false;
   database->keep_log_on_close(true);
-  if (!database
-           ->execute(
-               "PRAGMA busy_timeout=0; PRAGMA locking_mode=EXCLUSIVE; BEGIN EXCLUSIVE; COMMIT")
-           .ok())
-    return false;
+  if (database->is_open_elsewhere()) return false;
   const Result<bool> truncated = database->truncate_log();
   return !truncated.ok() && !is_corruption(truncated.error()) && !database->sync_failed();
 }

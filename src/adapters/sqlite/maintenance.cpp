@@ -52,6 +52,19 @@ Result<std::vector<std::string>> check_structure(Database& database) {
   return problems;
 }
 
+/// A program that replicates the database would mix its old pages with the new ones.
+Result<void> check_not_open(const std::string& file) {
+  // Each connection maps this file.
+  if (!file_exists(file + "-shm")) return {};
+  Result<Database> database = Database::open(file, Database::Mode::kReadWrite, {});
+  if (!database.ok()) return {};
+  database->keep_log_on_close(true);
+  if (!database->is_open_elsewhere()) return {};
+  return Error(Code::kConflict, "in_use",
+               "another program, such as Litestream or a backup, has " + file +
+                   " open, so nothing was changed: stop it first");
+}
+
 Result<void> move_drain(const std::string& file, const std::string& previous) {
   if (!file_exists(file + "-drain")) return {};
   std::error_code failed;
@@ -124,6 +137,7 @@ std::size_t count_objects(const std::string& file) {
 Result<Replacement> repair_database(const std::string& file) {
   SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
   SYNCLINE_TRY(lock.extend_to(file));
+  SYNCLINE_TRY(check_not_open(file));
   SYNCLINE_TRY_ASSIGN(database, open_for_repair(file, {}));
   SYNCLINE_TRY_ASSIGN(repaired, repair(database, RepairMode::kForced));
   return Replacement{std::move(repaired.findings), std::move(repaired.original)};
@@ -155,7 +169,7 @@ Result<Findings> back_up_database(const std::string& file, const std::string& ba
 }
 
 Result<Replacement> restore_database(const std::string& backup, const std::string& directory,
-                                     const VerifyObject& verify) {
+                                     const VerifyObject& verify, const EditHead& edit_head) {
   const std::string file = followed(database_in(directory));
   if (same_file(backup, file))
     return Error(Code::kConflict, backup + " is the database of " + directory + ", not a backup");
@@ -164,10 +178,19 @@ Result<Replacement> restore_database(const std::string& backup, const std::strin
   SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
   const bool replaces = file_exists(file);
   if (replaces) SYNCLINE_TRY(lock.extend_to(file));
+  SYNCLINE_TRY(check_not_open(file));
 
-  SYNCLINE_TRY_ASSIGN(structure, check_structure(source));
   ScratchFile restored(file + ".tmp");
-  SYNCLINE_TRY_ASSIGN(findings, salvage_into(source, restored.path(), verifying(verify)));
+  // From here on, a hub does not take a new directory for an empty one.
+  make_private(restored.path());
+  sync_directory(folder_of(file));
+  SYNCLINE_TRY_ASSIGN(structure, check_structure(source));
+  const auto prepare = [&edit_head, check = verifying(verify)](Salvaged& object) {
+    Result<void> checked = check(object);
+    if (edit_head) edit_head(object.damage.url, object.stored.head);
+    return checked;
+  };
+  SYNCLINE_TRY_ASSIGN(findings, salvage_into(source, restored.path(), prepare));
   if (!structure.empty() || !findings.problems.empty() ||
       !std::ranges::all_of(findings.damaged, &DamagedObject::as_written))
     return storage::damage_error("the backup " + backup +

@@ -45,10 +45,12 @@ Result<Replacement> repair_database(const std::string& file);
 Result<Findings> back_up_database(const std::string& file, const std::string& backup,
                                   const KeySelection& select = {});
 
+using EditHead = std::function<void(const std::string& key, Bytes& head)>;
+
 /// Makes `backup` the database of the data directory, which is created if necessary, and keeps the
 /// previous one under another name. On error the directory's data is unchanged. Errors:
 /// {kConflict, "in_use"}; {kInternal, "damaged"} if the backup changed after it was written.
 Result<Replacement> restore_database(const std::string& backup, const std::string& directory,
-                                     const VerifyObject& verify);
+                                     const VerifyObject& verify, const EditHead& edit_head = {});
 
 }  // namespace syncline::adapters

@@ -38,6 +38,7 @@ Result<FileLock> lock_using_reserve(const std::string& database) {
 /// copies the write-ahead log back.
 struct SqliteStorage::Threads {
   FileLock lock;
+  std::string file;
   std::deque<Caller> callers;
   bool fails_by_key = false;
   Fresh fresh;
@@ -64,6 +65,7 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
   const std::string file = followed(path);
   SYNCLINE_TRY_ASSIGN(lock, lock_using_reserve(file));
   auto threads = std::make_shared<Threads>(std::move(lock));
+  threads->file = file;
   threads->fails_by_key = options.fails_by_key;
   make_private(file);
   SYNCLINE_TRY(threads->lock.extend_to(file));
@@ -112,6 +114,12 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_directory(const std::
                                                                      Executor& executor,
                                                                      const Options& options) {
   SYNCLINE_TRY(make_data_directory(directory));
+  const std::string file = followed(database_in(directory));
+  if (!file_exists(file) && file_exists(file + ".tmp"))
+    return Error(Code::kConflict, "restoring",
+                 "a restore into " + directory +
+                     " has not finished: repeat `syncline restore`, or remove " + file +
+                     ".tmp to start without data");
   return open_file(database_in(directory), executor, options);
 }
 
@@ -172,6 +180,12 @@ void SqliteStorage::list(const std::string& glob, const std::string& after, std:
                          std::function<void(Result<std::vector<ListEntry>>)> done) {
   callbacks_->lists.add(++calls_, std::move(done));
   threads_->reader->push(ListCall{caller_, calls_, threads_->writes, glob, after, limit});
+}
+
+void SqliteStorage::scrub(storage::Scrub what) { threads_->writer->push(ScrubCall{what}); }
+
+std::optional<std::uint64_t> SqliteStorage::database_bytes() const {
+  return size_of_file(threads_->file) + size_of_file(threads_->file + "-wal");
 }
 
 void SqliteStorage::take_changes(std::function<void(Result<storage::HeadChanges>)> done) {

@@ -46,7 +46,7 @@ class SqliteStorage : public storage::Storage, private storage::HeadSource {
                                                           const Options& options);
 
   /// Opens `syncline.db` in a directory, which is created where there is none. Otherwise as
-  /// open_file().
+  /// open_file(), and {kConflict, "restoring"} if a restore into an empty directory has not ended.
   static Result<std::unique_ptr<SqliteStorage>> open_directory(const std::string& directory,
                                                                Executor& executor,
                                                                const Options& options);
@@ -67,6 +67,8 @@ class SqliteStorage : public storage::Storage, private storage::HeadSource {
             std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
+  void scrub(storage::Scrub what) override;
+  std::optional<std::uint64_t> database_bytes() const override;
   storage::HeadSource* head_source() override { return this; }
   Result<void> writable() const override;
   bool has_space_for_file(std::uint64_t bytes) const override;

@@ -51,6 +51,9 @@ inline constexpr std::size_t kLookUpsAtOnce = 16;
 /// file (sqlite3).
 inline constexpr int kBusyMilliseconds = 10'000;
 
+/// Between two scrubs. Each empties the write-ahead log, which slows the next commits a little.
+inline constexpr std::chrono::seconds kScrubInterval{10};
+
 // ---- returning disk space
 
 /// Time without a write after which the writer counts as idle and shrinks the files.

@@ -152,7 +152,9 @@ Result<void> Writer::find_fresh_rows() {
 void Writer::run() {
   for (;;) {
     const bool stopping = calls_.stopped();
-    const std::optional<Upkeep::Time> due = distrusted_ ? std::nullopt : upkeep_.due();
+    std::optional<Upkeep::Time> due = upkeep_.due();
+    if (!due || (scrubs_.due() && *scrubs_.due() < *due)) due = scrubs_.due();
+    if (distrusted_) due.reset();
     std::vector<WriteCall> calls = due ? calls_.take_until(*due) : calls_.take();
     if (calls.empty() && stopping) break;
     const std::optional<CommitPacer::Time> next_commit = pace(calls);
@@ -167,6 +169,7 @@ void Writer::run() {
     // Not a wait on the queue, so that the calls that arrive meanwhile wake no thread.
     if (next_commit) std::this_thread::sleep_until(*next_commit);
   }
+  if (!distrusted_ && scrubs_.due()) scrub();
   if (!distrusted_) handle_upkeep(upkeep_.on_close());
 }
 
@@ -188,6 +191,10 @@ void Writer::carry_out(std::vector<WriteCall>& calls) {
   std::int64_t file_bytes = 0;
   space_.measure();
   for (WriteCall& call : calls) {
+    if (const auto* const asked = std::get_if<ScrubCall>(&call)) {
+      scrubs_.add(asked->what, std::chrono::steady_clock::now());
+      continue;
+    }
     file_bytes += file_bytes_of(call);
     auto* const fold = std::get_if<FoldCall>(&call);
     if (fold == nullptr || bytes > kCommitBytesMax) {
@@ -346,10 +353,11 @@ Result<void> Writer::redo_appends() {
   return commit();
 }
 
-Result<void> Writer::commit() {
+Result<void> Writer::commit(bool moves_index) {
   SYNCLINE_TRY(database_->in_place());
   // Indexing may need more space than a full disk has for a deletion.
-  const bool index_moves = fresh_.rows + added_.size() > kFreshRowsMax && !space_.is_tight();
+  const bool index_moves =
+      moves_index || (fresh_.rows + added_.size() > kFreshRowsMax && !space_.is_tight());
   if (index_moves) SYNCLINE_TRY(move_index());
   const std::lock_guard lock(fresh_.mutex);
   SYNCLINE_TRY(statements_.commit.run());
@@ -587,7 +595,38 @@ void Writer::keep_up(bool after_large_commit) {
     if (done.ok()) upkeep_warned_ = false;
     handle_upkeep(done);
   }
+  if (!distrusted_ && scrubs_.due() && *scrubs_.due() <= std::chrono::steady_clock::now()) scrub();
   if (!distrusted_) handle_upkeep(upkeep_.run());
+}
+
+void Writer::scrub() {
+  const Upkeep::Time now = std::chrono::steady_clock::now();
+  const storage::Scrub what = scrubs_.take(now);
+  space_.measure();
+  // Indexing may need more space than a full disk has.
+  if (space_.is_tight()) return scrubs_.add(what, now);
+  if (const Result<void> dropped = drop_superseded(what); !dropped.ok()) {
+    roll_back(dropped.error());
+    scrubs_.add(what, now);
+    return handle_upkeep(dropped);
+  }
+  upkeep_.write_succeeded();
+  const Result<bool> truncated = database_->truncate_log();
+  // A backup may still be reading the log.
+  if (!truncated.ok() || !*truncated) scrubs_.add(storage::Scrub::kContent, now);
+  if (!truncated.ok()) handle_upkeep(truncated.error());
+}
+
+Result<void> Writer::drop_superseded(storage::Scrub what) {
+  if (what == storage::Scrub::kContent && fresh_.rows == 0) return {};
+  SYNCLINE_TRY(database_->skip_zeroing(false));
+  SYNCLINE_TRY(statements_.begin.run());
+  if (what == storage::Scrub::kAuthors) {
+    identities_.forget();
+    SYNCLINE_TRY(
+        database_->execute("DELETE FROM identity WHERE id NOT IN (SELECT author FROM log)"));
+  }
+  return commit(true);
 }
 
 void Writer::handle_upkeep(const Result<void>& outcome) {

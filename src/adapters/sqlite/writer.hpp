@@ -19,6 +19,7 @@
 #include "adapters/sqlite/fresh.hpp"
 #include "adapters/sqlite/names.hpp"
 #include "adapters/sqlite/rows.hpp"
+#include "adapters/sqlite/scrub_schedule.hpp"
 #include "adapters/sqlite/upkeep.hpp"
 
 namespace syncline::adapters {
@@ -85,7 +86,7 @@ class Writer {
   void commit_appends();
   void finish_appends(Result<void> outcome);
   Result<void> redo_appends();
-  Result<void> commit();
+  Result<void> commit(bool moves_index = false);
   Result<void> move_index();
   /// Fails an append that follows a failed one.
   void skip(const AppendCall& call);
@@ -104,6 +105,8 @@ class Writer {
   bool repair_file();
   void distrust(const Error& error);
   void keep_up(bool after_large_commit);
+  void scrub();
+  Result<void> drop_superseded(storage::Scrub what);
   void handle_upkeep(const Result<void>& outcome);
 
   std::unique_ptr<Database> database_;
@@ -116,6 +119,7 @@ class Writer {
   Health health_ = WriteState::kWritable;
   DiskSpace space_;
   Upkeep upkeep_{*database_, space_, health_};
+  ScrubSchedule scrubs_;
   /// Since the last keep_up().
   std::int64_t erased_keys_ = 0;
   int repairs_left_ = 0;

@@ -5,6 +5,7 @@
 
 #include "base/iso_time.hpp"
 #include "encoding/json.hpp"
+#include "room/eviction.hpp"
 #include "room/tuning.hpp"
 #include "room/write/edits.hpp"
 #include "stored/files/file_search.hpp"
@@ -129,17 +130,21 @@ stored::HistoryArchive::Done<T> History::or_finish(Next<T> next) {
   };
 }
 
-/// An error of `job` means that the stored bytes are damaged.
+/// An error of `job` means that the stored bytes are damaged, or that memory is short.
 template <typename T>
 void History::on_worker(std::function<Result<T>()> job, Next<T> next) {
   const auto result = std::make_shared<std::optional<Result<T>>>();
-  job_ = run_job(
-      ports_.workers, ports_.executor, [result, job = std::move(job)] { result->emplace(job()); },
-      [this, result, next = std::move(next)] {
-        job_.reset();
-        Result<T>& outcome = **result;
-        outcome.ok() ? next(*std::move(outcome)) : finish(damage(outcome.error()));
-      });
+  const auto done = [this, result, next = std::move(next)] {
+    job_.reset();
+    Result<T>& outcome = **result;
+    if (outcome.ok()) return next(*std::move(outcome));
+    finish(stored::is_no_memory(outcome.error()) ? outcome.error() : damage(outcome.error()));
+  };
+  after_eviction(ports_, 0, job_, [this, result, job = std::move(job), done]() mutable {
+    job_ = run_job(
+        ports_.workers, ports_.executor, [result, job = std::move(job)] { result->emplace(job()); },
+        done);
+  });
 }
 
 void History::store(std::vector<stored::HistoryArchive::Entry> entries, stored::HistoryIndex index,
@@ -342,10 +347,15 @@ void History::resolve(const VersionRef& at, std::uint64_t first, Next<std::uint6
 
 void History::add_checkpoint(stored::HistorySlot slot, const stored::PastVersion& past,
                              Next<stored::PastVersion> next) {
-  archive_.read(slot, {PartKind::kSnapshot, past.base},
-                or_finish<SharedBytes>([next = std::move(next), past](SharedBytes checkpoint) {
-                  next({past.version, std::move(checkpoint), past.base, past.changes});
-                }));
+  if (const auto size = index_->sizes.find(slot);
+      size != index_->sizes.end() && ports_.memory != nullptr)
+    if (const Result<void> fits = ports_.memory->check_read(size->second); !fits.ok())
+      return finish(fits.error());
+  archive_.read(
+      slot, {PartKind::kSnapshot, past.base},
+      or_finish<SharedBytes>([this, next = std::move(next), past](SharedBytes checkpoint) {
+        next({past.version, std::move(checkpoint), past.base, past.changes, ports_.memory});
+      }));
 }
 
 void History::fetch(std::uint64_t version, Next<stored::PastVersion> next) {
@@ -357,8 +367,10 @@ void History::fetch(std::uint64_t version, Next<stored::PastVersion> next) {
 void History::fetch_from_segment(std::uint64_t version, Next<stored::PastVersion> next) {
   const Segment segment = segment_with(segments(), version);
   read_changes(segment, [=, this](SharedBytes changes) {
-    const stored::PastVersion past{
-        .version = version, .base = segment.base, .changes = std::move(changes)};
+    const stored::PastVersion past{.version = version,
+                                   .base = segment.base,
+                                   .changes = std::move(changes),
+                                   .memory = ports_.memory};
     if (!past.needs_checkpoint()) return next(past);
     const auto checkpoint = index_->checkpoints.find(past.base);
     if (checkpoint != index_->checkpoints.end())
@@ -447,7 +459,9 @@ void History::read(const HistoryQuery& query, stored::PastVersion past) {
     SYNCLINE_TRY_ASSIGN(state, past.rebuild());
     if (query.op == HistoryQuery::Op::kExport)
       return Result<Value>(Value(state.doc->encode_state_as_update_v1()));
-    return read_reply(*state.doc, query.read, memory_max);
+    return state.memory->convert(
+        memory_max, state.memory->read_bytes(),
+        [&](std::uint64_t allowed) { return read_reply(*state.doc, query.read, allowed); });
   };
   on_worker<Result<Value>>(job, [this](Result<Value> value) {
     value.ok() ? finish(Answer{.value = *std::move(value)}) : finish(value.error());

@@ -55,7 +55,10 @@ void HistoryRecorder::store_snapshot(Bytes snapshot) {
     return room_.log.store_snapshot(std::move(snapshot));
   const stored::RecentChanges::Cut cut = state.recent->cut();
   const SharedBytes shared = share(std::move(snapshot));
-  const auto fold = [this, cut, shared, archives](const Result<History::Answer>& result) {
+  // The archive copies the snapshot, so other large jobs may have to wait.
+  const auto work = std::make_shared<std::optional<Handle>>(state.memory->begin_work());
+  const auto fold = [this, cut, shared, archives, work](const Result<History::Answer>& result) {
+    work->reset();
     room_.jobs.when_free([this, cut, shared, archived = archives && result.ok()] {
       if (room_.life == Life::kDeleted || room_.life == Life::kFailed) return;
       // After a failure the log keeps the changes, and the next fold tries again.

@@ -15,7 +15,7 @@ namespace {
 /// Retries, because in a peer's storage a fold also fails with another object's rejected edit.
 void fold_away(storage::Storage& storage, const std::string& url, std::uint64_t seq, int retries) {
   storage.fold(url, seq, {}, seq, [&storage, url, seq, retries](const Result<void>& done) {
-    if (done.ok()) return;
+    if (done.ok()) return storage.scrub(storage::Scrub::kContent);
     if (retries > 0 && done.error().code() == Code::kInternal)
       return fold_away(storage, url, seq, retries - 1);
     log::warning("room", url + ": cannot remove the content of the deleted object: " +

@@ -76,10 +76,18 @@ void SchemaChanges::receive(const bus::Message& message, const bus::SetSchema& r
   if (!planned.ok()) return room_.refuse(message, planned.error());
   if (!planned->changes_head && planned->edit.ops.empty()) return finish(message, *planned);
   const auto plan = std::make_shared<Plan>(*std::move(planned));
+  const stored::MemoryShare& memory = *room_.state.memory;
+  room_.jobs.expect(2 * memory.read_bytes());
   // Always on a worker: the size of a schema says little about the time that it takes.
   writes_.run_request(
       true, message,
-      [this, plan](const bus::Message&, const Writer& writer) { return rehearse(*plan, writer); },
+      [this, plan, &memory](const bus::Message&, const Writer& writer) -> Result<Write> {
+        const Result<Handle> copy = memory.claim_copy();
+        if (!copy.ok()) return copy.error();
+        return memory.convert(
+            room_.ports.conversion_bytes, memory.read_bytes(),
+            [&](std::uint64_t memory_max) { return rehearse(*plan, writer, memory_max); });
+      },
       [this, plan](const bus::Message& asked, const Result<Write>& write) {
         if (!writes_.reply_failure(asked, write)) finish(asked, *plan);
       },
@@ -131,9 +139,9 @@ Result<void> SchemaChanges::authorize(const bus::Message& message, const Plan& p
   return room_.gate.judge_as_write(message, *room_.state.doc);
 }
 
-Result<Write> SchemaChanges::rehearse(Plan& plan, const Writer& writer) const {
+Result<Write> SchemaChanges::rehearse(Plan& plan, const Writer& writer,
+                                      std::uint64_t memory_max) const {
   const stored::ObjectState& state = room_.state;
-  const std::uint64_t memory_max = room_.ports.conversion_bytes;
   std::unique_ptr<object::SchemaGuard> guard;
   if (!plan.schema.is_null()) {
     SYNCLINE_TRY_ASSIGN(compiled, schema::Schema::compile(plan.schema));

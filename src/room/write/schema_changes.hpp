@@ -33,7 +33,7 @@ class SchemaChanges {
   Result<void> authorize(const bus::Message& message, const Plan& plan) const;
   Result<Plan> plan_for(const bus::Message& message, const bus::SetSchema& request) const;
   /// Returns the write that carries out `plan`, and notes the outcome there. Safe on a worker.
-  Result<Write> rehearse(Plan& plan, const Writer& writer) const;
+  Result<Write> rehearse(Plan& plan, const Writer& writer, std::uint64_t memory_max) const;
   void change_head(const Plan& plan);
   void finish(const bus::Message& message, const Plan& plan);
 

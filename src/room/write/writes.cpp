@@ -60,6 +60,21 @@ DrawnRandom random_for_job(const RoomServices& room) {
   return DrawnRandom(room.state.guard ? room.ports.random.next() : 0);
 }
 
+std::size_t bytes_of(const bus::Edit& edit) {
+  std::size_t bytes = 0;
+  for (const bus::EditOp& op : edit.ops)
+    bytes += crdt::bytes_added(op.value) + (op.base ? crdt::bytes_added(*op.base) : 0);
+  return bytes;
+}
+
+/// What converting an editor's document usually takes. 0 for another edit.
+std::uint64_t conversion_bytes_of(const bus::Edit& edit) {
+  const std::optional<editors::Format> format = editors::format_of_kind(edit.kind);
+  if (!format) return 0;
+  return bytes_of(edit) *
+         (editors::is_textual(format) ? kTextConversionFactor : kJsonConversionFactor);
+}
+
 bool lacks_memory_for(ByteView update, const RoomServices& room) {
   return room.ports.memory != nullptr && !room.ports.memory->check_update(update.size()).ok();
 }
@@ -99,15 +114,19 @@ Result<void> Writes::make_edit(Write& write, const std::string& author) {
     if (capacity_.reserve(*state.doc, bytes)) return capacity_.error(room_.url());
     return {};
   };
-  Result<Bytes> made = apply_edit(*state.doc, *write.edit,
-                                  {.grain = write.grain,
-                                   .memory_max = room_.ports.conversion_bytes,
-                                   .warnings = &write.warnings,
-                                   .log = among_peers ? &*among_peers : nullptr,
-                                   .moves = &moves,
-                                   .results = &write.results,
-                                   .reserve = reserve,
-                                   .earlier = &earlier});
+  const auto apply = [&](std::uint64_t memory_max) {
+    return apply_edit(*state.doc, *write.edit,
+                      {.grain = write.grain,
+                       .memory_max = memory_max,
+                       .warnings = &write.warnings,
+                       .log = among_peers ? &*among_peers : nullptr,
+                       .moves = &moves,
+                       .results = &write.results,
+                       .reserve = reserve,
+                       .earlier = &earlier});
+  };
+  Result<Bytes> made =
+      state.memory->convert(room_.ports.conversion_bytes, conversion_bytes_of(*write.edit), apply);
   if (earlier) state.go_back_to(std::move(earlier));
   if (!made.ok()) return made.error();
   write.relay = *std::move(made);
@@ -291,18 +310,21 @@ void Writes::edit(const bus::Message& message, const bus::Edit& edit) {
   const bool reads = room_.gate.may(access::Action::kRead, message.identity, message.token.get());
   if (const Result<void> may = check_conditions(edit, message.identity, reads, room_); !may.ok())
     return room_.refuse(message, may.error());
-  std::size_t bytes = 0;
-  for (const bus::EditOp& op : edit.ops)
-    bytes += crdt::bytes_added(op.value) + (op.base ? crdt::bytes_added(*op.base) : 0);
+  const std::size_t bytes = bytes_of(edit);
+  const std::uint64_t likely = conversion_bytes_of(edit);
+  room_.jobs.expect(stored::kUpdateCopies * bytes + likely);
   // A few bytes can ask for many copies.
   const bool copies = std::ranges::count_if(edit.ops, bus::has_source) > 1;
   // The size of Markdown or XML says little about the time that it takes.
   const bool is_text = editors::is_textual(editors::format_of_kind(edit.kind));
   run_request(
       is_text || copies || bytes >= room_.ports.offload_bytes || room_.jobs.is_large(), message,
-      [this, reads](const bus::Message& request, const Writer& writer) {
-        return write_of_edit(std::get<bus::Edit>(request.body), writer, reads, room_.state,
-                             room_.ports.conversion_bytes);
+      [this, reads, likely](const bus::Message& request, const Writer& writer) {
+        return room_.state.memory->convert(
+            room_.ports.conversion_bytes, likely, [&](std::uint64_t memory_max) {
+              return write_of_edit(std::get<bus::Edit>(request.body), writer, reads, room_.state,
+                                   memory_max);
+            });
       },
       [this, reads, id = edit.request](const bus::Message& request, const Result<Write>& write) {
         const auto is_unfit = [](const auto& refusal) {
@@ -340,7 +362,7 @@ void Writes::revert(const bus::Message& message, const stored::PastVersion& targ
        by_creator = asks_creators(room_.state.head.rules, room_.ports.policy)](
           const bus::Message&, const Writer& writer) -> Result<Write> {
         const Result<stored::PastState> past = target.rebuild();
-        *is_unreadable = !past.ok();
+        *is_unreadable = !past.ok() && !stored::is_no_memory(past.error());
         if (!past.ok()) return past.error();
         return write_of_revert(*past, only, client, writer, room_.state, by_creator);
       },
@@ -362,6 +384,7 @@ void Writes::import(const bus::Message& message, const bus::Edit& edit) {
   if (const Result<void> allowed = room_.gate.judge_as_subscriber(message); !allowed.ok())
     return room_.refuse(message, allowed.error());
   const auto is_trimmed = std::make_shared<bool>(false);
+  room_.jobs.expect(stored::kUpdateCopies * edit.import->size());
   run_request(
       edit.import->size() >= room_.ports.offload_bytes || room_.jobs.is_large(), message,
       [this, is_trimmed](const bus::Message& request, Writer writer) -> Result<Write> {
@@ -446,6 +469,7 @@ void Writes::update(const bus::Message& message, const bus::Update& update) {
   // Sessions must see the update in the backlog before it reaches the log.
   std::shared_ptr<Handle> counted;
   if (large) {
+    room_.jobs.expect(stored::kUpdateCopies * bytes);
     room_.ports.backlog->add(bytes);
     counted = std::make_shared<Handle>(
         [backlog = room_.ports.backlog, bytes] { backlog->remove(bytes); });
@@ -459,6 +483,14 @@ void Writes::update(const bus::Message& message, const bus::Update& update) {
         finish_update(*member, std::get<bus::Update>(sent.body), sent.precondition != nullptr,
                       write);
       });
+}
+
+void Writes::reject(const bus::Message& message, const Error& error) {
+  const auto* const update = std::get_if<bus::Update>(&message.body);
+  Member* const member = room_.subscribers.find(message.from);
+  if (update == nullptr || member == nullptr) return room_.refuse(message, error);
+  Result<Write> write = Write::rejected(error);
+  finish_update(*member, *update, false, write);
 }
 
 Write Writes::judge_update(const Member& member, bool relayed, crdt::Update update,
@@ -590,6 +622,7 @@ void Writes::answer(Member& member, std::uint64_t sequence, bool relayed, Write&
 
 void Writes::send_refusal(const Member& member, std::uint64_t sequence,
                           bus::UpdateRefused refusal) const {
+  room_.ports.counters.rejected(refusal.reason);
   refusal.sequence = sequence;
   refusal.epoch = room_.state.head.epoch;
   room_.send(member.session, std::move(refusal));

@@ -58,6 +58,8 @@ class Writes {
   void run_request(bool large, const bus::Message& message, Judge judge, Reply reply,
                    std::function<void()> before_log = {});
 
+  /// Rejects an update or a request without reading it.
+  void reject(const bus::Message& message, const Error& error);
   /// Answers a request whose write failed wholly or in part. Returns false if it did not.
   bool reply_failure(const bus::Message& request, const Result<Write>& write) const;
   /// Drops the pending updates of `member` without an answer.

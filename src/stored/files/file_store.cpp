@@ -285,6 +285,7 @@ void FileStore::erase_batch(Erasure erasure, std::uint64_t end) const {
       records, kErasureRetries,
       [*this, erasure = std::move(erasure), end, has_parts](const Result<void>& erased) mutable {
         if (!erased.ok()) return erasure.ended();
+        if (!has_parts) storage_->scrub(storage::Scrub::kContent);
         has_parts ? erase_parts(std::move(erasure), end) : erase_content(std::move(erasure));
       });
 }

@@ -154,7 +154,9 @@ void HistoryArchive::erase(storage::Storage& storage, const Head& tombstone) {
                [&storage, report](const Result<std::vector<storage::ListEntry>>& parts) {
                  if (!parts.ok()) return report(parts);
                  std::vector<storage::Record> records = erasing_records(*parts);
-                 if (!records.empty()) storage.append(std::move(records), report);
+                 if (records.empty()) return;
+                 storage.append(std::move(records), report);
+                 storage.scrub(storage::Scrub::kContent);
                });
 }
 

@@ -16,8 +16,19 @@ Result<void> replay_change(const HistoryChange& change, PastState& past) {
     return {};
   }
   SYNCLINE_TRY_ASSIGN(replaced, past_of_snapshot(change.bytes));
+  replaced.memory = std::move(past.memory);
   past = std::move(replaced);
   return {};
+}
+
+/// Reads `snapshot`, and claims the memory for it and for the changes of `version`.
+Result<PastState> claimed_past(ByteView snapshot, const PastVersion& version) {
+  if (version.memory != nullptr) SYNCLINE_TRY(version.memory->check_read(snapshot.size()));
+  SYNCLINE_TRY_ASSIGN(past, past_of_snapshot(snapshot));
+  past.memory = std::make_unique<MemoryShare>(version.memory);
+  SYNCLINE_TRY(past.memory->load(*past.doc, version.changes ? version.changes->size() : 0));
+  if (!past.memory->wake(*past.doc)) return no_memory();
+  return std::move(past);
 }
 
 }  // namespace
@@ -51,7 +62,7 @@ Result<PastState> PastVersion::rebuild() const {
   Error incomplete(Code::kMalformed,
                    "a change up to version " + std::to_string(version) + " is missing");
   if (reached != version) return incomplete;
-  SYNCLINE_TRY_ASSIGN(past, past_of_snapshot(snapshot));
+  SYNCLINE_TRY_ASSIGN(past, claimed_past(snapshot, *this));
   for (const HistoryChange& update : updates) SYNCLINE_TRY(replay_change(update, past));
   if (!updates.empty() && past.doc->has_pending()) return incomplete;
   return std::move(past);
@@ -80,7 +91,7 @@ bool pays_for_checkpoint(std::uint64_t versions, std::size_t bytes, std::size_t 
 
 Result<std::vector<SegmentPiece>> split_segment(const PastVersion& whole) {
   const ByteView start = whole.checkpoint ? ByteView(*whole.checkpoint) : ByteView();
-  SYNCLINE_TRY_ASSIGN(past, past_of_snapshot(start));
+  SYNCLINE_TRY_ASSIGN(past, claimed_past(start, whole));
   std::size_t snapshot_bytes = start.size();
   std::vector<SegmentPiece> pieces;
   RecentChanges open({.versions = whole.base}, {});

@@ -17,11 +17,13 @@ struct PastVersion {
   std::uint64_t base = 0;
   /// The changes after `base` (history_changes.hpp); null if `version` is `base`.
   SharedBytes changes = {};
+  /// Null if memory is not limited.
+  MemoryBudget* memory = nullptr;
 
   /// Whether `changes` up to `version` build on a checkpoint.
   bool needs_checkpoint() const;
-  /// The document has only the content of that version, without what was deleted before it. Error:
-  /// kMalformed if the bytes are damaged.
+  /// The document has only the content of that version, without what was deleted before it. Errors:
+  /// kMalformed if the bytes are damaged; no_memory().
   Result<PastState> rebuild() const;
 };
 

@@ -1,12 +1,20 @@
 #include "stored/memory/budget.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "base/log.hpp"
 #include "stored/tuning.hpp"
 
 namespace syncline::stored {
+namespace {
+
+std::uint64_t excess(std::uint64_t bytes, std::uint64_t over) {
+  return bytes - std::min(bytes, over);
+}
+
+}  // namespace
 
 Error no_memory() {
   return {Code::kUnavailable, "memory",
@@ -16,33 +24,116 @@ Error no_memory() {
 
 bool is_no_memory(const Error& error) { return error.reason() == "memory"; }
 
-MemoryBudget::MemoryBudget(std::function<std::uint64_t()> read_limit, std::function<Handle()> lock)
-    : read_limit_(std::move(read_limit)), limit_(read_limit_()), lock_(std::move(lock)) {}
+MemoryBudget::MemoryBudget(std::function<std::uint64_t()> read_limit, std::function<Handle()> lock,
+                           MemoryGauge gauge)
+    : read_limit_(std::move(read_limit)),
+      limit_(read_limit_()),
+      lock_(std::move(lock)),
+      gauge_(std::move(gauge)) {}
+
+// ---- measuring ----
+
+void MemoryBudget::measure() {
+  limit_ = read_limit_();
+  if (gauge_.used) measured_ = gauge_.used(limit());
+  trimmed_to_ = std::min(trimmed_to_, measured_);
+  grown_ = 0;
+}
+
+bool MemoryBudget::has_freed(std::uint64_t bytes) const {
+  // What requests have allocated and freed has no claim, so growth counts too.
+  return gauge_.trim && std::max(freed_, measured_ - trimmed_to_) >= bytes;
+}
+
+std::uint64_t MemoryBudget::used() {
+  const Handle lock = lock_();
+  measure();
+  return measured_;
+}
+
+void MemoryBudget::tidy() {
+  {
+    const Handle lock = lock_();
+    measure();
+    if (!has_freed(kTrimBytes)) return;
+    freed_ = 0;
+  }
+  gauge_.trim();
+  const Handle lock = lock_();
+  measure();
+  trimmed_to_ = measured_;
+}
+
+template <typename Fits>
+bool MemoryBudget::decide(Fits fits) {
+  if (grown_ >= kSmallObjectBytes) measure();
+  if (fits()) return true;
+  measure();
+  if (has_freed(kSmallObjectBytes)) {
+    gauge_.trim();
+    measure();
+    trimmed_to_ = measured_;
+    freed_ = 0;
+  }
+  return fits();
+}
+
+std::uint64_t MemoryBudget::process_bytes() const {
+  if (!gauge_.used) return held_;
+  return std::max(held_, excess(measured_, running_) + grown_ + promised_);
+}
+
+std::uint64_t MemoryBudget::reserve(Use use) const {
+  return std::min(limit() / 4, kMemoryReserveBytes) >> static_cast<int>(use);
+}
+
+bool MemoryBudget::has_space(std::uint64_t bytes, std::uint64_t work, Use use) const {
+  if (held_ + bytes + work + reserve(use) > limit()) return false;
+  // A load still holds the stored form, which is one of the two copies that work needs.
+  if (use == Use::kLoad) work /= 2;
+  // The measurement includes most of what the reserve is for, so work may use some of that.
+  const std::uint64_t spare = std::max(work, running_) + reserve(Use::kSmallObject);
+  return !gauge_.used || process_bytes() + bytes + std::max(spare, reserve(use)) <= limit();
+}
+
+// ---- claims ----
 
 bool MemoryBudget::try_change(Claim& claim, Claim wanted, Use use) {
   const Handle lock = lock_();
-  asked_ += wanted.held - std::min(wanted.held, claim.held);
-  if (asked_ >= kSmallObjectBytes) {
-    asked_ = 0;
-    limit_ = read_limit_();
-  }
-  const Claim before = claim;
-  replace(claim, wanted);
-  // The largest object may have outgrown its claim, which must not stop the small ones.
-  const std::uint64_t work = work_.empty() ? 0 : *work_.rbegin();
-  const bool fits = held_ + (use == Use::kSmallObject ? work / 2 : work) <= available(use);
-  if (!fits) replace(claim, before);
+  if (use == Use::kLoad) measure();
+  const bool fits = decide([&] {
+    const auto [before, grown, freed] = std::tuple(claim, grown_, freed_);
+    replace(claim, wanted);
+    // What a load has read is in the measurement already.
+    if (use == Use::kLoad) grown_ = grown;
+    // The largest object may have outgrown its claim, which must not stop the small ones.
+    if (has_space(0, use == Use::kSmallObject ? largest_work() / 2 : largest_work(), use))
+      return true;
+    replace(claim, before);
+    grown_ = grown;
+    freed_ = freed;
+    return false;
+  });
   if (use == Use::kGrowth && !std::exchange(is_exhausted_, !fits) && !fits)
-    log::warning(
-        "room",
-        "writes to large objects are refused for lack of memory: the loaded objects take about " +
-            std::to_string(held_) + " of " + std::to_string(limit()) + " bytes");
+    log::warning("room",
+                 "writes to large objects are refused for lack of memory: the hub takes about " +
+                     std::to_string(process_bytes()) + " of " + std::to_string(limit()) + " bytes");
   return fits;
 }
 
 void MemoryBudget::change(Claim& claim, Claim wanted) {
   const Handle lock = lock_();
   replace(claim, wanted);
+}
+
+void MemoryBudget::replace(Claim& claim, Claim wanted) {
+  grown_ += excess(excess(wanted.held, wanted.promised), excess(claim.held, claim.promised));
+  freed_ += excess(claim.held, wanted.held);
+  held_ = held_ - claim.held + wanted.held;
+  promised_ = promised_ - claim.promised + wanted.promised;
+  if (claim.work >= kSmallObjectBytes) work_.erase(work_.find(claim.work));
+  if (wanted.work >= kSmallObjectBytes) work_.insert(wanted.work);
+  claim = wanted;
 }
 
 // Reading it makes one copy, and so does unpacking it.
@@ -53,15 +144,19 @@ Result<void> MemoryBudget::check_update(std::uint64_t bytes) {
 }
 
 Result<void> MemoryBudget::check_copies(std::uint64_t bytes, std::uint64_t copies) {
-  if (bytes < 2 * kSmallObjectBytes) return {};
+  if (bytes < kUncheckedBytes) return {};
+  const Use use = bytes < 2 * kSmallObjectBytes ? Use::kSmallObject : Use::kLoad;
   const Handle lock = lock_();
-  limit_ = read_limit_();
-  return held_ + copies * bytes <= available(Use::kLoad) ? Result<void>() : no_memory();
+  if (!decide([&] { return has_space(copies * bytes, 0, use); })) return no_memory();
+  grown_ += bytes;
+  return {};
 }
+
+// ---- work ----
 
 bool MemoryBudget::begin_work(std::uint64_t bytes) {
   const Handle lock = lock_();
-  if (running_ > 0 && held_ + running_ + bytes > available(Use::kLoad)) return false;
+  if (running_ > 0 && !has_space(0, running_ + bytes, Use::kGrowth)) return false;
   running_ += bytes;
   return true;
 }
@@ -69,18 +164,55 @@ bool MemoryBudget::begin_work(std::uint64_t bytes) {
 void MemoryBudget::end_work(std::uint64_t bytes) {
   const Handle lock = lock_();
   running_ -= bytes;
+  freed_ += bytes;
+  // The next decision measures what the work has left.
+  grown_ += std::min(bytes, kSmallObjectBytes);
 }
 
-void MemoryBudget::replace(Claim& claim, Claim wanted) {
-  held_ = held_ - claim.held + wanted.held;
-  if (claim.work >= kSmallObjectBytes) work_.erase(work_.find(claim.work));
-  if (wanted.work >= kSmallObjectBytes) work_.insert(wanted.work);
-  claim = wanted;
+MemoryBudget::Allowance MemoryBudget::allow(std::uint64_t most, std::uint64_t likely,
+                                            std::uint64_t own) {
+  const Handle lock = lock_();
+  const auto available = [&] {
+    return excess(limit(), process_bytes() + excess(running_, own) + reserve(Use::kLoad));
+  };
+  decide([&] { return available() >= std::min(most, likely); });
+  // Small requests go on, with a part of the reserve.
+  const std::uint64_t bytes = std::min(most, std::max(available(), reserve(Use::kSmallObject) / 4));
+  const std::uint64_t claimed = std::min(bytes, likely);
+  if (claimed < kSmallObjectBytes) return {bytes, {}};
+  running_ += claimed;
+  return {bytes, Handle([this, claimed] { end_work(claimed); })};
 }
 
-std::uint64_t MemoryBudget::available(Use use) const {
-  const std::uint64_t reserve = std::min(limit() / 4, kMemoryReserveBytes);
-  return limit() - (reserve >> static_cast<int>(use));
+// ---- eviction ----
+
+Handle MemoryBudget::add_evictor(Evictor evictor) {
+  const Handle lock = lock_();
+  return Handle([this, added = evictors_.insert(evictors_.end(), std::move(evictor))] {
+    const Handle again = lock_();
+    evictors_.erase(added);
+  });
+}
+
+Handle MemoryBudget::count_idle_room() {
+  ++idle_rooms_;
+  return Handle([this] { --idle_rooms_; });
+}
+
+std::weak_ptr<void> MemoryBudget::evict_for(std::uint64_t bytes) {
+  const Handle lock = lock_();
+  if (idle_rooms_ == 0) return eviction_;
+  if (grown_ >= kSmallObjectBytes) measure();
+  if (has_space(std::clamp(bytes, limit() / 4, limit()), largest_work(), Use::kGrowth)) return {};
+  const auto round = std::make_shared<bool>();
+  eviction_ = round;
+  for (const Evictor& evictor : evictors_) evictor(round);
+  return eviction_;
+}
+
+bool MemoryBudget::is_evicting() const {
+  const Handle lock = lock_();
+  return !eviction_.expired();
 }
 
 }  // namespace syncline::stored

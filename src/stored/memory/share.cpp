@@ -1,6 +1,7 @@
 #include "stored/memory/share.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "crdt/inspect.hpp"
 #include "stored/object_state.hpp"
@@ -20,14 +21,37 @@ Result<void> MemoryShare::load(const crdt::Doc& doc, std::uint64_t log_bytes) {
     size_ = size;
     // The updates may only replace content, so they do not add to the work.
     const MemoryBudget::Claim own = claim_with(0);
-    return try_claim(log_bytes, {own.held + log_bytes, std::max(own.work, 2 * log_bytes)},
+    return try_claim(log_bytes,
+                     {own.held + log_bytes, std::max(own.work, 2 * log_bytes), own.promised},
                      MemoryBudget::Use::kLoad);
   };
   if (!fits(Footprint::of(doc))) return no_memory();
-  // Counting takes time. Where the structs cannot matter, settle() adds them later.
-  if (Footprint::struct_bytes_max(doc) > budget_->limit() / 16 && !fits(Footprint::counted(doc)))
-    return no_memory();
+  // Counting takes time. Where the structs cannot matter much, wake() claims them later.
+  if (Footprint::struct_bytes_max(doc) > budget_->limit() / 16) {
+    const Footprint counted = Footprint::counted(doc);
+    counted_bytes_ = counted.bytes;
+    if (!fits(counted)) return no_memory();
+  }
+  if (log_bytes > 0 && !(wake(doc) && fits(size_))) return no_memory();
   return {};
+}
+
+bool MemoryShare::wake(const crdt::Doc& doc) {
+  if (budget_ == nullptr || waking_bytes_ > 0 || !Footprint::is_lazy(doc)) return true;
+  asleep_size_ = size_;
+  const std::uint64_t lazy_bytes = Footprint::of(doc).bytes;
+  const auto fits = [&](std::uint64_t struct_bytes) {
+    size_.bytes = std::max(asleep_size_.bytes, lazy_bytes + struct_bytes);
+    waking_bytes_ = struct_bytes;
+    return try_claim(0, claim_with(0), MemoryBudget::Use::kLoad);
+  };
+  const std::uint64_t bound = Footprint::struct_bytes_max(doc);
+  if (!counted_bytes_ && bound <= budget_->limit() / 64 && fits(bound)) return true;
+  if (!counted_bytes_) counted_bytes_ = Footprint::counted(doc).bytes;
+  if (fits(*counted_bytes_ - lazy_bytes)) return true;
+  size_ = asleep_size_;
+  waking_bytes_ = 0;
+  return false;
 }
 
 bool MemoryShare::grow(const crdt::Doc& doc, std::uint64_t bytes) {
@@ -48,9 +72,13 @@ void MemoryShare::settle(const ObjectState& state, std::uint64_t cached_bytes) {
   constexpr std::uint64_t kStructsPerWrite = 256;
   const crdt::Doc& doc = *state.doc;
   const std::uint64_t tail_bytes = state.tail.bytes();
-  const bool has_other_copies = cached_bytes != cached_bytes_ ||
-                                tail_bytes > tail_bytes_ + slack() ||
-                                tail_bytes + slack() < tail_bytes_;
+  const std::uint64_t recent_bytes = state.recent ? state.recent->bytes().size() : 0;
+  const std::uint64_t now = tail_bytes + recent_bytes;
+  const std::uint64_t then = tail_bytes_ + recent_bytes_.value_or(0);
+  const bool has_woken = std::exchange(waking_bytes_, 0) > 0;
+  if (has_woken) size_ = asleep_size_;
+  const bool has_other_copies =
+      has_woken || cached_bytes != cached_bytes_ || now > then + slack() || now + slack() < then;
   if (!Footprint::is_lazy(doc) &&
       (has_other_copies || !measured_at_ ||
        (size_.bytes >= kSmallObjectBytes &&
@@ -63,22 +91,43 @@ void MemoryShare::settle(const ObjectState& state, std::uint64_t cached_bytes) {
   const MemoryBudget::Claim before = claim_;
   tail_bytes_ = tail_bytes;
   cached_bytes_ = cached_bytes;
+  if (state.recent) recent_bytes_ = recent_bytes;
   budget_->change(claim_, claim_with(0));
   // What no estimate foresaw, such as long keys, counts against the next write.
   unchecked_ += claim_.held - std::min(claim_.held, before.held);
 }
 
-std::optional<Handle> MemoryShare::begin_work() const {
+std::optional<Handle> MemoryShare::begin_work() {
   if (size_.bytes < kSmallObjectBytes) return Handle();
-  if (!budget_->begin_work(claim_.work)) return std::nullopt;
-  return Handle([budget = budget_, bytes = claim_.work] { budget->end_work(bytes); });
+  std::shared_ptr<Handle> work = work_.lock();
+  if (!work) {
+    if (!budget_->begin_work(claim_.work)) return std::nullopt;
+    work_ = work = std::make_shared<Handle>(
+        [budget = budget_, bytes = claim_.work] { budget->end_work(bytes); });
+  }
+  return Handle([work]() mutable { work.reset(); });
+}
+
+Result<Handle> MemoryShare::claim_copy() const {
+  if (budget_ == nullptr) return Handle();
+  // The copy, and the update from which it is made.
+  const std::uint64_t bytes = 2 * size_.bytes;
+  MemoryBudget::Allowance allowed = budget_->allow(bytes, bytes, claim_.work);
+  if (allowed.bytes < bytes) return no_memory();
+  return std::move(allowed.claim);
 }
 
 MemoryBudget::Claim MemoryShare::claim_with(std::uint64_t added) const {
   const std::uint64_t bytes = size_.bytes + added;
-  // The encoded state is one of the two copies that work needs.
-  return {.held = kRoomBytes + bytes + size_.wasted + tail_bytes_ + cached_bytes_,
-          .work = 2 * (bytes + size_.root_text) - std::min(bytes, cached_bytes_)};
+  // Their buffer doubles as it grows, and archiving copies them twice.
+  const std::uint64_t recent = recent_bytes_ ? 2 * (*recent_bytes_ + added) : 0;
+  // The encoded state is one of the copies that work needs. A history's checkpoint is a further
+  // one.
+  const std::uint64_t copies = recent_bytes_ ? 3 : 2;
+  return {.held = kRoomBytes + bytes + size_.wasted + tail_bytes_ + cached_bytes_ + recent,
+          .work = copies * (bytes + size_.root_text) + recent - std::min(bytes, cached_bytes_),
+          // The estimate lacks indexes and the allocator's headers.
+          .promised = waking_bytes_ + waking_bytes_ / 2};
 }
 
 bool MemoryShare::try_claim(std::uint64_t added, MemoryBudget::Claim claim, MemoryBudget::Use use) {

@@ -1,10 +1,12 @@
 // MemoryShare: one loaded object's part of the hub's MemoryBudget.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
 
+#include "content/budget.hpp"
 #include "crdt/footprint.hpp"
 #include "stored/memory/budget.hpp"
 #include "syncline/handle.hpp"
@@ -25,13 +27,25 @@ class MemoryShare {
   /// Claims what `doc` takes once it is materialized and has `log_bytes` of updates applied.
   /// Error: no_memory().
   Result<void> load(const crdt::Doc& doc, std::uint64_t log_bytes);
+  /// Claims the structs of a lazily loaded `doc` until the next settle(). False if they do not fit.
+  bool wake(const crdt::Doc& doc);
   /// Claims `bytes` more for `doc`. False if they do not fit.
   bool grow(const crdt::Doc& doc, std::uint64_t bytes);
   /// Follows what the object holds, with an encoded state of `cached_bytes`. Mostly cheap.
   void settle(const ObjectState& state, std::uint64_t cached_bytes);
 
-  /// Nullopt if a job has to wait for those of other objects. Keep the handle while it runs.
-  std::optional<Handle> begin_work() const;
+  /// Nullopt if a job has to wait for those of other objects. Keep the handle while it runs. An
+  /// object's jobs share one claim, because they may wait for each other.
+  std::optional<Handle> begin_work();
+  /// Claims a copy of the document, for a running job. Error: no_memory().
+  Result<Handle> claim_copy() const;
+  /// Returns `conversion(memory_max)`, with what is free of `most` bytes, and claims `likely` bytes
+  /// meanwhile. Error: no_memory() if it is too large only for what is free now.
+  template <typename Conversion>
+  auto convert(std::uint64_t most, std::uint64_t likely, Conversion conversion) const
+      -> decltype(conversion(most));
+  /// What reading all of the document usually takes.
+  std::uint64_t read_bytes() const { return 2 * claim_.work; }
   /// Whether the object is so large that it must drop its encoded state before a fold.
   bool is_dominant() const { return budget_ != nullptr && size_.bytes > budget_->limit() / 16; }
 
@@ -43,14 +57,36 @@ class MemoryShare {
 
   MemoryBudget* const budget_;
   MemoryBudget::Claim claim_;
+  /// The claim of the running jobs.
+  std::weak_ptr<Handle> work_;
   crdt::Footprint size_;
   std::uint64_t tail_bytes_ = 0;
   std::uint64_t cached_bytes_ = 0;
+  /// Of the history's recent changes; nullopt without a history.
+  std::optional<std::uint64_t> recent_bytes_;
+  /// The structs that wake() has claimed, and `size_` before that.
+  std::uint64_t waking_bytes_ = 0;
+  crdt::Footprint asleep_size_;
+  /// Footprint::counted() of the lazy document, once it was needed.
+  std::optional<std::uint64_t> counted_bytes_;
   /// Estimated bytes of the writes since the budget last agreed.
   std::uint64_t unchecked_ = 0;
   /// ObjectState::seq when settle() last measured the document.
   std::optional<std::uint64_t> measured_at_;
 };
+
+template <typename Conversion>
+auto MemoryShare::convert(std::uint64_t most, std::uint64_t likely, Conversion conversion) const
+    -> decltype(conversion(most)) {
+  if (budget_ == nullptr) return conversion(most);
+  const MemoryBudget::Allowance allowed = budget_->allow(most, likely, claim_.work);
+  auto result = conversion(allowed.bytes);
+  // With more, waiting would hardly help.
+  const bool is_short = allowed.bytes < std::min(most, budget_->limit() / 3);
+  if (is_short && !result.ok() && result.error().reason() == content::kConversionTooLarge)
+    return no_memory();
+  return result;
+}
 
 /// The size to which an object may grow under `object_bytes` and `budget`, which may be null.
 std::size_t object_limit(std::size_t object_bytes, const MemoryBudget* budget);

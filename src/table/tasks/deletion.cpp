@@ -106,6 +106,7 @@ class Deletion final : public RequestTask {
       replace_notices(head_, tombstone);
       stored::erase_attachments(ports().storage, tombstone);
       stored::erase_restored(ports().storage, head_);
+      ports().storage.scrub(storage::Scrub::kContent);
       const bool was_gone = head_.deleted_ms && head_.restoring.empty();
       return deletes() && !was_gone ? finish({}) : start_over();
     });

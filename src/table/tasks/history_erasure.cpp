@@ -50,6 +50,7 @@ class HistoryErasure final : public RequestTask {
     records.push_back(head_record(result_.head, result_.head.base_seq + 1));
     return append(std::move(records), [this] {
       ++ports().counters.compactions;
+      ports().storage.scrub(storage::Scrub::kContent);
       return finish(Value::object(
           {{"bytes_before", result_.bytes_before}, {"bytes_after", result_.bytes_after}}));
     });

@@ -259,6 +259,8 @@ class IdentityErasure final : public RequestTask {
   }
 
   Step report(bool is_changed) {
+    // Also without a change: the name may be left from a deleted object, or an interrupted run.
+    if (!flag("dry_run")) ports().storage.scrub(storage::Scrub::kAuthors);
     return finish(Value::object(
         {{"url", url()}, {"changed", is_changed}, {"remains", remains_in(head_, alias_.from)}}));
   }

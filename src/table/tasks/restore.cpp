@@ -222,6 +222,8 @@ class ObjectRestore final : public RequestTask {
   Step store_head(Records records, std::uint64_t seq) {
     head_.epoch = std::max(head_.epoch, present_head_.epoch) + 1;
     head_.outbox = present_head_.outbox;
+    // It may have been withdrawn since the backup.
+    head_.offered.reset();
     head_.record_event(ports().recorder,
                        is_live() ? stored::EventKind::kChanged : stored::EventKind::kCreated,
                        message().identity);
@@ -248,6 +250,47 @@ class ObjectRestore final : public RequestTask {
   std::vector<std::string> erased_;
   int polls_ = 0;
   Handle poll_;
+};
+
+/// Stores the tombstone of a backup, so that a client's copy cannot create the object again. It
+/// replaces nothing.
+class TombstoneRestore final : public RequestTask {
+ public:
+  using RequestTask::RequestTask;
+
+ private:
+  Step start() override {
+    SYNCLINE_TRY_ASSIGN(stored, stored_in(ports(), message(), url()));
+    SYNCLINE_TRY_ASSIGN(head, stored::read_head(url(), stored.head));
+    if (!head.deleted_ms || !head.restoring.empty())
+      return Error(Code::kMalformed, "the backup has no tombstone for " + url());
+    // The other hub has delivered its events, and its history and files are gone.
+    head.outbox = {};
+    head.history.reset();
+    head.has_files = false;
+    head.base_seq = 0;
+    tombstone_ = std::move(head);
+    return survey();
+  }
+
+  Step survey() {
+    return load_head(url(), [this](const stored::Head& present) {
+      if (!present.url.empty()) return report(false);
+      if (flag("dry_run")) return report(true);
+      if (!is_locked()) return lock([this] { return survey(); });
+      // A cluster takes an append only after a load.
+      return load(url(), [this](const storage::Stored& stored) {
+        if (!stored.head.empty()) return report(false);
+        return append({reset_record(tombstone_)}, [this] { return report(true); });
+      });
+    });
+  }
+
+  Step report(bool is_stored) {
+    return finish(Value::object({{"outcome", is_stored ? "deleted" : "unchanged"}}));
+  }
+
+  stored::Head tombstone_;
 };
 
 /// Stores a part of a history or of a file. A file's record comes after its parts.
@@ -304,6 +347,10 @@ std::shared_ptr<Task> object_restore(const TaskContext& context, const bus::Mess
 
 std::shared_ptr<Task> attachment_restore(const TaskContext& context, const bus::Message& message) {
   return std::make_shared<AttachmentRestore>(context, message);
+}
+
+std::shared_ptr<Task> tombstone_restore(const TaskContext& context, const bus::Message& message) {
+  return std::make_shared<TombstoneRestore>(context, message);
 }
 
 }  // namespace syncline::table

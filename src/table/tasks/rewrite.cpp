@@ -11,8 +11,7 @@ namespace {
 Result<stored::ObjectState> load_to_rewrite(const storage::Stored& stored, Random& random,
                                             stored::MemoryBudget* memory) {
   if (memory == nullptr) return stored::load_state(stored, random);
-  std::uint64_t bytes = stored.snapshot.size();
-  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
+  const std::uint64_t bytes = stored::size_of(stored);
   SYNCLINE_TRY(memory->check_update(bytes));
   SYNCLINE_TRY_ASSIGN(state, stored::load_state(stored, random, memory));
   SYNCLINE_TRY(memory->check_update(bytes + crdt::Footprint::counted(*state.doc).bytes));

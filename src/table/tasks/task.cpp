@@ -1,15 +1,18 @@
 #include "table/tasks/task.hpp"
 
+#include <algorithm>
 #include <limits>
 #include <set>
 
 #include "base/log.hpp"
 #include "room/drawn_random.hpp"
+#include "room/eviction.hpp"
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
 #include "storage/file_space.hpp"
 #include "stored/history/archive.hpp"
 #include "stored/read_head.hpp"
+#include "table/tuning.hpp"
 
 namespace syncline::table {
 
@@ -54,7 +57,12 @@ Result<void> Task::load(const std::string& key, Next<storage::Stored> next) {
 Result<void> Task::load_unless_damaged(const std::string& key,
                                        Next<std::optional<storage::Stored>> next) {
   using Found = std::optional<storage::Stored>;
-  ports().storage.load(key, [done = then(std::move(next))](Result<Found> found) mutable {
+  ports().storage.load(key, [done = then(Next<Found>([this, next = std::move(next)](Found found) {
+                               if (found)
+                                 loaded_bytes_ = std::max<std::uint64_t>(loaded_bytes_,
+                                                                         stored::size_of(*found));
+                               return next(std::move(found));
+                             }))](Result<Found> found) mutable {
     if (found.ok() && !*found) found->emplace();
     if (!found.ok() && found.error().reason() == storage::kDamaged) found = Found();
     done(std::move(found));
@@ -111,12 +119,13 @@ Result<void> Task::fold(std::uint64_t upto, Bytes snapshot, std::uint64_t keep_f
 }
 
 void Task::start_job(std::function<void(Random&)> job, std::function<void()> done) {
-  job_ = run_job(
-      ports().workers, ports().executor,
-      [job = std::move(job), random = room::DrawnRandom(ports().random.next())]() mutable {
-        job(random);
-      },
-      std::move(done));
+  auto on_worker = [job = std::move(job),
+                    random = room::DrawnRandom(ports().random.next())]() mutable { job(random); };
+  room::after_eviction(ports(), kRewriteCopies * loaded_bytes_, job_,
+                       [this, on_worker = std::move(on_worker), done = std::move(done)]() mutable {
+                         job_ = run_job(ports().workers, ports().executor, std::move(on_worker),
+                                        std::move(done));
+                       });
 }
 
 storage::Record Task::head_record(const stored::Head& head, std::uint64_t seq) const {
@@ -157,6 +166,7 @@ Result<void> RequestTask::refuse(const Error& error, const std::string& rule) {
 }
 
 void RequestTask::fail(const Error& error) {
+  ports().counters.rejected(error.reason());
   if (error.code() != Code::kInternal || storage::is_no_space_for_files(error))
     return ports().bus.refuse(message_, error);
   // The storage's message may name a path.

@@ -88,6 +88,8 @@ class Task {
   std::function<void()> ended_;
   bool is_locked_ = false;
   bool has_written_ = false;
+  /// Of the largest key so far.
+  std::uint64_t loaded_bytes_ = 0;
   CallbackScope scope_;
   Handle job_;
 };
@@ -145,6 +147,7 @@ std::shared_ptr<Task> identity_erasure(const TaskContext& context, const bus::Me
 /// Begins or commits a restore.
 std::shared_ptr<Task> object_restore(const TaskContext& context, const bus::Message& message);
 std::shared_ptr<Task> attachment_restore(const TaskContext& context, const bus::Message& message);
+std::shared_ptr<Task> tombstone_restore(const TaskContext& context, const bus::Message& message);
 
 // ---- the tasks that a table starts with the lock
 

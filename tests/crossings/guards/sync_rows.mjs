@@ -3,6 +3,7 @@ import { join } from "node:path";
 import * as encoding from "lib0/encoding";
 import { encode } from "../../../clients/js/dist/protocol/codec.js";
 import { interrupt } from "../../e2e/operators/maintain.mjs";
+import { objectPath } from "../../e2e/rest_client.mjs";
 import { Running, temporaryDirectory } from "../../e2e/support.mjs";
 import { FILE, firstState, NO_BYTES } from "./cell.mjs";
 import { identity, token } from "./hub.mjs";
@@ -50,7 +51,6 @@ const withDeadline = (frame) => Buffer.concat([Uint8Array.of(30), frame.subarray
 /** An operator's command restores a deleted item and file as far as `op`. Bob sends that message in its place. */
 const restore = (op, kind) => ({
   [`maintain ${op}`]: {
-    ...kind,
     async prepare(cell) {
       const { ann, hub, path, url } = cell;
       const backup = join(temporaryDirectory(), "backup.db");
@@ -61,8 +61,19 @@ const restore = (op, kind) => ({
       cell.held = await interrupt(hub, token("ann", "admin"), ["restore", backup, "--only", url, "--replace"], (message) => message.op === op);
     },
     run: ({ bob, held }) => bob.call("maintain", held),
+    ...kind,
   },
 });
+
+/** The same for the tombstone of an object below the cell's. The hub has it already, so it stores nothing. */
+async function holdTombstone(cell) {
+  const { ann, hub, url } = cell;
+  const backup = join(temporaryDirectory(), "backup.db");
+  for (const name of ["kept", "deleted"]) await ann.http("POST", "/api/v1/objects", { url: `${url}/${name}` });
+  await ann.http("DELETE", objectPath(`${url}/deleted`));
+  await new Running(["backup", backup, "--only", `${url}/*`, "--data", hub.data], {}, undefined, hub.volume?.options.through).exited;
+  cell.held = await interrupt(hub, token("ann", "admin"), ["restore", backup, "--only", "**"], ({ op }) => op === "restore_tombstone");
+}
 
 const SUBSCRIBE = { since: null, state_vector: NO_BYTES, live: true };
 const ROOT = { root: "data", kind: "map" };
@@ -128,6 +139,7 @@ export const SYNC_ROWS = {
   ...restore("restore_begin", { needs: ["operator"] }),
   ...restore("restore_put", is.REWRITE),
   ...restore("restore_commit", { ...is.REWRITE, leaves: ["old"] }),
+  ...restore("restore_tombstone", { needs: ["operator"], prepare: holdTombstone }),
   ...file("begin", { needs: ["write"] }),
   "file begin, with content": request("file", is.UPLOAD, (cell) => fileFields(cell, "begin", { size: FILE.length, bytes: FILE })),
   ...file("write", { ...is.UPLOAD, prepare: beginUpload }, { bytes: FILE }),

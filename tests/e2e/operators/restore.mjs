@@ -58,6 +58,12 @@ async function expectRestored(site, state, { addsVersion = true } = {}) {
   assert.deepEqual(await site.stores([IN_FILE]), [IN_FILE]);
 }
 
+async function expectNoOffer(site) {
+  await site.bob("POST", "board/accept");
+  const { owner, offered_to: offered } = await site.ann("GET", "board");
+  assert.deepEqual([owner, offered], [identity("ann"), null]);
+}
+
 const interruptAt = (site, { backup }, isLast) => interrupt(site.hub, tokenOf("operator"), ["restore", backup, "--only", "board", "--replace"], isLast);
 const isCommit = ({ op }) => op === "restore_commit";
 const isLargePart = ({ arguments: { key }, bytes }) => key?.startsWith("~files") && bytes.length > PART && !Buffer.from(bytes).includes(IN_FILE);
@@ -153,6 +159,47 @@ export const RESTORE_TESTS = {
     assert.match(await site.ok("restore", backup, "--only", "**"), /2 unchanged/);
     assert.deepEqual(await site.ann("GET", "board/update"), await source.ann("GET", "board/update"));
     await expectRestored(site, state, { addsVersion: false });
+  },
+
+  async "a restore drops an offer of ownership"(site) {
+    await site.create("board");
+    await site.ann("POST", "board/transfer", { to: identity("bob") });
+    const backup = await site.backUp();
+    await site.ann("POST", "board/transfer", { to: "" });
+    await site.ann("PUT", "board/data/note", 1);
+    await site.replace(backup);
+    await expectNoOffer(site);
+    await site.ann("DELETE", "board");
+    await site.replace(backup);
+    await expectNoOffer(site);
+    assert.match(await site.replace(backup), /1 unchanged/);
+  },
+
+  async "a whole restore drops an offer of ownership"(site, t) {
+    const source = await site.constructor.open(t);
+    await source.create("board");
+    await source.ann("POST", "board/transfer", { to: identity("bob") });
+    await site.stop();
+    await site.ok("restore", await source.backUp(), ...site.storage);
+    await site.start();
+    await expectNoOffer(site);
+  },
+
+  async "a tenant's deleted objects stay deleted after its move, and replace nothing"(site, t) {
+    const source = await site.constructor.open(t);
+    for (const room of ["board", "board-deleted", "board-reused", "plain"]) await source.create(room, { title: TITLE });
+    await source.ann("POST", "board-deleted/files", Buffer.from(IN_FILE));
+    for (const room of ["board-deleted", "board-reused", "plain"]) await source.ann("DELETE", room);
+    await site.create("board-reused", { live: true });
+    const restore = ["restore", await source.backUp("--only", "board*"), "--only", "**", "--replace"];
+    assert.match((await site.run([...restore, "--dry-run"])).stderr, /1 would be marked as deleted/);
+    await assert.rejects(site.ann("GET", "board-deleted"), { code: 404 });
+    await site.ok(...restore);
+    await site.restart();
+    await assert.rejects(site.ann("GET", "board-deleted"), { code: 410 });
+    await assert.rejects(site.ann("GET", "plain"), { code: 404 });
+    assert.deepEqual(await site.ann("GET", "board-reused/data"), { live: true });
+    await site.create("board-deleted");
   },
 
   "the same object keeps its history and newer files": overLiveObject(0),

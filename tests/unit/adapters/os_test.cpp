@@ -48,6 +48,8 @@ TEST_F(OsFile, TheCgroupLimitIsTheLeastAmongTheAncestors) {
   write("sys/fs/cgroup/pods/hub/memory.max", "max\n");
   write("sys/fs/cgroup/pods/memory.max", "2000\n");
   EXPECT_EQ(cgroup_memory_limit(directory_.path()), 2000U);
+  write("sys/fs/cgroup/pods/hub/memory.high", "1500\n");
+  EXPECT_EQ(cgroup_memory_limit(directory_.path()), 1500U);
   write("sys/fs/cgroup/memory/memory.limit_in_bytes", "1000\n");
   EXPECT_EQ(cgroup_memory_limit(directory_.path()), 1000U);
 }
