@@ -75,6 +75,9 @@ export const CASES = {
   },
   "two removals of a record give no report": { ours: [["remove", "/todo/0"]], theirs: [["remove", "/todo/0"], ["push", "/done", { id: "a" }]], records: [] },
   "a move is overtaken by a removal in its record": { ours: [MOVE], theirs: [["remove", "/todo/0/tags/0"]], error: "moved_meanwhile" },
+  "a push behind a removed element outlasts an overtaken move": {
+    ours: [["push", "/todo/0/tags", "t"], MOVE], theirs: [["remove", "/todo/0/tags/1"]], needsIds: true, error: "moved_meanwhile", then: [["push", "/todo/0/tags", "t"]],
+  },
   "an overtaken move fails": { ours: [MOVE], theirs: [TICK], error: "moved_meanwhile" },
   "a changed text blocks no other record": {
     ours: [["type", "/todo/0/notes", TYPING], ["set", "/todo/1/done", true]], theirs: [MOVE, MOVE, RETYPE], error: "text_changed", then: [["set", "/done/1/done", true]],
@@ -162,6 +165,7 @@ const REDONE = {
   "a removal": [(at) => ["remove", `${at}/tags/0`], "tags"],
 };
 const ALSO_REDONE = [
+  "a push behind a removed element outlasts an overtaken move",
   "denied work keeps its kinds",
   "a removed record is put back",
   "a record is removed from a moved one",
