@@ -162,7 +162,8 @@ Result<SetSchemaResult> read_schema_reply(const Value& reply) try {
 }
 
 bool may_hide_success(const Error& error) {
-  if (error.reason() == kUpgrading) return false;
+  // The hub checks these before it changes anything.
+  if (error.reason() == kUpgrading || error.reason() == "memory") return false;
   return error.code() == Code::kTimeout || static_cast<int>(error.code()) >= 500;
 }
 

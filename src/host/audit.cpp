@@ -75,8 +75,15 @@ Action action_of(const Other&) {
 /// As a JSON string, so that a user's text cannot end the field or the line.
 std::string audit_field(const char* name, std::string_view text) {
   if (text.empty()) return {};
-  return std::string(" ") + name + "=" +
-         encoding::write_json(encoding::to_wire_utf8(text.substr(0, tuning::kAuditFieldBytes)));
+  std::string json =
+      encoding::write_json(encoding::to_wire_utf8(text.substr(0, tuning::kAuditFieldBytes)));
+  // JSON allows these, but some readers end a line there.
+  for (const auto& [raw, escaped] : {std::pair<std::string_view, const char*>("\u0085", "\\u0085"),
+                                     {"\u2028", "\\u2028"},
+                                     {"\u2029", "\\u2029"}})
+    for (std::size_t at = 0; (at = json.find(raw, at)) != std::string::npos;)
+      json.replace(at, raw.size(), escaped);
+  return std::string(" ") + name + "=" + json;
 }
 
 std::string audit_line(const std::string& action, std::string_view outcome,

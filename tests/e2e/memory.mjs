@@ -68,6 +68,18 @@ for (const resource of ["data", "as"]) {
   });
 }
 
+test("the holes that writes leave in the heap do not count as free", { skip: process.platform !== "linux" }, async (t) => {
+  const hub = await starter(t, ["prlimit", `--data=${128 * MIB}`, "--core=0"])(["--config", writeConfig({ history: ["**"] })]);
+  const rows = Object.fromEntries(Array.from({ length: 2000 }, (_, n) => [`row${n}`, noise(2000)]));
+  for (let n = 0; n < 30; n++) await until(() => unlessShort(hub, "POST", "", { url: `sheet${n}`, data: { rows } }), "the creation");
+  const reader = new Syncer({ url: hub.url, identity: "hyperty://example.org/alice", WebSocket });
+  t.after(() => reader.close());
+  await assert.rejects(async () => {
+    for (let n = 0; n < 30; n++) await reader.subscribe(`sheet${n}`);
+  }, { reason: "memory" });
+  await succeeds(hub, "POST", "", { url: "small" });
+});
+
 test("objects in use are not unloaded, so a further one gets 503 until they are closed", async (t) => {
   const start = starter(t);
   let hub = await start();
@@ -79,6 +91,11 @@ test("objects in use are not unloaded, so a further one gets 503 until they are 
   let n = 0;
   while (await unlessShort(hub, "GET", `/table${n}/data/rows/0`)) await reader.subscribe(`table${n++}`);
   assert.ok(n > 3);
+  const ops = [{ op: "set", pointer: "/note", value: 1 }];
+  assert.equal(errorOf(await request(hub, "POST", `/table${n}/edit`, { ops })), "503 memory");
+  await assert.rejects(reader.edit(`table${n}`, ops), { code: 503, reason: "memory" });
+  const migrated = await run(["schema", `table${n}`, writeConfig({ required: ["rows"] }), ...as("alice")], hub.env);
+  assert.match(migrated.stderr, /slowing down[^]*too little memory/);
   assert.ok((await metricOf(hub, "memory_refusals_total")) > 0);
   await reader.close();
   await until(async () => (await metricOf(hub, "sessions")) === 0, "the end of the session");

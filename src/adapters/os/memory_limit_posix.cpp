@@ -68,7 +68,9 @@ std::uint64_t memory_used(std::uint64_t limit) {
   const bool counts_all = limit == soft_limit(RLIMIT_AS);
   if (!counts_all && limit != soft_limit(RLIMIT_DATA)) return (resident - shared) * page_bytes();
   const std::uint64_t mapped = (counts_all ? size : data) * page_bytes();
-  return mapped - std::min(mapped, free_heap_bytes());
+  // Small holes in the heap cannot hold a large block, so the first part of them counts as used.
+  const std::uint64_t holes = free_heap_bytes();
+  return mapped - std::min(mapped, holes - std::min(holes, limit / 4));
 }
 
 void configure_allocator() {

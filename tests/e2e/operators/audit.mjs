@@ -117,7 +117,7 @@ export const AUDIT_TESTS = {
     const audit = await finalAudit(site);
     assert.ok(audit.length > 0);
     for (const { action, by, role, target } of audit) assert.deepEqual([by, action === "kick" ? target : role], [identity("ann"), forged]);
-    for (const { stderr } of site.hubs) assert.ok(!stderr.includes("\u001b"));
+    for (const { stderr } of site.hubs) for (const raw of "\r\u001b\u2028") assert.ok(!stderr.includes(raw));
   },
 
   async "denials are audited, but cannot flood the log or hide a success"(site) {

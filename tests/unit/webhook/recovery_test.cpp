@@ -2,6 +2,7 @@
 #include <array>
 #include <set>
 
+#include "stored/object_state.hpp"
 #include "support/seeds.hpp"
 #include "unit/webhook/rig.hpp"
 #include "webhook/request.hpp"

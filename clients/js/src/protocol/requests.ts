@@ -158,7 +158,10 @@ export class Requests {
       waiting.sent = false;
       setTimeout(() => this.dispatch(id), RETRY_PAUSE);
     } else {
-      if ((message.code !== 408 && message.code < 500) || message.reason === "upgrading")
+      if (
+        (message.code !== 408 && message.code < 500) ||
+        /^(upgrading|memory)$/.test(message.reason)
+      )
         delete waiting.unknownOutcome;
       if (message.reason === "kicked" && "url" in waiting.message) this.kicked(waiting.message.url);
       const text =
