@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/hub_process.hpp"
+#include "stored/object_state.hpp"
 #include "sync/syncer.hpp"
 #include "syncline/data_object.hpp"
 

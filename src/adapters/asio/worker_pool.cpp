@@ -1,6 +1,7 @@
 #include "adapters/asio/worker_pool.hpp"
 
 #include <algorithm>
+#include <system_error>
 #include <thread>
 #include <utility>
 
@@ -43,8 +44,14 @@ Handle WorkerPool::run(Executor& executor, std::function<void()> job, std::funct
   {
     const std::lock_guard lock(mutex_);
     queue_.push_back(queued);
-    if (running_ + queue_.size() > threads_.size() && threads_.size() < threads_max_)
-      threads_.emplace_back([this] { work(); });
+    if (running_ + queue_.size() > threads_.size() && threads_.size() < threads_max_) {
+      try {
+        threads_.emplace_back([this] { work(); });
+      } catch (const std::system_error&) {
+        // An rlimit may leave no room for a further stack. The job then waits for another thread.
+        if (threads_.empty()) throw;
+      }
+    }
   }
   queued_.notify_one();
   return Handle([queued] { queued->take_done(); });

@@ -7,6 +7,7 @@
 
 #include "bus/tuning.hpp"
 #include "host/tuning.hpp"
+#include "room/room.hpp"
 #include "unit/sync/hyperties.hpp"
 #include "unit/sync/raw_client.hpp"
 

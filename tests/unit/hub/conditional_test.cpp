@@ -1,6 +1,7 @@
 // ETags, If-Match and If-None-Match.
 #include "crdt/doc.hpp"
 #include "crdt/types.hpp"
+#include "room/room.hpp"
 #include "table/tuning.hpp"
 #include "unit/hub/rest_fixture.hpp"
 

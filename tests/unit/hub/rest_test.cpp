@@ -5,6 +5,7 @@
 #include "encoding/json.hpp"
 #include "host/loopback_connector.hpp"
 #include "hub/tuning.hpp"
+#include "room/room.hpp"
 #include "sync/syncer.hpp"
 #include "unit/hub/rest_fixture.hpp"
 
