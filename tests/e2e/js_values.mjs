@@ -23,7 +23,6 @@ const EMPTIED = [
   new Error("no"),
   /a/,
   Promise.resolve(),
-  new Date(0),
   new URL("https://example.org/"),
 ];
 const UNSENDABLE = [1n << 63n, cycle];
@@ -80,6 +79,13 @@ for (const way of ["event", "argument", "result"]) {
       assert.equal(logged.mock.callCount(), 1);
       assert.match(logged.mock.calls[0].arguments[0].message, /\/0\/due/);
     }
+  });
+
+  test(`${way}: a Date arrives as its ISO text`, async (t) => {
+    const send = (await waysOf(t, Syncer))[way];
+    const dates = [{ due: new Date(0) }, new Date(NaN)];
+    assert.deepEqual(await send(dates), [{ due: "1970-01-01T00:00:00.000Z" }, null]);
+    assert.ok(dates[0].due instanceof Date);
   });
 
   test(`${way}: other values arrive as from a released client`, { skip }, async (t) => {

@@ -19,7 +19,7 @@ import { after, atMost, isTransient, Requests } from "../protocol/requests.js";
 import type { Request, RequestOptions } from "../protocol/requests.js";
 import { ANONYMOUS } from "../protocol/rules.js";
 import { selectionOf } from "../protocol/selection.js";
-import { checkSendable } from "../protocol/sendable.js";
+import { sendable } from "../protocol/sendable.js";
 import { versionArgument, versionFrom, versionListFrom } from "../protocol/versions.js";
 import type { RevertOptions, RevertResult, Version, VersionId, VersionList, VersionQuery } from "../protocol/versions.js";
 import { creationOf, initialState } from "../document/creation.js";
@@ -395,19 +395,19 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** Calls a method of the object's owner. Errors: 400 (a cycle), 403, 503 (no handler), 408, and the method's own. */
   async execute(url: string, method: string, parameters: JsonInput = null): Promise<Json> {
-    checkSendable(parameters, `the parameters of ${method}`);
-    return expect(await this.requests.send({ type: "execute", url, method, parameters: parameters as Json }), "value").value;
+    const sent = sendable(parameters, `the parameters of ${method}`);
+    return expect(await this.requests.send({ type: "execute", url, method, parameters: sent }), "value").value;
   }
 
   /** Sends an event to the other subscribers of an object that is open here. It is not stored. Errors: 400 (a cycle), 503. */
   async sendEvent(url: string, name: string, value: JsonInput = null): Promise<void> {
-    checkSendable(value, `the event ${name}`);
+    const sent = sendable(value, `the event ${name}`);
     url = objectUrl(url);
     const object = this.subscriptions.get(url)?.object;
     if (object?.replica.compacted) await atMost(this.requests.timeout, this.offline(object.once("rebuilt")));
     const channel = object?.channel ?? 0;
     if (channel === 0) throw new SynclineError(503, "unsubscribed", `cannot send an event: ${url} is not subscribed or the hub is not connected`);
-    await this.requests.send({ type: "event", channel, name, value: value as Json, by: "" });
+    await this.requests.send({ type: "event", channel, name, value: sent, by: "" });
   }
 
   /** The JSON value at a pointer ("" is the whole tree), without subscribing. */

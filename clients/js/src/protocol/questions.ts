@@ -1,7 +1,7 @@
 // Questions that a copy answers in its object's name, while its identity owns it.
 import { SynclineError } from "../base/error.js";
 import type { Json, JsonInput, Message, MessageOf } from "./codec.js";
-import { checkSendable } from "./sendable.js";
+import { sendable } from "./sendable.js";
 
 /** What somebody asks: to subscribe (`value` is null), or to execute a method with parameters. */
 export interface Question {
@@ -43,8 +43,8 @@ export class Questions {
       if (!answerer) throw new SynclineError(503, "no_handler", `no handler is registered for "${action}"`);
       const result = (await answerer({ by, value })) ?? null;
       // The result of a join request is passed to no program.
-      if (action !== "subscribe") checkSendable(result, `the result of ${action}`);
-      this.reply({ ...answer, ...nothing, ok: true, value: result as Json });
+      const sent = action === "subscribe" ? (result as Json) : sendable(result, `the result of ${action}`);
+      this.reply({ ...answer, ...nothing, ok: true, value: sent });
     } catch (error) {
       const { code, reason } = error instanceof SynclineError ? error : { code: 403, reason: "refused" };
       const message = error instanceof Error ? error.message : String(error);

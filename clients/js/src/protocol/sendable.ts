@@ -1,20 +1,22 @@
 // Checks the values of events and methods, which travel outside the document.
 import { logError, unshareable } from "../base/error.js";
+import type { Json } from "./codec.js";
 
 /**
- * Throws 400 for a cycle, or a bigint beyond 64 bits. Logs the first built-in object that will arrive as `{}`,
- * such as a Date. Released programs send those, and class instances, in members that no receiver reads.
- * `name` says in messages what the value is.
+ * Returns `value` with each Date as its ISO text. Throws 400 for a cycle, or a bigint beyond 64 bits. Logs the first
+ * other built-in object, which will arrive as `{}`. Released programs send those, and class instances, in members
+ * that no receiver reads. `name` says in messages what the value is.
  */
-export function checkSendable(value: unknown, name: string): void {
+export function sendable(value: unknown, name: string): Json {
   const ancestors: unknown[] = [];
   let isLogged = false;
-  const check = (part: unknown, at: string): void => {
+  const check = (part: unknown, at: string): unknown => {
     const error = (what: string): Error =>
       unshareable(`the ${what}`, at ? `${at} of ${name}` : name, "use JSON");
     if (typeof part === "bigint" && BigInt.asIntN(64, part) !== part) throw error("bigint");
-    if (typeof part !== "object" || part === null) return;
-    if (ArrayBuffer.isView(part) && "length" in part) return;
+    if (typeof part !== "object" || part === null) return part;
+    if (part instanceof Date) return part.toJSON();
+    if (ArrayBuffer.isView(part) && "length" in part) return part;
     if (ancestors.includes(part)) throw error("cycle");
     const members = Object.entries(part);
     const kind = Object.prototype.toString.call(part).slice(8, -1);
@@ -23,8 +25,11 @@ export function checkSendable(value: unknown, name: string): void {
       logError(error(kind === "Map" || kind === "Set" ? "Map or Set" : kind));
     }
     ancestors.push(part);
-    for (const [key, member] of members) check(member, `${at}/${key}`);
+    const copy = Array.isArray(part)
+      ? part.map((item, index) => check(item, `${at}/${index}`))
+      : Object.fromEntries(members.map(([key, member]) => [key, check(member, `${at}/${key}`)]));
     ancestors.pop();
+    return copy;
   };
-  check(value, "");
+  return check(value, "") as Json;
 }
