@@ -28,6 +28,7 @@ const RUNNERS = {
 /** Blocks that other tests run, by guide and language. */
 const RUN_ELSEWHERE = [
   "access-recipes.json", // tests/crossings/recipes.mjs
+  "backup.yaml", // tests/e2e/litestream.mjs
   "javascript.jsx", // tests/e2e/js_react.mjs
   "javascript.svelte", // tests/e2e/js_frameworks.mjs
   "javascript.vue", // tests/e2e/js_frameworks.mjs
