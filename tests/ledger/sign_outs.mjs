@@ -22,9 +22,7 @@ export async function outcomeOf(run, writer, hasNetwork) {
 
 export async function signOut(run, writer, { hasNetwork }) {
   const tabs = run.writers.filter(({ name }) => userOf(name) === userOf(writer.name));
-  let reason = await outcomeOf(run, writer, hasNetwork);
-  // A program waits only 3 s for a connection, which a busy machine can miss. Its user then tries again.
-  if (hasNetwork && !writer.disk && reason === "unsent_edits") reason = await outcomeOf(run, writer, hasNetwork);
+  const reason = await outcomeOf(run, writer, hasNetwork);
   const isExpected = ["", "rejected_edits", !hasNetwork && "unsent_edits"].includes(reason);
   if (!isExpected) throw new Fault("wrong sign-out", `${writer.name} has failed with ${reason}`);
   if (reason) return writer.settle();
