@@ -337,7 +337,9 @@ export class Recovery {
           this.attempt!.before,
           contested.unsent,
           this.history(),
-        ).returnedIn(doc, translate),
+        ),
+        doc,
+        translate,
       );
     this.outbox.replace(queue);
     this.state = { phase: "idle" };

@@ -4,6 +4,7 @@ import type { SynclineError } from "../base/error.js";
 import { stateOf } from "../document/incarnation.js";
 import type { Refusal } from "./events.js";
 import { movedMeanwhile } from "./overtaken.js";
+import type { ContestedRemovals } from "./overtaken_removals.js";
 import type { RejectedEdits } from "./rejected.js";
 import { describe, describeContent } from "./resume/describe.js";
 import type { Described } from "./resume/describe.js";
@@ -74,8 +75,10 @@ export class Notices {
   }
 
   /** Reports the removals that another client's move has overtaken, if there are any. */
-  addRemovals(removals: Described[]): void {
-    for (const part of removals) this.keep(movedMeanwhile("writes were", this.url), [], part);
+  addRemovals(removals: ContestedRemovals, merged: Y.Doc, translate?: (id: Y.ID) => Y.ID): void {
+    this.addFromOtherTabs();
+    for (const part of removals.returnedIn(merged, this.admit, translate))
+      this.keep(movedMeanwhile("writes were", this.url), [], part);
   }
 
   private keep(error: SynclineError, paths: string[], { writes, patch }: Described): void {

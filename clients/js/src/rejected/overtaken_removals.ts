@@ -27,7 +27,7 @@ import type { Described } from "./resume/describe.js";
 import { PatchBuilder, rootOf, surroundingsOf } from "./resume/patch_builder.js";
 import { Timeline } from "./resume/timeline.js";
 import type { History } from "./resume/timeline.js";
-import type { Write } from "./writes.js";
+import type { TracedWrite } from "./writes.js";
 
 /** A deleted element of a live list. */
 export const isRemovedElement = (struct: unknown): struct is Y.Item =>
@@ -78,8 +78,12 @@ export class ContestedRemovals {
     this.timeline = new Timeline(local, history, [effect]);
   }
 
-  /** The removals of those that are back in `merged`, which has the changes of both. `translate` leads to its IDs. */
-  returnedIn(merged: Y.Doc, translate = (id: Y.ID): Y.ID => id): Described[] {
+  /** The removals of those that are back in `merged`, which has the changes of both. `translate` leads to its IDs. `admit` is as in `Notices`. */
+  returnedIn(
+    merged: Y.Doc,
+    admit: (writes: TracedWrite[]) => TracedWrite[],
+    translate = (id: Y.ID): Y.ID => id,
+  ): Described[] {
     const { doc } = this.timeline;
     const [before, after] = [this.timeline.after(0), this.timeline.after(1)];
     const [old, ours, both] = [
@@ -99,7 +103,8 @@ export class ContestedRemovals {
         .flatMap((units) => structsIn(doc, units))
         .flatMap((struct) => (struct instanceof Y.Item ? [struct.parent as Type] : [])),
     );
-    const removals = [...lists].flatMap((list) => {
+    const source = { doc, updates: [], inserted: [], deleted: [] as Units[], gone: [] };
+    const found = [...lists].flatMap((list) => {
       const root = rootOf(list);
       const mergedRoot = merged.get(Y.findRootTypeKey(root));
       const holder = list._item && itemAt(merged, translate(list._item.id));
@@ -128,7 +133,8 @@ export class ContestedRemovals {
       return before
         .elements(list)
         .filter(isBack)
-        .map((element, earlier): [Element, Write] => {
+        .map((element, earlier): [Element, TracedWrite] => {
+          source.deleted.push(unitAt(element.id));
           WriteLog.of(this.local).overtakenRemovals.push(unitAt(element.id));
           const key = keyMemberOf(element.value, before)?.[1];
           return [
@@ -139,11 +145,14 @@ export class ContestedRemovals {
               index: element.index - earlier,
               removed: 1,
               inserted: [],
+              origin: { source, id: element.id },
               ...(key !== undefined && { record: { key, path: [] } }),
             },
           ];
         });
     });
+    const fresh = new Set(admit(found.map(([, write]) => write)));
+    const removals = found.filter(([, write]) => delete write.origin && fresh.has(write));
     const groups = new RecordGroups(
       removals.map(([{ id }]) => id),
       this.unsent,

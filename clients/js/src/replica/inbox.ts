@@ -74,7 +74,7 @@ export class Inbox {
       );
       deleteUnits(transaction, losers);
     });
-    if (overtaken?.removals) notices.addRemovals(overtaken.removals.returnedIn(doc));
+    if (overtaken?.removals) notices.addRemovals(overtaken.removals, doc);
     if (losers.length > 0) this.enqueue(deletionOf(losers));
   }
 
