@@ -166,6 +166,21 @@ test("closing removes the bytes of a deleted object, also after a crash, however
   }
 });
 
+scenario(
+  "a sign-out removes the user's name from a file that has no object of hers",
+  async (_, syncer) => {
+    const path = newPath();
+    const alices = syncer(ALICE, { storage: fileStorage(path) });
+    await alices.create(BOARD, {});
+    await alices.flush();
+    await alices.forget(BOARD);
+    await alices.close();
+    assert.equal(readFileSync(path).includes(ALICE), true);
+    await syncer(ALICE, { storage: fileStorage(path) }).signOut();
+    assert.equal(readFileSync(path).includes(ALICE), false);
+  },
+);
+
 scenario("a failed write is reported, and written with the next one", async (_, syncer) => {
   const storage = fileStorage(newPath());
   const alices = syncer(ALICE, { storage });

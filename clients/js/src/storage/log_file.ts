@@ -14,9 +14,11 @@ import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
 import { SynclineError } from "../base/error.js";
 import { OBJECT } from "../base/records.js";
+import { EARLIER_LIST, LIST } from "./parts.js";
 import type { RecordChange } from "./storage.js";
 
 const HEADER = Buffer.from("syncline-js 1\n");
+const USER_LISTS = [LIST, EARLIER_LIST];
 const FRAME_HEAD = 12;
 /** The file is rewritten when it is twice the size of its records, plus this much. */
 const SLACK_BYTES = 256 * 1024;
@@ -31,7 +33,7 @@ export class LogFile {
   /** The end of the last complete frame. */
   private size = 0;
   private recordBytes = 0;
-  /** Whether the file still has the bytes of an object that has left it. */
+  /** Whether the file still has the bytes of an object or a user that has left it. */
   private hasRemains = false;
 
   private constructor(private readonly path: string) {}
@@ -110,6 +112,9 @@ export class LogFile {
     const sizeOf = (bytes: Uint8Array | null | undefined): number =>
       bytes ? url.length + key.length + bytes.length : 0;
     this.recordBytes += sizeOf(value) - sizeOf(records.get(key));
+    // A wipe leaves a shorter record of the user, without the name.
+    if (value && USER_LISTS.includes(url))
+      this.hasRemains ||= value.length < (records.get(key)?.length ?? 0);
     if (value) records.set(key, value);
     else if (records.delete(key)) this.hasRemains ||= key === OBJECT || records.size === 0;
     if (records.size > 0) this.records.set(url, records);

@@ -5,6 +5,8 @@ import type { RecordChange, Storage } from "./storage.js";
 
 /** The URL of the list of users, which is in no part. */
 export const LIST = "syncline://storage/users";
+/** Where earlier clients have the list. A copy there keeps their users apart after a downgrade. Not every Storage accepts this URL. */
+export const EARLIER_LIST = "";
 /** The ID of the part without a prefix. */
 export const FIRST = "first";
 

@@ -13,6 +13,7 @@ import { movesBetween } from "./moved_part.js";
 import {
   copiesOf,
   deletionsOf,
+  EARLIER_LIST,
   FIRST,
   hasEdits,
   isStranded,
@@ -26,8 +27,6 @@ import { tokenlessEdits } from "./tokenless.js";
 import { authorOf, isNamed, isSameUser, isSignedIn, lacksToken, lastUserOf } from "./user_list.js";
 import type { Entry, User } from "./user_list.js";
 
-/** Where earlier clients have the list. A copy there keeps their users apart after a downgrade. Not every Storage accepts this URL. */
-const EARLIER_LIST = "";
 /** In place of a part's ID: the hub has not answered yet, so any other part of the user may belong to it. */
 const UNIDENTIFIED = "?";
 /** How many stored objects a hub at a new address is asked for at once. */
