@@ -144,7 +144,8 @@ test("a link ends when the application's backend withdraws the object", async (t
   const link = await board.fileUrl(photo);
   assert.equal(await outcome(link), "a photo");
   role = "none";
-  for (const end = Date.now() + DEADLINE; (await outcome(link)) === "a photo" && Date.now() < end; ) await sleep(100);
+  // A download that is running when the right ends is cut off, so this asks only for the status.
+  for (const end = Date.now() + DEADLINE; (await fetch(link, { method: "HEAD" })).ok && Date.now() < end; ) await sleep(100);
   assert.match(await outcome(link), /^404 /);
 });
 

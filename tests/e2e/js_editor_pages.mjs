@@ -92,6 +92,12 @@ class User {
     return this.tab.keyboard.type(text);
   }
 
+  /** ProseMirror undoes a move of the caret to the start for 200 ms after it gets the focus. */
+  async focus() {
+    await this.tab.click("[contenteditable]");
+    await this.run(() => new Promise((done) => setTimeout(done, 250)));
+  }
+
   /** Moves the caret, and waits until the editor has published its place. */
   async move(key) {
     const presence = () => this.run((app) => JSON.stringify(app.page.awareness.getLocalState()));
@@ -186,13 +192,13 @@ for (const [editor, root] of Object.entries(ROOTS)) {
   test(`${editor} keeps its focus, caret, undo and text`, async (t) => {
     const [script, page] = [await bundle(editor), await createPage()];
     const ann = await User.open(t, script, page, "ann");
-    await ann.run((app) => app.input.focus());
+    await ann.focus();
     await ann.type("<>");
     await ann.move("Home");
     await ann.flush();
     const bob = await User.open(t, script, page, "bob");
     await bob.shows("<>");
-    await bob.tab.click("[contenteditable]");
+    await bob.focus();
     await bob.tab.keyboard.press("End");
     await bob.type("#");
     await bob.move("ArrowLeft");
