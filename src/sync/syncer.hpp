@@ -262,9 +262,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void resume(const std::string& url, std::uint64_t id, Done<void> done);
   void drop(const std::string& url, std::uint64_t id, Done<void> done);
   /// Returns what would be lost if the storage were deleted now.
-  Losses losses() const;
+  Losses take_losses();
   /// Connects, and waits until the edits are sent and the hub has answered for each copy. It gives
-  /// up when no copy has finished for `timeout`, and never fails: losses() has the result.
+  /// up when no copy has finished for `timeout`, and never fails: take_losses() has the result.
   void prepare_sign_out(Duration timeout, Done<void> done);
 
  private:
@@ -416,6 +416,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::map<std::string, Error> denied_;
   std::map<std::string, std::vector<Done<Object>>> subscribing_;
   Flushes flushes_;
+  /// Whether the last prepare_sign_out() has left no copy behind, until take_losses().
+  bool was_in_step_ = false;
   WatchedLists lists_{
       executor_,
       {std::bind_front(&Syncer::request_for_caller, this), std::bind_front(&Syncer::send, this)}};

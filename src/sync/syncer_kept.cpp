@@ -158,11 +158,13 @@ std::vector<Parked> Syncer::parked() const {
   return all;
 }
 
-Losses Syncer::losses() const {
+Losses Syncer::take_losses() {
+  // A copy that was in step when the wait ended loses nothing, even if it is catching up again.
+  const bool awaits_hub = !std::exchange(was_in_step_, false) && link_.up();
   Losses losses;
   for (const auto& [url, replica] : replicas_) {
     // A restored hub may lack the object, or edits that it had acknowledged.
-    if (!replica->has_unsent() && !replica->is_missing() && !is_behind(*replica, link_.up()))
+    if (!replica->has_unsent() && !replica->is_missing() && !is_behind(*replica, awaits_hub))
       continue;
     losses.unsent.insert(url);
     if (const Error* const why = replica->unknown()) losses.cause = why->message();
@@ -193,6 +195,7 @@ void Syncer::continue_sign_out(SignOut wait) {
     wait.copies = copies;
     wait.deadline = now + wait.timeout;
   }
+  was_in_step_ = copies == 0;
   if (copies == 0 || now >= wait.deadline || hopeless() != nullptr) return wait.done({});
   executor_
       .after(tuning::kSignOutPoll,

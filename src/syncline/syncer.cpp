@@ -316,7 +316,7 @@ void Syncer::Impl::sign_out(std::chrono::milliseconds timeout) {
   if (timeout.count() > 0) prepare_sign_out(timeout).get();
   Executor::Guard guard = runtime->enter();
   require_open();
-  syncer->losses().require_none().or_throw();
+  syncer->take_losses().require_none().or_throw();
   // Under the same guard, so that no other thread writes after the check.
   closed = true;
   syncer->abandon();
