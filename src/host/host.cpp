@@ -89,6 +89,8 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
   ports_.uploads.frame_bytes_max = std::max(
       stored::object_limit(tuning::kUploadPerObjectByte * options.object_bytes, options.memory),
       transport::tuning::kMessageBytesMax);
+  if (stored::MemoryBudget* const memory = options.memory)
+    ports_.uploads.gate = [memory](std::size_t bytes) { return memory->admit_buffer(bytes); };
 }
 
 Host::~Host() = default;
@@ -255,7 +257,9 @@ void Host::send_statistics(std::size_t home, std::uint64_t id) {
   if (file_census_) statistics.files = file_census_->totals();
   if (shard == 0) statistics.database_bytes = rooms_.ports().storage.database_bytes();
   if (stored::MemoryBudget* const memory = rooms_.ports().memory; shard == 0 && memory != nullptr)
-    statistics.memory = {.used_bytes = memory->used(), .limit_bytes = memory->limit()};
+    statistics.memory = {.used_bytes = memory->used(),
+                         .limit_bytes = memory->limit(),
+                         .refused_buffers = memory->refused_buffers()};
   shard_.post(home, [id, shard, statistics](Host& self) {
     Collection& collection = self.collections_.at(id);
     collection.shards[shard] = statistics;

@@ -89,6 +89,7 @@ struct HostStatistics {
   struct Memory {
     std::uint64_t used_bytes = 0;
     std::uint64_t limit_bytes = 0;
+    std::uint64_t refused_buffers = 0;
   };
   std::optional<Memory> memory = {};
 };

@@ -17,6 +17,11 @@ Result<std::optional<Bytes>> Upload::add(const bus::Piece& piece) {
     take();
     return Error(Code::kUnavailable, "too many large uploads are in progress: try again later");
   }
+  if (!transport::grow_buffer(frame_, frame_.size() + piece.bytes.size(),
+                              piece.last ? 0 : budget_.frame_bytes_max, budget_.gate)) {
+    take();
+    return Error(Code::kUnavailable, transport::kNoBufferReason);
+  }
   budget_.used += piece.bytes.size();
   frame_.insert(frame_.end(), piece.bytes.begin(), piece.bytes.end());
   return piece.last ? std::optional(take()) : std::nullopt;

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "bus/message.hpp"
+#include "transport/buffer_gate.hpp"
 
 namespace syncline::host {
 
@@ -16,6 +17,7 @@ struct UploadBudget {
   std::size_t frame_bytes_max = 0;
   /// Of all unfinished frames.
   std::atomic<std::size_t> used = 0;
+  transport::BufferGate gate = {};
 };
 
 /// The upload of one session. Thread: the session's executor.
@@ -28,7 +30,8 @@ class Upload {
   Upload& operator=(const Upload&) = delete;
 
   /// Appends a piece, and returns the frame after the last one. Errors, which discard the upload:
-  /// kTooLarge (the frame passes its limit), kUnavailable (other uploads use up the budget).
+  /// kTooLarge (the frame passes its limit), kUnavailable (other uploads use up the budget, or its
+  /// gate refuses).
   Result<std::optional<Bytes>> add(const bus::Piece& piece);
 
  private:

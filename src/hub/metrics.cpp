@@ -113,8 +113,10 @@ void add_memory_metrics(MetricsPage& page, const Shards& shards) {
   page.add(shards.front().memory->used_bytes);
   page.begin("memory_limit_bytes", "gauge", "That limit.");
   page.add(shards.front().memory->limit_bytes);
-  page.begin("memory_refusals_total", "counter", "Requests and updates that got 503 memory.");
-  page.add(sum_over(shards, [](const auto& shard) { return shard.counters.memory_refusals; }));
+  page.begin("memory_refusals_total", "counter",
+             "Requests, updates and messages that were refused for lack of memory.");
+  page.add(shards.front().memory->refused_buffers +
+           sum_over(shards, [](const auto& shard) { return shard.counters.memory_refusals; }));
 }
 
 void add_port_metrics(MetricsPage& page, const Shards& shards, const PortStatistics& port) {

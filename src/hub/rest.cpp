@@ -12,6 +12,7 @@
 #include "hub/rest_quota.hpp"
 #include "hub/rest_routes.hpp"
 #include "hub/tuning.hpp"
+#include "stored/memory/budget.hpp"
 
 namespace syncline::hub {
 
@@ -49,8 +50,15 @@ std::optional<Response> Rest::refuse_body(const Request& head, const access::Cla
   const Result<access::Verified> caller = authenticate(head, claim);
   if (!caller.ok()) return error_response(caller.error());
   const std::string& identity = caller->identity;
+  stored::MemoryBudget* const memory = host_.rooms().ports().memory;
+  Result<Handle> buffer = memory != nullptr ? memory->claim_buffer(bytes) : Handle();
+  if (!buffer.ok()) return error_response(buffer.error());
   if (!turns_.expect(identity, bytes)) return queue_full();
-  coming = Handle(scope_.bind([this, identity, bytes] { turns_.came(identity, bytes); }));
+  coming = Handle([came = scope_.bind([this, identity, bytes] { turns_.came(identity, bytes); }),
+                   claimed = std::make_shared<Handle>(*std::move(buffer))]() mutable {
+    claimed->reset();
+    came();
+  });
   return std::nullopt;
 }
 
@@ -103,6 +111,7 @@ void Rest::handle(Request request, access::Claim claim,
   if (request.method == "OPTIONS") return answer(preflight_response(request.headers));
   Result<RestRequest> parsed = RestRequest::parse(std::move(request));
   if (!parsed.ok()) return answer(error_response(parsed.error()));
+  parsed->memory = host_.rooms().ports().memory;
   auto route = find_route(*parsed);
   if (auto* const rejection = std::get_if<Response>(&route)) return answer(std::move(*rejection));
   const Result<access::Verified> who = has_link(*parsed)

@@ -18,7 +18,7 @@ const char* media_type_of(editors::Format format) {
 
 /// Whether request.json() failed for a limit or a number, as opposed to the body's syntax.
 bool is_rejected_json(const RestRequest& request, const Error& error) {
-  return error.code() == Code::kTooLarge ||
+  return error.code() == Code::kTooLarge || error.code() == Code::kUnavailable ||
          encoding::parse_json_input(text_of(request.http.body), encoding::LargeNumbers::kInfinite)
              .ok();
 }

@@ -11,6 +11,7 @@
 #include "hub/etag.hpp"
 #include "hub/responses.hpp"
 #include "hub/tuning.hpp"
+#include "stored/memory/budget.hpp"
 
 namespace syncline::hub {
 namespace {
@@ -106,10 +107,13 @@ std::string RestRequest::query(std::string_view name, std::string otherwise) con
 
 Result<Value> RestRequest::json(std::string_view rounded) const {
   SYNCLINE_TRY_ASSIGN(text, encoding::decode_text(text_of(http.body)));
-  if (count_json_values(text) > tuning::kJsonValuesMax)
+  const std::size_t values = count_json_values(text);
+  if (values > tuning::kJsonValuesMax)
     return Error(Code::kTooLarge,
                  "the body has more than " + std::to_string(tuning::kJsonValuesMax) +
                      " values: send it in parts, or as an update (POST OBJECT/update)");
+  if (memory != nullptr && !memory->admit_buffer(text.size() + values * sizeof(Value)))
+    return stored::no_memory();
   Result<Value> value = encoding::parse_json_exact_except(text, rounded);
   if (!value.ok())
     return Error(Code::kMalformed, "invalid JSON in the request body: " + value.error().message());

@@ -10,6 +10,10 @@
 #include "syncline/value.hpp"
 #include "transport/http.hpp"
 
+namespace syncline::stored {
+class MemoryBudget;
+}
+
 namespace syncline::hub {
 
 inline constexpr std::string_view kRestPath = "/api/v1/";
@@ -25,7 +29,7 @@ struct RestRequest {
 
   std::string query(std::string_view name, std::string otherwise = {}) const;
   /// The body, in UTF-8 or UTF-16. Integers of 64 bits stay exact, except in the top-level
-  /// member `rounded`. Errors: kMalformed, kTooLarge.
+  /// member `rounded`. Errors: kMalformed, kTooLarge, stored::no_memory().
   Result<Value> json(std::string_view rounded = {}) const;
   /// The text of a value in the response.
   std::string json_text(Value value) const;
@@ -46,6 +50,8 @@ struct RestRequest {
   std::shared_ptr<const bus::Precondition> precondition = {};
   /// Whether the JSON of the request and the response has bytes as {"$bytes": "BASE64"}.
   bool tags_bytes = false;
+  /// Null if memory is not limited.
+  stored::MemoryBudget* memory = nullptr;
 };
 
 }  // namespace syncline::hub

@@ -47,6 +47,7 @@ HubProcess::HubProcess(HubProcessOptions options)
     }
     options.hub.limits = options.settings.limits;
     options.hub.totals = std::make_shared<transport::WebSocketTotals>(make_lock());
+    options.hub.totals->gate = [this](std::size_t bytes) { return memory_.admit_buffer(bytes); };
     if (options.settings.certificate)
       options.hub.certificate_end_ms = [this] { return tls_->certificate().end_ms(); };
     if (options.data) open_data(*options.data, options.peer.has_value());

@@ -20,6 +20,8 @@ constexpr std::array<std::uint8_t, kDeflateTailBytes> kDeflateTail{0x00, 0x00, 0
 constexpr int kBetweenBlocks = 128;
 constexpr std::size_t kStoredBlockBytesMax = 0xFFFF;
 constexpr std::size_t kFirstOutputBytes = 256;
+/// A large message may not be compressed at all, so its buffer starts near its size.
+constexpr std::size_t kGuessedGainBytesMax = std::size_t{256} << 10;
 constexpr std::size_t kOutputStepBytesMax = std::size_t{16} << 20;
 
 Error invalid_deflate() { return {Code::kMalformed, "a compressed message is invalid"}; }
@@ -86,10 +88,11 @@ struct Inflater::State {
 Inflater::Inflater() = default;
 Inflater::~Inflater() = default;
 
-Result<Bytes> Inflater::inflate(ByteView message, std::size_t bytes_max) {
+Result<Bytes> Inflater::inflate(ByteView message, std::size_t bytes_max, const BufferGate& gate) {
   if (!state_) state_ = std::make_unique<State>();
   z_stream& stream = state_->stream;
   inflateReset(&stream);
+  const std::size_t likely = message.size() + std::min(3 * message.size(), kGuessedGainBytesMax);
   Bytes content;
   std::size_t size = 0;
   // Where nothing is left of the message between two streams, the tail has no block to end.
@@ -102,8 +105,11 @@ Result<Bytes> Inflater::inflate(ByteView message, std::size_t bytes_max) {
     while (stream.avail_in > 0) {
       if (size == content.size()) {
         const std::size_t step =
-            std::clamp(std::max(size, 4 * message.size()), kFirstOutputBytes, kOutputStepBytesMax);
-        content.resize(size + std::min(step - 1, bytes_max - size) + 1);
+            std::clamp(std::max(size, likely), kFirstOutputBytes, kOutputStepBytesMax);
+        const std::size_t bytes = size + std::min(step - 1, bytes_max - size) + 1;
+        if (!grow_buffer(content, bytes, bytes_max, gate))
+          return Error(Code::kUnavailable, kNoBufferReason);
+        content.resize(bytes);
       }
       stream.next_out = content.data() + size;
       stream.avail_out = static_cast<uInt>(content.size() - size);

@@ -7,6 +7,7 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
+#include "transport/buffer_gate.hpp"
 
 namespace syncline::transport {
 
@@ -43,8 +44,8 @@ class Inflater {
   Inflater& operator=(const Inflater&) = delete;
 
   /// Returns the content of a compressed message. Errors: kMalformed; kTooLarge as soon as more
-  /// than `bytes_max` have come out. REQUIRES: less than 4 GiB.
-  Result<Bytes> inflate(ByteView message, std::size_t bytes_max);
+  /// than `bytes_max` have come out; kUnavailable from `gate`. REQUIRES: less than 4 GiB.
+  Result<Bytes> inflate(ByteView message, std::size_t bytes_max, const BufferGate& gate = {});
 
  private:
   struct State;

@@ -90,7 +90,7 @@ void apply_mask(std::span<std::uint8_t> bytes, Mask mask, std::size_t at) {
 
 // Decoding.
 
-Decoded FrameDecoder::next(ByteView& input) {
+Decoded FrameDecoder::next(ByteView& input, const BufferGate& gate) {
   if (message_handed_out_) {
     message_handed_out_ = false;
     message_.clear();
@@ -111,7 +111,7 @@ Decoded FrameDecoder::next(ByteView& input) {
         if (input.empty()) return {};
         break;
     }
-    Decoded decoded = take_payload(input);
+    Decoded decoded = take_payload(input, gate);
     if (decoded.kind != Decoded::Kind::kMore) return decoded;
   }
 }
@@ -191,7 +191,7 @@ const char* FrameDecoder::fault_of_first_bytes() {
 }
 
 /// Takes what there is of the payload, without copying where a whole frame is there and unmasked.
-Decoded FrameDecoder::take_payload(ByteView& input) {
+Decoded FrameDecoder::take_payload(ByteView& input, const BufferGate& gate) {
   const auto size = static_cast<std::size_t>(std::min<std::uint64_t>(payload_left_, input.size()));
   ByteView piece = input.first(size);
   input = input.subspan(size);
@@ -206,6 +206,11 @@ Decoded FrameDecoder::take_payload(ByteView& input) {
     std::ranges::copy(piece, copied.begin());
     control_bytes_ += size;
   } else if (copies) {
+    const std::size_t bytes = message_.size() + size;
+    const std::size_t bytes_max =
+        final_ ? bytes + static_cast<std::size_t>(payload_left_) : message_bytes_max_;
+    if (!grow_buffer(message_, bytes, bytes_max, gate))
+      return fail(kCloseTryLater, kNoBufferReason);
     message_.insert(message_.end(), piece.begin(), piece.end());
     copied = std::span(message_).last(size);
   }

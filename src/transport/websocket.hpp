@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <span>
 
+#include "transport/buffer_gate.hpp"
 #include "transport/connection.hpp"
 
 namespace syncline::transport {
@@ -78,7 +79,7 @@ class FrameDecoder {
   void set_message_bytes_max(std::size_t bytes) { message_bytes_max_ = bytes; }
 
   /// Takes from the front of `input` up to the end of one message or control frame.
-  Decoded next(ByteView& input);
+  Decoded next(ByteView& input, const BufferGate& gate = {});
 
   /// What has come of a message that is not whole yet.
   std::size_t begun_bytes() const { return in_message_ ? message_.size() : 0; }
@@ -90,7 +91,7 @@ class FrameDecoder {
   bool take_header(ByteView& input);
   Decoded begin_frame();
   const char* fault_of_first_bytes();
-  Decoded take_payload(ByteView& input);
+  Decoded take_payload(ByteView& input, const BufferGate& gate);
   Decoded end_of_data(ByteView message);
   Decoded end_of_control(ByteView payload);
   Decoded end_of_close(ByteView payload);

@@ -212,7 +212,7 @@ class WebSocketCore final : public StreamEvents,
       if (!input.empty() && taken > 0 &&
           (taken == tuning::kMessagesPerTurn || now() - began >= tuning::kTurnTime))
         return decode_later(input);
-      Decoded decoded = decoder_.next(input);
+      Decoded decoded = decoder_.next(input, group_->totals_->gate);
       switch (decoded.kind) {
         case Decoded::Kind::kMore:
           count_begun(decoder_.begun_bytes());
@@ -259,11 +259,13 @@ class WebSocketCore final : public StreamEvents,
 
   void deliver(const Decoded& message) {
     if (!message.compressed) return events_->on_message(message.payload);
-    const Result<Bytes> content =
-        group_->inflater_.inflate(message.payload, decoder_.message_bytes_max());
+    const Result<Bytes> content = group_->inflater_.inflate(
+        message.payload, decoder_.message_bytes_max(), group_->totals_->gate);
     if (content.ok()) return events_->on_message(*content);
-    fail({.code = content.error().code() == Code::kTooLarge ? kCloseTooLarge : kCloseBadText,
-          .reason = content.error().message()});
+    Close close{.code = kCloseBadText, .reason = content.error().message()};
+    if (content.error().code() == Code::kTooLarge) close.code = kCloseTooLarge;
+    if (content.error().code() == Code::kUnavailable) close.code = kCloseTryLater;
+    fail(std::move(close));
   }
 
   /// Notes what has come of a client's message.

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "transport/buffer_gate.hpp"
 #include "transport/compressed_parts.hpp"
 
 namespace syncline::transport {
@@ -17,6 +18,8 @@ struct WebSocketTotals {
   /// Bytes of large messages that have not arrived completely.
   std::atomic<std::size_t> begun_bytes = 0;
   CompressedParts compressed;
+  /// Set before the first connection. A refusal closes the connection with 1013.
+  BufferGate gate;
 };
 
 }  // namespace syncline::transport

@@ -7,7 +7,7 @@ import { WebSocket } from "ws";
 import { deleteWhatCannotBeLoaded, errorOf, fill, withMemory } from "./memory_support.mjs";
 import { until } from "./providers.mjs";
 import { noise, request, succeeds } from "./space_support.mjs";
-import { as, run, startHub, temporaryDirectory } from "./support.mjs";
+import { as, run, startHub, temporaryDirectory, within } from "./support.mjs";
 import { metricOf, storeTables, unlessShort } from "./tables.mjs";
 import { MIB } from "./volume.mjs";
 import { writeConfig } from "./webhook_receiver.mjs";
@@ -78,6 +78,36 @@ test("the holes that writes leave in the heap do not count as free", { skip: pro
     for (let n = 0; n < 30; n++) await reader.subscribe(`sheet${n}`);
   }, { reason: "memory" });
   await succeeds(hub, "POST", "", { url: "small" });
+});
+
+test("large messages that arrive at a full hub wait until they fit", { skip: process.platform !== "linux" }, async (t) => {
+  const hub = await starter(t, ["prlimit", `--data=${192 * MIB}`, "--core=0"])();
+  const connect = (options) => {
+    const Socket = class extends WebSocket {
+      constructor(url, protocols) {
+        super(url, protocols, options);
+      }
+    };
+    const syncer = new Syncer({ url: hub.url, identity: "hyperty://example.org/alice", WebSocket: Socket });
+    t.after(() => syncer.close());
+    return syncer;
+  };
+  const notes = await Promise.all([true, true, false, false].map((perMessageDeflate, n) => connect({ perMessageDeflate }).create(`note${n}`, {})));
+  const rows = Object.fromEntries(Array.from({ length: 2000 }, (_, n) => [`row${n}`, noise(2000)]));
+  for (let n = 0; n < 40; n++) await until(() => unlessShort(hub, "POST", "", { url: `sheet${n}`, data: { rows } }), "the creation");
+  const reader = connect();
+  await assert.rejects(async () => {
+    for (let n = 0; n < 40; n++) await reader.subscribe(`sheet${n}`);
+  }, { reason: "memory" });
+
+  const text = noise(4 * MIB);
+  for (const note of notes) note.value.text = text;
+  const bodies = [...Array(8).fill(noise(12 * MIB)), Array(900_000).fill(1)];
+  const answers = await Promise.all(bodies.map((body) => request(hub, "PUT", "/note0/data/more", body)));
+  assert.deepEqual(new Set(answers.map(errorOf)), new Set(["503 memory"]));
+  await reader.close();
+  for (const note of notes) await within(note.flush(), "the acknowledgement");
+  for (const n of notes.keys()) await until(async () => (await unlessShort(hub, "GET", `/note${n}/data/text`))?.json === text, "the text");
 });
 
 test("objects in use are not unloaded, so a further one gets 503 until they are closed", async (t) => {

@@ -152,6 +152,22 @@ Result<void> MemoryBudget::check_copies(std::uint64_t bytes, std::uint64_t copie
   return {};
 }
 
+bool MemoryBudget::admit_buffer(std::uint64_t bytes) {
+  if (check_read(bytes).ok()) return true;
+  ++refused_buffers_;
+  evict_for(2 * bytes);
+  return false;
+}
+
+Result<Handle> MemoryBudget::claim_buffer(std::uint64_t bytes) {
+  // It grows by doubling, and is copied each time.
+  const Claim wanted{.held = 2 * bytes, .promised = 2 * bytes};
+  if (!admit_buffer(bytes)) return no_memory();
+  Claim claim;
+  change(claim, wanted);
+  return Handle([this, claim]() mutable { change(claim, {}); });
+}
+
 // ---- work ----
 
 bool MemoryBudget::begin_work(std::uint64_t bytes) {

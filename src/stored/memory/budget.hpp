@@ -71,6 +71,12 @@ class MemoryBudget {
   Result<void> check_read(std::uint64_t bytes);
   /// The same for decoding, applying and logging an update of `bytes`.
   Result<void> check_update(std::uint64_t bytes);
+  /// Whether a buffer of `bytes` for an incoming message fits now, with a decoded copy. A refusal
+  /// starts the evictors.
+  bool admit_buffer(std::uint64_t bytes);
+  /// The same for a buffer that is filled later, which the handle claims. Error: no_memory().
+  Result<Handle> claim_buffer(std::uint64_t bytes);
+  std::uint64_t refused_buffers() const { return refused_buffers_; }
 
   /// False if the work has to wait for other work. Otherwise end_work() must follow.
   bool begin_work(std::uint64_t bytes);
@@ -122,6 +128,8 @@ class MemoryBudget {
   // The measurement after the last trim, and the bytes that were released since.
   std::uint64_t trimmed_to_ = 0;
   std::uint64_t freed_ = 0;
+
+  std::atomic<std::uint64_t> refused_buffers_ = 0;
 
   std::list<Evictor> evictors_;
   std::atomic<std::size_t> idle_rooms_ = 0;
