@@ -1,12 +1,13 @@
 // A hub with 256 MiB serves ten times as much data for SYNCLINE_LOAD_SECONDS, and loses no acknowledged write.
 // SYNCLINE_MEMORY_LIMIT is "data" or "as" for that rlimit, "config", or the folder of an empty cgroup that has this limit.
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import process from "node:process";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { noise, succeeds } from "./space_support.mjs";
-import { killChildren, run, startHub, temporaryDirectory } from "./support.mjs";
+import { command, killChildren, startHub, temporaryDirectory } from "./support.mjs";
 import { metricOf, storeTables, unlessShort } from "./tables.mjs";
 import { MIB } from "./volume.mjs";
 import { writeConfig } from "./webhook_receiver.mjs";
@@ -63,6 +64,7 @@ test("a small hub lives through a mixed load, and returns its memory", async () 
   hub = await start({ memory_bytes: 4 * LIMIT });
   for (const [path, value] of acknowledged.sort()) assert.equal((await succeeds(hub, "GET", path)).json, value);
   await hub.stop();
-  assert.equal((await run(["check", "--data", data])).status, 0);
+  // Without a deadline, since it reads all the data.
+  assert.equal(spawnSync(command, ["check", "--data", data]).status, 0);
   assert.ok(added <= 20);
 });
