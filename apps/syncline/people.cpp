@@ -2,6 +2,7 @@
 // whose it is, and what is asked of it.
 #include <algorithm>
 
+#include "access/identity.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
 #include "encoding/json.hpp"
@@ -53,7 +54,9 @@ int run(const SetMember& arguments) {
   if (arguments.role.has_value() == arguments.remove)
     throw Usage{"member needs either a role or --remove"};
   const bus::SetMember change{.url = object_url(arguments.object),
-                              .identity = identity_of(arguments.identity),
+                              .identity = access::is_group(arguments.identity)
+                                              ? arguments.identity
+                                              : identity_of(arguments.identity),
                               .role = arguments.role ? Value(*arguments.role) : Value(),
                               .remove = arguments.remove};
   return request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {

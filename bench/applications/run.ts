@@ -2,12 +2,13 @@
 import { parseOptions, SYNCLINE } from "../lib/options.js";
 import { targetTable } from "../lib/table.js";
 import { measureDeletions, measureFiles } from "./files.js";
+import { measureGroups } from "./groups.js";
 import { measureLists } from "./lists.js";
 import { measureMembers } from "./members.js";
 import { measureSidebar } from "./sidebar.js";
 import { measureThumbnails } from "./thumbnails.js";
 
-const given = parseOptions({ rounds: 3, jobs: "files,deletions,thumbnails,lists,sidebar,members", syncline: SYNCLINE });
+const given = parseOptions({ rounds: 3, jobs: "files,deletions,thumbnails,lists,sidebar,members,groups", syncline: SYNCLINE });
 const report = targetTable();
 
 if (given.jobs.includes("files")) await measureFiles(given.syncline, given.rounds, report);
@@ -16,3 +17,4 @@ if (given.jobs.includes("deletions")) await measureDeletions(given.syncline, giv
 if (given.jobs.includes("lists")) await measureLists(given.syncline, given.rounds, report);
 if (given.jobs.includes("sidebar")) await measureSidebar(given.syncline, given.rounds, report);
 if (given.jobs.includes("members")) await measureMembers(given.syncline, given.rounds, report);
+if (given.jobs.includes("groups")) await measureGroups(given.syncline, given.rounds, report);

@@ -16,11 +16,11 @@ export class Hub {
   private constructor(readonly process: HubProcess) {}
 
   /** Runs `body` with a new hub, and returns the hub's log. `command` ends with the path of `syncline`. */
-  static async run(command: string[], body: (hub: Hub) => Promise<void>): Promise<string> {
+  static async run(command: string[], body: (hub: Hub) => Promise<void>, options: string[] = []): Promise<string> {
     const [, log] = await withHub(command, (process) => {
       const hub = new Hub(process);
       return body(hub).finally(() => Promise.all(hub.clients.map((client) => client.close())));
-    });
+    }, undefined, options);
     return log;
   }
 
@@ -28,7 +28,7 @@ export class Hub {
     return this.process.url;
   }
 
-  connect(name: string): Syncer {
+  connect(name: string, token?: string): Syncer {
     const count = (message: ArrayBuffer): number => (this.received += message.byteLength);
     class Counting extends WebSocket {
       constructor(url: string, protocol: string) {
@@ -39,6 +39,7 @@ export class Hub {
     const client = new Syncer({
       url: this.url,
       identity: identityOf(name),
+      token,
       WebSocket: Counting as unknown as SyncerOptions["WebSocket"],
     });
     this.clients.push(client);

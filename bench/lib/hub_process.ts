@@ -31,9 +31,10 @@ export function withHub<T>(
   command: string[],
   body: (hub: HubProcess) => Promise<T>,
   parent?: string,
+  options: string[] = [],
 ): Promise<[T, string]> {
   return withFolder(async (directory) => {
-    const hub = new Process([...command, "hub", "--listen", "127.0.0.1:0", "--data", directory]);
+    const hub = new Process([...command, "hub", "--listen", "127.0.0.1:0", "--data", directory, ...options]);
     try {
       const url = `ws://${await hub.address()}`;
       const result = await hub.whileRunning(body({ url, pid: hub.pid, directory }));

@@ -686,7 +686,7 @@ paths:
   /api/v1/objects/{object}/members/{identity}:
     parameters:
       - $ref: "#/components/parameters/object"
-      - {name: identity, in: path, required: true, schema: {type: string}, example: "hyperty://example.org/bob"}
+      - {name: identity, in: path, required: true, description: "An identity, or group:NAME", schema: {type: string}, example: "hyperty://example.org/bob"}
       - $ref: "#/components/parameters/ifMatch"
     put:
       operationId: setMember
@@ -706,7 +706,7 @@ paths:
         default: {$ref: "#/components/responses/Error"}
     delete:
       operationId: removeMember
-      summary: Remove a member, without a ban
+      summary: Remove a member, which may be the caller, without a ban
       responses:
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
@@ -1125,7 +1125,7 @@ components:
             type: object
             required: [identity, role]
             properties:
-              identity: {$ref: "#/components/schemas/Identity"}
+              identity: {type: string, description: "hyperty://DOMAIN/NAME, or group:NAME"}
               role: {$ref: "#/components/schemas/MemberRole"}
         kicked:
           type: [array, "null"]
@@ -1194,6 +1194,7 @@ components:
         owner: {type: boolean, description: Whether the subject is the owner}
         invited: {type: boolean, description: Whether the subject is invited}
         member_role: {$ref: "#/components/schemas/MemberRole"}
+        group_roles: {type: array, description: The roles that the subject has through groups that are members, items: {type: string}}
         memberships:
           type: object
           description: For each group and role in the object's rules, whether the subject is in it

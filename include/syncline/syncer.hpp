@@ -338,12 +338,12 @@ class Syncer {
   Pending<Unit> remove(const std::string& url);
   /// Lets an identity read a private object, and notifies it.
   Pending<Unit> invite(const std::string& url, const std::string& identity);
-  /// Invites an identity with a role, or changes its role (docs/guides/access.md). Needs the right
-  /// `administer`. Errors: kDenied; kMalformed for an invalid or unknown role.
+  /// Invites an identity or "group:NAME" with a role, or changes its role (docs/guides/access.md).
+  /// Needs the right `administer`. Errors: kDenied; kMalformed for an invalid or unknown role.
   Pending<Unit> set_member(const std::string& url, const std::string& identity,
                            const std::optional<std::string>& role);
   /// Takes away an identity's invitation and role. It neither bans nor lifts a ban. Needs the right
-  /// `administer`.
+  /// `administer`, except for a member that removes itself.
   Pending<Unit> remove_member(const std::string& url, const std::string& identity);
   Pending<ObjectMembers> members(const std::string& url);
   /// Asks the hub whether this identity may do `action`, such as "write", at the JSON pointer

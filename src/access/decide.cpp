@@ -93,7 +93,8 @@ bool Standing::is(const Who& who, Action action) const {
     case Who::Kind::kInvited:
       return subject_.invited;
     case Who::Kind::kMember:
-      return who.text == subject_.member_role;
+      return who.text == subject_.member_role ||
+             std::ranges::count(subject_.group_roles, who.text) > 0;
     case Who::Kind::kUnnamed:
       return is_anonymous(subject_.identity);
     case Who::Kind::kIdentity:

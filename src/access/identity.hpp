@@ -18,6 +18,11 @@ inline bool is_anonymous(std::string_view identity) {
   return identity.empty() || identity == bus::kAnonymous;
 }
 
+/// Precedes a group's name in a rule, and in the list of an object's members.
+inline constexpr std::string_view kGroupPrefix = "group:";
+
+inline bool is_group(std::string_view member) { return member.starts_with(kGroupPrefix); }
+
 /// What a token allows on the objects its glob covers. Ordered: a later one includes the earlier.
 /// kNone: the object does not exist for this session. kReader: at most reading, whatever the
 /// object's rules say. kWriter: what the rules say. kOwner: acts as the owner. kAdmin: everything.
@@ -54,13 +59,15 @@ Role role_on(const Token* token, std::string_view url);
 struct Subject {
   std::string identity;
   bool owner = false;    ///< owns the object
-  bool invited = false;  ///< is on the object's list of invited
+  bool invited = false;  ///< is a member of the object, by name or through a group
   /// Besides those that the hub's policy knows.
   std::vector<std::string> groups = {};
   std::vector<std::string> roles = {};
   Role grant = Role::kWriter;
   /// Its role as a member of the object; empty for none. Unrelated to `roles`.
   std::string member_role = {};
+  /// The further ones that it has through groups that are members.
+  std::vector<std::string> group_roles = {};
 
   /// Owns the object, or may do what its owner may.
   bool acts_as_owner() const { return owner || grant == Role::kOwner; }

@@ -57,7 +57,24 @@ Result<Policy> Policy::parse(const Value& value) {
       out.rules_ = std::move(rules);
     }
   }
+  for (const auto& [group, members] : out.groups_)
+    for (const Who& member : members) {
+      if (member.text.find('*') == std::string::npos)
+        out.groups_by_identity_.emplace(member.text, group);
+      else
+        out.groups_by_glob_.emplace_back(member.text, group);
+    }
   return out;
+}
+
+std::vector<std::string_view> Policy::groups_of(std::string_view identity) const {
+  std::vector<std::string_view> names;
+  if (is_anonymous(identity)) return names;
+  for (auto [at, end] = groups_by_identity_.equal_range(identity); at != end; ++at)
+    names.emplace_back(at->second);
+  for (const auto& [glob, group] : groups_by_glob_)
+    if (glob_match(glob, identity)) names.emplace_back(group);
+  return names;
 }
 
 bool Policy::has(const Who& named, std::string_view identity) const {

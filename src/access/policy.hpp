@@ -30,6 +30,8 @@ class Policy {
   /// Whether the group or role that a rule names has this identity. Anonymous sessions, which are
   /// nobody in particular, are in none.
   bool has(const Who& named, std::string_view identity) const;
+  /// The names of all groups that have this identity, some perhaps twice.
+  std::vector<std::string_view> groups_of(std::string_view identity) const;
 
   /// Asked before an object's rules; what they deny stays denied.
   const Rules& rules() const { return rules_; }
@@ -44,6 +46,9 @@ class Policy {
   static Result<Members> parse_members(const Value& value, const std::string& what);
 
   Members groups_;
+  /// The names of `groups_` by each identity and glob that they list.
+  std::multimap<std::string, std::string, std::less<>> groups_by_identity_;
+  std::vector<std::pair<std::string, std::string>> groups_by_glob_;
   Members roles_;
   Rules rules_;
   std::shared_ptr<const Login> login_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "access/identity.hpp"
+#include "access/policy.hpp"
 #include "bus/address.hpp"
 #include "bus/codec.hpp"
 #include "bus/precondition.hpp"
@@ -14,6 +15,14 @@
 
 namespace syncline::cluster {
 namespace {
+
+/// A hub that knows no groups would ignore what the rules deny them. So it gets rules that allow
+/// nothing, and the real ones are in the appendix.
+const access::Rules& rules_for_any_hub(const stored::Heritage& rights) {
+  static const access::Policy& without_rules = *new access::Policy();
+  return rights.invited.group_count() > 0 ? without_rules.rules() : rights.rules;
+}
+access::Rules& rules_for_any_hub(stored::Heritage& rights) { return rights.rules; }
 
 enum class BodyKind : std::uint8_t { kFrame, kFlow, kLacks, kPresenceQuery, kInternal };
 
@@ -47,7 +56,7 @@ void fields(Io& io, T& m) {
   } else if constexpr (is_any<T, stored::Invited>) {
     io(m.identity, m.from, m.pending);
   } else if constexpr (is_any<T, stored::Heritage>) {
-    io(m.owner, m.rules, m.invited, m.kicked);
+    io(m.owner, rules_for_any_hub(m), m.invited, m.kicked);
   } else if constexpr (is_any<T, table::Naming>) {
     io(m.parent, m.rights, m.by.identity, m.by.token);
   } else if constexpr (is_any<T, table::NoticeAdded, table::NoticeRemoved>) {
@@ -254,10 +263,11 @@ void read_appendix(FieldReader& in, bus::Body& body) {
   if (auto* subscribed = std::get_if<bus::Subscribed>(&body)) in(subscribed->read_paths);
 }
 
-/// Writes the roles of the members in `rights`, which may be null.
+/// Writes the roles of the members in `rights`, which may be null, and the rules if one is a group.
 void member_roles(FieldWriter& out, const std::shared_ptr<const stored::Heritage>& rights) {
   if (!rights) return;
   for (const stored::Invited& member : rights->invited) out(member.role);
+  if (rights->invited.group_count() > 0) out(rights->rules);
 }
 
 /// Reads them.
@@ -265,8 +275,10 @@ void member_roles(FieldReader& in, std::shared_ptr<const stored::Heritage>& righ
   if (!rights) return;
   std::vector<stored::Invited> members = rights->invited.entries();
   for (stored::Invited& member : members) in(member.role);
+  const access::Rules rules =
+      rights->invited.group_count() > 0 ? in.next<access::Rules>() : rights->rules;
   rights = std::make_shared<const stored::Heritage>(stored::Heritage{
-      rights->owner, rights->rules, stored::InvitedList(std::move(members)), rights->kicked});
+      rights->owner, rules, stored::InvitedList(std::move(members)), rights->kicked});
 }
 
 void member_roles(FieldWriter& out, const std::shared_ptr<const table::Naming>& naming) {

@@ -71,8 +71,8 @@ void Membership::register_id() {
 }
 
 Bytes Membership::own_record(const std::string& id) const {
-  return encode_hub(
-      {id, threads_, HubLoad{load_, clock_.now() < joined_at_ + kNewHubTime}, true, true, true});
+  return encode_hub({id, threads_, HubLoad{load_, clock_.now() < joined_at_ + kNewHubTime}, true,
+                     true, true, true});
 }
 
 void Membership::append(const std::string& hub, const Bytes& record,
@@ -202,7 +202,8 @@ void Membership::apply(const HubRecord& record, std::uint64_t sequence) {
                    .load = record.load,
                    .lacks_live_lists = sequence > 0 && !record.has_live_lists,
                    .reads_erasures = record.reads_erasures,
-                   .reads_head_16 = record.reads_head_16};
+                   .reads_head_16 = record.reads_head_16,
+                   .reads_head_18 = record.reads_head_18};
   if (!added) return;
   log::info("cluster", "hub " + record.hub + " is a member");
   publish();
@@ -219,6 +220,7 @@ void Membership::publish() {
     view->all_read_erasures &= other.reads_erasures;
     view->has_older_hub |= other.sequence > 0 && !other.reads_erasures;
     view->lacks_head_16 |= other.sequence > 0 && !other.reads_head_16;
+    view->lacks_head_18 |= other.sequence > 0 && !other.reads_head_18;
   }
   for (const auto& [hub, since] : gone_) view->gone.insert(hub);
   view->failure = failure_;

@@ -41,8 +41,9 @@ struct View {
   bool all_read_erasures = true;
   /// The stored record of one of `hubs` shows a version before 0.4.
   bool has_older_hub = false;
-  /// The stored record of one of `hubs` shows that it cannot read head format 16.
+  /// The stored record of one of `hubs` shows that it cannot read that head format.
   bool lacks_head_16 = false;
+  bool lacks_head_18 = false;
 
   /// Whether all hubs cope with an object that leaves a live owner. Release 0.2 does not.
   bool all_can_move() const { return !self.empty() && loads.size() == hubs.size(); }
@@ -80,6 +81,7 @@ class Membership {
     bool lacks_live_lists = false;
     bool reads_erasures = false;
     bool reads_head_16 = false;
+    bool reads_head_18 = false;
   };
 
   void join();

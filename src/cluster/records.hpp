@@ -125,6 +125,8 @@ struct HubRecord {
   bool reads_erasures = false;
   /// Whether the hub reads head format 16. Only a record that `reads_erasures` can say so.
   bool reads_head_16 = false;
+  /// The same for format 18. Only a record that `reads_head_16` can say so.
+  bool reads_head_18 = false;
 };
 
 Bytes encode_hub(const HubRecord& record);

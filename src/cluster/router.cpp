@@ -63,6 +63,11 @@ bool needs_head_16(const bus::Body& body) {
          std::holds_alternative<bus::Maintain>(body);
 }
 
+bool needs_head_18(const bus::Body& body) {
+  const auto* const change = std::get_if<bus::SetMember>(&body);
+  return change != nullptr && !change->remove && access::is_group(change->identity);
+}
+
 }  // namespace
 
 Router::Router(table::RoomTable& table, ClusterStorage& storage, Peers& peers)
@@ -101,7 +106,8 @@ bool Router::take(bus::Message& message) {
       return true;
     }
   }
-  if (view_->lacks_head_16 && needs_head_16(message.body)) {
+  if ((view_->lacks_head_16 && needs_head_16(message.body)) ||
+      (view_->lacks_head_18 && needs_head_18(message.body))) {
     ports_.bus.refuse(message,
                       {Code::kUnavailable, bus::kUpgrading,
                        "a hub of this cluster is too old for this request: finish the upgrade"});

@@ -88,9 +88,9 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
   }
   SYNCLINE_TRY(stored::check_invited(out.head.invited, request.url, 0));
   if (initial)
-    SYNCLINE_TRY(
-        access::check_initial_content(*initial, out.head.rules, out.head.subject(identity, token),
-                                      out.head.circumstances(now.now_ms, now.hub), request.url));
+    SYNCLINE_TRY(access::check_initial_content(
+        *initial, out.head.rules, out.head.subject(identity, token, now.hub),
+        out.head.circumstances(now.now_ms, now.hub), request.url));
   out.initial = std::move(initial);
   return out;
 }

@@ -6,8 +6,19 @@
 #include "access/may_write.hpp"
 #include "bus/files.hpp"
 #include "bus/maintenance.hpp"
+#include "room/members/people.hpp"
 
 namespace syncline::room {
+namespace {
+
+bool is_leaving(const bus::Message& message) {
+  const auto* const change = std::get_if<bus::SetMember>(&message.body);
+  if (change == nullptr || !change->remove) return false;
+  const Result<std::string> identity = bus::identity_url(change->identity);
+  return identity.ok() && *identity == message.identity;
+}
+
+}  // namespace
 
 Result<void> seen(const bus::Message& message) {
   const access::Role role = access::role_on(message.token.get(), message.to);
@@ -98,12 +109,14 @@ access::Circumstances RoomGate::circumstances() const {
 
 access::WriteVerdict RoomGate::write_verdict(const std::string& identity,
                                              const access::Token* token) const {
-  return access::decide_writes(head_.rules, head_.subject(identity, token), circumstances());
+  return access::decide_writes(head_.rules, head_.subject(identity, token, policy_),
+                               circumstances());
 }
 
 bool RoomGate::may(access::Action action, const std::string& identity,
                    const access::Token* token) const {
-  return access::decide(head_.rules, head_.subject(identity, token), action, {}, circumstances())
+  return access::decide(head_.rules, head_.subject(identity, token, policy_), action, {},
+                        circumstances())
       .allow;
 }
 
@@ -112,12 +125,12 @@ std::shared_ptr<const access::Sight> RoomGate::sight(const std::string& identity
                                                      access::Selection selection) const {
   if (!selection && !head_.rules.reads_parts() && !(policy_ && policy_->rules().reads_parts()))
     return nullptr;
-  return access::Sight::of(head_.rules, head_.subject(identity, token), circumstances(),
+  return access::Sight::of(head_.rules, head_.subject(identity, token, policy_), circumstances(),
                            std::move(selection));
 }
 
 access::Decision RoomGate::decide(const bus::Message& message, const Question& asked) const {
-  const access::Subject subject = head_.subject(message.identity, message.token.get());
+  const access::Subject subject = head_.subject(message.identity, message.token.get(), policy_);
   const access::Circumstances now = circumstances();
   if (asked.offered) {
     // Again by the owner: the answer to the first time was lost.
@@ -161,7 +174,7 @@ bool RoomGate::knocks(const bus::Message& message) const {
   if (!std::holds_alternative<bus::Subscribe>(message.body) || message.plain ||
       access::is_anonymous(message.identity))
     return false;
-  access::Subject guest = head_.subject(message.identity, message.token.get());
+  access::Subject guest = head_.subject(message.identity, message.token.get(), policy_);
   guest.invited = true;
   return access::decide(head_.rules, guest, access::Action::kSubscribe, {}, circumstances()).allow;
 }
@@ -193,7 +206,7 @@ bool RoomGate::reads_data(const bus::Message& message) const {
 }
 
 bool RoomGate::may_delete_others_files(const bus::Message& message) const {
-  const access::Subject subject = head_.subject(message.identity, message.token.get());
+  const access::Subject subject = head_.subject(message.identity, message.token.get(), policy_);
   return access::decide_file_deletion(head_.rules, subject, circumstances(), nullptr).allow;
 }
 
@@ -218,6 +231,8 @@ Result<void> RoomGate::judge(const bus::Message& message, const Question& asked)
     return Error(
         Code::kDenied, "kicked",
         message.identity + " was kicked out of " + head_.url + (why->empty() ? "" : ": " + *why));
+  if (is_leaving(message))
+    return check_leaving(head_, message.identity, message.token.get(), policy_);
   if (asked.offered && decision.rule != "grant")
     return Error(Code::kDenied, "denied",
                  head_.url + " is not currently offered to " + message.identity);
@@ -228,8 +243,8 @@ Result<void> RoomGate::judge(const bus::Message& message, const Question& asked)
                                   : asked.action == access::Action::kHistory
                                       ? "read the history of"
                                       : access::name(asked.action);
-  std::string why = access::explain(decision, head_.subject(message.identity, message.token.get()),
-                                    action, head_.url);
+  std::string why = access::explain(
+      decision, head_.subject(message.identity, message.token.get(), policy_), action, head_.url);
   if (asked.action == access::Action::kHistory && decision.rule == "default")
     why += "; it needs a rule for history or administer, or a grant of the role owner or admin";
   return Error(Code::kDenied, decision.rule == access::kHiddenParts ? kPartialRead : "denied", why);

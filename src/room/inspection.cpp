@@ -54,7 +54,7 @@ access::Subject inspected_subject(const stored::Head& head, const bus::Message& 
                                   const Inspection& asked, const access::Policy* policy) {
   const std::string identity = asked.identity.value_or(message.identity);
   if (!asked.token && (identity == message.identity || !message.token))
-    return head.subject(identity, message.token.get());
+    return head.subject(identity, message.token.get(), policy);
   // The hub does not know the token of another identity, but it may know its grants.
   access::Token token = asked.token.value_or(access::Token());
   if (token.grants.empty()) {
@@ -64,7 +64,7 @@ access::Subject inspected_subject(const stored::Head& head, const bus::Message& 
     else
       token.grants.push_back({"**", access::Role::kWriter});
   }
-  return head.subject(identity, &token);
+  return head.subject(identity, &token, policy);
 }
 
 std::vector<std::string> inspected_actions(const Inspection& asked) {
@@ -177,6 +177,7 @@ Result<Value> check_access(const stored::ObjectState& state, const access::Circu
        {"owner", subject.acts_as_owner()},
        {"invited", subject.invited},
        {"member_role", subject.member_role.empty() ? Value() : Value(subject.member_role)},
+       {"group_roles", Value::Array(subject.group_roles.begin(), subject.group_roles.end())},
        {"memberships", std::move(groups)},
        {"node", path},
        {"exists", target.exists},

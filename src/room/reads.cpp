@@ -61,7 +61,7 @@ Value description_of(const RoomServices& room, const bus::Message& request, Exte
   Value::Array invited;
   Value::Array members;
   for (const stored::Invited& one : head.all_invited()) {
-    invited.emplace_back(one.identity);
+    if (!access::is_group(one.identity)) invited.emplace_back(one.identity);
     members.push_back(Value::object(
         {{"identity", one.identity}, {"role", one.role.empty() ? Value() : Value(one.role)}}));
   }

@@ -244,7 +244,7 @@ void Room::create(const bus::Message& message, std::optional<crdt::Update> initi
 void Room::create_again(const bus::Message& message, const bus::Create& request) {
   const stored::Head& head = state_.head;
   // Whoever made it may have given it away since, and is among the invited then.
-  const access::Subject caller = head.subject(message.identity, message.token.get());
+  const access::Subject caller = head.subject(message.identity, message.token.get(), ports_.policy);
   const bool repeated =
       !head.nonce.empty() && request.nonce == head.nonce && (caller.owner || caller.invited) &&
       gate_.may(access::Action::kSubscribe, message.identity, message.token.get());

@@ -173,6 +173,8 @@ inline constexpr std::size_t kNoticesOfOne = 100;
 
 /// Identities that an object keeps out. Past it: 413.
 inline constexpr std::size_t kKicked = 10'000;
+/// Groups among the members of an object. Past it: 413.
+inline constexpr std::size_t kMemberGroups = 100;
 /// Noes that whoever asked has not heard of. Past it: the oldest is forgotten.
 inline constexpr std::size_t kDeclined = 100;
 /// Bytes of the reason that somebody gives for a kick or a no. Past it: 413.

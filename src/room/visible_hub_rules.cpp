@@ -37,7 +37,7 @@ VisibleHubRules::VisibleHubRules(const stored::Head& head, const bus::Message& m
     : policy_(now.hub) {
   if (policy_ == nullptr || is_hub_wide(message.token.get(), head.url)) return;
   const access::Rules& rules = policy_->rules();
-  const access::Subject subject = head.subject(message.identity, message.token.get());
+  const access::Subject subject = head.subject(message.identity, message.token.get(), policy_);
   const access::Standing caller(rules, head.rules, subject, now);
   for (std::size_t i = 0; i < rules.rules().size(); ++i)
     if (names_others(rules.rules()[i], caller)) hidden_.insert("hub: " + rules.name_of(i));

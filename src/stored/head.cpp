@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "access/policy.hpp"
 #include "stored/object_state.hpp"
 #include "stored/tuning.hpp"
 
@@ -40,7 +41,10 @@ constexpr std::uint64_t kNewValueFormat = 15;
 constexpr std::uint64_t kApplicationFormat = 16;
 /// Adds `restoring` and `restored`. Only objects with either have it.
 constexpr std::uint64_t kRestoreFormat = 17;
-constexpr std::uint64_t kFormat = kRestoreFormat;
+/// Adds nothing. Only objects with a group among their members have it: older versions would ignore
+/// a rule that denies something to the group's role.
+constexpr std::uint64_t kGroupsFormat = 18;
+constexpr std::uint64_t kFormat = kGroupsFormat;
 
 bool needs_new_value_format(const access::Rule& rule) {
   return rule.tests_new() || rule.actions.contains(access::Action::kDeleteFile);
@@ -48,6 +52,11 @@ bool needs_new_value_format(const access::Rule& rule) {
 
 bool needs_partial_format(const access::Rule& rule) {
   return rule.reads_part() || rule.asks(access::Who::Kind::kSelf);
+}
+
+bool names_group(const access::Rules& rules) {
+  return std::ranges::any_of(
+      rules.rules(), [](const access::Rule& rule) { return rule.asks(access::Who::Kind::kGroup); });
 }
 
 bool has_role(const Invited& member) { return !member.role.empty(); }
@@ -64,7 +73,8 @@ bool read_flag(Reader& reader) {
 
 }  // namespace
 
-access::Subject Head::subject(std::string_view identity, const access::Token* token) const {
+access::Subject Head::subject(std::string_view identity, const access::Token* token,
+                              const access::Policy* policy) const {
   access::Subject out;
   out.identity = identity;
   // Where there are no tokens everybody is believed, and what nobody owns is everybody's who has a
@@ -75,9 +85,16 @@ access::Subject Head::subject(std::string_view identity, const access::Token* to
     out.invited = true;
     out.member_role = member->role;
   }
+  for (const Invited* const group : all_invited().groups_of(identity, token, policy)) {
+    out.invited = true;
+    if (has_role(*group) && std::ranges::count(out.group_roles, group->role) == 0)
+      out.group_roles.push_back(group->role);
+  }
   out.grant = access::role_on(token, url);
   if (token != nullptr) {
-    out.groups = token->groups;
+    // A token may have hundreds, and each update asks.
+    if (names_group(rules) || (policy != nullptr && names_group(policy->rules())))
+      out.groups = token->groups;
     out.roles = token->roles;
   }
   // An administrator cannot be sent away.
@@ -189,6 +206,7 @@ Bytes Head::encode() const {
   if (min_app_version > 0 || rules.names_member() || std::ranges::any_of(invited, has_role))
     format = kApplicationFormat;
   if (!restoring.empty() || restored) format = kRestoreFormat;
+  if (invited.group_count() > 0) format = kGroupsFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);

@@ -149,7 +149,9 @@ struct Head {
   bool was_restored_after(std::string_view earlier) const;
 
   /// Whoever asks, as this object sees them. `token`: theirs, or null where there are no tokens.
-  access::Subject subject(std::string_view identity, const access::Token* token) const;
+  /// `policy`: the hub's, or null.
+  access::Subject subject(std::string_view identity, const access::Token* token,
+                          const access::Policy* policy) const;
   /// What decisions about it depend on beside. `policy`: the hub's, or null.
   access::Circumstances circumstances(std::int64_t now_ms, const access::Policy* policy) const;
   /// Fails with kConflict "epoch" unless `expected` is its epoch, or 0.

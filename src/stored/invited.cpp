@@ -1,5 +1,6 @@
 #include "stored/invited.hpp"
 
+#include "access/policy.hpp"
 #include "stored/tuning.hpp"
 
 #include <algorithm>
@@ -13,6 +14,14 @@ InvitedList::InvitedList(std::vector<Invited> entries)
     : entries_(std::move(entries)), index_(entries_.size()) {
   std::iota(index_.begin(), index_.end(), 0U);
   std::ranges::sort(index_, {}, std::bind_front(&InvitedList::identity_at, this));
+  index_groups();
+}
+
+void InvitedList::index_groups() {
+  groups_.clear();
+  for (auto at = lower_bound(access::kGroupPrefix);
+       at != index_.end() && access::is_group(identity_at(*at)); ++at)
+    groups_.emplace(identity_at(*at).substr(access::kGroupPrefix.size()), *at);
 }
 
 InvitedList::Index::const_iterator InvitedList::lower_bound(std::string_view identity) const {
@@ -25,6 +34,21 @@ const Invited* InvitedList::find(std::string_view identity) const {
   return at != index_.end() && identity_at(*at) == identity ? &entries_[*at] : nullptr;
 }
 
+std::vector<const Invited*> InvitedList::groups_of(std::string_view identity,
+                                                   const access::Token* token,
+                                                   const access::Policy* policy) const {
+  std::vector<const Invited*> found;
+  if (groups_.empty() || access::is_anonymous(identity)) return found;
+  const auto add = [&](const auto& names) {
+    for (const std::string_view name : names)
+      if (const auto at = groups_.find(name); at != groups_.end())
+        found.push_back(&entries_[at->second]);
+  };
+  if (token != nullptr) add(token->groups);
+  if (policy != nullptr) add(policy->groups_of(identity));
+  return found;
+}
+
 void InvitedList::set(Invited entry) {
   const auto at = lower_bound(entry.identity);
   if (at != index_.end() && identity_at(*at) == entry.identity) {
@@ -33,6 +57,7 @@ void InvitedList::set(Invited entry) {
   }
   index_.insert(at, static_cast<std::uint32_t>(entries_.size()));
   entries_.push_back(std::move(entry));
+  if (access::is_group(entries_.back().identity)) index_groups();
 }
 
 void InvitedList::erase(std::string_view identity) {
@@ -43,6 +68,7 @@ void InvitedList::erase(std::string_view identity) {
   entries_.erase(entries_.begin() + static_cast<std::ptrdiff_t>(erased));
   for (std::uint32_t& position : index_)
     if (position > erased) --position;
+  index_groups();
 }
 
 Result<void> check_invited(const InvitedList& invited, const std::string& url, std::size_t more) {

@@ -1,16 +1,23 @@
-// The members of an object: the identities that it has invited, and their roles.
+// The members of an object: the identities and groups that it has invited, and their roles.
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
+#include "access/identity.hpp"
 #include "base/result.hpp"
+
+namespace syncline::access {
+class Policy;
+}
 
 namespace syncline::stored {
 
 struct Invited {
+  /// Or group:NAME, which is never `pending`.
   std::string identity;
   std::string from;
   /// It has not subscribed since, and is notified of the invitation at every hello.
@@ -36,6 +43,11 @@ class InvitedList {
 
   /// Returns null if there is none. The result is valid until the next change.
   const Invited* find(std::string_view identity) const;
+  std::size_t group_count() const { return groups_.size(); }
+  /// The groups among the entries that `identity` is in, by its token or the hub's policy. Both may
+  /// be null. The results are valid until the next change, and may repeat.
+  std::vector<const Invited*> groups_of(std::string_view identity, const access::Token* token,
+                                        const access::Policy* policy) const;
   /// Replaces the entry of that identity, or appends one.
   void set(Invited entry);
   void erase(std::string_view identity);
@@ -46,13 +58,19 @@ class InvitedList {
 
  private:
   using Index = std::vector<std::uint32_t>;
+  struct NameHash : std::hash<std::string_view> {
+    using is_transparent = void;
+  };
 
+  void index_groups();
   std::string_view identity_at(std::uint32_t position) const { return entries_[position].identity; }
   Index::const_iterator lower_bound(std::string_view identity) const;
 
   std::vector<Invited> entries_;
   /// The positions in `entries_`, sorted by identity.
   Index index_;
+  /// The positions of the groups, by their names without the prefix.
+  std::unordered_map<std::string, std::uint32_t, NameHash, std::equal_to<>> groups_;
 };
 
 /// Fails with kTooLarge if the object at `url` has no room for `more` members.

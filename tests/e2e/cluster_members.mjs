@@ -17,7 +17,7 @@ async function startCluster(t) {
     killChildren();
     await nats.kill();
   });
-  const more = ["--config", writeTemporary({ history: ["**"] })];
+  const more = ["--config", writeTemporary({ history: ["**"], groups: { acme: ["hyperty://example.org/bob"] } })];
   const addHub = () => startMember(nats.url, { more });
   const [owner, other] = await Promise.all([addHub(), addHub()]);
   await ready(owner, other);
@@ -50,9 +50,23 @@ test("another hub forwards roles and partial reverts, and has the roles after a 
   await within(Promise.all([book.once("ended"), ann.removeMember("book", bob.identity)]), "end of the copy");
 });
 
-test("a subdocument on another hub follows its parent's roles", async (t) => {
-  const { owner, other, addHub, ann, bob } = await startCluster(t);
+test("a member leaves through another hub, and its group's role outlasts a takeover", async (t) => {
+  const { owner, other, ann, bob } = await startCluster(t);
+  const list = await bob.watchList("*");
+  await ann.setMember("book", "group:acme", "viewer");
+  await until(() => list.entries.length === 1, "the entry");
   await ann.setMember("book", bob.identity, "editor");
+  await bob.removeMember("book", bob.identity);
+  await owner.stop("SIGKILL");
+  await until(async () => (await restClient(other, "bob").set("book", "title", "Mine")).status === 403, "the takeover", RECOVERY);
+  const book = await bob.subscribe("book");
+  await within(Promise.all([book.once("ended"), ann.removeMember("book", "group:acme")]), "end of the copy");
+  await until(() => list.entries.length === 0, "the end of the entry", RECOVERY);
+});
+
+for (const member of ["hyperty://example.org/bob", "group:acme"]) test(`a subdocument on another hub follows the role of ${member} in its parent`, async (t) => {
+  const { owner, other, addHub, ann, bob } = await startCluster(t);
+  await ann.setMember("book", member, "editor");
   // The hub whose client comes first owns the page.
   const provider = yWebsocket(t, other.url, "page", { params: { identity: ann.identity } });
   await until(() => provider.synced, "the provider");
@@ -65,7 +79,7 @@ test("a subdocument on another hub follows its parent's roles", async (t) => {
   const write = (hub, value) => restClient(hub, "bob").set("page", "text", value);
   assert.ok((await write(owner, "first")).ok);
   for (const role of ["viewer", "editor"]) {
-    await ann.setMember("book", bob.identity, role);
+    await ann.setMember("book", member, role);
     await until(async () => (await bob.members("page")).members[0].role === role, `the role ${role} on the page`);
     assert.equal((await write(owner, role)).ok, role === "editor");
   }

@@ -129,6 +129,8 @@ export class ListModel {
         [2, () => writer.invite(url, other)],
         [3, () => writer.setMember(url, other, chance.pick(["editor", "viewer", null]))],
         [1, () => writer.removeMember(url, other)],
+        [3, () => writer.setMember(url, chance.pick(["group:red", "group:blue"]), chance.pick(["editor", "viewer", null]))],
+        [1, () => writer.removeMember(url, chance.pick(["group:red", "group:blue"]))],
         [1, () => writer.kick(url, other)],
         [1, () => writer.transfer(url, other, { atOnce: true })],
         [1, () => writer.delete(url)],

@@ -41,6 +41,26 @@ TEST(Envelope, CarriesTheRolesThatSubdocumentsInherit) {
   EXPECT_EQ(*through(table::SubdocumentsNamed{{"sub"}, naming}).naming->rights, *rights);
 }
 
+TEST(Envelope, GivesAHubThatKnowsNoGroupsRulesThatAllowNothing) {
+  stored::Head head;
+  head.rules = access::Rules::open();
+  head.invited.set({"group:acme", "ann", false, "muted"});
+  const auto rights = head.for_subdocuments();
+  const auto rules_in = [](ByteView bytes) {
+    const bus::Message received = decode_envelope(bytes).take_or_throw();
+    return (*table::internal_in<table::ParentRights>(received)->rights)->rules;
+  };
+  const Bytes bytes =
+      encode_envelope({.body = bus::Internal{std::make_shared<const bus::Internal::Content>(
+                           bus::Internal::Content{table::ParentRights{{}, rights}})}});
+  EXPECT_EQ(rules_in(bytes), rights->rules);
+  encoding::Writer appendix;
+  appendix.var_string("muted");
+  appendix.any(rights->rules.print());
+  EXPECT_TRUE(
+      rules_in(ByteView(bytes).first(bytes.size() - appendix.bytes().size())).rules().empty());
+}
+
 TEST(Envelope, CarriesWhetherAnUpdateIsWhole) {
   for (const bool whole : {false, true}) {
     bus::Message message;

@@ -64,3 +64,31 @@ test("a cluster has no roles until its last old hub has left", async (t) => {
   for (const change of changes) await change();
   for (const url of ["theirs", "ours"]) assert.equal(await connect(t, NEW, hub, BOB).can(url, "write"), true);
 });
+
+test("an old hub refuses a group, and an object that has one", async (t) => {
+  const hub = await startHub();
+  const ann = connect(t, NEW, hub);
+  for (const url of ["shared", "other"]) await ann.create(url, {}, { access: "open" });
+  await ann.setMember("shared", "group:acme", "viewer");
+  await Promise.all([ann.close(), hub.stop()]);
+  const old = await startHub({ executable: OLD.executable, data: hub.data });
+  const later = connect(t, NEW, old);
+  await assert.rejects(later.read("shared"), { reason: "storage" });
+  await until(() => old.stderr.includes("newer version"), "the cause in the log");
+  await assert.rejects(later.setMember("other", "group:acme", "viewer"), { code: 400 });
+  assert.deepEqual(await later.read("other"), {});
+});
+
+test("a cluster has no groups as members until its last old hub has left", async (t) => {
+  const nats = await new NatsServer().start();
+  t.after(() => nats.kill());
+  const [old, hub] = [await startMember(nats.url, { executable: OLD.executable }), await startMember(nats.url)];
+  await ready(old, hub);
+  const ann = connect(t, NEW, hub);
+  await ann.create("teams", {});
+  await assert.rejects(ann.setMember("teams", "group:acme", "viewer"), { code: 503, reason: "upgrading" });
+  await assert.rejects(connect(t, NEW, old).setMember("teams", "group:acme", "viewer"));
+  await old.stop();
+  await until(async () => (await hub.metric("cluster_hubs")) === 1, "the old hub to leave", RECOVERY);
+  await ann.setMember("teams", "group:acme", "viewer");
+});

@@ -35,13 +35,15 @@ void add_invite(CommandLine& line) {
 
 void add_member(CommandLine& line) {
   auto [sub, to] =
-      line.add<SetMember>("member", "Give an identity a role on an object, or remove it",
+      line.add<SetMember>("member", "Give an identity or a group a role on an object, or remove it",
                           "  syncline member comm://local/board hyperty://local/bob editor\n"
+                          "  syncline member comm://local/board group:design viewer\n"
                           "  syncline member comm://local/board hyperty://local/bob --remove");
   add_object(sub, to.object);
-  add_identity(sub, to.identity, "The member")->required();
+  add_identity(sub, to.identity, "The member: an identity, or group:NAME")->required();
   sub.add_option("ROLE", to.role, "editor, viewer, or a role that the rules name")->type_name("");
-  sub.add_flag("--remove", to.remove, "Remove the member, without a ban");
+  sub.add_flag("--remove", to.remove,
+               "Remove the member, without a ban; any member may remove itself");
   add_caller(sub, to.caller);
 }
 

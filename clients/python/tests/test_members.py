@@ -26,6 +26,17 @@ def guest(owner, hub, connect):
     return lambda **options: connect("bob", **{"hub": owner.address or hub.url, **options})
 
 
+def test_a_member_leaves_and_a_group_stays(owner, guest, url):
+    bob = guest()
+    owner.set_member(url, "group:acme", "editor")
+    owner.set_member(url, BOB, "viewer")
+    with raises(syncline.DeniedError, "denied"):
+        bob.remove_member(url, "group:acme")
+    bob.remove_member(url, BOB)
+    assert not bob.can(url, "read")
+    assert owner.members(url).members == [Member("group:acme", "editor")]
+
+
 def test_rights_follow_the_role(owner, guest, url):
     bob = guest()
 

@@ -32,7 +32,7 @@ Result<Value> selected_value(const stored::ObjectState& state, const access::Sig
 void add_entry(const stored::Head& head, const std::string& identity, const access::Token* token,
                const Ports& ports, std::vector<bus::Entry>& entries) {
   if (head.deleted_ms) return;
-  const access::Subject subject = head.subject(identity, token);
+  const access::Subject subject = head.subject(identity, token, ports.policy);
   if (!access::decide(head.rules, subject, access::Action::kRead, {},
                       head.circumstances(ports.clock.wall_ms(), ports.policy))
            .allow)

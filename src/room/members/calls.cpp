@@ -23,7 +23,8 @@ void Calls::handle(const bus::Message& message, const bus::HandleActions& reques
 }
 
 bool Calls::is_owner(const Member& member) const {
-  return room_.state.head.subject(member.identity, member.token.get()).acts_as_owner();
+  return room_.state.head.subject(member.identity, member.token.get(), room_.ports.policy)
+      .acts_as_owner();
 }
 
 const Member* Calls::handler_of(const std::string& action) const {

@@ -7,9 +7,11 @@
 
 #include "access/decide.hpp"
 #include "access/policy.hpp"
+#include "access/tuning.hpp"
 #include "access/warnings.hpp"
 #include "bus/address.hpp"
 #include "encoding/json.hpp"
+#include "encoding/utf16.hpp"
 #include "room/creation.hpp"
 #include "room/tuning.hpp"
 
@@ -20,6 +22,9 @@ using ChangedRights = PeopleChange::Rights;
 
 /// Parses an identity that is not anonymous. `action` completes "anonymous sessions cannot".
 Result<std::string> named_identity(const std::string& text, const char* action) {
+  if (access::is_group(text))
+    return Error(Code::kMalformed, std::string("a group cannot ") + action +
+                                       "; it can only be set as a member, or removed");
   SYNCLINE_TRY_ASSIGN(identity, bus::identity_url(text));
   if (access::is_anonymous(identity))
     return Error(Code::kMalformed, std::string("anonymous sessions cannot ") + action);
@@ -39,6 +44,12 @@ void withdraw_offer(stored::Head& head, PeopleChange& change) {
 /// Withdraws an offer from or to `identity`.
 void withdraw_offer_of(stored::Head& head, PeopleChange& change, const std::string& identity) {
   if (head.offered && (head.offered->to == identity || head.offered->from == identity))
+    withdraw_offer(head, change);
+}
+
+/// For a change of rights. Only the former rights may have allowed the offer.
+void withdraw_others_offer(stored::Head& head, PeopleChange& change, const Requester& by) {
+  if (head.offered && head.offered->from != head.owner && head.offered->from != by.identity)
     withdraw_offer(head, change);
 }
 
@@ -112,7 +123,70 @@ PeopleChange remove_member(stored::Head& head, const std::string& identity) {
   return change;
 }
 
+Result<PeopleChange> set_group(stored::Head& head, const Requester& by,
+                               const bus::SetMember& request) {
+  const std::string& group = request.identity;
+  if (group == access::kGroupPrefix || group.size() > access::kRuleTextBytesMax ||
+      !encoding::is_utf8(group))
+    return Error(Code::kMalformed, "invalid group: expected group:NAME, with at most " +
+                                       std::to_string(access::kRuleTextBytesMax) +
+                                       " bytes of UTF-8");
+  const stored::Invited* const known = head.find_invited(group);
+  if (request.remove) {
+    if (known == nullptr) return PeopleChange();
+    head.leave_parent();
+    head.invited.erase(group);
+  } else {
+    SYNCLINE_TRY_ASSIGN(role, read_role(request.role, head, by.policy));
+    if (known != nullptr && known->role == role) return PeopleChange();
+    if (known == nullptr && head.all_invited().group_count() >= kMemberGroups)
+      return Error(Code::kTooLarge, "an object can have at most " + std::to_string(kMemberGroups) +
+                                        " groups as members");
+    if (known == nullptr) SYNCLINE_TRY(stored::check_invited(head.all_invited(), head.url, 1));
+    head.leave_parent();
+    head.invited.set({group, by.identity, false, std::move(role)});
+  }
+  ++head.epoch;
+  PeopleChange change{.changed = true, .rights = ChangedRights::kBeforeReply};
+  withdraw_others_offer(head, change, by);
+  return change;
+}
+
+/// Whether a rule of the object or the hub denies something to `subject`.
+bool is_denied_something(const access::Who& subject, const stored::Head& head,
+                         const access::Policy* policy) {
+  const auto denies = [&subject](const access::Rule& rule) {
+    return rule.effect == access::Effect::kDeny && std::ranges::count(rule.who, subject) > 0;
+  };
+  return std::ranges::any_of(head.rules.rules(), denies) ||
+         (policy != nullptr && std::ranges::any_of(policy->rules().rules(), denies));
+}
+
+bool has_denied_role(const stored::Invited& member, const stored::Head& head,
+                     const access::Policy* policy) {
+  return is_denied_something({access::Who::Kind::kMember, member.role}, head, policy);
+}
+
 }  // namespace
+
+Result<void> check_leaving(const stored::Head& head, const std::string& identity,
+                           const access::Token* token, const access::Policy* policy) {
+  const auto denied = [&](const std::string& why) {
+    return Error(Code::kDenied, "denied", identity + " may not leave " + head.url + ": " + why);
+  };
+  const stored::Invited* const member = head.find_invited(identity);
+  if (member == nullptr) {
+    const auto groups = head.all_invited().groups_of(identity, token, policy);
+    return denied(groups.empty() ? "it is not a member"
+                                 : "it is a member only through " + groups.front()->identity);
+  }
+  if (head.parent)
+    return denied("its members are those of " + head.parent->url + "; leave that object");
+  if (has_denied_role(*member, head, policy) ||
+      is_denied_something({access::Who::Kind::kInvited, {}}, head, policy))
+    return denied("a rule restricts it as a member; ask the owner to remove it");
+  return {};
+}
 
 Result<void> add_invited(stored::Head& head, stored::Invited invited) {
   const stored::Invited* const known = head.find_invited(invited.identity);
@@ -151,6 +225,7 @@ Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
 
 Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
                                    const bus::SetMember& request) {
+  if (access::is_group(request.identity)) return set_group(head, by, request);
   SYNCLINE_TRY_ASSIGN(identity, named_identity(request.identity, "be members"));
   if (request.remove) return remove_member(head, identity);
   SYNCLINE_TRY_ASSIGN(role, read_role(request.role, head, by.policy));
@@ -159,8 +234,8 @@ Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
   // A member that could not subscribe learns of its new role only by an invitation.
   const bool has_access =
       known != nullptr &&
-      access::decide(head.rules, head.subject(identity, nullptr), access::Action::kSubscribe, {},
-                     head.circumstances(by.now_ms, by.policy))
+      access::decide(head.rules, head.subject(identity, nullptr, by.policy),
+                     access::Action::kSubscribe, {}, head.circumstances(by.now_ms, by.policy))
           .allow;
   Result<PeopleChange> change =
       has_access ? PeopleChange{.changed = true, .rights = ChangedRights::kBeforeReply}
@@ -179,8 +254,10 @@ Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
 
 Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
                                    const bus::Kick& request) {
-  SYNCLINE_TRY_ASSIGN(
-      identity, named_identity(request.identity, "be kicked: change the access rules instead"));
+  SYNCLINE_TRY_ASSIGN(identity, named_identity(request.identity,
+                                               access::is_group(request.identity)
+                                                   ? "be kicked"
+                                                   : "be kicked: change the access rules instead"));
   if (identity == head.owner)
     return Error(Code::kConflict, "owner",
                  identity + " owns " + head.url + ": transfer ownership first");
@@ -247,8 +324,14 @@ Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
   if (!ownership && invited != nullptr && invited->pending) asked_by = invited->from;
   PeopleChange change;
   if (asked_by.empty()) return change;
-  ownership ? withdraw_offer(head, change) : withdraw_invitation(head, change, by.identity);
-  if (!ownership) {
+  if (ownership) {
+    withdraw_offer(head, change);
+  } else if (has_denied_role(*invited, head, by.policy)) {
+    // The invitation ends, but the role stays.
+    head.invited.set({by.identity, asked_by, false, invited->role});
+    withdraw(change, by.identity, bus::Invitation{.url = head.url});
+  } else {
+    withdraw_invitation(head, change, by.identity);
     change.rights = ChangedRights::kBeforeReply;
     note_membership_change(head, by.policy);
   }
@@ -279,9 +362,7 @@ Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
   access::log_warnings(head.url, head.rules, by.policy);
   ++head.epoch;
   PeopleChange change{.changed = true, .rights = ChangedRights::kAfterReply};
-  // Only the old rules may have allowed the offer.
-  if (head.offered && head.offered->from != head.owner && head.offered->from != by.identity)
-    withdraw_offer(head, change);
+  withdraw_others_offer(head, change, by);
   return change;
 }
 

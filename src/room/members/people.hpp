@@ -54,6 +54,9 @@ Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
 Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
                                    const bus::SetAccess& request);
 
+/// Whether `identity` may remove itself without the right `administer`. Error: kDenied.
+Result<void> check_leaving(const stored::Head& head, const std::string& identity,
+                           const access::Token* token, const access::Policy* policy);
 /// Adds an identity to the list of invited, and lifts its ban. It keeps the role that it has.
 /// Error: kTooLarge.
 Result<void> add_invited(stored::Head& head, stored::Invited invited);

@@ -405,11 +405,11 @@ std::optional<Judgement> UpdateChecks::check_client_ids() {
 
 Judgement UpdateChecks::check_verdict_none(const crdt::IdSet& again) const {
   if (adds_ || reports_foreign_ids() || deletes_something_new(update_, doc_))
-    return refused(
-        Code::kDenied, "denied",
-        access::explain({false, writer_.verdict.rule},
-                        head_.subject(writer_.identity, writer_.token), "write", head_.url),
-        writer_.verdict.rule);
+    return refused(Code::kDenied, "denied",
+                   access::explain({false, writer_.verdict.rule},
+                                   head_.subject(writer_.identity, writer_.token, nullptr), "write",
+                                   head_.url),
+                   writer_.verdict.rule);
   if (again.empty()) return just(Outcome::kNothingNew);
   Judgement out = just(Outcome::kRefused);
   out.refusal = refusal_of(again, doc_, head_.url);

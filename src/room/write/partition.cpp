@@ -129,9 +129,9 @@ void Partition::refuse_denied(const crdt::Update& update, const crdt::Doc& doc,
     const bool adds = found[i]->action == access::Action::kAdd;
     const std::string path = path_of(
         found[i]->place, (adds ? found[i]->place : access::place_of(doc, node)).steps.size());
-    message_ = access::explain({false, rule_}, head_.subject(writer_.identity, writer_.token),
-                               access::name(found[i]->action),
-                               (path.empty() ? "the root" : path) + " of " + head_.url);
+    message_ = access::explain(
+        {false, rule_}, head_.subject(writer_.identity, writer_.token, nullptr),
+        access::name(found[i]->action), (path.empty() ? "the root" : path) + " of " + head_.url);
   }
 }
 

@@ -15,7 +15,9 @@ constexpr const char* kAllCallers = "*";
 constexpr const char* kCallersWithoutToken = "no token";
 
 std::string identity_name(const std::string& identity) { return "identity:" + identity; }
-std::string group_name(const std::string& group) { return "group:" + group; }
+std::string group_name(std::string_view group) {
+  return std::string(access::kGroupPrefix).append(group);
+}
 std::string role_name(const std::string& role) { return "role:" + role; }
 
 Audience without_duplicates(Audience names) {
@@ -85,7 +87,7 @@ Audience audience_of(const stored::Head& head) {
   }
   if (has_invited)
     for (const stored::Invited& one : head.all_invited())
-      names.push_back(identity_name(one.identity));
+      names.push_back(access::is_group(one.identity) ? one.identity : identity_name(one.identity));
   return without_duplicates(std::move(names));
 }
 
@@ -98,9 +100,8 @@ Audience audience_of(const ListCaller& caller) {
     for (const std::string& role : caller.token->roles) names.push_back(role_name(role));
   }
   if (const access::Policy* const policy = caller.policy) {
-    for (const auto& [group, members] : policy->groups())
-      if (policy->has({WhoKind::kGroup, group}, caller.identity))
-        names.push_back(group_name(group));
+    for (const std::string_view group : policy->groups_of(caller.identity))
+      names.push_back(group_name(group));
     for (const auto& [role, members] : policy->roles())
       if (policy->has({WhoKind::kRole, role}, caller.identity)) names.push_back(role_name(role));
   }
@@ -109,7 +110,7 @@ Audience audience_of(const ListCaller& caller) {
 
 bool reads_by_time(const stored::Head& head, const ListCaller& caller) {
   if (head.deleted_ms || !head.rules.depends_on_time()) return false;
-  access::Subject subject = head.subject(caller.identity, caller.token);
+  access::Subject subject = head.subject(caller.identity, caller.token, caller.policy);
   if (subject.grant == access::Role::kNone || subject.grant == access::Role::kAdmin) return false;
   subject.owner = subject.acts_as_owner();
   const access::Circumstances any_time{.hub = caller.policy};

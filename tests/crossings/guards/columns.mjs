@@ -21,15 +21,16 @@ const rate = (quota, prepare) => ({
   expect: (row) => row.costs.includes(quota) && (row.waits ? DELAYED : `429 quota_${quota}`),
 });
 
-/** Bob has a role of the preset "members", which lacks the needs in `denied`. */
-const member = (role, denied) => ({
-  name: role,
+/** Bob or his `group` has a role of the preset "members", which lacks the needs in `denied`. */
+const member = (role, denied, group) => ({
+  name: group ? `${role} through a group` : role,
+  token: group && ((name) => token(name, "writer", "**", [group])),
   async prepare(cell) {
-    await cell.setRole(cell.identity, role);
+    await cell.setRole(group ? `group:${group}` : cell.identity, role);
     await cell.setRole(identityOf("carl"), "editor");
     await cell.ann.http("PUT", `${cell.path}/access`, "members");
   },
-  expect: (row) => onObject(row) && needs(row, ...denied) && "403",
+  expect: (row) => (needs(row, "operator") ? Boolean(group) : onObject(row) && needs(row, ...denied)) && "403",
 });
 
 export const COLUMNS = [
@@ -37,7 +38,9 @@ export const COLUMNS = [
   { name: "no token", token: () => "", hides: true, expect: () => "401" },
   {
     name: "token for other objects",
-    token: (name) => token(name, "admin", "comm://elsewhere/**"),
+    // Another tenant's group may have the same name.
+    token: (name) => token(name, "admin", "comm://elsewhere/**", ["acme"]),
+    prepare: (cell) => cell.setRole("group:acme", "editor"),
     hides: true,
     expect: (row) => (needs(row, "create") ? "403" : row.needs.length > 0 && "404"),
   },
@@ -50,6 +53,8 @@ export const COLUMNS = [
   { name: "token of a tenant's admin", token: (name) => token(name, "admin", "yjs://local/**"), expect: (row) => needs(row, "operator") && "403" },
   member("viewer", ["manage", "history", "write", "items"]),
   member("editor", ["manage"]),
+  member("viewer", ["manage", "history", "write", "items"], "acme"),
+  member("editor", ["manage"], "acme"),
   {
     name: "kick",
     prepare: ({ ann, path, identity }) => ann.http("POST", `${path}/kick`, { identity }),

@@ -13,9 +13,9 @@ export const LIMITS = { connections: 1, creates: 1, updates: 2, bytes: 4000 };
 /** Returns the path of a file with the key of the tokens. */
 export const writeKey = () => writeConfig({ kty: "oct", k: secret.toString("base64url") });
 
-export function token(name, role = "writer", object = "**") {
+export function token(name, role = "writer", object = "**", groups = []) {
   const encoded = (value) => Buffer.from(JSON.stringify(value)).toString("base64url");
-  const claims = { sub: identity(name), exp: Math.floor(Date.now() / 1000) + 3600, syncline: { grants: [{ object, role }] } };
+  const claims = { sub: identity(name), exp: Math.floor(Date.now() / 1000) + 3600, syncline: { grants: [{ object, role }], groups } };
   const text = `${encoded({ alg: "HS256" })}.${encoded(claims)}`;
   return `${text}.${createHmac("sha256", secret).update(text).digest("base64url")}`;
 }

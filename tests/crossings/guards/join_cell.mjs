@@ -14,6 +14,7 @@ export const JOIN_COLUMNS = [
   { name: "no guard" },
   { name: "read rule", denies: true, rule: (bob) => deny("read", bob) },
   { name: "subscribe rule", denies: true, rule: (bob) => deny("subscribe", bob) },
+  { name: "read rule for a group's role", denies: true, user: "guest", hubWide: true, group: "group:guests", rule: () => deny("read", "member:viewer") },
   { name: "hub-wide read rule", denies: true, user: "outsider", hubWide: true },
   { name: "kick", denies: true, kicks: true },
 ];
@@ -63,6 +64,7 @@ export class JoinCell {
     await row.prepare?.(this);
     // A creator's request has had the rule. Setting it again would check all members.
     if (column.rule && !row.creates) await ann.http("PUT", `${path}/access`, this.access);
+    if (column.group) await ann.http("PUT", `${path}/members/${column.group}`, { role: "viewer" });
     if (column.kicks && row.creates) await ann.http("POST", `${path}/transfer`, { to: ann.identity, at_once: true });
     if (column.kicks) await ann.http("POST", `${path}/kick`, { identity: bob.identity });
     await row.run?.(this);

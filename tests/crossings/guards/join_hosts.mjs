@@ -4,7 +4,7 @@ import { writeConfig } from "../../e2e/webhook_receiver.mjs";
 import { deny } from "./cell.mjs";
 import { identity } from "./hub.mjs";
 
-const config = () => ["--config", writeConfig({ access: { rules: [deny("read", identity("outsider-*"))] } })];
+const config = () => ["--config", writeConfig({ groups: { guests: [identity("guest-*")] }, access: { rules: [deny("read", identity("outsider-*"))] } })];
 
 export const JOIN_HOSTS = {
   async hub() {

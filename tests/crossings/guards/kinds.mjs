@@ -15,6 +15,7 @@ export const HISTORY = { needs: ["history", "all paths"] };
 export const NAME = { needs: [...HISTORY.needs, "write"] };
 export const REVERT = { needs: [...HISTORY.needs, "items"], costs: ["updates"], leaves: ["old"], prepare: (cell) => cell.addVersion() };
 export const REMOVE_MEMBER = { ...MANAGE, prepare: (cell) => cell.setRole(identity("dora"), "editor") };
+export const LEAVE = { needs: ["read"], prepare: (cell) => cell.setRole(cell.identity, "editor") };
 export const MIGRATE = { ...EDIT, needs: ["manage", "all paths", "items"] };
 export const USAGE = { needs: ["manage", "all paths"] };
 export const ERASE_HISTORY = { ...MANAGE, rewrites: true, prepare: (cell) => cell.addVersion() };

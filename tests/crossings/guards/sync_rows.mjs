@@ -109,6 +109,8 @@ export const SYNC_ROWS = {
   }),
   invite: request("invite", is.MANAGE, { identity: identity("carl") }),
   set_member: request("set_member", is.MANAGE, (cell) => ({ identity: cell.identity, role: "editor", remove: false })),
+  "set_member, a group": request("set_member", is.MANAGE, { identity: "group:other", role: "editor", remove: false }),
+  "set_member, leaving": request("set_member", is.LEAVE, (cell) => ({ identity: cell.identity, role: null, remove: true })),
   "set_member, removing": request("set_member", is.REMOVE_MEMBER, { identity: identity("dora"), role: null, remove: true }),
   kick: request("kick", is.MANAGE, { identity: identity("carl"), reason: "" }),
   transfer: request("transfer", is.MANAGE, { to: identity("carl"), at_once: true, leave: false, if_epoch: 0 }),

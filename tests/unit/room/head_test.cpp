@@ -65,6 +65,18 @@ TEST(Head, HasFormat16OnlyWithAMinimumVersionOrRoles) {
   }
 }
 
+TEST(Head, HasFormat18OnlyWhileAGroupIsAMember) {
+  Head head = full_head();
+  const Bytes before = head.encode();
+  head.invited.set({"group:acme", "hyperty://x/alice", false});
+  EXPECT_EQ(head.encode()[0], 18);
+  const access::Token token{.grants = {}, .groups = {"other", "acme"}, .roles = {}};
+  EXPECT_TRUE(Head::decode(head.encode())->subject("hyperty://x/eve", &token, nullptr).invited);
+  EXPECT_FALSE(head.subject(bus::kAnonymous, &token, nullptr).invited);
+  head.invited.erase("group:acme");
+  EXPECT_EQ(head.encode(), before);
+}
+
 TEST(InvitedList, KeepsItsOrderAndFindsEachEntryAfterChanges) {
   InvitedList list({{"d", "x"}, {"b", "x"}, {"e", "x"}});
   list.set({"a", "x"});
@@ -178,18 +190,18 @@ TEST(Head, OfASubdocumentSaysWhereItsRightsComeFromAndNotWhatTheyAre) {
 
 TEST(Head, SeesSubjectsAsTheObjectDoes) {
   const Head head = full_head();
-  EXPECT_TRUE(head.subject("hyperty://example.org/alice", nullptr).owner);
-  EXPECT_FALSE(head.subject("hyperty://x/bob", nullptr).owner);
-  EXPECT_TRUE(head.subject("hyperty://x/bob", nullptr).invited);
+  EXPECT_TRUE(head.subject("hyperty://example.org/alice", nullptr, nullptr).owner);
+  EXPECT_FALSE(head.subject("hyperty://x/bob", nullptr, nullptr).owner);
+  EXPECT_TRUE(head.subject("hyperty://x/bob", nullptr, nullptr).invited);
   Head of_nobody;
-  EXPECT_FALSE(of_nobody.subject(bus::kAnonymous, nullptr).owner);
-  EXPECT_FALSE(of_nobody.subject("", nullptr).owner);
+  EXPECT_FALSE(of_nobody.subject(bus::kAnonymous, nullptr, nullptr).owner);
+  EXPECT_FALSE(of_nobody.subject("", nullptr, nullptr).owner);
   of_nobody.owner = bus::kAnonymous;
-  EXPECT_FALSE(of_nobody.subject(bus::kAnonymous, nullptr).owner);
+  EXPECT_FALSE(of_nobody.subject(bus::kAnonymous, nullptr, nullptr).owner);
   // A plain Yjs room could never be deleted on a hub without tokens, where nobody administers.
   const access::Token token;
-  EXPECT_TRUE(of_nobody.subject("hyperty://x/bob", nullptr).owner);
-  EXPECT_FALSE(of_nobody.subject("hyperty://x/bob", &token).owner);
+  EXPECT_TRUE(of_nobody.subject("hyperty://x/bob", nullptr, nullptr).owner);
+  EXPECT_FALSE(of_nobody.subject("hyperty://x/bob", &token, nullptr).owner);
 }
 
 TEST(Authorship, KeepsRangesPerClientAndUnitesNeighbours) {

@@ -35,12 +35,13 @@ class JudgementTest : public ::testing::Test {
  protected:
   Judgement judged(crdt::Update update, std::string_view who, bool relayed = false,
                    bool plain = false) {
-    return judge(std::move(update), doc_, head_, authorship_,
-                 {.identity = who,
-                  .verdict = access::decide_writes(head_.rules, head_.subject(who, nullptr)),
-                  .relayed = relayed,
-                  .plain = plain,
-                  .whole = whole_});
+    return judge(
+        std::move(update), doc_, head_, authorship_,
+        {.identity = who,
+         .verdict = access::decide_writes(head_.rules, head_.subject(who, nullptr, nullptr)),
+         .relayed = relayed,
+         .plain = plain,
+         .whole = whole_});
   }
   void take(const Judgement& judgement, std::string_view who) {
     ASSERT_EQ(judgement.outcome, Outcome::kTaken);

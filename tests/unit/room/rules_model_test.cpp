@@ -1,6 +1,7 @@
 // Random rules, roles, stored kinds and ways to write: a room accepts what a model accepts, which
 // decides from the JSON before and after the edit.
 #include <random>
+#include <ranges>
 #include <set>
 
 #include "content/tree.hpp"
@@ -39,6 +40,8 @@ struct RuleModel {
   std::set<Keys> plain;
   /// Bob's role: empty for none, and nullopt unless he is a member.
   std::optional<std::string> role;
+  /// The roles of his groups that are members.
+  std::map<std::string, std::string> group_roles;
   /// Whether only rules that deny changing a value, but not removing it, forbid anything.
   bool counts_only_change_denials = false;
 
@@ -151,7 +154,18 @@ struct RuleModel {
   }
 
   bool names_bob(const std::string& who) const {
-    return who == kBob || (role && (who == "invited" || who == "member:" + *role));
+    const auto names = [&who](const std::string& one) {
+      return who == "invited" || who == "member:" + one;
+    };
+    return who == kBob || (role && names(*role)) ||
+           std::ranges::any_of(group_roles | std::views::values, names);
+  }
+
+  bool may_leave() const {
+    return role && std::ranges::none_of(rules["rules"].items(), [this](const Value& rule) {
+             return rule["effect"] == "deny" &&
+                    (rule["who"] == "invited" || rule["who"] == "member:" + *role);
+           });
   }
 
   bool applies(const Value& rule, const Keys& at, const std::string& action,
@@ -249,8 +263,10 @@ class RulesGame final : public RoomTest {
     if (!only_replaces && pick(4) > 0)
       rules.push_back(
           Value::object({{"effect", "allow"}, {"actions", "write"}, {"who", draw_subject()}}));
-    for (const char* const action : {"read", "subscribe", "invite", "administer"})
+    for (const char* const action : {"read", "subscribe", "invite"})
       rules.push_back(Value::object({{"effect", "allow"}, {"actions", action}, {"who", "*"}}));
+    rules.push_back(
+        Value::object({{"effect", "allow"}, {"actions", "administer"}, {"who", "owner"}}));
     return Value::object(
         {{"version", reads_data || pick(3) == 0 ? 2 : 1},
          {"combine", one_of({"deny-overrides", "first-applicable", "allow-overrides"})},
@@ -409,6 +425,28 @@ class RulesGame final : public RoomTest {
     if (identity == kBob) model_.role = std::move(role);
   }
 
+  /// Bob's token has the groups "red" and "blue".
+  void change_group() {
+    const std::string group = one_of({"group:red", "group:blue", "group:green"});
+    const std::string role = one_of({"editor", "viewer", ""});
+    const bool removes = pick(3) == 0;
+    manage(bus::SetMember{.request = 1,
+                          .url = kBoard,
+                          .identity = group,
+                          .role = role.empty() ? Value() : Value(role),
+                          .remove = removes});
+    if (removes) model_.group_roles.erase(group);
+    if (!removes && group != "group:green") model_.group_roles[group] = role;
+  }
+
+  void try_to_leave(Session& bob) {
+    bob.send(kBoard, bus::SetMember{.request = 1, .url = kBoard, .identity = kBob, .remove = true});
+    run();
+    EXPECT_EQ(bob.has<bus::Done>(), model_.may_leave()) << bob.names();
+    if (model_.may_leave()) model_.role.reset();
+    bob.inbox.clear();
+  }
+
   void play_edit() {
     model_.before = model_.after = draw_object();
     model_.plain.clear();
@@ -428,9 +466,12 @@ class RulesGame final : public RoomTest {
 
     const auto number = static_cast<std::uint64_t>(100 + ++count_);
     Session bob(bus_, "session:" + std::to_string(number), kBob, number);
+    bob.token = std::make_shared<const access::Token>(
+        access::Token{{{"**", access::Role::kWriter}}, {"red", "blue"}, {}});
     if (has_members_ && pick(10) == 0) kick_and_invite_bob();
+    if (has_members_ && pick(4) == 0) try_to_leave(bob);
     subscribe(bob);
-    while (has_members_ && pick(2) == 0) change_member();
+    while (has_members_ && pick(2) == 0) pick(3) == 0 ? change_group() : change_member();
     send_edit(bob, way, at);
     run();
     const bool is_accepted = !bob.has<bus::Refused>() && !bob.has<bus::UpdateRefused>();

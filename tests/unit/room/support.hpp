@@ -135,6 +135,7 @@ class Session {
     bus_.send({.from = address_,
                .to = std::move(to),
                .identity = identity_,
+               .token = token,
                .plain = plain_,
                .body = std::move(body)});
   }
@@ -213,6 +214,7 @@ class Session {
   void leave(std::string url = kBoard) { send(std::move(url), bus::Unsubscribe{}); }
 
   std::deque<bus::Message> inbox;
+  std::shared_ptr<const access::Token> token;
   std::uint64_t sequence = 0;
   bus::Position position;
   bool apply = true;

@@ -54,6 +54,16 @@ TEST_F(Roles, AnInvitationKeepsARoleAndAKickDropsIt) {
   EXPECT_EQ(alice_.members(kBoard).get().members, (Members{{kBob, std::nullopt}}));
 }
 
+TEST_F(Roles, AMemberLeavesButCannotRemoveAGroup) {
+  alice_.set_member(kBoard, "group:acme", "editor").get();
+  alice_.set_member(kBoard, kBob, "viewer").get();
+  EXPECT_EQ(reason([&] { bob_.remove_member(kBoard, "group:acme").get(); }), "denied");
+  bob_.remove_member(kBoard, kBob).get();
+  EXPECT_FALSE(bob_.can(kBoard, "read").get());
+  EXPECT_EQ(alice_.members(kBoard).get().members,
+            (std::vector<ObjectMembers::Member>{{"group:acme", "editor"}}));
+}
+
 TEST_F(Roles, RejectsInvalidAndUnknownNames) {
   for (const char* role : {"", "owner", "Editor", "editr"})
     EXPECT_EQ(reason([&] { alice_.set_member(kBoard, kBob, role).get(); }), "malformed") << role;

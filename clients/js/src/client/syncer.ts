@@ -337,12 +337,12 @@ export class Syncer extends Emitter<SyncerEvents> {
     await this.requests.send({ type: "invite", url, identity }, REPEATABLE);
   }
 
-  /** Invites an identity with a role, or changes its role; null is none. It lifts a ban. Needs `administer`. Errors: 400, 403. */
+  /** Invites an identity or "group:NAME" with a role, or changes its role; null is none. It lifts a ban. Needs `administer`. Errors: 400, 403. */
   async setMember(url: string, identity: string, role: string | null): Promise<void> {
     await this.requests.send({ type: "set_member", url, identity, role, remove: false }, { feature: "roles" });
   }
 
-  /** Withdraws an identity's role and invitation. It neither bans nor lifts a ban. Needs `administer`. */
+  /** Withdraws an identity's role and invitation. It neither bans nor lifts a ban. Needs `administer`, unless a member removes itself. */
   async removeMember(url: string, identity: string): Promise<void> {
     await this.requests.send({ type: "set_member", url, identity, role: null, remove: true }, { feature: "roles" });
   }

@@ -2,6 +2,7 @@
 import type { ConnectionState } from "./connection.js";
 
 export type Member = {
+  /** Or "group:NAME". */
   identity: string;
   /** Null for an identity that was invited without a role. */
   role: string | null;

@@ -279,14 +279,14 @@ class Calls(Connection):
     def set_member(
         self, url: str, identity: str, role: str | None, *, timeout: float | None = None
     ) -> Request[None]:
-        """Invites an identity with a role, or changes its role. Needs the right to administer."""
+        """Gives an identity or "group:NAME" a role. Needs the right to administer."""
         return Request("set_member", timeout, {"url": url, "identity": identity, "role": role})
 
     @request
     def remove_member(
         self, url: str, identity: str, *, timeout: float | None = None
     ) -> Request[None]:
-        """Takes away an identity's invitation and role. It neither bans nor lifts a ban."""
+        """Removes a member, which may be the caller. It neither bans nor lifts a ban."""
         return Request("remove_member", timeout, {"url": url, "identity": identity})
 
     @request

@@ -32,6 +32,7 @@ interface Check {
   owner: boolean;
   invited: boolean;
   member_role?: string | null;
+  group_roles?: string[];
   memberships: Record<string, boolean>;
   node: string;
   exists: boolean;
@@ -108,6 +109,7 @@ function checkResult(check: Check, withTokens: boolean): HTMLElement {
   const standing = [
     check.owner ? "counts as the owner" : "is not the owner",
     check.member_role ? `is a member with the role ${check.member_role}` : check.invited && "is invited",
+    ...(check.group_roles ?? []).map((role) => `has the role ${role} through a group`),
     withTokens && (check.grant === "none" ? "has no grant here" : `has the grant ${check.grant}`),
     ...Object.entries(check.memberships).map(([name, isMember]) => `${isMember ? "is in" : "is not in"} ${name}`),
   ];
