@@ -339,7 +339,7 @@ test("a viewer's board is read-only, also offline, and follows each change of th
   await isReadOnly();
   await showsPhoto(bob);
   await button(bob, "People").click();
-  await becomes(() => bob.locator("dialog li > :not(.avatar)").allTextContents(), ["alice", "Owner", "bob (you)", "Viewer"]);
+  await becomes(() => bob.locator("dialog li > :not(.avatar)").allTextContents(), ["alice", "Owner", "bob (you)", "Viewer", "Leave"]);
   await bob.setOnline(false);
   await callSyncer(bob, "save");
   await bob.reload();
@@ -365,6 +365,23 @@ test("a removed member loses the board, and the same page opens it when it is sh
   await button(alice, "Done").click();
   await column(bob, "Done").getByLabel("Add a card").waitFor();
   await lists(bob, "Fence 2/5 done");
+});
+
+test("a member leaves, and gets the board again through his team", async () => {
+  await button(bob, "People").click();
+  await button(bob, "Leave").click();
+  await says(bob, "Choose a board, or add one.");
+  await lists(bob);
+  await button(alice, "Share").click();
+  await button(alice, "Remove bob").waitFor({ state: "detached" });
+  await button(alice, "Add team design").click();
+  await bob.getByRole("link", { name: "Fence" }).click();
+  await says(bob, "View only");
+  await alice.getByLabel("Role of team design").selectOption("Editor");
+  await column(bob, "Done").getByLabel("Add a card").waitFor();
+  await button(bob, "People").click();
+  await becomes(() => bob.locator("dialog li > :not(.avatar)").allTextContents(), ["alice", "Owner", "team design", "Editor"]);
+  await both((page) => button(page, "Done").click());
 });
 
 test("a board of version 0.5 stays open to everyone, until its owner limits it", async () => {

@@ -38,7 +38,10 @@ export const me = new URLSearchParams(location.search).get("name") ?? "alice";
 
 const USERS = "hyperty://example.org/";
 export const identityOf = (name: string) => USERS + encodeURIComponent(name);
-export const nameOf = (identity: string) => decodeURIComponent(identity.replace(USERS, ""));
+export const nameOf = (member: string) => (member.startsWith("group:") ? member.replace("group:", "team ") : decodeURIComponent(member.replace(USERS, "")));
+
+/** Groups of hub.json. With a login, take them from the user's token. */
+export const TEAMS = ["group:design"];
 
 /** Like the preset "members", with the bot. As a member, it could not be added to a board that is created offline. */
 export const ACCESS: JsonInput = {

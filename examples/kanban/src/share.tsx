@@ -1,9 +1,9 @@
-// The dialog that lists a board's members. The owner adds them there, and changes their roles.
+// The dialog that lists a board's members. The owner adds people and teams there, and a member can leave.
 import type { DataObject } from "@syncline/client";
 import { useCan, useMembers } from "@syncline/client/react";
 import { useRef, useState, useSyncExternalStore } from "react";
 import type { ComponentProps, FormEvent, ReactNode } from "react";
-import { ACCESS, identityOf, nameOf, syncer, useOnline } from "./model";
+import { ACCESS, identityOf, nameOf, syncer, TEAMS, useOnline } from "./model";
 import type { Board } from "./model";
 import { Avatar } from "./widgets";
 
@@ -17,6 +17,8 @@ export function Share({ board, title }: { board: DataObject<Board>; title: strin
   const online = useOnline();
   const [outcome, setOutcome] = useState<string | Error>("");
 
+  const isMember = (identity: string) => members.some((member) => member.identity === identity);
+
   const report = (request: Promise<unknown>, success: string) => request.then(() => setOutcome(success), setOutcome);
   const setRole = (identity: string, role: string) => report(syncer.setMember(board.url, identity, role), `${nameOf(identity)} now has the role ${role}.`);
   const add = (event: FormEvent<HTMLFormElement>) => {
@@ -27,7 +29,11 @@ export function Share({ board, title }: { board: DataObject<Board>; title: strin
     setRole(identity, fields.get("role") as string);
     nameField.current!.value = "";
   };
-  // The buttons for these two disappear, so the focus moves on.
+  // The buttons for these three disappear, so the focus moves on.
+  const addTeam = (team: string) => {
+    setRole(team, "viewer");
+    nameField.current!.focus();
+  };
   const remove = (identity: string) => {
     report(syncer.removeMember(board.url, identity), `${nameOf(identity)} was removed.`);
     nameField.current!.focus();
@@ -35,6 +41,13 @@ export function Share({ board, title }: { board: DataObject<Board>; title: strin
   const restrict = () => {
     report(syncer.setAccess(board.url, ACCESS), "Only these people have access now.");
     nameField.current!.focus();
+  };
+  // Edits that are still on their way would be rejected afterwards.
+  const leave = async () => {
+    await syncer.flush();
+    await syncer.removeMember(board.url, syncer.identity);
+    location.assign("#");
+    await syncer.forget(board.url);
   };
 
   return (
@@ -61,9 +74,11 @@ export function Share({ board, title }: { board: DataObject<Board>; title: strin
                     <button aria-label={`Remove ${nameOf(identity)}`} onClick={() => remove(identity)}>Remove</button>
                   </>
                 ) : <small>{role === "editor" ? "Editor" : "Viewer"}</small>}
+                {!canShare && identity === syncer.identity && <button onClick={() => leave().catch(setOutcome)}>Leave</button>}
               </Person>
             ))}
           </ul>
+          {canShare && TEAMS.filter((team) => !isMember(team)).map((team) => <button key={team} onClick={() => addTeam(team)}>Add {nameOf(team)}</button>)}
           {isOpen && <p className="notice">Everyone can edit this board. {canShare && <button onClick={restrict}>Limit to these people</button>}</p>}
         </fieldset>
         {outcome instanceof Error && <p role="alert">{outcome.message}</p>}
@@ -82,7 +97,7 @@ function useAccess<Key extends "owner" | "access">(board: DataObject<Board>, key
 
 function Person({ identity, children }: { identity: string; children: ReactNode }) {
   const name = nameOf(identity);
-  return <li><Avatar name={name} /><span className="name">{name}{identity === syncer.identity && " (you)"}</span>{children}</li>;
+  return <li><Avatar name={name.replace("team ", "")} /><span className="name">{name}{identity === syncer.identity && " (you)"}</span>{children}</li>;
 }
 
 function RoleSelect(props: ComponentProps<"select">) {
