@@ -11,6 +11,11 @@ syncline_layer(sync SOURCES
   queue/pending_edits.cpp
   parked_edits.cpp
   pending_creation.cpp
+  recovery/absent_units.cpp
+  recovery/document_pair.cpp
+  recovery/edit_checks.cpp
+  recovery/lost_writes.cpp
+  recovery/rival_merges.cpp
   recovery/foreseen_denials.cpp
   recovery/overruled_edits.cpp
   recovery/overtaken_groups.cpp
