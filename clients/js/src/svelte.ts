@@ -127,7 +127,7 @@ export function useMembers(object: MaybeGetter<MaybeObject>): Current<MembersSta
 /**
  * Whether this user may do `action` at `path`, as from `syncer.can`. It asks again at each `access` event. Until the
  * hub has answered, it is true only for a write, and only if `object.mayWrite` is not "none". Under "paths", it
- * becomes true without an answer only offline.
+ * becomes true without an answer only offline. With a storage, an offline start has the last answer.
  */
 export function useCan(
   object: MaybeGetter<MaybeObject>,

@@ -12,7 +12,9 @@ function withFakes(name, body) {
   const asked = [];
   const ask = () => new Promise((resolve, reject) => asked.push({ resolve, reject }));
   const hub = Object.assign(new Emitter(), { state: "connected", can: ask, members: ask });
-  const object = Object.assign(new Emitter(), { url: BOARD, channel: 1, mayWrite: "paths", hub });
+  const replica = { rights: { metadata: {} }, lineage: { incarnation: "" } };
+  const fields = { url: BOARD, channel: 1, mayWrite: "paths", hub, replica };
+  const object = Object.assign(new Emitter(), fields);
   const change = (fields) => Object.assign(object, fields).emit("access");
   test(name, () =>
     withoutTimeouts((clock) => {
@@ -90,6 +92,34 @@ withFakes("path rules wait for one connection attempt only", ({ object, hub }) =
   for (const state of ["disconnected", "connecting", "disconnected", "connecting", "connected"])
     Object.assign(hub, { state }).emit("state");
   assert.deepEqual(shown, [false, true]);
+});
+
+withFakes("256 answers are remembered, denials first", async ({ object, hub, answer, clock }) => {
+  const source = (number) => canSource(object, "history", `/${number}`);
+  const ask = async (number, allow) => {
+    const { end } = watch(source(number));
+    await answer(allow);
+    end();
+    await clock.tickAsync(0);
+  };
+  for (let number = 0; number < 257; ++number) await ask(number, number > 0);
+  assert.equal(source(2).read(), false, "online, a control waits for the hub");
+  hub.state = "disconnected";
+  assert.deepEqual([source(1).read(), source(2).read(), source(256).read()], [false, true, true]);
+  assert.deepEqual(object.replica.rights.metadata.can.answers[0], ["history", "/0", false]);
+});
+
+withFakes("a hidden object is asked for only on a new connection", async (fakes) => {
+  const { hub, answer, clock } = fakes;
+  let calls = 0;
+  whenShared(hub, BOARD, () => ++calls, { polls: false });
+  for (const result of [{ code: 404 }, true]) {
+    assert.deepEqual([calls, clock.countTimers()], [0, 0]);
+    hub.emit("state");
+    await clock.tickAsync(0);
+    await answer(result);
+  }
+  assert.equal(calls, 1);
 });
 
 withFakes(

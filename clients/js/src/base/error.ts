@@ -17,6 +17,11 @@ export class SynclineError extends Error {
   }
 }
 
+/** The error that a message or a stored record describes. */
+export function errorFrom({ code, reason, message, rule }: { code: number; reason: string; message: string; rule?: string }): SynclineError {
+  return new SynclineError(code, reason, message, rule);
+}
+
 /** Throws 400 where `rest`, what is left of a function's options, holds any: a misspelt one would go unheard. */
 export function refuseUnknown(rest: object): void {
   const [name] = Object.keys(rest);

@@ -61,7 +61,11 @@ export function fileUrlSource(
         .link(object, id, options)
         .then(({ url, validFor }) => show({ url, error: null }, RENEW_AT * validFor), failed);
     };
-    const ends = [cancel, object.fileCalls.onConnected(renew), object.on("ended", renew)];
+    const ends = [
+      cancel,
+      object.hub.on("state", () => void (object.hub.state === "connected" && renew())),
+      object.on("ended", renew),
+    ];
     renew();
     return () => ends.forEach((end) => end());
   };

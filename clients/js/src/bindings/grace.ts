@@ -21,7 +21,8 @@ export function gracePeriodOf(given: unknown = GRACE_PERIOD): number {
 
 /** Whether a transfer, an `update` or another request for `object` is running. */
 export function isInUse(syncer: Syncer, object: DataObject<object>): boolean {
-  if (object.fileCalls.isRunning(object) || object.valueUpdates.isRunning) return true;
+  const transfers = [...object.fileCalls.calls.values()];
+  if (transfers.includes(object) || object.valueUpdates.isRunning) return true;
   return syncer.requests.unanswered.some((request) =>
     "url" in request
       ? request.url === object.url

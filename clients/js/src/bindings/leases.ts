@@ -174,10 +174,13 @@ export class Lease {
     return all && all.length > PATHS_MAX ? union([...this.users]) : all;
   }
 
+  /** A component that has seen the object end does not create it again. */
+  private get creation(): OpenOptions<object> | undefined {
+    return [...this.users].find((user) => user.creation && !user.state.object)?.creation;
+  }
+
   private async open(): Promise<void> {
-    const { syncer, url, selection: only } = this;
-    // A component that has seen the object end does not create it again.
-    const creation = [...this.users].find((user) => user.creation && !user.state.object)?.creation;
+    const { syncer, url, creation, selection: only } = this;
     const request = (this.request = { only, creates: creation !== undefined });
     clearTimeout(this.retry);
     this.stopWaiting();
@@ -206,11 +209,13 @@ export class Lease {
   private failed(error: SynclineError): void {
     this.request = null;
     this.stopWaiting();
-    if (error.code === 403 && error.reason !== "upgrade_required")
+    // The hub answers 404 for an object that no grant of the token covers.
+    if (error.code === 404 || (error.code === 403 && error.reason !== "upgrade_required"))
       this.stopWaiting = whenShared(
         this.syncer,
         this.url,
         () => this.users.size > 0 && void this.open(),
+        { polls: error.code === 403, creates: this.creation !== undefined },
       );
     if (this.object?.ended) this.endGracePeriods();
     if (this.users.size === 0) this.settleSoon();

@@ -8,6 +8,7 @@ import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
 import type { DataObject } from "../client/data_object.js";
 import { constant, copyKey } from "./sources.js";
 import type { MaybeObject, Source } from "./sources.js";
+import { recall, remember } from "./stored_answers.js";
 
 /** The result of `useMembers`. Offline, it has the last known members. */
 export interface MembersState extends ObjectMembers {
@@ -44,6 +45,7 @@ export function canSource(object: MaybeObject, action: string, path = ""): Sourc
   const { subscribe, read } = answerSource(copyKey(object, action, path), {
     object,
     ask: () => object.hub.can(object.url, action, path).then(decision),
+    answered: ({ allow }) => remember(object, action, path, allow),
     failed(error) {
       if (error.code === 400) logError(error);
       return decision(false);
@@ -54,8 +56,12 @@ export function canSource(object: MaybeObject, action: string, path = ""): Sourc
     if (object.ended) return false;
     const { mayWrite, hub } = object;
     const last = read();
+    const isWrite = WRITES.includes(action);
     // The last answer is more exact than `mayWrite`, unless that has changed since.
-    if (!WRITES.includes(action) || last?.mayWrite === mayWrite) return last?.allow ?? false;
+    if (last && (!isWrite || last.mayWrite === mayWrite)) return last.allow;
+    const stored = recall(object, action, path);
+    if (stored !== undefined && hub.state !== "connected") return stored;
+    if (!isWrite) return stored !== undefined && shown;
     // A control must not flash before the answer, or at each attempt to reconnect.
     const expectsAnswer = hub.state === "connected" || hub.state === "connecting";
     return mayWrite === "paths" && expectsAnswer ? shown : mayWrite !== "none";
@@ -66,6 +72,8 @@ export function canSource(object: MaybeObject, action: string, path = ""): Sourc
 interface Query<T> {
   object: DataObject<object>;
   ask(): Promise<T>;
+  /** Receives each answer that is up to date, also one for a lasting error. */
+  answered?(answer: T): void;
   /** Returns the answer that stands for a lasting error. */
   failed(error: SynclineError): T;
 }
@@ -146,7 +154,10 @@ class LiveAnswer<T> {
     if (answer === undefined) {
       this.isDue = true;
       this.retry = setTimeout(() => void this.askIfDue(), RETRY_PAUSE);
-    } else if (!equalityDeep(answer, this.value)) this.show(answer);
+      return;
+    }
+    query.answered?.(answer);
+    if (!equalityDeep(answer, this.value)) this.show(answer);
   }
 
   private show(value: T | undefined): void {

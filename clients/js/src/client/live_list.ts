@@ -1,7 +1,7 @@
 // Live lists: pages of objects that the hub keeps current.
 import { equalityDeep } from "lib0/function";
 import { Emitter } from "../base/emitter.js";
-import { refuseUnknown, SynclineError } from "../base/error.js";
+import { errorFrom, refuseUnknown, SynclineError } from "../base/error.js";
 import type { Entry, Json, Message, MessageOf } from "../protocol/codec.js";
 import type { ConnectionState } from "../protocol/connection.js";
 import { RETRY_PAUSE } from "../protocol/requests.js";
@@ -162,8 +162,7 @@ export class LiveLists {
   /** Takes the messages `list_changed` and `list_ended`. */
   received(message: Message): void {
     if (message.type === "list_changed") this.apply(message);
-    else if (message.type === "list_ended")
-      this.fail(message.list, new SynclineError(message.code, message.reason, message.message));
+    else if (message.type === "list_ended") this.fail(message.list, errorFrom(message));
   }
 
   connected(): void {
@@ -235,7 +234,7 @@ function listedOf({ url, about, value, error }: ListEntry<object>): Entry {
 function entryOf<T extends object>({ url, about: listed }: Entry): ListEntry<T> {
   const { value, error, ...about } = listed as Record<string, Json>;
   const entry = { url, about, value: value as Partial<T> };
-  if (!error) return entry;
-  const { code, reason, message } = error as { code: number; reason: string; message: string };
-  return { ...entry, error: new SynclineError(code, reason, message) };
+  return error
+    ? { ...entry, error: errorFrom(error as { code: number; reason: string; message: string }) }
+    : entry;
 }

@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { applyPatch } from "../rejected/resume/apply.js";
 import { identityUrl, objectUrl } from "../base/address.js";
 import { Emitter } from "../base/emitter.js";
-import { checkInteger, closedError, invalidOption, logError, refuseUnknown, SynclineError } from "../base/error.js";
+import { checkInteger, closedError, errorFrom, invalidOption, logError, refuseUnknown, SynclineError } from "../base/error.js";
 import type { Trace } from "../base/trace.js";
 import { WeakList } from "../base/weak_list.js";
 import { COMPACT } from "../protocol/codec.js";
@@ -180,6 +180,7 @@ export class Syncer extends Emitter<SyncerEvents> {
         state: (state, error) => this.stateChanged(state, error),
         welcome: (welcome) => this.welcomed(welcome),
         message: (message) => this.received(message),
+        renewed: () => this.requests.connected(),
       },
     );
     const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
@@ -207,9 +208,12 @@ export class Syncer extends Emitter<SyncerEvents> {
   get retryAt(): number {
     return this.link.retryAt;
   }
-  /** Connects now instead of after the pause. */
+  /**
+   * Connects now instead of after the pause, or shows the hub a new token from the token function. Call it when
+   * the user's groups or grants have changed. Later requests have the new rights; objects, lists and hooks follow.
+   */
   reconnect(): void {
-    this.link.open();
+    this.link.reconnect();
   }
 
   /**
@@ -548,7 +552,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     if (typeof timeout !== "number" || !(timeout >= 0)) throw invalidOption("timeout", "a number of milliseconds");
     await this.resumed;
     const uploads = this.state === "closed" ? new Map() : await this.subscriptions.uploads();
-    if (uploads.size > 0) this.reconnect();
+    if (uploads.size > 0) this.link.open();
     const { unanswered, cause } = await uploadAll(uploads, (until) => this.offline(until), timeout);
     // Offline, a copy counts as saved unless the hub is known to lack a part of it.
     const inDoubt = this.state === "connected" ? unanswered : [];
@@ -637,32 +641,13 @@ export class Syncer extends Emitter<SyncerEvents> {
       get identity() {
         return identity();
       },
-      get connected() {
-        return link.state === "connected";
-      },
-      get messageBytesMax() {
-        return link.messageBytesMax;
-      },
-      get privileged() {
-        return link.privileged;
-      },
-      get wholeUpdates() {
-        return link.features.includes("whole");
-      },
-      get moves() {
-        return link.features.includes("moves");
-      },
-      get tentative() {
-        return link.features.includes("tentative");
-      },
-      get idMaps() {
-        return link.features.includes("compaction");
-      },
+      link,
+      supports: (feature) => link.features.includes(feature),
       ...writes,
       hub: this,
       channels: new Map(),
       rejected: new RejectedEdits(this.store),
-      files: new Files(requests, () => link.state, link.url, (listener) => this.on("state", ({ state }) => state === "connected" && listener())),
+      files: new Files(requests, link),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
       changesRights: (url) => requests.isWaiting(url, "set_access", "set_member", "transfer", "take_over"),
       send: (message) => link.send(message),
@@ -742,7 +727,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       // Until this is confirmed, the hub repeats the notice on each connection.
       this.requests.send({ type: "heard", url, what: message.what, by }, REPEATABLE).catch(() => {});
     } else if (message.type === "refused" && message.code === 429) {
-      this.emit("throttled", new SynclineError(message.code, message.reason, message.message));
+      this.emit("throttled", errorFrom(message));
     } else if ("channel" in message) this.wire.channels.get(message.channel)?.received(message);
   }
 }

@@ -66,7 +66,7 @@ export class ValueUpdates {
     // The hub holds back the updates that change nothing in a partial copy.
     if (object.channel !== 0 && !object.replica.hasReached(seq)) object.replica.reopen();
     while (
-      wire.connected &&
+      wire.link.state === "connected" &&
       !object.ended &&
       (!object.replica.hasReached(seq) || object.epoch < epoch)
     )
@@ -151,7 +151,7 @@ export class ValueUpdates {
 
   private requireHub(): void {
     if (this.object.ended) throw this.object.ended;
-    if (!this.wire.connected)
+    if (this.wire.link.state !== "connected")
       throw new SynclineError(
         503,
         "unavailable",

@@ -36,10 +36,13 @@ export class StoredMap<V> {
     const { given, key, members } = this;
     if (members !== EMPTY) return void (members[name] = value);
     const parent = nodeOf(given);
-    const create = (): void => void (given[key!] = { [name]: value });
-    if (parent?.tree.log.hot.derived)
-      parent.tree.log.hot.derived.creatingCollection(parent.type, key!, create);
-    else create();
+    const derived = parent?.tree.log.hot.derived;
+    if (derived) derived.collection = { parent: parent.type, key: key! };
+    try {
+      given[key!] = { [name]: value };
+    } finally {
+      if (derived) derived.collection = null;
+    }
     const made = nodeOf(given[key!])?.type;
     if (made) addTrait(made, "collection");
   }

@@ -2,7 +2,7 @@
 // jittered pauses, and notices a silent hub. It knows frames and hello; requests and objects are
 // syncer.ts's.
 import { monotonicNow } from "../base/clock.js";
-import { reportUncaught, SynclineError, undisturbed } from "../base/error.js";
+import { errorFrom, logError, reportUncaught, SynclineError, undisturbed } from "../base/error.js";
 import { decode, encode, SUBPROTOCOL, VERSION } from "./codec.js";
 import type { Message, MessageOf, UnknownMessage } from "./codec.js";
 import { ANONYMOUS } from "./rules.js";
@@ -59,6 +59,9 @@ const TOKEN_AHEAD = 30_000;
 /** A token that lasts longer is renewed after a day: timers hold no more than 24 days. */
 const TOKEN_MAX = 24 * 60 * 60 * 1000;
 
+/** Requests wait this long for the token that `reconnect` has asked for. Then they go with the old one. */
+const RENEWAL_WAIT = 10_000;
+
 /** Requests wait while a token function is asked this many times. Then they fail with the hub's 401. */
 const TOKEN_TRIES = 3;
 
@@ -93,11 +96,15 @@ export interface ConnectionHandlers {
   /** The hub said welcome; comes before the state "connected". */
   welcome(welcome: MessageOf<"welcome">): void;
   message(message: Message | UnknownMessage): void;
+  /** `renewal` has ended, and the connection goes on. */
+  renewed(): void;
 }
 
 export class Connection {
   /** The optional parts of the protocol that the hub has, as it said last. */
   features: string[] = [];
+  /** Set while requests wait for the hub's answer to the token that `reconnect` has asked for. */
+  renewal: ReturnType<typeof setTimeout> | undefined;
 
   private socket: WebSocketLike | null = null;
   private attempts = 0;
@@ -110,6 +117,8 @@ export class Connection {
   private session = "";
   /** The token of the last hello. */
   private shown = "";
+  /** Whether `reconnect` was called after the last request for a token. */
+  private wantsToken = false;
   private mayOwn = false;
   private current: ConnectionState = "disconnected";
   private planned = 0;
@@ -166,8 +175,30 @@ export class Connection {
     if (this.current === "disconnected" || this.current === "refused") this.connect();
   }
 
+  /** As `open`. On a live connection, it shows the hub a new token. The hub ends the connection if that has other rights. */
+  reconnect(): void {
+    this.wantsToken = typeof this.options.token === "function";
+    this.open();
+    this.renewIfWanted();
+  }
+
+  private renewIfWanted(): void {
+    if (!this.wantsToken || !this.ready) return;
+    this.attempts = 0;
+    this.renewal ??= setTimeout(this.renewed, RENEWAL_WAIT);
+    this.hello(this.socket!).catch(this.renewed);
+  }
+
+  private readonly renewed = (error?: unknown): void => {
+    if (!this.renewal) return;
+    clearTimeout(this.renewal);
+    this.renewal = undefined;
+    if (error) logError(error);
+    this.handlers.renewed();
+  };
+
   close(): void {
-    this.drop(1000, "done");
+    this.drop("done");
     this.enter("closed", null);
   }
 
@@ -237,7 +268,7 @@ export class Connection {
     let fallback = withSlash(url);
     socket.onopen = mine(() => {
       fallback = null;
-      void this.greet(socket);
+      this.hello(socket).catch(mine((error) => this.lost(`no token: ${String(error)}`)));
     });
     socket.onmessage = mine((event) => this.frame(event.data));
     socket.onerror = () => {}; // a close event follows
@@ -251,16 +282,9 @@ export class Connection {
     });
   }
 
-  private async greet(socket: WebSocketLike): Promise<void> {
-    try {
-      await this.hello(socket);
-    } catch (error) {
-      if (this.socket === socket) this.lost(`no token: ${String(error)}`);
-    }
-  }
-
   private async hello(socket: WebSocketLike): Promise<void> {
     const { token, identity, appVersion } = this.options;
+    this.wantsToken = false;
     const word = typeof token === "function" ? await token() : token;
     if (this.socket !== socket) return;
     this.shown = word;
@@ -312,7 +336,10 @@ export class Connection {
     this.asked = false;
     if (this.current === "connecting") this.answered(message);
     else if (message.type === "ping") this.send({ ...message, type: "pong" });
-    else if (message.type === "welcome") this.watchToken(message);
+    else if (message.type === "welcome") {
+      this.watchToken(message);
+      this.renewed();
+    } else if (message.type === "refused" && message.request === HELLO) this.renewed(errorFrom(message));
     else undisturbed(() => this.handlers.message(message));
   }
 
@@ -327,14 +354,14 @@ export class Connection {
       this.listen();
       this.watchToken(message);
       this.current = "connected";
+      this.renewIfWanted();
       this.handlers.welcome(message);
       if (this.current !== "connected") return; // the handler has refused it
       this.badTokens = 0;
       this.handlers.state("connected", null);
     } else if (message.type === "refused") {
-      const { code, reason, message: words, rule } = message;
-      const error = new SynclineError(code, reason, words, rule);
-      if (code === 429 || code >= 500) this.lost(error.message);
+      const error = errorFrom(message);
+      if (error.code === 429 || error.code >= 500) this.lost(error.message);
       else this.refuse(error);
     } else {
       this.lost(`${message.type} instead of welcome`);
@@ -359,7 +386,7 @@ export class Connection {
   }
 
   private lost(why: string, error = new SynclineError(503, "unavailable", why), state: ConnectionState = "disconnected"): void {
-    this.drop(1000, "");
+    this.drop();
     // A welcome alone says little: what ended the last connection may end this one.
     if (this.current === "connected" && monotonicNow() - this.connectedAt >= HEALTHY) this.attempts = 0;
     const pause = Math.min(RETRY_MAX, RETRY_FIRST * 2 ** Math.min(this.attempts++, 10));
@@ -374,21 +401,23 @@ export class Connection {
     if (error.code === 401 && typeof this.options.token === "function") {
       return this.lost(error.message, error, ++this.badTokens < TOKEN_TRIES ? "disconnected" : "refused");
     }
-    this.drop(1000, "");
+    this.drop();
     this.planned = 0;
     this.enter("refused", error);
   }
 
-  private drop(code: number, reason: string): void {
+  private drop(reason = ""): void {
     clearTimeout(this.timer);
     clearTimeout(this.tokenTimer);
+    clearTimeout(this.renewal);
+    this.renewal = undefined;
     this.arriving = [];
     this.leftBy = this.pings = this.carried = 0;
     const socket = this.socket;
     this.socket = null;
     if (!socket) return;
     try {
-      socket.close(code, reason);
+      socket.close(1000, reason);
     } catch {
       // Some implementations throw while connecting; there is nothing to close then.
     }

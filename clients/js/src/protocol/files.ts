@@ -3,7 +3,7 @@ import { encodeUtf8 } from "lib0/string";
 import { isPeerUrl } from "../base/address.js";
 import { invalidOption, refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
 import type { Message, MessageOf } from "./codec.js";
-import type { ConnectionState } from "./connection.js";
+import type { Connection } from "./connection.js";
 import type { Requests } from "./requests.js";
 import { TransferWindow } from "./transfer_window.js";
 
@@ -118,7 +118,7 @@ class Direction {
 /** A syncer's calls for files. */
 export class Files {
   /** The calls in progress. */
-  private readonly calls = new Map<AbortController, FileOwner>();
+  readonly calls = new Map<AbortController, FileOwner>();
   private readonly uploads = new Direction(UPLOADS_AT_ONCE);
   private readonly downloads = new Direction(DOWNLOADS_AT_ONCE);
   /** False once the hub has ignored the content of a `begin`, as those of earlier versions do. */
@@ -126,15 +126,8 @@ export class Files {
 
   constructor(
     private readonly requests: Requests,
-    private readonly state: () => ConnectionState,
-    private readonly hubUrl: string,
-    /** Calls `listener` at each new connection. Returns the function that ends this. */
-    readonly onConnected: (listener: () => void) => () => void,
+    private readonly hub: Pick<Connection, "state" | "url">,
   ) {}
-
-  isRunning(object: FileOwner): boolean {
-    return [...this.calls.values()].includes(object);
-  }
 
   /** Fails all calls in progress. */
   disconnected(error: SynclineError): void {
@@ -233,7 +226,7 @@ export class Files {
       await this.call(object, undefined, (ask) => ask("link", fields)),
     );
     // This keeps a proxy's path prefix, and drops the query, which may hold a token.
-    const { protocol, host, pathname } = new URL(this.hubUrl);
+    const { protocol, host, pathname } = new URL(this.hub.url);
     return {
       url: `${protocol.replace("ws", "http")}//${host}${pathname.replace(/\/(sync)?$/, "")}${link.url}`,
       validFor: link.valid_ms,
@@ -302,7 +295,7 @@ export class Files {
     for (;;) {
       stop.throwIfAborted();
       if (object.ended) throw object.ended;
-      const state = this.state();
+      const { state } = this.hub;
       if (state !== "connected" && state !== "connecting") throw offline(`the syncer is ${state}`);
       if (object.channel !== 0) return;
       if (performance.now() > until)
@@ -316,7 +309,8 @@ export class Files {
   }
 
   private async send(url: string, op: string, fields: Fields = {}): Promise<Message> {
-    if (this.state() !== "connected") throw offline(`the syncer is ${this.state()}`);
+    const { state } = this.hub;
+    if (state !== "connected") throw offline(`the syncer is ${state}`);
     return this.requests.send(
       {
         type: "file",

@@ -14,6 +14,8 @@ export interface Metadata {
   durable: boolean;
   /** The patterns of the rules that hide parts of the copy, as "ROOT:/PATTERN". */
   readPaths?: string[];
+  /** The last answers of `useCan`, and the rights under which they were given (bindings/stored_answers.ts). */
+  can?: { rights: string; answers: [action: string, path: string, allow: boolean][] };
 }
 
 /** The answer to a subscription. Only a partial copy gets `read_paths`. */

@@ -188,6 +188,9 @@ export class Requests {
   private dispatch(id: number): void {
     const waiting = this.waiting.get(id);
     if (!waiting || waiting.sent || this.link.state !== "connected") return;
+    // The others belong to this connection, which the hub may be about to end.
+    if (this.link.renewal && !("channel" in waiting.message) && waiting.message.type !== "file")
+      return;
     try {
       waiting.sent = this.link.sendFrame(waiting.message.type, waiting.frame);
     } catch (error) {

@@ -1,5 +1,5 @@
 // The edits that were undone, kept until the program discards them.
-import { SynclineError } from "../base/error.js";
+import { errorFrom, SynclineError } from "../base/error.js";
 import { randomId } from "../base/random.js";
 import { decodeRecord, encodeRecord } from "../base/records.js";
 import type { Patch } from "./resume/patch.js";
@@ -159,11 +159,12 @@ export class RejectedEdits {
     for (const [key, bytes] of records) {
       const id = key.slice(REJECTED.length);
       if (!key.startsWith(REJECTED) || known.has(id) || this.edits.has(id)) continue;
-      const { time, writes, code, reason, message, rule, patch } = decodeRecord<Stored>(bytes);
+      const stored = decodeRecord<Stored>(bytes);
+      const { time, writes, patch } = stored;
       this.edits.set(id, {
         id,
         url,
-        error: new SynclineError(code, reason, message, rule),
+        error: errorFrom(stored),
         time,
         writes,
       });

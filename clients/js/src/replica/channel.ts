@@ -45,7 +45,7 @@ export class Channel {
 
   /** The size of the largest update that a message can carry. */
   get bytesMax(): number {
-    return this.wire.messageBytesMax - MESSAGE_OVERHEAD;
+    return this.wire.link.messageBytesMax - MESSAGE_OVERHEAD;
   }
 
   /** Routes the messages of the channel `id` to the owner. */
@@ -78,11 +78,11 @@ export class Channel {
     const { wire } = this;
     // The hub also rejects a tentative update that another tab has reapplied meanwhile.
     const tentative =
-      (marks.length > 0 || madeIn || isStored || declared) && wire.tentative
-        ? encodeMarks(marks, unitsOfView(madeIn), wire.moves ? declared : undefined)
+      (marks.length > 0 || madeIn || isStored || declared) && wire.supports("tentative")
+        ? encodeMarks(marks, unitsOfView(madeIn), wire.supports("moves") ? declared : undefined)
         : null;
     const fits = tentative && update.length + tentative.length <= this.bytesMax;
-    const type = wire.wholeUpdates ? "whole_update" : fits ? "tentative_update" : "update";
+    const type = wire.supports("whole") ? "whole_update" : fits ? "tentative_update" : "update";
     return (
       this.isOpen &&
       wire.send({

@@ -7,7 +7,7 @@ import * as Y from "yjs";
 import { Recovery } from "../recovery/recovery.js";
 import type { Copy, RebuildOptions } from "../recovery/recovery.js";
 import { isPeerUrl } from "../base/address.js";
-import { SynclineError, undisturbed } from "../base/error.js";
+import { errorFrom, SynclineError, undisturbed } from "../base/error.js";
 import type { Message, MessageOf, Part, Position } from "../protocol/codec.js";
 import type { MayWrite, Subscribed } from "../protocol/metadata.js";
 import { Selection } from "../protocol/selection.js";
@@ -280,7 +280,7 @@ export class Replica {
     earlier: boolean,
   ): void {
     // This message does not say how much the session may write.
-    this.rights.learn({ owner, access, epoch, mayWrite: "all" }, !this.wire.privileged);
+    this.rights.learn({ owner, access, epoch, mayWrite: "all" }, !this.wire.link.privileged);
     const { state } = this.lineage.creation!;
     if (this.lineage.confirmed) {
       this.continueAs(position.incarnation);
@@ -328,7 +328,7 @@ export class Replica {
     const isReplaced = this.lineage.isReplacedBy(to);
     const mapped = from === to ? null : this.compactions.get(from, to);
     if (isReplaced && !this.notices.replacing) {
-      if (!mapped && this.wire.idMaps) {
+      if (!mapped && this.wire.supports("compaction")) {
         this.compactions.want(from);
         return this.reopen();
       }
@@ -581,7 +581,7 @@ export class Replica {
   private updateRefused(message: MessageOf<"update_refused">): void {
     const item = this.outbox.refused(message.sequence);
     if (!item || this.recovery.outcomeOf(item)) return;
-    const { code, reason, paths } = message;
+    const { reason, paths } = message;
     this.trace("bus", "syncer", `refuse: ${reason}`);
     // Other clients restore their own lost content when they reconnect.
     const needsOthers =
@@ -595,12 +595,12 @@ export class Replica {
       rebuilding,
       mayWrite,
       hasStorage: this.journal !== null,
-      wholeUpdates: this.wire.wholeUpdates,
+      wholeUpdates: this.wire.supports("whole"),
       hasDependents: () => hasDependents(item.update, this.doc, this.outbox.items),
     });
     if (reaction === "retry")
       return message.channel === this.channel.id ? this.channel.retryLater() : undefined;
-    const error = new SynclineError(code, reason, message.message, message.rule);
+    const error = errorFrom(message);
     if (reaction !== "delete in place") return this.reject(item, error, paths, reaction);
     this.outbox.take((each) => each === item);
     this.notices.addUpdate(error, paths, item.update, this.doc);

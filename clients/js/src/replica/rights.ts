@@ -31,10 +31,10 @@ export class Rights {
   /** `byPath`: whether to check each write against the rules. */
   learn(metadata: Partial<Metadata>, byPath = metadata.mayWrite === "paths"): void {
     const { owner: ownerName, access, mayWrite } = Object.assign(this.metadata, metadata);
-    const { identity, privileged } = this.wire;
+    const { identity, link } = this.wire;
     const owns = identity === ownerName && identity !== ANONYMOUS;
     // An object without an owner may belong to everyone.
-    const owner = owns || (privileged || ["", ANONYMOUS].includes(ownerName) ? null : false);
+    const owner = owns || (link.privileged || ["", ANONYMOUS].includes(ownerName) ? null : false);
     // The creator of an object is subscribed, whatever its rules say.
     const subscriber = mayWrite === "paths" || null;
     this.foresight.learn(byPath ? access : null, { identity, owner, subscriber });

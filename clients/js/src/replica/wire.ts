@@ -1,6 +1,7 @@
 // What a data object needs from its syncer.
 import type { Trace } from "../base/trace.js";
 import type { EditOp, Message } from "../protocol/codec.js";
+import type { Connection } from "../protocol/connection.js";
 import type { Files } from "../protocol/files.js";
 import type { RightsQueries } from "../protocol/members.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
@@ -13,19 +14,7 @@ export interface Wire {
   readonly strictLists: boolean;
   readonly strictDefaults: boolean;
   readonly identity: string;
-  readonly connected: boolean;
-  /** The size of the largest message that the hub accepts. */
-  readonly messageBytesMax: number;
-  /** Whether the session's token may let it act as the owner, or override the rules. */
-  readonly privileged: boolean;
-  /** Whether the hub accepts `tentative_update`. */
-  readonly tentative: boolean;
-  /** Whether the hub accepts `whole_update`. */
-  readonly wholeUpdates: boolean;
-  /** Whether the hub checks the moves that an update declares. */
-  readonly moves: boolean;
-  /** Whether the hub accepts `id_map`. */
-  readonly idMaps: boolean;
+  readonly link: Pick<Connection, "state" | "messageBytesMax" | "privileged">;
   /** The receiver of each channel's messages. Replicas add and remove themselves. */
   readonly channels: Map<number, { received(message: Message): void }>;
   readonly rejected: RejectedEdits;
@@ -33,6 +22,8 @@ export interface Wire {
   readonly hub: RightsQueries;
   /** Null unless the program passed the `trace` option. */
   readonly trace: ((step: Omit<Trace, "at">) => void) | null;
+  /** Whether the hub accepts `tentative_update` or `whole_update`, checks declared moves, or answers `id_map`. */
+  supports(feature: "tentative" | "whole" | "moves" | "compaction"): boolean;
   /** Whether a request to change the object's rules or owner is waiting for its answer. */
   changesRights(url: string): boolean;
   send(message: Message): boolean;

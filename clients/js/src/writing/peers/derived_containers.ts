@@ -69,7 +69,7 @@ export function recreateDerived(
 /** Makes the derived containers of one peer:// document. */
 export class DerivedContainers {
   /** The member whose map a collection is about to create. */
-  private collection: { parent: unknown; key: string } | null = null;
+  collection: { parent: unknown; key: string } | null = null;
   private readonly clients = new Set<number>();
 
   /** `isReserved`: whether the document may write something else under a client ID. */
@@ -78,16 +78,6 @@ export class DerivedContainers {
   /** Whether this document has made a container under `client`. */
   has(client: number): boolean {
     return this.clients.has(client);
-  }
-
-  /** Runs `create`, which stores the map of a collection under `key`. */
-  creatingCollection(parent: unknown, key: string, create: () => void): void {
-    this.collection = { parent, key };
-    try {
-      create();
-    } finally {
-      this.collection = null;
-    }
   }
 
   /**
