@@ -105,6 +105,10 @@ SYNCLINE_API int syncline_new(const char* options, const syncline_callback* toke
 SYNCLINE_API int syncline_identity(syncline_syncer* syncer, char** out);
 /// Result: "ws://127.0.0.1:PORT" with the option listen, and otherwise "".
 SYNCLINE_API int syncline_address(syncline_syncer* syncer, char** out);
+/// Connects without waiting for the pause, or shows the hub a new token from the `token` callback.
+/// Later requests have that token's rights. A rejected token leaves a live connection as it is.
+SYNCLINE_API int syncline_reconnect(syncline_syncer* syncer, const syncline_callback* done,
+                                    char** out);
 /// In poll mode, handles due timers and received messages, without waiting.
 SYNCLINE_API int syncline_poll(syncline_syncer* syncer, char** out);
 /// In poll mode, gives a file descriptor that is readable while syncline_poll() has work. Do not
@@ -152,6 +156,9 @@ SYNCLINE_API int syncline_flush(syncline_syncer* syncer, const syncline_callback
 /// Completes when every local change so far is durable in the data file.
 SYNCLINE_API int syncline_save(syncline_syncer* syncer, const syncline_callback* done, char** out);
 
+/// Result: whether the rules let this syncer write anything. After a start from a data file it is
+/// the hub's last answer, which blocks no write.
+SYNCLINE_API int syncline_may_write(syncline_object* object, char** out);
 /// Result: the value at `pointer`. A live text is a string. Fails with SYNCLINE_NOT_FOUND.
 SYNCLINE_API int syncline_get(syncline_object* object, const char* pointer, char** out);
 /// Sets a value, whose parent must exist. It writes only what differs, and does not wait.

@@ -22,6 +22,10 @@ std::optional<std::string_view> optional_id(const char* id) {
 
 }  // namespace
 
+int syncline_may_write(syncline_object* object, char** out) {
+  return guarded(out, [&] { return held(object).may_write(); });
+}
+
 int syncline_get(syncline_object* object, const char* pointer, char** out) {
   return guarded(out, [&] { return node_at(object, pointer).get(); });
 }

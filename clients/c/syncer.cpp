@@ -89,6 +89,10 @@ int syncline_address(syncline_syncer* syncer, char** out) {
   return guarded(out, [&] { return held(syncer).address(); });
 }
 
+int syncline_reconnect(syncline_syncer* syncer, const syncline_callback* done, char** out) {
+  return request(done, out, [&] { return held(syncer).reconnect(); });
+}
+
 int syncline_poll(syncline_syncer* syncer, char** out) {
   return guarded(out, [&] { held(syncer).poll(); });
 }

@@ -340,7 +340,8 @@ class DataObject {
   /// `comm://example.org/board`; empty for a local object.
   const std::string& url() const;
   std::string owner() const;
-  /// Whether the rules in force let this syncer write anything.
+  /// Whether the rules in force let this syncer write anything. After a start from a data file it
+  /// is the hub's last answer, which blocks no write.
   bool may_write() const;
   /// Returns the object's JSON Schema, or null.
   Value schema() const;

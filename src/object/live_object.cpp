@@ -682,7 +682,7 @@ Handle LiveObject::on_end(std::function<void(const Error&)> listener) {
 
 bool LiveObject::may_write() const {
   const Executor::Guard guard = enter();
-  return ask_to_write().ok();
+  return ask_to_write().ok() && (events_ == nullptr || !events_->was_read_only());
 }
 
 std::string LiveObject::owner() const {

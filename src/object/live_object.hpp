@@ -56,6 +56,8 @@ class LiveObjectEvents {
   /// Before the first change of a local transaction: an error is thrown at the line that tried it,
   /// and nothing changed.
   virtual Result<void> may_write() = 0;
+  /// Whether an earlier run could only read, and the hub has not answered since. It blocks nothing.
+  virtual bool was_read_only() const { return false; }
   /// Whether may_edit has something to say: asked at every change, so it costs nothing where not.
   virtual bool judges_places() const { return false; }
   /// Before each change, where it is made: an error is thrown at the line that tried it, and

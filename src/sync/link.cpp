@@ -65,6 +65,8 @@ void Link::stop() {
   timer_.reset();
   token_timer_.reset();
   token_request_.cancel();
+  renewal_timer_.reset();
+  reconnects_.finish_all(Error(Code::kUnavailable, "the syncer was destroyed"));
   if (!connection_) return;
   connection_->set_events(nullptr);
   connection_->close(transport::kCloseNormal, "");
@@ -79,6 +81,13 @@ void Link::connect_now() {
   if (state_ != State::kWaiting) return;
   timer_.reset();
   connect();
+}
+
+void Link::reconnect(Reconnects::Done done) {
+  if (up() && !options_.new_token) return done({});
+  reconnects_.add(std::move(done));
+  if (!options_.new_token) reconnects_.note_token_request();
+  up() ? renew_token() : connect_now();
 }
 
 bool Link::send(const bus::Body& body) {
@@ -123,6 +132,7 @@ void Link::connected(Result<std::unique_ptr<transport::Connection>> connection) 
 }
 
 void Link::ask_token(TokenAnswer then) {
+  reconnects_.note_token_request();
   options_.new_token(
       token_request_.bind([this, then = std::move(then)](const Result<std::string>& token) {
         token_request_.cancel();
@@ -180,9 +190,12 @@ void Link::on_message(ByteView message) {
     (void)send(bus::Pong{.nonce = ping->nonce});
   } else if (const auto* welcome = std::get_if<bus::Welcome>(&*body)) {
     watch_token(*welcome);
+    token_answered({});
   } else if (const auto* refused = std::get_if<bus::Refused>(&*body);
              refused != nullptr && refused->request == kHello) {
     log::warning("sync", "the host did not take the new token: " + refused->message);
+    token_answered(Error(refused->code, refused->reason,
+                         "the hub rejected the new token: " + refused->message));
   } else if (const auto* pong = std::get_if<bus::Pong>(&*body)) {
     if (pong->nonce != last_ping_) return;
     if (pong->time_ms != 0) host_clock_.add_reading(pong->time_ms, clock_asked_, clock_.now());
@@ -227,6 +240,7 @@ void Link::greeted(bus::Body body) {
   watch();
   watch_token(*welcome);
   events_.on_up(*welcome);
+  if (up()) token_answered({});
 }
 
 /// Says hello with another token before the one in use ends. Without one the host ends the
@@ -236,12 +250,31 @@ void Link::watch_token(const bus::Welcome& welcome) {
   if (!options_.new_token || left == nullptr || !left->is_number()) return token_timer_.reset();
   const double most = static_cast<double>(tuning::kTokenLook.count());
   const auto whole = milliseconds(static_cast<std::int64_t>(std::clamp(left->number(), 0.0, most)));
-  token_timer_ = executor_.after(std::max(whole / 2, whole - tuning::kTokenAhead), [this] {
-    ask_token([this](const Result<std::string>& token) {
-      if (token.ok()) return greet(*token);
-      log::warning("sync", "there is no new token: " + token.error().message());
-    });
+  token_timer_ =
+      executor_.after(std::max(whole / 2, whole - tuning::kTokenAhead), [this] { renew_token(); });
+}
+
+/// One renewal runs at a time, since the host's answers do not say which token they are for.
+void Link::renew_token() {
+  if (std::exchange(is_renewing_, true)) return;
+  // A slow token function still saves the connection, unless a later request replaces it.
+  renewal_timer_ = executor_.after(tuning::kTokenTimeout, [this] {
+    token_answered(Error(Code::kTimeout, "the token function did not answer in time"));
   });
+  token_request_.cancel();
+  ask_token([this](const Result<std::string>& token) {
+    renewal_timer_.reset();
+    is_renewing_ = true;
+    if (token.ok()) return greet(*token);
+    log::warning("sync", "there is no new token: " + token.error().message());
+    token_answered(token.error());
+  });
+}
+
+void Link::token_answered(const Result<void>& result) {
+  is_renewing_ = false;
+  reconnects_.finish(result);
+  if (up() && !reconnects_.empty()) renew_token();
 }
 
 void Link::ping() {
@@ -294,6 +327,7 @@ void Link::down(const Error& why, bool final) {
                       why.reason() != "other_identity";
   final = final && !was_up_ && !renews;
   tried_ = true;
+  const bool is_failed_attempt = !up();
   state_ = final ? State::kStopped : State::kWaiting;
   connection_.reset();
   arriving_ = {};
@@ -303,8 +337,12 @@ void Link::down(const Error& why, bool final) {
   timer_.reset();
   token_timer_.reset();
   token_request_.cancel();
+  renewal_timer_.reset();
+  is_renewing_ = false;
   if (!final) timer_ = executor_.after(next_delay(), [this] { connect(); });
   events_.on_down(why, final);
+  // The host ends a live connection whose new token has other rights.
+  if (is_failed_attempt) reconnects_.finish_all(why);
 }
 
 Duration Link::next_delay() {

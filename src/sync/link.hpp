@@ -13,6 +13,7 @@
 #include "base/executor.hpp"
 #include "bus/message.hpp"
 #include "sync/host_clock.hpp"
+#include "sync/reconnects.hpp"
 #include "sync/tuning.hpp"
 #include "transport/connection.hpp"
 
@@ -64,6 +65,10 @@ class Link final : public transport::ConnectionEvents {
   void restart(const std::string& why);
   /// Ends the pause before the next attempt to connect, if it is in one.
   void connect_now();
+  /// Connects now, or shows the host a new token. `done` runs once the link is up with a token that
+  /// was requested after this call, or with the error of that attempt. A rejected token leaves a
+  /// live connection as it is. REQUIRES: it is started, and has not ended for good.
+  void reconnect(Reconnects::Done done);
 
   bool up() const { return state_ == State::kUp; }
   bool connecting() const {
@@ -105,6 +110,8 @@ class Link final : public transport::ConnectionEvents {
   void greet(const std::string& token);
   void greeted(bus::Body body);
   void watch_token(const bus::Welcome& welcome);
+  void renew_token();
+  void token_answered(const Result<void>& result);
   void ping();
   void count(std::size_t bytes);
   void watch();
@@ -151,6 +158,10 @@ class Link final : public transport::ConnectionEvents {
   Handle timer_;
   Handle token_timer_;
   CallbackScope token_request_;
+  /// Whether a live connection waits for a new token, or for the host's answer to it.
+  bool is_renewing_ = false;
+  Handle renewal_timer_;
+  Reconnects reconnects_;
 };
 
 }  // namespace syncline::sync

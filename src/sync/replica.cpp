@@ -79,6 +79,8 @@ Replica::Replica(ReplicaContext& context, std::string url, std::unique_ptr<crdt:
     : context_(&context),
       url_(std::move(url)),
       rights_(context.identity()),
+      app_version_(context.app_version()),
+      schema_app_version_(app_version_),
       edits_(
           std::move(journal), [this] { return facts(); }, [this] { pump(); }),
       resolver_(context.conflict_hook()) {
@@ -157,7 +159,8 @@ bool Replica::select(Value only) {
 
 void Replica::use_schema(const Value& schema, bool is_partial) {
   const bool none = schema.is_null() || schema.is_undefined();
-  if (std::exchange(is_partial_, is_partial) == is_partial &&
+  const bool was_outdated = std::exchange(schema_app_version_, app_version_) < app_version_;
+  if (std::exchange(is_partial_, is_partial) == is_partial && !was_outdated &&
       (none ? !schema_ : schema_ && *schema_ == schema))
     return;
   schema_ = none ? nullptr : std::make_shared<const Value>(schema);

@@ -57,6 +57,7 @@ class ReplicaContext {
   virtual content::TypedForms typed_forms() const = 0;
   virtual bool has_strict_lists() const = 0;
   virtual bool has_strict_defaults() const = 0;
+  virtual std::uint64_t app_version() const = 0;
   /// Whether the host knows tentative writes.
   virtual bool takes_tentative() const = 0;
   /// Whether the host can reject an update whole.
@@ -206,6 +207,7 @@ class Replica final : public object::LiveObjectEvents,
 
   // LiveObjectEvents
   Result<void> may_write() override;
+  bool was_read_only() const override { return rights_.was_read_only(); }
   bool judges_places() const override { return rights_.has_path_rules(); }
   Result<void> may_edit(const content::TreeTouch& touch, crdt::ID since) override;
   bool may_deny_edits() const override { return rights_.may_deny_edits(); }
@@ -288,6 +290,9 @@ class Replica final : public object::LiveObjectEvents,
   std::uint64_t epoch_ = 0;
   WriteRights rights_;
   std::shared_ptr<const Value> schema_;
+  const std::uint64_t app_version_;
+  /// The program's version that received `schema_`. A higher one does not check writes against it.
+  std::uint64_t schema_app_version_;
   bool is_partial_ = false;
 
   PendingEdits edits_;

@@ -86,7 +86,9 @@ Facts Replica::facts() const {
           .missing = missing_,
           .followed = phase_ != Phase::kEnded || awaits_upgrade(),
           .only = selection_.held,
-          .read_paths = selection_.read_paths};
+          .read_paths = selection_.read_paths,
+          .read_only = rights_.is_read_only() || rights_.was_read_only(),
+          .schema_app_version = schema_ ? schema_app_version_ : 0};
 }
 
 std::uint64_t Replica::safe_position() const {
@@ -109,6 +111,9 @@ void Replica::restore(const Kept& kept) {
   selection_.read_paths = kept.facts.read_paths;
   use_schema(kept.facts.schema ? *kept.facts.schema : Value(),
              access::view_of_copy(live_->doc().state_vector()) != access::kWholeView);
+  schema_app_version_ = kept.facts.schema_app_version;
+  if (schema_ && schema_app_version_ < app_version_) live_->set_unchecked_schema(*schema_);
+  rights_.restore(kept.facts.read_only);
   if (live_->doc().has_pending()) want_ = Want::kDiff;
   if (!position_ && !kept.facts.creation) {  // take_existing() was interrupted.
     recovery_.note_drop();

@@ -105,6 +105,14 @@ std::map<std::string, std::size_t> Syncer::unacknowledged() const {
 
 // ---- the link ----
 
+void Syncer::reconnect(Done<void> done) {
+  when_ready([this, done = std::move(done)](const Result<void>& ready) {
+    if (!ready.ok()) return done(ready);
+    if (final_) return done(*final_);
+    link_.reconnect(done);
+  });
+}
+
 void Syncer::on_up(const bus::Welcome& welcome) {
   trace(true, bus::Hello{});
   trace(false, welcome);

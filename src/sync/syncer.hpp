@@ -266,6 +266,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Connects, and waits until the edits are sent and the hub has answered for each copy. It gives
   /// up when no copy has finished for `timeout`, and never fails: losses() has the result.
   void prepare_sign_out(Duration timeout, Done<void> done);
+  /// As Link::reconnect().
+  void reconnect(Done<void> done);
 
  private:
   // LinkEvents
@@ -341,6 +343,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
                    CreateRequest request, Done<Object> done);
   bool has_strict_lists() const override { return options_.strict_lists; }
   bool has_strict_defaults() const override { return options_.strict_defaults; }
+  std::uint64_t app_version() const override { return options_.link.app_version; }
   content::TypedForms typed_forms() const override {
     return static_cast<content::TypedForms>(options_.typed_forms);
   }

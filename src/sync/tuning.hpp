@@ -25,7 +25,8 @@ inline constexpr std::size_t kRequestsAtOnce = 512;
 /// From an open connection to the host's welcome. Past it: the connection is given up.
 inline constexpr Duration kWelcomeTimeout = seconds(10);
 
-/// From an open connection to its token. Past it: the connection is given up.
+/// From a request for a token to the token. Past it: a new connection is given up, and reconnect()
+/// on a live one fails.
 inline constexpr Duration kTokenTimeout = seconds(30);
 /// A new token is shown this long before the old one ends, or at half of its time, if that is
 /// later: enough for a slow network.

@@ -45,6 +45,7 @@ access::Place place_of(const crdt::Doc& doc, crdt::UnitView unit) {
 void WriteRights::learn(const Value& access, const std::string& may_write, const std::string& owner,
                         access::Role role) {
   is_read_only_ = may_write == "none";
+  was_read_only_ = false;
   foresight_.reset();
   forbids_fine_edits_ = false;
   access_ = access;

@@ -29,8 +29,11 @@ class WriteRights {
   /// Records this client as the author of what it wrote in `doc`, which is being replaced.
   void note_own(const crdt::Doc& doc);
   void forget_authors() { authors_ = {}; }
+  /// Takes the verdict of an earlier run, as a hint until the next learn().
+  void restore(bool was_read_only) { was_read_only_ = was_read_only; }
 
   bool is_read_only() const { return is_read_only_; }
+  bool was_read_only() const { return was_read_only_; }
   bool has_path_rules() const { return foresight_.has_value(); }
   bool forbids_fine_edits() const { return forbids_fine_edits_; }
   /// Whether path rules apply to this writer, also those that only the hub can evaluate.
@@ -54,6 +57,7 @@ class WriteRights {
   bool owns_ = false;
   bool is_judged_by_path_ = false;
   bool is_read_only_ = false;
+  bool was_read_only_ = false;
   bool forbids_fine_edits_ = false;
   std::optional<access::Foresight> foresight_;
   access::Authorship authors_;

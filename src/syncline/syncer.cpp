@@ -402,6 +402,10 @@ bool Syncer::connected() const {
   return impl_->syncer->connected();
 }
 
+Pending<Unit> Syncer::reconnect() {
+  return impl_->ask<Unit>([&](auto done) { impl_->syncer->reconnect(unit(std::move(done))); });
+}
+
 Pending<DataObject> Syncer::create(const std::string& url, const Value& initial,
                                    CreateOptions options) {
   return impl_->ask<DataObject>([&](auto done) {

@@ -270,6 +270,7 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
       {"set_schema", set_schema},
       {"get", get},
       {"flush", [](C c) { return c.syncer.flush(); }},
+      {"reconnect", [](C c) { return c.syncer.reconnect(); }},
       {"prepare_sign_out", [](C c) { return prepare_sign_out(c.syncer, c.duration("timeout")); }},
       {"catch_up", [](C c) { return c.syncer.catch_up(c.url()); }},
       {"save", [](C c) { return c.syncer.save(); }},

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "bus/app_version.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/stored_state.hpp"
 #include "crdt/wire.hpp"
@@ -35,6 +36,7 @@ constexpr std::uint64_t kMovesFormat = 8;
 constexpr std::uint64_t kUndoFormat = 9;
 
 constexpr std::string_view kMissing = "missing";
+constexpr std::string_view kReadOnly = "read_only";
 
 enum EntryKind : std::uint64_t {
   kBegan = 1,
@@ -78,6 +80,23 @@ Result<void> known_format(Reader& reader, std::uint64_t format, std::uint64_t ne
                      "): run that version");
   if (format == 0) reader.fail("invalid format 0");
   return {};
+}
+
+/// Earlier releases compare the whole string with kMissing, and ignore any other.
+std::string encode_status(const Facts& facts) {
+  if (facts.missing) return std::string(kMissing);
+  std::string words(facts.read_only ? kReadOnly : "");
+  if (facts.schema_app_version == 0) return words;
+  return (words.empty() ? "" : words + " ") + bus::app_version_feature(facts.schema_app_version);
+}
+
+void decode_status(std::string_view status, Facts& facts) {
+  std::vector<std::string> words;
+  for (std::size_t at = 0; at < status.size(); at += words.back().size() + 1)
+    words.emplace_back(status.substr(at, status.find(' ', at) - at));
+  facts.missing = status == kMissing;
+  facts.read_only = std::ranges::find(words, kReadOnly) != words.end();
+  facts.schema_app_version = bus::app_version_in(words);
 }
 
 // ---- changes ----
@@ -327,8 +346,7 @@ Bytes Facts::encode() const {
   writer.var_uint(format);
   writer.var_string(owner);
   writer.var_uint(epoch);
-  // Once the room's verdict on writes, which is another by the next run.
-  writer.var_string(missing ? kMissing : "");
+  writer.var_string(encode_status(*this));
   writer.var_string(incarnation);
   writer.u8(followed ? 1 : 0);
   writer.u8(creation ? 1 : 0);
@@ -355,7 +373,7 @@ Result<Facts> Facts::decode(ByteView bytes) {
   Facts facts;
   facts.owner = reader.var_string();
   facts.epoch = reader.var_uint();
-  facts.missing = reader.var_string() == kMissing;
+  decode_status(reader.var_string(), facts);
   facts.incarnation = reader.var_string();
   facts.followed = read_flag(reader);
   if (read_flag(reader)) {

@@ -59,6 +59,10 @@ struct Facts {
   Value only = {};
   /// The paths of the rules that hide parts of the copy.
   std::vector<std::string> read_paths = {};
+  /// Whether the hub last allowed no write. A `missing` object stores neither this nor the next.
+  bool read_only = false;
+  /// The version of the program that received `schema`.
+  std::uint64_t schema_app_version = 0;
 
   Bytes encode() const;
   /// kMalformed for damaged bytes, kUnavailable for a format that a newer version wrote.

@@ -74,6 +74,8 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(new, "o.r", options(kBob).c_str(), nullptr, &syncer);
   SPOIL(identity, "h", ann);
   SPOIL(address, "h", ann);
+  SPOIL(reconnect, "h.", ann, nullptr);
+  SPOIL(may_write, "h", board);
   SPOIL(poll, "h", ann);
   SPOIL(descriptor, "hr", ann, &descriptor);
   SPOIL(sign_out, "ho", ann, "{}");

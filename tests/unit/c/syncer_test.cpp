@@ -120,6 +120,32 @@ TEST_F(CApi, ATokenIsRefusedOrAnsweredFromAnyThread) {
   EXPECT_EQ(token.drops, 1);
 }
 
+TEST_F(CApi, ReconnectAsksForAToken) {
+  stop_bob();
+  Recorder& token = recorder();
+  token.then = [&] { ok(syncline_answer, token.question(), 0, R"("")"); };
+  ok(syncline_new, options(kBob).c_str(), &token.callback, &bob);
+  ok(syncline_subscribe, bob, kUrl, nullptr, nullptr, &copy);
+  ok(syncline_reconnect, bob, nullptr);
+  EXPECT_EQ(token.calls, 2);
+  stop_bob();
+}
+
+TEST_F(CApi, MayWriteIsRememberedOfflineAndBlocksNoWrite) {
+  constexpr const char* kPlan = "comm://example.org/plan";
+  EXPECT_EQ(ok(syncline_may_write, copy), true);
+  syncline_object* plan = nullptr;
+  ok(syncline_open, ann, kPlan, nullptr, R"({"access": "owner"})", nullptr, &plan);
+  syncline_release(plan);
+  start_bob({{"data", file}}, kPlan);
+  stop_bob();
+  syncline_release(std::exchange(ann, nullptr));
+  syncline_release(std::exchange(host, nullptr));
+  start_bob({{"data", file}}, kPlan);
+  EXPECT_EQ(ok(syncline_may_write, copy), false);
+  ok(syncline_set, copy, "/title", "1");
+}
+
 TEST_F(CApi, AnEncryptedDataFileIsSavedRekeyedAndWiped) {
   const std::string first(64, 'a');
   const std::string second = std::string(63, 'a') + "B";

@@ -211,6 +211,22 @@ TEST_F(KeptTest, AnUpdateThatCannotBeDecodedIsAnError) {
   }
 }
 
+TEST_F(KeptTest, HintsKeepTheFormatThatEarlierReleasesRead) {
+  const std::uint8_t format = facts_.encode().front();
+  for (const bool read_only : {false, true})
+    for (const std::uint64_t version : {0U, 12U}) {
+      facts_.read_only = read_only;
+      facts_.schema_app_version = version;
+      const Facts read = Facts::decode(facts_.encode()).value();
+      EXPECT_EQ(facts_.encode().front(), format);
+      EXPECT_EQ(read.read_only, read_only);
+      EXPECT_EQ(read.schema_app_version, version);
+      EXPECT_FALSE(read.missing);
+    }
+  EXPECT_EQ((Facts{.missing = true, .read_only = true, .schema_app_version = 12}.encode()),
+            Facts{.missing = true}.encode());
+}
+
 TEST_F(KeptTest, DamagedBytesAreAnErrorAndNewerOnesSaySo) {
   EXPECT_EQ(Facts::decode(Bytes{}).error().code(), Code::kMalformed);
   EXPECT_EQ(Facts::decode(Bytes{9}).error().code(), Code::kUnavailable);

@@ -321,6 +321,44 @@ TEST_F(TokensTest, ASyncerWithoutANewTokenComesBackWithOne) {
   EXPECT_TRUE(syncer.connected());
 }
 
+TEST_F(TokensTest, ReconnectWaitsForATokenThatWasRequestedAfterIt) {
+  std::vector<TokenAnswer> requests;
+  std::vector<Code> results;
+  Syncer syncer(
+      executor_, executor_, random_, connector_,
+      {.link = {.url = "loopback:",
+                .identity = kAlice,
+                .token = {},
+                .new_token = [&](const TokenAnswer& answer) { requests.push_back(answer); }}});
+  const auto reconnect = [&] {
+    syncer.reconnect([&](const Result<void>& done) {
+      results.push_back(done.ok() ? kYes : done.error().code());
+    });
+    executor_.advance(seconds(1));
+  };
+  const auto answer = [&](Role role) {
+    const TokenAnswer last = requests.back();
+    last(token(kAlice, {{"**", role}}));
+    executor_.advance(seconds(1));
+  };
+  executor_.advance(seconds(1));
+  reconnect();
+  answer(Role::kReader);
+  EXPECT_TRUE(syncer.connected() && results.empty());
+  answer(Role::kWriter);
+  EXPECT_TRUE(!syncer.connected() && results.empty()) << "the host ends it for the other grant";
+  answer(Role::kWriter);
+  EXPECT_EQ(results, std::vector{kYes});
+
+  reconnect();
+  for (Duration waited{0}; waited < tuning::kTokenTimeout; waited += seconds(1))
+    executor_.advance(seconds(1));
+  reconnect();
+  answer(Role::kWriter);
+  EXPECT_EQ(results, (std::vector{kYes, Code::kTimeout, kYes}));
+  EXPECT_EQ(requests.size(), 5U);
+}
+
 // One old token at the first connection was the end.
 TEST_F(TokensTest, ASyncerWhoseFirstTokenIsOldAsksForAnother) {
   int asked = 0;

@@ -225,6 +225,14 @@ class Calls(Connection):
     # Waiting, and rejected edits
 
     @request
+    def reconnect(self, *, timeout: float | None = None) -> Request[None]:
+        """Connects now, or shows the hub a new token. Later requests have that token's rights.
+
+        A rejected token raises, and leaves a live connection as it is.
+        """
+        return Request("reconnect", timeout)
+
+    @request
     def flush(self, *, timeout: float | None = None) -> Request[None]:
         """Waits until the hub has stored or rejected every write so far. See `on_refused`."""
         return Request("flush", timeout)

@@ -53,7 +53,10 @@ class DataObject(FileCalls):
 
     @property
     def may_write(self) -> bool:
-        """Whether the access rules let this syncer write anything."""
+        """Whether the access rules let this syncer write anything.
+
+        After a start from a data file it is the hub's last answer, which blocks no write.
+        """
         return _native.object_state(self._place)["may_write"]
 
     @property
