@@ -231,9 +231,9 @@ void Link::greeted(bus::Body body) {
     return std::ranges::find(welcome->features, feature) != welcome->features.end();
   };
   upload_bytes_max_ = has(bus::kUploads) ? limit_of(*welcome, "upload_bytes", 0) : 0;
-  takes_tentative_ = has(bus::kTentative);
-  takes_whole_ = has(bus::kWhole);
-  takes_moves_ = has(bus::kMoves);
+  host_features_ = {.takes_tentative = has(bus::kTentative),
+                    .takes_whole = has(bus::kWhole),
+                    .takes_moves = has(bus::kMoves)};
   if (const std::size_t time_ms = limit_of(*welcome, "time_ms", 0))
     host_clock_.add_reading(time_ms, clock_asked_, clock_.now());
   backoff_.reset();

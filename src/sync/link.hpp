@@ -13,6 +13,7 @@
 #include "base/executor.hpp"
 #include "bus/message.hpp"
 #include "sync/host_clock.hpp"
+#include "sync/host_features.hpp"
 #include "sync/reconnects.hpp"
 #include "sync/tuning.hpp"
 #include "transport/connection.hpp"
@@ -74,11 +75,7 @@ class Link final : public transport::ConnectionEvents {
   bool connecting() const {
     return !up() && state_ != State::kStopped && state_ != State::kWaiting;
   }
-  /// Whether the host accepts `tentative_update`.
-  bool takes_tentative() const { return takes_tentative_; }
-  bool takes_whole() const { return takes_whole_; }
-  /// Whether the host checks declared moves.
-  bool takes_moves() const { return takes_moves_; }
+  const HostFeatures& host_features() const { return host_features_; }
   /// Has no reading if the host knows no deadlines.
   const HostClock& host_clock() const { return host_clock_; }
   /// Whether the first attempt to connect has come to an end, good or bad.
@@ -134,9 +131,7 @@ class Link final : public transport::ConnectionEvents {
   std::size_t bytes_max_ = 0;
   /// Of an update or create that is uploaded in pieces; 0 if the host takes no uploads.
   std::size_t upload_bytes_max_ = 0;
-  bool takes_tentative_ = false;
-  bool takes_whole_ = false;
-  bool takes_moves_ = false;
+  HostFeatures host_features_;
   HostClock host_clock_;
   /// When the first hello of this connection, or its last ping, was sent.
   Duration clock_asked_{0};

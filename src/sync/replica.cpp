@@ -57,9 +57,9 @@ bool may_pass(const Error& error, bool kept) {
 }
 
 /// Returns the marks that the host knows, or null.
-SharedBytes encoded(const crdt::Tentative& marks, const ReplicaContext& host) {
-  const bool declares = marks.declares_moves() && host.takes_moves();
-  if (!declares && (marks.empty() || !host.takes_tentative())) return nullptr;
+SharedBytes encoded(const crdt::Tentative& marks, const HostFeatures& host) {
+  const bool declares = marks.declares_moves() && host.takes_moves;
+  if (!declares && (marks.empty() || !host.takes_tentative)) return nullptr;
   encoding::Writer writer;
   crdt::IdSet units = marks.units;
   if (!units.empty()) units.add(crdt::kReappliesMark.client, crdt::kReappliesMark.clock, 1);
@@ -79,14 +79,14 @@ Replica::Replica(ReplicaContext& context, std::string url, std::unique_ptr<crdt:
     : context_(&context),
       url_(std::move(url)),
       rights_(context.identity()),
-      app_version_(context.app_version()),
+      app_version_(context.options().app_version),
       schema_app_version_(app_version_),
       edits_(
           std::move(journal), [this] { return facts(); }, [this] { pump(); }),
-      resolver_(context.conflict_hook()) {
+      resolver_(context.options().on_conflict) {
   live_ = std::make_shared<object::LiveObject>(url_, context.identity(), std::move(doc),
                                                &context.executor(), this);
-  if (context.merges_when_slow()) edits_.always_squash();
+  if (context.options().merges_when_slow) edits_.always_squash();
 }
 
 Replica::~Replica() { detach(); }
@@ -323,7 +323,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
                             .rights = rights_,
                             .only = selection_.asked,
                             .has_hook = resolver_.has_hook(),
-                            .has_strict_defaults = context_->has_strict_defaults()};
+                            .has_strict_defaults = context_->options().has_strict_defaults};
   using enum Recovery::Step;
   const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_, is_whole);
   if (step != kMerge && step != kRebase) {
@@ -611,8 +611,8 @@ void Replica::pump() {
                                .sequence = entry->sequence,
                                .update = entry->update,
                                .relayed = entry->relayed,
-                               .tentative = encoded(entry->tentative, *context_),
-                               .whole = !entry->relayed && context_->takes_whole()});
+                               .tentative = encoded(entry->tentative, context_->host_features()),
+                               .whole = !entry->relayed && context_->host_features().takes_whole});
   }
   watch_acks();
 }

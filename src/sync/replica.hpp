@@ -21,6 +21,7 @@
 #include "bus/message.hpp"
 #include "crdt/id_map.hpp"
 #include "object/live_object.hpp"
+#include "sync/host_features.hpp"
 #include "sync/parked_edits.hpp"
 #include "sync/pending_creation.hpp"
 #include "sync/queue/pending_edits.hpp"
@@ -36,12 +37,27 @@ namespace syncline::sync {
 
 class Replica;
 
+/// The options of a syncer that apply to each of its replicas.
+struct ReplicaOptions {
+  content::TypedForms typed_forms = content::TypedForms::kKinds;
+  bool has_strict_lists = false;
+  bool has_strict_defaults = false;
+  bool merges_when_slow = false;
+  /// False if journals are only in memory.
+  bool has_data_file = false;
+  std::uint64_t app_version = 0;
+  /// May be empty.
+  ConflictHook on_conflict = {};
+};
+
 /// What a replica needs of its syncer.
 class ReplicaContext {
  public:
   virtual ~ReplicaContext() = default;
   virtual Executor& executor() = 0;
   virtual Random& random() = 0;
+  virtual const ReplicaOptions& options() const = 0;
+  virtual const HostFeatures& host_features() const = 0;
   virtual const std::string& identity() const = 0;
   /// What its token says it grants on an object; kNone also without one.
   virtual access::Role role_on(const std::string& url) const = 0;
@@ -52,17 +68,7 @@ class ReplicaContext {
   /// Whether more updates may be queued on the connection. When not, on_sent() of the replica that
   /// asked follows.
   virtual bool may_send(Replica& replica) = 0;
-  virtual bool merges_when_slow() const = 0;
   virtual Duration now() const = 0;
-  virtual content::TypedForms typed_forms() const = 0;
-  virtual bool has_strict_lists() const = 0;
-  virtual bool has_strict_defaults() const = 0;
-  virtual std::uint64_t app_version() const = 0;
-  /// Whether the host knows tentative writes.
-  virtual bool takes_tentative() const = 0;
-  /// Whether the host can reject an update whole.
-  virtual bool takes_whole() const = 0;
-  virtual bool takes_moves() const = 0;
   virtual void send(const bus::Body& body) = 0;
   virtual void request(bus::Body body, Repeat repeat, Requests::Done done) = 0;
   /// The connection is of no use: begin anew.
@@ -80,11 +86,7 @@ class ReplicaContext {
   virtual void on_ended(Replica& replica) = 0;
 
   // For replicas with a journal.
-  /// False if journals are only in memory.
-  virtual bool has_data_file() const = 0;
   virtual std::int64_t wall_ms() const = 0;
-  /// Null: nobody wants to be asked.
-  virtual const ConflictHook& conflict_hook() const = 0;
   /// Whether a copy of the object is followed here.
   virtual bool follows(const std::string& url) const = 0;
   /// Why what is kept of an object could not be read; nullptr where it could.
@@ -120,7 +122,7 @@ class Replica final : public object::LiveObjectEvents,
   /// Whether it has ended, but its copy and queue stay in the data file for a newer program.
   bool awaits_upgrade() const {
     return ended_ && ended_->reason() == bus::kUpgradeRequired && context_ != nullptr &&
-           context_->has_data_file();
+           context_->options().has_data_file;
   }
 
   const PendingEdits& edits() const { return edits_; }
@@ -214,8 +216,8 @@ class Replica final : public object::LiveObjectEvents,
   bool forbids_fine_edits() const override { return rights_.forbids_fine_edits(); }
   bool is_partial_copy() const override { return is_partial_; }
   bool may_lack_part_of(const content::TreeTouch& member) const override;
-  content::TypedForms typed_forms() const override { return context_->typed_forms(); }
-  bool has_strict_lists() const override { return context_->has_strict_lists(); }
+  content::TypedForms typed_forms() const override { return context_->options().typed_forms; }
+  bool has_strict_lists() const override { return context_->options().has_strict_lists; }
   std::size_t value_bytes_max() const override { return tuning::kUpdateBytesMax; }
   void on_local_update(SharedBytes update) override;
   std::size_t unacknowledged() const override;

@@ -53,6 +53,14 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
       random_(random),
       identity_(options.link.identity),
       options_(std::move(options)),
+      replica_options_{
+          .typed_forms = static_cast<content::TypedForms>(options_.typed_forms),
+          .has_strict_lists = options_.strict_lists,
+          .has_strict_defaults = options_.strict_defaults,
+          .merges_when_slow = options_.merge_when_slow,
+          .has_data_file = options_.storage != nullptr && !options_.is_storage_volatile,
+          .app_version = options_.link.app_version,
+          .on_conflict = options_.on_conflict},
       requests_(
           executor, clock, [this](const bus::Body& body) { send_request(body); },
           [this] { return link_.busy(); }),

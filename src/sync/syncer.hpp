@@ -285,11 +285,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   bool up() const override { return link_.up(); }
   bool busy() const override { return link_.busy(); }
   bool may_send(Replica& replica) override;
-  bool merges_when_slow() const override { return options_.merge_when_slow; }
   Duration now() const override { return clock_.now(); }
-  bool takes_tentative() const override { return link_.takes_tentative(); }
-  bool takes_whole() const override { return link_.takes_whole(); }
-  bool takes_moves() const override { return link_.takes_moves(); }
+  const ReplicaOptions& options() const override { return replica_options_; }
+  const HostFeatures& host_features() const override { return link_.host_features(); }
   void send(const bus::Body& body) override;
   void request(bus::Body body, Repeat repeat, Requests::Done done) override;
   void give_up_connection(const std::string& why) override;
@@ -299,9 +297,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void on_refused(Replica& replica, const Error& error) override;
   void on_violation(Replica& replica, const Error& error) override;
   void on_ended(Replica& replica) override;
-  bool has_data_file() const override { return store_ && !options_.is_storage_volatile; }
   std::int64_t wall_ms() const override { return clock_.wall_ms(); }
-  const ConflictHook& conflict_hook() const override { return options_.on_conflict; }
   bool follows(const std::string& url) const override { return replicas_.contains(url); }
   const Error* damaged(const std::string& url) const override {
     return store_ ? store_->damaged(url) : nullptr;
@@ -341,14 +337,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void warn_of_pending();
   void create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc, Bytes state,
                    CreateRequest request, Done<Object> done);
-  bool has_strict_lists() const override { return options_.strict_lists; }
-  bool has_strict_defaults() const override { return options_.strict_defaults; }
-  std::uint64_t app_version() const override { return options_.link.app_version; }
-  content::TypedForms typed_forms() const override {
-    return static_cast<content::TypedForms>(options_.typed_forms);
-  }
   content::TypedForms typed_forms(const CreateRequest& request) const {
-    return request.typed_forms ? typed_forms() : content::TypedForms::kData;
+    return request.typed_forms ? replica_options_.typed_forms : content::TypedForms::kData;
   }
   /// Frees the replicas in `ended_`. Their copies stay as long as the program holds them.
   void retire_ended();
@@ -388,6 +378,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   Random& random_;
   const std::string identity_;
   const Options options_;
+  const ReplicaOptions replica_options_;
   std::unique_ptr<ReplicaStore> store_;
   /// Nothing before the store was read; then whether it could be.
   std::optional<Result<void>> ready_;
