@@ -39,7 +39,7 @@ class Oracle {
   /// An old backup of the disk was put back: what it does not hold was never promised by it.
   void forget_kept(std::size_t participant) { kept_.erase(participant); }
   /// An old backup of a participant's disk was put back. What its queue holds and was made anew
-  /// since, after a refusal, comes a second time (docs/internals/write-path.md).
+  /// since, after a refusal, comes a second time (docs/internals/recovery.md).
   void brings_again(std::size_t participant);
   /// Whether somebody may.
   bool may_be_twice() const { return !again_.empty(); }

@@ -395,7 +395,7 @@ void Scenario::check_disk() {
     EXPECT_EQ((*doc->root("data", crdt::TypeKind::kMap))->to_json(), copy->get());
     EXPECT_EQ(doc->state_vector(), copy->live()->doc().state_vector());
     // Whoever may write can write something again. What the hub took and lost, whoever was refused
-    // something before it makes anew (docs/internals/write-path.md), and others bring back the
+    // something before it makes anew (docs/internals/recovery.md), and others bring back the
     // first of it.
     const bool attacked = plan_.attacker && planned.may_write(*plan_.attacker);
     const bool made_anew = shared_.restores > 0 && shared_.refusals > 0;
