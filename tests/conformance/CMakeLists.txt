@@ -17,3 +17,8 @@ set_tests_properties(conformance.undo PROPERTIES LABELS property FIXTURES_REQUIR
 add_test(NAME conformance.resumes
   COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/resumes.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(conformance.resumes PROPERTIES LABELS property FIXTURES_REQUIRED "client_js;client_python")
+
+add_test(NAME conformance.recovery_table
+         COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/recoveries.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
+set_tests_properties(conformance.recovery_table PROPERTIES LABELS e2e TIMEOUT 600
+                     FIXTURES_REQUIRED "client_js;client_python")

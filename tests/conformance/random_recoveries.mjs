@@ -2,14 +2,10 @@
 //
 //     SYNCLINE_SEEDS=1000 node tests/conformance/random_recoveries.mjs build/release/syncline
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { dirname, join } from "node:path";
-import { createInterface } from "node:readline";
 import test from "node:test";
-import { fileURLToPath } from "node:url";
-import { command, startHub, syncer } from "../e2e/support.mjs";
+import { startHub, syncer } from "../e2e/support.mjs";
 import { Chance } from "../property/support.mjs";
-import { operate, recover } from "./recover.mjs";
+import { javaScriptWriter, operate, pythonWriter, recover, startPython } from "./recover.mjs";
 
 const [first, count] = [Number(process.env.SYNCLINE_FIRST_SEED ?? 1), Number(process.env.SYNCLINE_SEEDS ?? 100)];
 const LISTS = ["todo", "done"];
@@ -39,18 +35,16 @@ function drawScript(chance) {
 }
 
 /** The order of concurrent insertions is random too. Python reports a dependent edit with its cause. */
-function comparable({ content, reasons }) {
+function comparable({ content, reports }) {
   for (const list of LISTS) content[list].sort((a, b) => a.id.localeCompare(b.id));
-  return { content, reasons: [...new Set(reasons)].filter((reason) => reason !== "depends_on_refused").sort() };
+  return { content, reasons: [...new Set(reports.map(({ reason }) => reason))].filter((reason) => reason !== "depends_on_refused").sort() };
 }
 
 const hub = await startHub();
 const owner = syncer(hub, "owner");
-const [interpreter, program] = ["../../build/python/bin/python", "recover.py"].map((path) => fileURLToPath(new URL(path, import.meta.url)));
-const python = spawn(interpreter, [program, hub.url], { env: { ...process.env, PYTHONPATH: join(dirname(command), "python/site") }, stdio: ["pipe", "pipe", "inherit"] });
-const answers = createInterface({ input: python.stdout })[Symbol.asyncIterator]();
+const python = startPython(hub);
 test.after(async () => {
-  python.kill();
+  python.stop();
   await owner.close();
   await hub.stop();
 });
@@ -58,10 +52,8 @@ test.after(async () => {
 for (let seed = first; seed < first + count; ++seed) {
   test(`seed ${seed}`, async () => {
     const script = drawScript(new Chance(seed));
-    python.stdin.write(`${JSON.stringify(script)}\n`);
-    const answer = answers.next();
-    const ours = comparable(await recover(hub, owner, script, "after a restart"));
-    const theirs = comparable(JSON.parse((await answer).value));
+    const writers = [javaScriptWriter(hub, "after a restart"), pythonWriter(python)];
+    const [ours, theirs] = await Promise.all(writers.map((writer) => recover(hub, owner, script, writer).then(comparable)));
     assert.deepEqual(ours, theirs, Object.entries({ script, JavaScript: ours, Python: theirs }).map(([name, value]) => `${name}: ${JSON.stringify(value)}`).join("\n"));
   });
 }

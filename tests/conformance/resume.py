@@ -1,6 +1,7 @@
-"""resume.py HUB: the Python writer of resumes.mjs.
+"""resume.py HUB: the Python writer of resumes.mjs and recover.mjs.
 
-Each line is a call: its name, the data file, the object's URL and an argument. Each starts a syncer.
+Each line is a call: its name, the data file, the object's URL, an argument and the syncer's
+options. Each starts a syncer.
 """
 
 import json
@@ -35,17 +36,23 @@ def operate(board, operation, pointer, value=None):
 
 
 def perform(writer, name, url, argument):
-    writer.on_refused(lambda *_: None)
+    reasons = set()
+    writer.on_refused(lambda _, error: reasons.add(error.reason))
     board = writer.subscribe(url)
     if name.startswith("edit"):
-        history = None if name == "edit" else syncline.UndoHistory(board)
+        redoes = name != "edit"
+        history = syncline.UndoHistory(board) if redoes or "undo" in argument else None
         for edit in argument:
+            if edit in ("undo", "redo"):
+                getattr(history, edit)()
+                continue
             with board.transaction():
                 for operation in edit:
                     operate(board, *operation)
-            if history and edit:
+            if redoes and edit:
                 history.undo()
                 history.redo()
+            if history:
                 history.end_step()
         return None
     writer.flush()
@@ -56,6 +63,15 @@ def perform(writer, name, url, argument):
             for one in writer.parked()
             for change in one.changes
         ]
+    if name == "outcome":
+        reports = [
+            {"reason": one.why.reason, "paths": [change.path for change in one.changes]}
+            for one in writer.parked()
+        ]
+        # A report without a net change is not kept.
+        reasons -= {report["reason"] for report in reports}
+        reports += [{"reason": reason, "paths": []} for reason in reasons]
+        return {"content": board.to_py(), "reports": reports}
     errors = []
     for one in writer.parked():
         try:
@@ -69,9 +85,9 @@ def perform(writer, name, url, argument):
 with socket.socket() as closed:
     closed.bind(("127.0.0.1", 0))
     for line in sys.stdin:
-        name, file, url, argument = json.loads(line)
+        name, file, url, argument, options = json.loads(line)
         is_offline = name.startswith("edit")
         hub = f"ws://127.0.0.1:{closed.getsockname()[1]}" if is_offline else sys.argv[1]
-        with syncline.Syncer(hub=hub, identity=WRITER, data=file, poll=True) as writer:
+        with syncline.Syncer(hub=hub, identity=WRITER, data=file, poll=True, **options) as writer:
             result = perform(writer, name, url, argument)
         print(json.dumps(result), flush=True)

@@ -2,26 +2,21 @@
 //
 //     node tests/conformance/resumes.mjs build/release/syncline
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { dirname, join } from "node:path";
-import { createInterface } from "node:readline";
+import { join } from "node:path";
 import test from "node:test";
-import { fileURLToPath } from "node:url";
-import { Counter, UndoHistory } from "@syncline/client";
+import { UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
 import { denying, offlineSyncer } from "../e2e/js_support.mjs";
-import { command, startHub, syncer, temporaryDirectory, unique } from "../e2e/support.mjs";
-import { operate } from "./recover.mjs";
+import { startHub, syncer, temporaryDirectory, unique } from "../e2e/support.mjs";
+import { operate, startPython } from "./recover.mjs";
 import { CASES, INITIAL } from "./resume_cases.mjs";
 
 const hub = await startHub({ data: temporaryDirectory() });
 const owner = syncer(hub, "owner");
-const [interpreter, program] = ["../../build/python/bin/python", "resume.py"].map((path) => fileURLToPath(new URL(path, import.meta.url)));
-const python = spawn(interpreter, [program, hub.url], { env: { ...process.env, PYTHONPATH: join(dirname(command), "python/site") }, stdio: ["pipe", "pipe", "inherit"] });
-const answers = createInterface({ input: python.stdout })[Symbol.asyncIterator]();
+const python = startPython(hub);
 test.after(async () => {
-  python.kill();
+  python.stop();
   await owner.close();
   await hub.stop();
 });
@@ -33,7 +28,6 @@ function perform({ value: board, data }, [operation, pointer, value]) {
   if (operation === "move") board[value].push(...parent.splice(Number(steps.at(-1)), 1));
   else if (operation === "type") stored().applyDelta(structuredClone(value));
   else if (operation === "type in XML") stored().get(0).get(0).applyDelta(structuredClone(value));
-  else if (operation === "count") new Counter(parent, steps.at(-1)).add(value);
   else operate(board, [operation, pointer, value]);
 }
 
@@ -91,10 +85,7 @@ const newFile = () => join(temporaryDirectory(), "client.db");
 const WRITERS = {
   JavaScript: (t, url) => javaScriptWriter(t, url),
   "JavaScript with restarts": (t, url) => javaScriptWriter(t, url, newFile()),
-  Python: (t, url, file = newFile()) => async (name, argument) => {
-    python.stdin.write(`${JSON.stringify([name, file, url, argument])}\n`);
-    return JSON.parse((await answers.next()).value);
-  },
+  Python: (t, url, file = newFile()) => (name, argument) => python.call(name, file, url, argument),
 };
 
 async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, deny, forbid, records, types, error }) {

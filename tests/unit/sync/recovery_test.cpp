@@ -169,6 +169,7 @@ TEST_P(RecoveryTest, FollowsTheSharedTable) {
   const Value table = Value::parse(text.str());
   ASSERT_GE(table["cases"].items().size(), 10U);
   for (const Value& example : table["cases"].items()) {
+    if (example.find("end_to_end") != nullptr) continue;
     SCOPED_TRACE(example["name"].string());
     const Value* const schema = example.find("schema");
     strict_defaults_ = example.find("strict_defaults") != nullptr;
