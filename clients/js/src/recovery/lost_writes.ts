@@ -28,7 +28,10 @@ export class LostWrites {
   ofRejected(edit: Edit, isRepeated: boolean): Write[] {
     const { before, ids, targets, context } = this.docs;
     const isThere = (id: Y.ID): boolean => targets.item(id)?.deleted === false;
-    const isBack = (id: Y.ID): boolean => isThere(id) || this.mayBeMasked(id);
+    // A restore has put an earlier value in the place of such a member.
+    const isReplaced = (id: Y.ID): boolean =>
+      ids.crossesRestore && ids.isDropped(id) && typeof itemAt(before, id)?.parentSub === "string";
+    const isBack = (id: Y.ID): boolean => isThere(id) || this.mayBeMasked(id) || isReplaced(id);
     const wasKept = (id: Y.ID): boolean =>
       isLive(before, id) || (isRepeated && !Y.isDeleted(context.queue.deleted, id));
     // A later description must not see the sources that stand for the copies by then.
