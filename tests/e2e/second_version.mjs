@@ -500,3 +500,19 @@ test(
     await hasDelivered(device(t, { appVersion: 2, storage: indexedDbStorage(url) }), url);
   },
 );
+
+test("a migration replaces no value that was written offline", async (t) => {
+  const bob = device(t, { appVersion: 2 });
+  const boards = await Promise.all(Array.from({ length: 12 }, () => newBoard({ schema: null })));
+  const copies = await Promise.all(boards.map(({ url }) => bob.subscribe(url)));
+  await bob.setOnline(false);
+  for (const copy of copies) {
+    // The hub's ID is below this bound, and a random one almost never.
+    while (copy.doc.clientID < 2 ** 19) copy.doc.clientID += 2 ** 19;
+    copy.value.name = "Barn";
+  }
+  for (const { url } of boards) await migrate(url);
+  await bob.setOnline(true);
+  await bob.flush();
+  for (const { url } of boards) assert.deepEqual(await owner.read(url), { name: "Barn" });
+});

@@ -17,6 +17,21 @@ namespace {
 /// The removed containers that a result names. The others are counted.
 constexpr std::size_t kNamedRemovals = 10;
 
+/// The client IDs of migrations. Programs may use smaller ones as constants.
+constexpr crdt::ClientId kFirstLowClient = 1024;
+constexpr crdt::ClientId kLowClients = crdt::ClientId{1} << 18;
+
+/// Of two concurrent values of a member, that with the higher client ID wins. A client's is a
+/// random 32-bit number, so with a low one a migration does not replace what a user has written
+/// offline.
+void write_under_low_client(const stored::ObjectState& state) {
+  crdt::Doc& doc = *state.doc;
+  if (doc.client() < 2 * kLowClients) return;
+  crdt::ClientId client = kFirstLowClient + doc.client() % kLowClients;
+  while (crdt::clock_of(doc, client) > 0 || state.is_retired(client)) ++client;
+  doc.set_client(client);
+}
+
 bool tests_schema_name(const access::Policy* policy) {
   return policy != nullptr &&
          std::ranges::any_of(policy->rules().rules(), [](const access::Rule& rule) {
@@ -150,6 +165,7 @@ Result<Write> SchemaChanges::rehearse(Plan& plan, const Writer& writer,
     guard = std::make_unique<object::SchemaGuard>(std::move(compiled));
   }
 
+  if (!plan.edit.ops.empty() && !plan.is_dry_run) write_under_low_client(state);
   const std::unique_ptr<crdt::Doc> copy = copy_of(*state.doc);
   Result<Bytes> made =
       plan.edit.ops.empty() ? Bytes() : apply_edit(*copy, plan.edit, {.memory_max = memory_max});
