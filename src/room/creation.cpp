@@ -81,6 +81,8 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
   out.head.nonce = request.nonce;
   out.head.durable = request.durable;
   for (const std::string& text : request.invite) {
+    if (access::is_group(text))
+      return Error(Code::kMalformed, "a group cannot be invited; set it as a member afterwards");
     SYNCLINE_TRY_ASSIGN(invited, bus::identity_url(text));
     if (access::is_anonymous(invited))
       return Error(Code::kMalformed, "anonymous sessions cannot be invited");

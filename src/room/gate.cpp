@@ -137,6 +137,9 @@ access::Decision RoomGate::decide(const bus::Message& message, const Question& a
     const bool to_them = head_.is_on_offer(now.now_ms) && head_.offered->to == subject.identity;
     if (subject.grant < access::Role::kWriter) return {false, "grant"};
     const bool theirs = !access::is_anonymous(head_.owner) && subject.identity == head_.owner;
+    // An offer to oneself must not outlast the right to make it.
+    if (to_them && !theirs && head_.offered->from == subject.identity)
+      return access::decide(head_.rules, subject, access::Action::kTransfer, {}, now);
     return {theirs || to_them, "default"};
   }
   if (asked.action == access::Action::kDeleteFile)
@@ -225,6 +228,10 @@ Result<void> RoomGate::judge(const bus::Message& message, const Question& asked)
       std::holds_alternative<bus::Update>(message.body))
     return {};
   const access::Decision decision = decide(message, asked);
+  // The right `administer` cannot end a group's rights for one user either.
+  if (decision.allow && is_leaving(message) && head_.find_invited(message.identity) == nullptr &&
+      !head_.all_invited().groups_of(message.identity, message.token.get(), policy_).empty())
+    return check_leaving(head_, message.identity, message.token.get(), policy_);
   if (decision.allow) return {};
   if (asked.write) ++counters_.updates_refused;
   if (const std::string* const why = head_.find_kicked(message.identity))

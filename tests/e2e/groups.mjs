@@ -141,6 +141,28 @@ test("an offer of ownership ends with the group whose role allowed it", async (t
   await assert.rejects(eve.takeOver("plan"), DENIED);
 });
 
+test("an offer to oneself ends with the right to make it", async (t) => {
+  const { hub, ann, bob } = await start(t, undefined, rules(allow("transfer", "member:editor")));
+  await ann.setMember("plan", ACME, "editor");
+  await bob.transfer("plan", BOB);
+  await assert.rejects(hub.connect(tokenOf("bob")).takeOver("plan"), DENIED);
+  await bob.takeOver("plan");
+});
+
+test("an offer ends when its sender declines his invitation", async (t) => {
+  const { ann, bob, eve } = await start(t, undefined, rules(allow("transfer", "member:editor")));
+  await ann.setMember("plan", BOB, "editor");
+  await bob.transfer("plan", who("eve"));
+  await bob.decline("plan", "invitation");
+  await assert.rejects(eve.takeOver("plan"), DENIED);
+});
+
+test("an administrator through a group cannot leave either", async (t) => {
+  const { ann, bob } = await start(t, undefined, rules(allow("administer", "member:editor")));
+  await ann.setMember("plan", ACME, "editor");
+  await assert.rejects(bob.removeMember("plan", BOB), { code: 403, message: /only through group:acme/ });
+});
+
 test("a member leaves with a reader's token, but removes no other member", async (t) => {
   const { hub, ann } = await start(t, { claims: {}, settings: { auth: { grants: [{ who: "*", object: "**", role: "reader" }, { who: who("ann"), object: "**", role: "writer" }] } } });
   const bob = hub.connect(tokenOf("bob"));

@@ -44,10 +44,9 @@ export function Share({ board, title }: { board: DataObject<Board>; title: strin
   };
   // Edits that are still on their way would be rejected afterwards.
   const leave = async () => {
-    await syncer.flush();
+    await board.flush();
     await syncer.removeMember(board.url, syncer.identity);
     location.assign("#");
-    await syncer.forget(board.url);
   };
 
   return (

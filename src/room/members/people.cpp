@@ -331,6 +331,8 @@ Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
     head.invited.set({by.identity, asked_by, false, invited->role});
     withdraw(change, by.identity, bus::Invitation{.url = head.url});
   } else {
+    if (head.offered && head.offered->from == by.identity && by.identity != head.owner)
+      withdraw_offer(head, change);
     withdraw_invitation(head, change, by.identity);
     change.rights = ChangedRights::kBeforeReply;
     note_membership_change(head, by.policy);
