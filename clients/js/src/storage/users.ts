@@ -6,15 +6,15 @@ import { equalityDeep } from "lib0/function";
 import { SynclineError } from "../base/error.js";
 import { randomId } from "../base/random.js";
 import { decodeRecord, encodeRecord, LISTS, OBJECT } from "../base/records.js";
-import { ANONYMOUS } from "../protocol/rules.js";
 import { lossesIn } from "./losses.js";
 import type { Losses } from "./losses.js";
 import { movesBetween } from "./moved_part.js";
+import { choosePart, findOwn, otherUserOf, UNIDENTIFIED } from "./part_choice.js";
+import type { ChosenPart, Claim } from "./part_choice.js";
 import {
   copiesOf,
   deletionsOf,
   EARLIER_LIST,
-  FIRST,
   hasEdits,
   isStranded,
   keysIn,
@@ -24,36 +24,20 @@ import {
 } from "./parts.js";
 import type { RecordChange, Storage } from "./storage.js";
 import { tokenlessEdits } from "./tokenless.js";
-import { authorOf, isNamed, isSameUser, isSignedIn, lacksToken, lastUserOf } from "./user_list.js";
+import { authorOf, isSameUser, lacksToken } from "./user_list.js";
 import type { Entry, User } from "./user_list.js";
 
-/** In place of a part's ID: the hub has not answered yet, so any other part of the user may belong to it. */
-const UNIDENTIFIED = "?";
 /** How many stored objects a hub at a new address is asked for at once. */
 const PROBES_AT_ONCE = 16;
 /** Claims that differ between two tokens of one user. */
 const PER_TOKEN_CLAIMS = ["exp", "iat", "nbf", "jti", "sid", "nonce", "auth_time", "at_hash"];
 
-interface Part {
-  id: string;
-  user: User;
+interface Part extends ChosenPart {
   prefix: string;
   /** The URL of the list of users. */
   list: string;
-  /** Set if it has no token, and its edits may be sent only as `author`'s. `wasEdited`: it had some when it was chosen. */
-  tokenless?: { author: User; wasEdited: boolean };
   /** Why the user's record could not be stored, or null once it is. */
   failure: { cause: unknown } | null;
-}
-
-/** What identifies the user in the storage. */
-interface Claim {
-  /** Null if the token could not be fetched. */
-  subject: string | null;
-  /** The part that it had at another address of the hub, or UNIDENTIFIED. */
-  movedId: string | undefined;
-  /** Whether the hub has rejected a token that names no user. */
-  isVisitor: boolean;
 }
 
 /** Ends a call that found the user's records gone. The call may be repeated once they are written again. */
@@ -104,16 +88,11 @@ export class UserStorage implements Storage {
 
   /** Notes the identity that the hub has confirmed for `token`. Returns the user's, if that is another one. `isEdited`: an open object has unsent edits. */
   confirm(identity: string, token: string, isEdited: boolean): string | null {
-    const { user, tokenless } = this.chosen ?? {};
-    if (user?.identity && user.identity !== identity) return user.identity;
     const subject = subjectOf(token);
-    // Until the hub has named a user, only the token tells that user from the next.
-    if (user && !user.identity && user.subject && user.subject !== subject)
-      return user.subject.trim();
-    const author = (isEdited || tokenless?.wasEdited) && tokenless?.author;
-    if (author && identity !== ANONYMOUS && !isSameUser(author, { identity, subject }))
-      return author.identity || author.subject.trim();
+    const other = this.chosen && otherUserOf(this.chosen, { identity, subject }, isEdited);
+    if (other !== null) return other;
     this.confirmed = { identity, subject };
+    const user = this.chosen?.user;
     if (!user || (user.identity && (!subject || subject === user.subject))) return null;
     const wasNameless = !user.identity;
     // At once, so that no later connection can name another identity.
@@ -310,90 +289,45 @@ export class UserStorage implements Storage {
 
   /** Finds or makes the user's part, moves the user's other records into it, and stores the user. REQUIRES: the lock. */
   private async claimPart(list: string, claim: Claim): Promise<Part> {
-    const { chosen, storage, identity } = this;
-    const [everyone, hub] = [await this.users(list), hubOf(this.login.hub)];
+    const { storage, login } = this;
+    const everyone = await this.users(list);
     const edited = new Set<string>();
     for (const [id, user] of everyone)
       if (lacksToken(user) && (await hasEdits(storage, prefixOf(id)))) edited.add(id);
-    const all = everyone.filter(
-      (entry) => !edited.has(entry[0]) || this.mayContinue(entry, everyone, claim),
-    );
-    const current = all.find(
-      ([id, user]) =>
-        id === chosen?.id &&
-        user.mark === chosen.user.mark &&
-        ["", identity].includes(user.identity),
-    );
-    if (current?.[1].wiped) this.noteWipe(chosen!);
-    const userAt = (address: string): Entry | undefined =>
-      this.find(
-        all.filter(([, user]) => user.hub === address),
-        claim,
-      );
-    const moved = this.find(
-      all.filter(([id]) => id === claim.movedId),
+    const choice = choosePart({
+      everyone,
+      edited,
+      hub: hubOf(login.hub),
+      formerHubs: login.formerHubs.map(hubOf),
+      identity: this.identity,
+      confirmedSubject: this.confirmed?.subject,
       claim,
-    );
-    const sources = [moved, ...this.login.formerHubs.map((url) => userAt(hubOf(url)))].filter(
-      (entry) => entry !== undefined,
-    );
-    const [id, stored] = (current?.[1].identity ? current : userAt(hub)) ??
-      current ??
-      sources[0] ?? [everyone.length === 0 ? FIRST : randomId(), null];
-    if (current && current[0] !== id)
+      chosen: this.chosen,
+      fresh: { id: randomId(), mark: randomId(), time: Date.now() },
+    });
+    if (choice === "wiped") this.noteWipe(this.chosen!);
+
+    const { listed, left, elsewhere, unclaimed } = choice;
+    const { id, user } = choice.part;
+    const part: Part = { ...choice.part, prefix: prefixOf(id), list, failure: null };
+    if (left)
       await this.handOver(
         list,
-        current,
-        await copiesOf(storage, { from: prefixOf(current[0]), to: prefixOf(id) }),
+        left,
+        await copiesOf(storage, { from: prefixOf(left[0]), to: part.prefix }),
       );
-
-    const subject = [this.confirmed?.subject, claim.subject, stored?.subject].find(Boolean) ?? "";
-    const earlier = claim.movedId === UNIDENTIFIED ? UNIDENTIFIED : undefined;
-    const user: User = {
-      hub,
-      earlier,
-      identity: identity || (stored?.identity ?? ""),
-      subject,
-      time: Date.now(),
-      mark: stored?.mark ?? randomId(),
-    };
-    const hasHadUser = everyone.some(([, other]) => other.wiped ?? isNamed(other));
-    if (!identity && claim.isVisitor && hasHadUser && (stored?.isVisitor || !edited.has(id)))
-      user.isVisitor = true;
-    const part: Part = { id, user, prefix: prefixOf(id), list, failure: null };
-    if (lacksToken(user)) {
-      const author = edited.has(id) ? authorOf(stored!, everyone) : lastUserOf(everyone, hub);
-      user.author = author?.[0] ?? "";
-      if (author && !author[1].wiped && !user.isVisitor)
-        part.tokenless = { author: author[1], wasEdited: edited.has(id) };
-    }
-    const left = everyone.filter(
-      ([from]) => edited.has(from) && ![id, current?.[0]].includes(from),
-    );
-    const isLatest = all.find(([, other]) => other.wiped ?? other.hub === hub)?.[0] === id;
     try {
-      for (const source of sources.filter(([from]) => from !== id))
-        if (!(await this.move(list, source, id)) && source === moved) user.earlier = claim.movedId;
-      if (!isLatest || !equalityDeep({ earlier: undefined, ...stored, time: user.time }, user))
+      for (const source of elsewhere)
+        if (!(await this.move(list, source, id)) && source[0] === claim.movedId)
+          user.earlier = claim.movedId;
+      if (!listed || !equalityDeep({ earlier: undefined, ...listed, time: user.time }, user))
         await storage.write([recordOf(part)]);
-      if (isSignedIn(user))
-        for (const entry of left) await this.takeTokenless(entry, part, everyone);
+      for (const entry of unclaimed) await this.takeTokenless(entry, part, everyone);
     } catch (cause) {
       // A full storage can still be read.
       part.failure = { cause };
     }
     return part;
-  }
-
-  /** Whether this syncer may use a part whose edits were made without a token. It must not send them as another user's. */
-  private mayContinue([id, user]: Entry, everyone: Entry[], claim: Claim): boolean {
-    const { chosen, identity } = this;
-    if (user.isVisitor) return id === chosen?.id;
-    const author = authorOf(user, everyone);
-    if (!author) return true;
-    if (id === chosen?.id) return !chosen.tokenless || ["", ANONYMOUS].includes(identity);
-    const isOfflineWithoutToken = !identity && !claim.subject && !claim.isVisitor;
-    return isOfflineWithoutToken && author === lastUserOf(everyone, user.hub);
   }
 
   /** Moves the records from another address of the hub into the part `to`. Returns false if some must wait. */
@@ -441,7 +375,7 @@ export class UserStorage implements Storage {
   private async warnOfStranded({ id, user, list }: Part, claim: Claim): Promise<void> {
     const known = [user.hub, ...this.login.formerHubs.map(hubOf)];
     for (const [other, { hub }] of (await this.users(list)).filter(
-      (each) => each[0] !== id && this.find([each], claim),
+      (each) => each[0] !== id && findOwn([each], this.identity, claim),
     )) {
       if (known.includes(hub) || !(await isStranded(this.storage, prefixOf(other)))) continue;
       const url = `${new URL(this.login.hub).protocol}//${hub}`;
@@ -453,25 +387,6 @@ export class UserStorage implements Storage {
 
   private get identity(): string {
     return this.confirmed?.identity || this.login.identity || (this.chosen?.user.identity ?? "");
-  }
-
-  /** Returns the one of `users` that is this syncer's. */
-  private find(users: Entry[], { subject, isVisitor }: Omit<Claim, "movedId">): Entry | undefined {
-    const { identity } = this;
-    const candidates = users.filter(
-      ([, user]) => !user.wiped && (identity || !isVisitor || !isNamed(user)),
-    );
-    // If the token could not be fetched, no other user can have signed in. So the last one is taken.
-    const bySubject = candidates.filter(([, user]) => subject === null || user.subject === subject);
-    if (identity)
-      return (
-        candidates.find(([, user]) => user.identity === identity) ??
-        bySubject.find(([, user]) => !user.identity)
-      );
-    return (
-      bySubject[0] ??
-      candidates.find(([, user]) => user.identity !== "" && subject?.endsWith(` ${user.identity}`))
-    );
   }
 
   private async locked<T>(list: string, work: () => Promise<T>): Promise<T> {
@@ -510,9 +425,10 @@ export class UserStorage implements Storage {
       subject && (await this.users(list)).some(([, user]) => user.subject === subject);
     const isVisitor = !this.identity && !isKnown && (await login.isRejected()) && !subject;
     const claim = { subject, isVisitor };
-    const users = (await this.users(list)).filter((user) => this.find([user], claim));
-    const here = this.find(
+    const users = (await this.users(list)).filter((user) => findOwn([user], this.identity, claim));
+    const here = findOwn(
       users.filter(([, user]) => user.hub === hubOf(login.hub)),
+      this.identity,
       claim,
     )?.[1];
     if (here && here.earlier !== UNIDENTIFIED) return { ...claim, movedId: here.earlier };
