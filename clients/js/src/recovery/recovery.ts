@@ -51,42 +51,47 @@ export interface StoredState {
 
 export interface RebuildOptions {
   wait: boolean;
-  cause?: Cause;
   isRejection?: boolean;
 }
 
 type Policy = Pick<HubState, "rules" | "strictDefaults">;
 
-type State =
-  | { phase: "idle" }
-  /** A rebuild waits for the hub's state. */
+type Stage =
+  /** The rebuild waits for the hub's state. */
   | { phase: "due" }
   /** The hub is answering the edits of a trial. */
   | { phase: "attempting"; rebase: Rebase }
   /** The hub has rejected one of them. The next subscription may continue the attempt. */
   | { phase: "paused"; rebase: Rebase };
 
+/** What is known from the first cause of a rebuild to its end, through all attempts. */
+class Rebuild {
+  stage: Stage = { phase: "due" };
+  /** The rebuild waits until the hub has answered the edits up to this number. */
+  awaited = -1;
+  /** The confirmed state before the view changed. */
+  former: Uint8Array[] | null = null;
+  /** The confirmed state of the old document. */
+  earlier: Uint8Array[] | null = null;
+  outcomes = new Map<Queued, Outcome>();
+  /** The step that was last sent for each edit. */
+  readonly sent = new Map<Queued, Step>();
+
+  constructor(public cause: Cause) {}
+}
+
 const conflict = (reason: string, message: string): SynclineError =>
   new SynclineError(409, reason, message);
 
 export class Recovery {
-  /** The program writes without seeing some stored edits. */
+  /** The program writes without seeing some stored edits. This may begin while no rebuild is due. */
   hidesEdits = false;
 
   readonly compactions = new Compactions();
 
-  private state: State = { phase: "idle" };
+  /** Null while idle. */
+  private rebuild: Rebuild | null = null;
   private readonly confirmed = new ConfirmedState();
-  private cause: Cause = "refused";
-  /** The rebuild waits until the hub has answered the edits up to this number. */
-  private awaited = -1;
-  /** The confirmed state before the view changed, until the rebuild ends. */
-  private former: Uint8Array[] | null = null;
-  /** The confirmed state of the old document, until the rebuild ends. */
-  private earlier: Uint8Array[] | null = null;
-  private outcomes = new Map<Queued, Outcome>();
-  /** The step that was last sent for each edit. */
-  private readonly sent = new Map<Queued, Step>();
 
   /** `post` sends an edit for a queued one. It returns false if it could not. */
   constructor(
@@ -98,11 +103,21 @@ export class Recovery {
 
   /** Whether a rebuild is due or under way. */
   get active(): boolean {
-    return this.state.phase !== "idle";
+    return this.rebuild !== null;
   }
 
   private get attempt(): Rebase | null {
-    return this.state.phase === "attempting" ? this.state.rebase : null;
+    return this.rebaseIn("attempting");
+  }
+
+  private rebaseIn(phase: "attempting" | "paused"): Rebase | null {
+    const stage = this.rebuild?.stage;
+    return stage?.phase === phase ? stage.rebase : null;
+  }
+
+  /** Returns the rebuild. If there is none, one becomes due for `cause`. */
+  private ensureRebuild(cause: Cause = "refused"): Rebuild {
+    return (this.rebuild ??= new Rebuild(cause));
   }
 
   // ---- The confirmed state ----
@@ -131,7 +146,7 @@ export class Recovery {
     this.confirmed.drop();
   }
 
-  /** Notes the answer to a subscription. If the document `applies` its updates, that confirms them. */
+  /** Notes the answer to a subscription. If the document `applies` its updates, that confirms them. Otherwise a rebuild is due. */
   subscribed({ missing, complete, position }: MessageOf<"subscribed">, applies: boolean): void {
     const updates = missing.map(({ update }) => update);
     if (!complete) this.confirmed.noteDifference(updates);
@@ -149,7 +164,7 @@ export class Recovery {
   /** Asks for the ID maps that lead the document and the queue to `to`. Returns whether any is missing. */
   wantIdMaps(from: string, to: string): boolean {
     // A paused attempt has its maps, and its queue has gained only edits of the document.
-    if (this.notices.replacing || (from === to && this.state.phase === "paused")) return false;
+    if (this.notices.replacing || (from === to && this.rebaseIn("paused"))) return false;
     const ofEdits = this.outbox.items
       .filter(incarnationOf)
       .flatMap((item) => [otherIncarnation(item) ?? to, incarnationOf(item) ?? to]);
@@ -165,43 +180,45 @@ export class Recovery {
    * the hub has answered what is queued now, so that several rejections cost the program one rebuild.
    * `isRejection`: nothing else has happened, so the next subscription may continue the attempt.
    */
-  begin({ wait, cause, isRejection }: RebuildOptions): void {
-    if (wait && this.awaited < 0) this.awaited = this.outbox.last;
-    if (cause && !this.active) this.cause = cause;
-    const { state } = this;
-    this.state =
-      isRejection && "rebase" in state
-        ? { phase: "paused", rebase: state.rebase }
+  begin({ wait, isRejection }: RebuildOptions): void {
+    const rebuild = this.ensureRebuild();
+    if (wait && rebuild.awaited < 0) rebuild.awaited = this.outbox.last;
+    const { stage } = rebuild;
+    rebuild.stage =
+      isRejection && "rebase" in stage
+        ? { phase: "paused", rebase: stage.rebase }
         : { phase: "due" };
   }
 
   /** Makes the next attempt start from the hub's state, since the hub may have lost edits or the queue may have changed. */
   dropPaused(): void {
-    if (this.state.phase === "paused") this.state = { phase: "due" };
+    if (this.rebaseIn("paused")) this.begin({ wait: false });
   }
 
   /** Call it before the confirmed state gets updates that the program's document will not get. */
   private keepBase(): void {
-    this.earlier ??= this.confirmed.updates;
+    this.ensureRebuild().earlier ??= this.confirmed.updates;
   }
 
   /** What led to the program's document. */
   readonly history = (): History => {
+    const { cause, former, earlier } = this.rebuild ?? {};
     const { attempt } = this;
-    const hub =
-      attempt && this.cause !== "recreated" && this.cause !== "compacted" ? attempt.updates : [];
+    const hub = attempt && cause !== "recreated" && cause !== "compacted" ? attempt.updates : [];
     return {
-      confirmed: [...(this.former ?? this.earlier ?? this.confirmed.updates), ...hub],
+      confirmed: [...(former ?? earlier ?? this.confirmed.updates), ...hub],
       queue: this.outbox.items.filter((item) => !otherIncarnation(item)),
     };
   };
 
   outcomeOf(item: Queued): Outcome | undefined {
-    return this.outcomes.get(item);
+    return this.rebuild?.outcomes.get(item);
   }
 
+  /** Notes what has become of an edit. Only a rebuild acts on that, so one is due. */
   settle(item: Queued, outcome: Outcome): void {
-    this.outcomes.set(item, { sent: this.sent.get(item), ...outcome });
+    const { outcomes, sent } = this.ensureRebuild();
+    outcomes.set(item, { sent: sent.get(item), ...outcome });
   }
 
   /** Removes edits from the queue. Returns the writes of those that neither the hub nor another tab has taken. */
@@ -209,7 +226,7 @@ export class Recovery {
     this.dropPaused();
     const open = this.outbox
       .take(matches)
-      .filter((item) => (this.outcomes.get(item)?.kind ?? "rejected") === "rejected");
+      .filter((item) => (this.outcomeOf(item)?.kind ?? "rejected") === "rejected");
     return open
       .map((item) => item.original ?? item)
       .flatMap(({ update, places }) =>
@@ -219,15 +236,15 @@ export class Recovery {
 
   /** Ends the current attempt, because its channel is gone. */
   interrupt(): void {
-    if (this.state.phase === "attempting") this.state = { phase: "due" };
+    if (this.attempt) this.begin({ wait: false });
   }
 
   /** Begins the rebuild for another part of the object. */
   viewChanged(): void {
-    this.former ??= this.confirmed.updates;
+    this.ensureRebuild("view_changed").former ??= this.confirmed.updates;
     this.confirmed.drop();
     // The new document may lack the places of the queued edits, so they are sent first.
-    this.begin({ wait: true, cause: "view_changed" });
+    this.begin({ wait: true });
   }
 
   /** Notes another client's update, which arrives during the rebuild. */
@@ -237,8 +254,9 @@ export class Recovery {
 
   /** Starts an attempt on the hub's state. Returns null if the confirmed state does not lead to that, so it must be downloaded. */
   start(copy: Copy, message: MessageOf<"subscribed">): Rebased | Trial | null {
-    const { confirmed, state } = this;
-    const paused = state.phase === "paused" ? state.rebase : null;
+    const { confirmed } = this;
+    const rebuild = this.ensureRebuild();
+    const paused = this.rebaseIn("paused");
     const { position, complete } = message;
     const [missing, clocks] = [
       message.missing.map(({ update }) => unmarked(update)),
@@ -247,14 +265,14 @@ export class Recovery {
     this.dropPaused();
     if (complete && !copy.compaction && paused?.rewind(missing) && paused.isAt(clocks)) {
       confirmed.extend(missing, position);
-      this.state = { phase: "attempting", rebase: paused };
+      rebuild.stage = { phase: "attempting", rebase: paused };
       return this.resume();
     }
     this.keepBase();
     const origin = this.originOf(copy, message);
     const view = viewOfDocument(copy.doc);
     if (view !== "" && view !== viewOf(clocks) && !origin.initial)
-      origin.former = this.former ??= confirmed.updates;
+      origin.former = rebuild.former ??= confirmed.updates;
     if (complete) confirmed.extend(missing, position);
     else confirmed.reset(missing, position);
     const hub = {
@@ -262,7 +280,7 @@ export class Recovery {
       updates: confirmed.updates,
       hasStorage: copy.hasStorage,
     };
-    this.state = { phase: "due" };
+    rebuild.stage = { phase: "due" };
     const result =
       complete && confirmed.hasLostDeletions()
         ? null
@@ -277,7 +295,7 @@ export class Recovery {
     const compactions = this.compactions.inStorage();
     const clocks = clocksAfter(this.outbox.items, Y.encodeStateVector(doc));
     const needsHub = this.outbox.items.some((item) => {
-      if (this.outcomes.has(item)) return false;
+      if (this.outcomeOf(item)) return false;
       const from = incarnationOf(item);
       if (from)
         return (
@@ -293,7 +311,7 @@ export class Recovery {
     this.keepBase();
     this.confirmed.drop();
     // Nothing is awaited, so there is no trial.
-    this.awaited = -1;
+    this.ensureRebuild().awaited = -1;
     return this.attemptOn(
       doc,
       { incarnation, updates: stored.confirmed(), isStored: true, hasStorage: true },
@@ -304,18 +322,19 @@ export class Recovery {
 
   /** Continues the attempt if the hub has accepted all edits of its last trial. */
   resume(): Rebased | Trial | null {
-    const { attempt, outbox, awaited } = this;
-    return attempt && !attempt.isWaiting
-      ? attempt.proceed({ items: outbox.items, awaited, base: this.earlier ?? [] })
-      : null;
+    const { attempt } = this;
+    if (!attempt || attempt.isWaiting) return null;
+    const { awaited, earlier } = this.rebuild!;
+    return attempt.proceed({ items: this.outbox.items, awaited, base: earlier ?? [] });
   }
 
   /** Sends the edits of a trial. */
   send({ items, steps }: Trial): void {
     if (items !== this.outbox.items) this.outbox.replace([...items]);
-    this.outcomes = this.attempt!.outcomes;
+    const rebuild = this.rebuild!;
+    rebuild.outcomes = this.attempt!.outcomes;
     for (const step of steps) {
-      this.sent.set(step.item, step);
+      rebuild.sent.set(step.item, step);
       if (!this.post(step.item, step.edit!)) return;
     }
   }
@@ -325,9 +344,10 @@ export class Recovery {
     { doc, state, queue, rejected, contested, translate }: Rebased,
     position: Position | null,
   ): Cause {
-    const { notices, cause } = this;
+    const { notices } = this;
+    const { cause } = this.rebuild!;
     this.confirmed.reset(state, position);
-    if (this.outbox.items.some((item) => this.outcomes.get(item)?.kind === "taken"))
+    if (this.outbox.items.some((item) => this.outcomeOf(item)?.kind === "taken"))
       notices.addFromOtherTabs();
     notices.addAll(rejected, cause === "refused" && this.attempt!.keepsIds ? doc : undefined);
     if (contested.elements.length > 0)
@@ -342,14 +362,8 @@ export class Recovery {
         translate,
       );
     this.outbox.replace(queue);
-    this.state = { phase: "idle" };
+    this.rebuild = null;
     this.hidesEdits = false;
-    this.cause = "refused";
-    this.awaited = -1;
-    this.former = this.earlier = null;
-    // The attempt may share the old map, and its succession is still to be read.
-    this.outcomes = new Map();
-    this.sent.clear();
     return cause;
   }
 
@@ -362,34 +376,33 @@ export class Recovery {
     clocks?: Map<number, number>,
   ): Rebased | Trial | null {
     const { outbox } = this;
-    for (const past of outbox.restoreOriginals((item) => !this.outcomes.has(item)))
+    const rebuild = this.rebuild!;
+    for (const past of outbox.restoreOriginals((item) => !this.outcomeOf(item)))
       this.settle(past, { kind: "taken" });
     outbox.leaveOtherViews({ before: viewOfDocument(before), now: view });
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || outbox.items.some(({ unapplied }) => unapplied))
-      this.awaited = -1;
+      rebuild.awaited = -1;
     const rebase = new Rebase(
       before,
       { ...hub, ...this.policy, url: this.notices.url },
       outbox.items,
-      this.outcomes,
+      rebuild.outcomes,
       origin,
     );
-    this.state =
+    rebuild.stage =
       clocks && !rebase.isAt(clocks) ? { phase: "due" } : { phase: "attempting", rebase };
     return this.resume();
   }
 
   /** Finds how the document's IDs relate to the hub's. Rejects the edits that cannot be placed at all, and queues what the hub has lost. */
-  private originOf(
-    { doc, creation, compaction, mayWrite, bytesMax, isNew }: Copy,
-    message: MessageOf<"subscribed">,
-  ): Origin {
+  private originOf(copy: Copy, message: MessageOf<"subscribed">): Origin {
+    const { doc, creation, compaction } = copy;
     const { outbox, notices } = this;
     const { url } = notices;
     const origin = this.originOfEdits(this.compactions, message.position.incarnation);
     if (creation || notices.replacing || compaction)
-      this.cause = creation || notices.replacing ? "recreated" : "compacted";
+      this.rebuild!.cause = creation || notices.replacing ? "recreated" : "compacted";
     if (creation?.orOpen) {
       const whyLost = conflict(
         "depends_on_refused",
@@ -436,16 +449,7 @@ export class Recovery {
       // Views stay attached to equal content.
       return { ...origin, initial: doc };
     }
-    const hubState = compaction
-      ? Y.encodeStateVector(compaction.ids!.clocks)
-      : message.state_vector;
-    const edits = outbox.items.filter((item) => !otherIncarnation(item));
-    if (compaction && isNew && mayWrite) {
-      // A document from elsewhere does not say which of its edits the hub has acknowledged.
-      outbox.addMissing(doc, hubState, { own: true, bytesMax });
-    } else if ((compaction || mayWrite) && hasMore(doc, hubState, edits)) {
-      outbox.prepend(beyond(doc, hubState, edits), { own: false, bytesMax });
-    }
+    this.queueMissing(copy, message);
     if (!compaction) return origin;
     origin.maps.set("", compaction.ids!);
     return {
@@ -457,11 +461,29 @@ export class Recovery {
     };
   }
 
+  /** Queues the content of the document that neither the hub nor the queue has. */
+  private queueMissing(
+    { doc, compaction, mayWrite, bytesMax, isNew }: Copy,
+    message: MessageOf<"subscribed">,
+  ): void {
+    const { outbox } = this;
+    const hubState = compaction
+      ? Y.encodeStateVector(compaction.ids!.clocks)
+      : message.state_vector;
+    const edits = outbox.items.filter((item) => !otherIncarnation(item));
+    if (compaction && isNew && mayWrite) {
+      // A document from elsewhere does not say which of its edits the hub has acknowledged.
+      outbox.addMissing(doc, hubState, { own: true, bytesMax });
+    } else if ((compaction || mayWrite) && hasMore(doc, hubState, edits)) {
+      outbox.prepend(beyond(doc, hubState, edits), { own: false, bytesMax });
+    }
+  }
+
   /** An origin with the maps for other tabs' edits of earlier incarnations. Rejects the edits for which there is none. */
   private originOfEdits(compactions: Compactions, hubIncarnation: string): Origin {
     const maps = new Map<string, IdMap>();
     const unmapped = this.abandon(new Y.Doc(), (item) => {
-      const incarnation = this.outcomes.has(item) ? otherIncarnation(item) : incarnationOf(item);
+      const incarnation = this.outcomeOf(item) ? otherIncarnation(item) : incarnationOf(item);
       if (!incarnation || incarnation === hubIncarnation) return false;
       const ids = compactions.get(incarnation, hubIncarnation)?.ids;
       if (ids) maps.set(incarnation, ids);

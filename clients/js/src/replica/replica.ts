@@ -620,8 +620,8 @@ export class Replica {
     if (partly || reaction === "rebuild") ++item.setbacks;
     const isResent =
       reaction === "rebuild" || (reaction === "divide" && this.outbox.split(item, this.doc));
-    if (!isResent) this.recovery.settle(item, { kind: "rejected", error, paths, partly });
     if (!meetsRival(reason)) undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
+    if (!isResent) this.recovery.settle(item, { kind: "rejected", error, paths, partly });
     this.rebuild({ wait: !meetsRival(reason), isRejection: true });
   }
 
