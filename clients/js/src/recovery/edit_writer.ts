@@ -150,7 +150,7 @@ export class EditWriter {
 
   /** Returns whether the new document has all of the content of `struct` now. */
   private insert(struct: Y.Item, edit: Edit, transaction: Y.Transaction): boolean {
-    const { before, doc, ids, targets, context } = this.docs;
+    const { before, ids } = this.docs;
     if (struct.content instanceof Y.ContentDeleted) {
       // A tombstone is not made, but its target leads to that of the value behind it. Its container may be new.
       if (!itemAt(before, struct.id)) this.docs.targetOf(struct, edit);
@@ -177,21 +177,32 @@ export class EditWriter {
       const content = clock > restClock ? rest.splice(clock - restClock) : rest;
       if (end < struct.id.clock + struct.length)
         [rest, restClock] = [content.splice(end - clock), end];
-      const id = ids.allocate(old);
-      const state = Y.getState(doc.store, id.client);
-      if (id.clock > state)
-        new Y.GC(Y.createID(id.client, state), id.clock - state).integrate(transaction, 0);
-      const { parent, key, left } = target;
-      const right =
-        key !== null ? null : left ? targets.beside(left, "right") : (parent._start?.id ?? null);
-      if (key !== null && left && !Y.compareIDs(left, struct.origin && ids.find(struct.origin)))
-        this.isBlind = true;
-      context.made.add(id);
-      const item = new Y.Item(id, null, left, null, right, parent, key, content);
-      item.getMissing(transaction, doc.store); // finds the neighbours by their IDs
-      item.integrate(transaction, 0);
+      this.integrate(struct, old, content, target, transaction);
     }
     return complete;
+  }
+
+  /** Puts `content` at a target in the new document. It is the part of `struct` that begins at the unit `old`. */
+  private integrate(
+    struct: Y.Item,
+    old: Y.ID,
+    content: Y.Item["content"],
+    { parent, key, left }: Target,
+    transaction: Y.Transaction,
+  ): void {
+    const { doc, ids, targets, context } = this.docs;
+    const id = ids.allocate(old);
+    const state = Y.getState(doc.store, id.client);
+    if (id.clock > state)
+      new Y.GC(Y.createID(id.client, state), id.clock - state).integrate(transaction, 0);
+    const right =
+      key !== null ? null : left ? targets.beside(left, "right") : (parent._start?.id ?? null);
+    if (key !== null && left && !Y.compareIDs(left, struct.origin && ids.find(struct.origin)))
+      this.isBlind = true;
+    context.made.add(id);
+    const item = new Y.Item(id, null, left, null, right, parent, key, content);
+    item.getMissing(transaction, doc.store); // finds the neighbours by their IDs
+    item.integrate(transaction, 0);
   }
 
   /** Whether a member is set again. That displaces its value at the hub. */

@@ -58,18 +58,23 @@ export function hasDependents(update: Uint8Array, doc: Y.Doc, queue: readonly Qu
   );
 }
 
+/** Whether deleting what the update inserts is enough to undo it. */
+function mayDeleteInPlace(reason: string, update: Update, situation: Situation): boolean {
+  const needsRebuild =
+    update.viaView ||
+    situation.hasStorage ||
+    situation.rebuilding ||
+    reason === "depends_on_refused";
+  return !needsRebuild && !situation.hasDependents();
+}
+
 export function reactionTo(
   { code, reason, correction }: Answer,
   update: Update,
   situation: Situation,
 ): Reaction {
   if (situation.waitsForOthers ?? correction === CORRECTION.none) return "retry";
-  const needsRebuild =
-    update.viaView ||
-    situation.hasStorage ||
-    situation.rebuilding ||
-    reason === "depends_on_refused";
-  if (correction === CORRECTION.deletes && !needsRebuild && !situation.hasDependents())
+  if (correction === CORRECTION.deletes && mayDeleteInPlace(reason, update, situation))
     return "delete in place";
   const isPassing = meetsRival(reason) || reason === "depends_on_refused";
   if (isPassing && !update.restores && update.setbacks < SETBACKS_MAX) return "rebuild";

@@ -377,24 +377,27 @@ export class Rebase {
     return this.undone.get(authorOf(item))?.changes(item) ?? false;
   }
 
+  /** Whether the `outcome` of `item` no longer holds. */
+  private isOutdated(outcome: Outcome, item: Queued): boolean {
+    if (outcome.kind === "taken") {
+      const isElsewhere = outcome.into && outcome.into !== this.hub.incarnation;
+      // The other tab may have cancelled an undo while its removal was on the way from this one.
+      return !!(isElsewhere || (item.restored && item.wasSent));
+    }
+    // A hub that was restored from a backup may have lost what it accepted.
+    return (
+      (outcome.kind === "accepted" || outcome.partly) &&
+      idsOf((outcome.sent?.edit ?? item).update).some(
+        ({ client, to }) => to > Y.getState(this.doc.store, client),
+      )
+    );
+  }
+
   /** Corrects the outcome of `item` by what the hub's state shows. */
   private revise(item: Queued): void {
     const { doc, outcomes } = this;
     const outcome = outcomes.get(item);
-    // A hub that was restored from a backup may have lost what it accepted.
-    const wasStored =
-      outcome?.kind === "accepted" || (outcome?.kind === "rejected" && outcome.partly);
-    if (
-      wasStored &&
-      idsOf((outcome.sent?.edit ?? item).update).some(
-        ({ client, to }) => to > Y.getState(doc.store, client),
-      )
-    )
-      outcomes.delete(item);
-    if (outcome?.kind === "taken" && outcome.into && outcome.into !== this.hub.incarnation)
-      outcomes.delete(item);
-    // The other tab may have cancelled an undo while its removal was on the way from this one.
-    if (outcome?.kind === "taken" && item.restored && item.wasSent) outcomes.delete(item);
+    if (outcome && this.isOutdated(outcome, item)) outcomes.delete(item);
     if (
       outcomes.has(item) ||
       item.restores ||

@@ -16,7 +16,7 @@ import type { AbsentUnits } from "./absent_units.js";
 import type { DocumentPair } from "./document_pair.js";
 import { uneditedUnits } from "./dropped_defaults.js";
 import { RivalValues, UNPLACED } from "./rival_values.js";
-import type { Type } from "./targets.js";
+import type { Target, Type } from "./targets.js";
 
 export class RivalMerges {
   private readonly rivals: RivalValues;
@@ -40,7 +40,7 @@ export class RivalMerges {
 
   /** Makes the tentative units of `edit` yield to their rivals. Returns how many rivals there are. */
   yieldToRivals(edit: Edit, structs: Y.Item[], ds: Deletions): number {
-    const { before, ids, targets } = this.docs;
+    const { before, ids } = this.docs;
     let found = 0;
     let within: StructFinder | undefined;
     const creations = new Map(
@@ -63,9 +63,7 @@ export class RivalMerges {
       const target =
         creation || Y.isDeleted(replacements, id) ? this.docs.targetOf(struct, edit, id) : null;
       if (!target) continue;
-      // A converted string may have yielded to the rival's text, which its deletion must not remove.
-      if (creation?.was !== undefined && target.key !== null && targets.rivals.has(target.parent))
-        ids.give(struct.origin!, null);
+      this.spareText(struct, creation, target);
       const rival =
         target.key === null
           ? this.rivals.ofElement(struct, target.parent, tombstones)
@@ -92,6 +90,13 @@ export class RivalMerges {
       last.deleted ||
       (last !== old && isContainer && Y.isDeleted(this.docs.context.queue.tentative, last.id))
     );
+  }
+
+  /** A string that `struct` converts may have yielded to the rival's text, which its deletion must not remove. */
+  private spareText(struct: Y.Item, creation: Creation | undefined, { parent, key }: Target): void {
+    const { ids, targets } = this.docs;
+    if (creation?.was !== undefined && key !== null && targets.rivals.has(parent))
+      ids.give(struct.origin!, null);
   }
 
   private merge(

@@ -40,27 +40,7 @@ export class RivalValues {
     const { ids, targets, before } = this;
     const { id, origin, rightOrigin } = struct;
     const { tentative } = this.context.queue;
-    if (!itemAt(before, id)) {
-      // Without the old document, the state of the first element that the edit replaced is the only sign.
-      let first = origin;
-      while (first && tombstones.has(idKey(first))) {
-        const tombstone = tombstones.get(idKey(first))!;
-        // No other client can have replaced an element that this edit inserted.
-        if ((startOfRange(tentative, first) ?? Infinity) > tombstone.id.clock) return undefined;
-        first = tombstone.origin;
-      }
-      if (first && ids.cancelled.has(idKey(first)) && !targets.item(first)?.deleted)
-        return undefined;
-      if (
-        !first ||
-        (targets.item(first)?.deleted === false && !ids.yields(first.client, first.clock))
-      )
-        return undefined;
-      if (ids.isDropped(first) || ids.yields(first.client, first.clock)) return null;
-      const [left, right] = [ids.find(first), rightOrigin && ids.find(rightOrigin)];
-      if (left) return this.valueInPlace(list, left, right);
-      return UNPLACED;
-    }
+    if (!itemAt(before, id)) return this.ofUnappliedElement(struct, list, tombstones);
     const isLocal = (each: Y.ID): boolean => !ids.find(each) && each.clock >= ids.end(each.client);
     const old = replacedBy(before, origin, (each) => {
       const first = isLocal(each) ? startOfRange(tentative, each) : null;
@@ -76,6 +56,32 @@ export class RivalValues {
     const right =
       rightOrigin && (ids.find(rightOrigin) ?? targets.nearest(rightOrigin, "right", list));
     return this.valueInPlace(list, left, right);
+  }
+
+  /** As `ofElement`, for a struct that the old document lacks. The state of the first element that the edit replaced is the only sign. */
+  private ofUnappliedElement(
+    { origin, rightOrigin }: Y.Item,
+    list: Type,
+    tombstones: Map<string, Y.Item>,
+  ): unknown {
+    const { ids, targets } = this;
+    const { tentative } = this.context.queue;
+    let first = origin;
+    while (first && tombstones.has(idKey(first))) {
+      const tombstone = tombstones.get(idKey(first))!;
+      // No other client can have replaced an element that this edit inserted.
+      if ((startOfRange(tentative, first) ?? Infinity) > tombstone.id.clock) return undefined;
+      first = tombstone.origin;
+    }
+    if (!first) return undefined;
+    const isDeleted = targets.item(first)?.deleted;
+    if (ids.cancelled.has(idKey(first)) && !isDeleted) return undefined;
+    if (ids.yields(first.client, first.clock)) return null;
+    if (isDeleted === false) return undefined;
+    if (ids.isDropped(first)) return null;
+    const [left, right] = [ids.find(first), rightOrigin && ids.find(rightOrigin)];
+    if (left) return this.valueInPlace(list, left, right);
+    return UNPLACED;
   }
 
   /** The live value that stands for the deleted element `left`, which `right` had followed, or undefined. */

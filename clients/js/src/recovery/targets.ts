@@ -164,23 +164,32 @@ export class Targets {
     );
     const earlier = origin && this.behind(origin);
     const neighbour = left ?? right;
-    const place =
-      origin || struct.rightOrigin
-        ? stored
-        : { parent: struct.parent as Place["parent"], key: struct.parentSub };
     const { parent, key } = neighbour
       ? { parent: neighbour.parent as Type, key: neighbour.parentSub }
-      : (earlier ??
-        (struct.rightOrigin && this.behind(struct.rightOrigin)) ?? {
-          parent: this.typeOf(place?.parent ?? null),
-          key: place?.key ?? null,
-        });
+      : (earlier ?? this.containerOf(struct, origin, stored));
     if (!parent || parent._item?.deleted) return null;
     if (key !== null) return entry(parent, key);
     if (left) return { parent, key, left: this.ids.find(origin!) };
     if (right)
       return { parent, key, left: this.beside(this.ids.find(struct.rightOrigin!)!, "left") };
     return earlier ?? { parent, key, left: origin || !struct.rightOrigin ? lastOf(parent) : null };
+  }
+
+  /** Where a struct goes if the new document has neither neighbour, and its `origin` is not remembered. */
+  private containerOf(
+    struct: Y.Item,
+    origin: Y.ID | null,
+    stored?: Place,
+  ): { parent: Type | null; key: string | null } {
+    const { rightOrigin } = struct;
+    const later = rightOrigin && this.behind(rightOrigin);
+    if (later) return later;
+    // An update names the parent only of a struct without origins.
+    const place =
+      origin || rightOrigin
+        ? stored
+        : { parent: struct.parent as Place["parent"], key: struct.parentSub };
+    return { parent: this.typeOf(place?.parent ?? null), key: place?.key ?? null };
   }
 }
 

@@ -67,6 +67,30 @@ const ALL: WriteFilter = { inserted: () => true, deleted: () => true };
 /** Locates a struct whose place the document does not know. */
 export type Locator = (struct: Y.Item) => (Location & Pick<Place, "key">) | undefined;
 
+/** The selected insertions by their place. */
+interface Nesting {
+  /** What is inside a selected insertion, by the ID of that container. */
+  children: Map<string, Insertion[]>;
+  /** The content that is inside no other. Each is one write. */
+  outermost: Insertion[];
+  /** The formats in texts that existed before. */
+  formats: Insertion[];
+}
+
+function nestingOf(insertions: Insertion[], selected: Set<string>): Nesting {
+  const children = new Map<string, Insertion[]>();
+  const outermost: Insertion[] = [];
+  const formats: Insertion[] = [];
+  for (const insertion of insertions) {
+    const parent = insertion.parent instanceof Y.ID ? idKey(insertion.parent) : "";
+    if (selected.has(parent))
+      (children.get(parent) ?? children.set(parent, []).get(parent)!).push(insertion);
+    else if (selected.has(idKey(insertion.struct.id)))
+      (insertion.struct.countable ? outermost : formats).push(insertion);
+  }
+  return { children, outermost, formats };
+}
+
 /** The writes of `update`, which `doc` has applied. */
 export function writesOf(
   update: Uint8Array,
@@ -91,16 +115,7 @@ export function writesOf(
       .filter(({ struct }) => filter.inserted(struct.id, struct.length))
       .map(({ struct }) => idKey(struct.id)),
   );
-  const children = new Map<string, Insertion[]>();
-  const outermost: Insertion[] = [];
-  const formats: Insertion[] = [];
-  for (const insertion of insertions) {
-    const parent = insertion.parent instanceof Y.ID ? idKey(insertion.parent) : "";
-    if (selected.has(parent))
-      (children.get(parent) ?? children.set(parent, []).get(parent)!).push(insertion);
-    else if (selected.has(idKey(insertion.struct.id)))
-      (insertion.struct.countable ? outermost : formats).push(insertion);
-  }
+  const { children, outermost, formats } = nestingOf(insertions, selected);
 
   const paths = new Paths(doc);
   const { structs, ds } = decoded;

@@ -10,6 +10,11 @@ function isSimple(value: unknown): value is string | number | boolean {
   return typeof value === "string" || typeof value === "number" || typeof value === "boolean";
 }
 
+/** Whether a member can go from `old` to `value` without a plan, since neither has content. */
+function isSimpleChange(old: unknown, value: unknown): value is string | number | boolean {
+  return isSimple(value) && (isSimple(old) || old === undefined || old === null);
+}
+
 /** The most keys, with deleted ones, that are read from the shared map itself. */
 const SCANNED_KEYS_MAX = 64;
 
@@ -51,8 +56,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
       return tree.writeText(old, value, () => this.store(key, value));
     if (typeof value === "string" && isXml(old) && value !== old.toString())
       return this.overwrite(key, value, true);
-    if (!isSimple(value) || !(isSimple(old) || old === undefined || old === null))
-      return this.overwrite(key, value, whole);
+    if (!isSimpleChange(old, value)) return this.overwrite(key, value, whole);
     const change = (): void => tree.log.hot.set(type, key, value);
     if (tree.writer.writeQuietly(type, change)) this.store(key, value);
     else tree.write(change, () => this.store(key, value), "scalar");

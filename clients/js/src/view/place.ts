@@ -41,15 +41,17 @@ function find(node: ViewNode): ViewNode | undefined {
   const at = (): ViewNode | undefined =>
     nodeOf(Reflect.get(holder.target, (node.parent ? parent.keyOf(node) : node.former!.key) ?? ""));
   if (!Array.isArray(holder.target)) return at();
-  if (!node.parent) {
-    while (node.former!.successor?.former?.successor)
-      node.former!.successor = node.former!.successor.former.successor;
-    return node.former!.successor && find(node.former!.successor);
-  }
+  if (!node.parent) return findSuccessor(node.former!);
   if (holder.type && holder.type === parent.lastType) return undefined; // the list stayed, and lost the element
   const candidate = at();
   if (candidate && sameKey(candidate.target, node.target) !== false) return candidate;
   return holder.children().find((child) => sameKey(child.target, node.target));
+}
+
+/** The node in the place of an element that has left its list. Shortens the chain of its replacements. */
+function findSuccessor(former: NonNullable<ViewNode["former"]>): ViewNode | undefined {
+  while (former.successor?.former?.successor) former.successor = former.successor.former.successor;
+  return former.successor && find(former.successor);
 }
 
 function ancestorOf(node: ViewNode): ViewNode[] {

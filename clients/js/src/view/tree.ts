@@ -377,21 +377,14 @@ export class ViewTree {
     const source = sourceOf(given);
     if (source) this.edits.inserted(source);
     const list = shared instanceof Y.Array || Array.isArray(shared);
-    // A Yjs type or a typed form is no guide to the content.
-    const guide =
-      isContainer(given) && Array.isArray(given) === list && (original || !isTyped(given))
-        ? (original?.target ?? given)
-        : undefined;
+    const guide = guideOf(given, original, list);
     const node: ViewNode =
       guide && original && !original.attached
         ? original
         : list
           ? new ListNode(this)
           : new MapNode(this);
-    if (original?.attached) {
-      if (copies.size === 0) queueMicrotask(() => copies.clear());
-      copies.set(original, node);
-    }
+    if (original?.attached) noteCopy(original, node);
     node.lastKey = key;
     this.attach(node, shared, parent, guide);
     return node.object;
@@ -615,4 +608,21 @@ function unitsOf(transaction: Y.Transaction): Units[] {
 function bind(node: ViewNode, type: Container): void {
   node.type = node.lastType = type;
   (type as Bound)[NODE] = node;
+}
+
+/** Remembers for this turn that `copy` was made from `original`. */
+function noteCopy(original: ViewNode, copy: ViewNode): void {
+  if (copies.size === 0) queueMicrotask(() => copies.clear());
+  copies.set(original, copy);
+}
+
+/** What shows the content that a write made from `given`, whose node is `original`. A Yjs type or a typed form does not. */
+function guideOf(
+  given: unknown,
+  original: ViewNode | undefined,
+  isList: boolean,
+): object | undefined {
+  return isContainer(given) && Array.isArray(given) === isList && (original || !isTyped(given))
+    ? (original?.target ?? given)
+    : undefined;
 }

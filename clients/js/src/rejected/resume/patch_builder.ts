@@ -221,7 +221,8 @@ export class PatchBuilder {
       : { identity, names: memberNamesOf(value, this.before), others: others.length };
   }
 
-  private memberEdit(type: Type, key: string): MemberEdit {
+  /** The items of a member that the edit has removed and set. */
+  private changeOf(type: Type, key: string): [old: Y.Item | undefined, now: Y.Item | undefined] {
     const { before, after } = this;
     // A later edit, which the hub has accepted, may have overwritten both.
     let [old, now]: (Y.Item | undefined)[] = [];
@@ -229,6 +230,12 @@ export class PatchBuilder {
       if (before.shows(item) && !after.shows(item)) old ??= item;
       if (after.shows(item) && !before.shows(item) && item.countable) now ??= item;
     }
+    return [old, now];
+  }
+
+  private memberEdit(type: Type, key: string): MemberEdit {
+    const { after } = this;
+    const [old, now] = this.changeOf(type, key);
     if (!now) return { type: "delete", key };
     const [was, value] = [valueOf(old), valueOf(now)];
     if (typeof value === "number" && isTotal(key)) {

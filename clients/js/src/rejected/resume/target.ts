@@ -19,6 +19,12 @@ export const textChanged = (at: string): SynclineError =>
 export const ambiguous = (what: string): SynclineError =>
   new SynclineError(409, "ambiguous_key", `${CANNOT} ${what} does not identify one record`);
 
+/** Whether a missing node may be put into `holder`: a removed record, or with `mayCreate` a new list. It must displace nothing. */
+function mayPut({ step, kind, restore }: PatchNode, holder: Type, mayCreate: boolean): boolean {
+  const isFree = typeof step === "string" && !CURRENT.member(holder, step);
+  return restore ? typeof step === "number" || isFree : mayCreate && kind === "array" && isFree;
+}
+
 /** The place of one node of a patch. */
 export class Target {
   /** Its recorded path, for messages. */
@@ -52,11 +58,10 @@ export class Target {
   /** Returns the type, and puts a removed record back for that. `mayCreate`: a missing list is made. Throws 404 and 409. */
   require(mayCreate = false): Type {
     if (this.type) return this.type;
-    const { step, kind, restore, lookup, outline } = this.node;
+    const { step, restore, lookup, outline } = this.node;
     const holder = this.parent!.require(restore !== undefined);
     if ((this.type = this.find(holder))) return this.type;
-    const isFree = typeof step === "string" && !CURRENT.member(holder, step);
-    if (!(restore ? typeof step === "number" || isFree : mayCreate && kind === "array" && isFree)) {
+    if (!mayPut(this.node, holder, mayCreate)) {
       throw new SynclineError(
         404,
         "not_found",

@@ -176,26 +176,13 @@ export class Plan {
       return stored;
     }
     if (isTypedOver(given, stored)) return this.typed(stored, shown, given, at);
-    if (
-      node?.type instanceof Y.Map &&
-      isPlain(given) &&
-      !changesKind(node.target as Members, given as Members)
-    )
-      this.map(node as MapNode, given as Members, at, base);
+    if (mergesInto(node, given)) this.map(node as MapNode, given as Members, at, base);
     else if (node?.type instanceof Y.Array && Array.isArray(given))
       this.list(node as ListNode, given, at, base);
     else if (isText(stored) && typeof given === "string") {
       // A copy from toJSON() has no characters for embeds.
       if (given !== stored.toString()) this.text(stored, given);
-    } else if (
-      isXml(stored)
-        ? given !== stored.toString()
-        : stored instanceof Y.AbstractType ||
-          given instanceof Y.AbstractType ||
-          !equal(stored, given, targetOf)
-    ) {
-      return this.kinds.convertOver(given, at, stored);
-    }
+    } else if (differs(stored, given)) return this.kinds.convertOver(given, at, stored);
     return stored;
   }
 
@@ -420,5 +407,24 @@ function isOtherTuple(shown: unknown, given: unknown): boolean {
   const base = readings.baseOf(now, node);
   return (
     !base || (base.series !== undefined && base.values !== now && base.values.length === now.length)
+  );
+}
+
+/** Whether `node` is a shared map that can take `given` member by member. */
+function mergesInto(node: ViewNode | undefined, given: unknown): boolean {
+  return (
+    node?.type instanceof Y.Map &&
+    isPlain(given) &&
+    !changesKind(node.target as Members, given as Members)
+  );
+}
+
+/** Whether `given` must replace a `stored` value that cannot be changed in place. */
+function differs(stored: unknown, given: unknown): boolean {
+  if (isXml(stored)) return given !== stored.toString();
+  return (
+    stored instanceof Y.AbstractType ||
+    given instanceof Y.AbstractType ||
+    !equal(stored, given, targetOf)
   );
 }
