@@ -1,15 +1,36 @@
 // @ts-check
-// Shortens the names of `private` members in the compiled ES modules, which a program's minifier cannot do.
+// Shortens the member names of internal classes in the compiled ES modules, which a program's minifier cannot do.
 // docs/internals/decisions/0119-npm-package.md has the conditions under which a name is safe to change.
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { build } from "esbuild";
 import ts from "typescript";
 
-/** Private members that tests read. */
-const READ_BY_TESTS = ["confirmed", "outbox", "recovery", "wire"];
+/** Members of internal classes that tests use. */
+const READ_BY_TESTS = [
+  "busy",
+  "confirmed",
+  "forbidding",
+  "frozen",
+  "isAt",
+  "isValid",
+  "judges",
+  "member",
+  "outbox",
+  "proceed",
+  "read",
+  "recovery",
+  "replaced",
+  "rewind",
+  "runsIn",
+  "takeBack",
+  "watchers",
+  "wire",
+];
 /** The declarations of JavaScript, the DOM and Yjs. */
 const FOREIGN_TYPES = /node_modules\/(typescript|yjs|y-protocols|lib0)\//;
+/** Frequent letters come first, and compress best. */
+const LETTERS = [..."etnrsioacldhupfmgybwvk"];
 
 const config = ts.parseJsonConfigFileContent(
   JSON.parse(readFileSync("tsconfig.json", "utf8")),
@@ -29,36 +50,49 @@ function nodesIn(root) {
   return nodes;
 }
 
-/** The classes whose members can meet those of a subclass: the exported ones, and all base classes. */
-function openClasses() {
-  const exported = sources
+/** @param {ts.Type[]} types */
+const declarationsOf = (types) =>
+  new Set(types.flatMap((type) => type.getSymbol()?.declarations ?? []));
+
+/** The exported classes and their ancestors. A program's subclass must not meet a short name. */
+function publicClasses() {
+  const types = sources
     .filter((file) => resolve(dirname(file.fileName)) === resolve("src"))
     .flatMap((file) => checker.getSymbolAtLocation(file) ?? [])
     .flatMap((entryPoint) => checker.getExportsOfModule(entryPoint))
     .map((symbol) => checker.getDeclaredTypeOfSymbol(symbol));
-  const bases = sources
-    .flatMap(nodesIn)
-    .filter(ts.isExpressionWithTypeArguments)
-    .map((base) => checker.getTypeAtLocation(base));
-  return new Set([...exported, ...bases].flatMap((type) => type.getSymbol()?.declarations ?? []));
+  for (const type of types) types.push(...(type.getBaseTypes() ?? []));
+  return declarationsOf(types);
 }
 
-const open = openClasses();
+const exported = publicClasses();
+const bases = declarationsOf(
+  sources
+    .flatMap(nodesIn)
+    .filter(ts.isExpressionWithTypeArguments)
+    .map((base) => checker.getTypeAtLocation(base)),
+);
+
+/** @param {ts.Declaration} member */
+const ownerOf = (member) => (ts.isParameter(member) ? member.parent.parent : member.parent);
 
 /**
- * Whether this declares a member of one of the client's classes that is not open.
+ * Whether this declares a member of one of the client's classes that is not exported.
  * @param {ts.Declaration} declaration
  */
 function isInternal(declaration) {
-  const owner = ts.isParameter(declaration) ? declaration.parent.parent : declaration.parent;
+  const owner = ownerOf(declaration);
   return (
-    !declaration.getSourceFile().isDeclarationFile && ts.isClassLike(owner) && !open.has(owner)
+    !declaration.getSourceFile().isDeclarationFile && ts.isClassLike(owner) && !exported.has(owner)
   );
 }
 
-/** @param {ts.Declaration} declaration */
-const isPrivate = (declaration) =>
-  ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Private;
+/**
+ * Whether no other module can use this member, or add one beside it.
+ * @param {ts.Declaration} member
+ */
+const isLocal = (member) =>
+  ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private && !bases.has(ownerOf(member));
 
 /**
  * The declarations of the property that `name` stands for: none if they are unknown, and null if it is no property.
@@ -84,54 +118,104 @@ function propertyAt(name) {
   return isMember && parent.name === name ? [parent] : null;
 }
 
-/** The strings of the client, and the properties that are not internal. */
-const reserved = new Set(READ_BY_TESTS);
-/** @type {Map<ts.SourceFile, string[]>} The names that a module uses only for private members. */
-const candidates = new Map();
-for (const file of program.getSourceFiles()) {
-  if (file.isDeclarationFile && !FOREIGN_TYPES.test(file.fileName)) continue;
-  const [own, shared] = [new Set(), new Set()];
-  for (const node of nodesIn(file)) {
-    if (ts.isStringLiteralLike(node) && !file.isDeclarationFile) reserved.add(node.text);
-    if (!ts.isIdentifier(node)) continue;
-    const declarations = propertyAt(node);
-    if (!declarations) continue;
-    if (declarations.length === 0 || !declarations.every(isInternal)) reserved.add(node.text);
-    else (declarations.every(isPrivate) ? own : shared).add(node.text);
-  }
-  candidates.set(
-    file,
-    [...own].filter((name) => !shared.has(name)),
-  );
+/**
+ * The strings by which `node` may name a property: `a[key]`, `key in a`, `Reflect.get(a, key)` and the like.
+ * @param {ts.Node} node
+ */
+function quotedKeysAt(node) {
+  /** @type {ts.Expression[]} */
+  const keys = [];
+  if (ts.isElementAccessExpression(node)) keys.push(node.argumentExpression);
+  if (ts.isComputedPropertyName(node)) keys.push(node.expression);
+  if (ts.isBinaryExpression(node) && node.operatorToken.kind === ts.SyntaxKind.InKeyword)
+    keys.push(node.left);
+  if (ts.isCallExpression(node) && /^(Object|Reflect)\.\w+$/.test(node.expression.getText()))
+    keys.push(...node.arguments.slice(1, 2));
+  if (
+    ts.isStringLiteral(node) &&
+    ts.isObjectLiteralElement(node.parent) &&
+    node.parent.name === node
+  )
+    return [node.text];
+  return keys
+    .map((key) => checker.getTypeAtLocation(key))
+    .map((type) => checker.getBaseConstraintOfType(type) ?? type)
+    .flatMap((type) => (type.isUnion() ? type.types : type))
+    .flatMap((type) => (type.isStringLiteral() ? type.value : []));
 }
 
 /**
- * The short names that `file` neither uses nor inherits. Frequent letters come first, and compress best.
- * @param {ts.SourceFile} file
+ * The keys that `node` copies, if it calls `Object.assign`. That can set a private member of another module.
+ * @param {ts.Node} node
  */
-function* freeNames(file) {
-  const nodes = nodesIn(file);
-  const members = nodes
-    .filter(ts.isClassLike)
-    .flatMap((type) => checker.getTypeAtLocation(type).getProperties());
-  const taken = new Set([
-    ...members.map(({ name }) => name),
-    ...nodes
-      .filter(ts.isIdentifier)
-      .filter(propertyAt)
-      .map(({ text }) => text),
-  ]);
-  for (let round = 0; ; ++round)
-    yield* [..."etnrsioacldhupfmgybwvk"]
-      .map((letter) => letter + (round || ""))
-      .filter((name) => !taken.has(name));
+function assignedKeysAt(node) {
+  if (!ts.isCallExpression(node) || node.expression.getText() !== "Object.assign") return [];
+  return node.arguments
+    .slice(1)
+    .flatMap((source) => checker.getTypeAtLocation(source).getProperties())
+    .map(({ name }) => name);
 }
 
-// Only its own module can use a private member, so every module gets the same few letters.
-for (const [file, all] of candidates) {
-  const names = all.filter((name) => !reserved.has(name));
-  if (names.length === 0) continue;
-  const free = freeNames(file);
+/** The names that may mean any property, because the compiler does not check their use. */
+const reserved = new Set(READ_BY_TESTS);
+/** The names of the properties that are not members of internal classes. */
+const external = new Set();
+/** @type {Map<ts.SourceFile, { local: string[], shared: string[] }>} The names that a module uses only for local members, and its other ones. */
+const modules = new Map();
+for (const file of program.getSourceFiles()) {
+  if (file.isDeclarationFile && !FOREIGN_TYPES.test(file.fileName)) continue;
+  const [local, shared] = [new Set(), new Set()];
+  for (const node of nodesIn(file)) {
+    for (const key of [...quotedKeysAt(node), ...assignedKeysAt(node)]) reserved.add(key);
+    if (!ts.isIdentifier(node)) continue;
+    const declarations = propertyAt(node);
+    if (!declarations) continue;
+    if (declarations.length === 0) reserved.add(node.text);
+    if (!declarations.every(isInternal)) external.add(node.text);
+    (declarations.every((each) => isInternal(each) && isLocal(each)) ? local : shared).add(
+      node.text,
+    );
+  }
+  if (!file.isDeclarationFile)
+    modules.set(file, {
+      local: [...local].filter((name) => !shared.has(name)),
+      shared: [...shared],
+    });
+}
+
+/**
+ * Gives each of `names` the next of the `short` ones that is not `taken`.
+ * @param {Iterable<string>} names
+ * @param {string[]} short
+ * @param {Set<string>} taken
+ */
+function shorten(names, short, taken) {
+  const free = short.filter((name) => !taken.has(name) && !reserved.has(name));
+  const long = [...names].filter((name) => !reserved.has(name));
+  if (long.length > free.length) throw new Error(`too few short names for ${long.length} members`);
+  return new Map(long.map((name, index) => [name, free[index]]));
+}
+
+// A shared name is the same in all modules. It has two letters, so it never meets a local one.
+const sharedNames = new Set([...modules.values()].flatMap(({ shared }) => shared));
+const everywhere = shorten(
+  [...sharedNames].filter((name) => !external.has(name)),
+  LETTERS.flatMap((first) => [...LETTERS, ..."ETNRSIOACLDH"].map((second) => first + second)),
+  new Set([...external, ...[...modules.values()].flatMap(({ local }) => local)]),
+);
+
+// Only its own module can use a local member, so every module gets the same few letters.
+const letters = ["", 1, 2, 3].flatMap((round) => LETTERS.map((letter) => letter + round));
+for (const [file, { local, shared }] of modules) {
+  const members = nodesIn(file)
+    .filter(ts.isClassLike)
+    .flatMap((type) => checker.getTypeAtLocation(type).getProperties())
+    .map(({ name }) => name);
+  const names = new Map([
+    ...[...everywhere].filter(([name]) => shared.includes(name)),
+    ...shorten(local, letters, new Set([...members, ...shared])),
+  ]);
+  if (names.size === 0) continue;
   const [outfile] = ts.getOutputFileNames(config, file.fileName, false);
   await build({
     entryPoints: [outfile],
@@ -140,7 +224,7 @@ for (const [file, all] of candidates) {
     tsconfigRaw: {},
     sourcemap: true,
     sourcesContent: false,
-    mangleProps: new RegExp(`^(${names.join("|")})$`),
-    mangleCache: Object.fromEntries(names.map((name) => [name, String(free.next().value)])),
+    mangleProps: new RegExp(`^(${[...names.keys()].join("|")})$`),
+    mangleCache: Object.fromEntries(names),
   });
 }

@@ -1,5 +1,7 @@
 // @syncline/client: live data objects in browsers and Node.
 // Bundlers emit modules in the order of these lines, and this one compresses well.
+export { DataObject } from "./client/data_object.js";
+export type { Content, TransactOptions } from "./client/data_object.js";
 export { UndoHistory } from "./undo/undo_history.js";
 export { editorDocument } from "./editors/editor_document.js";
 export type { EditorDocument } from "./editors/editor_document.js";
@@ -19,8 +21,6 @@ export type { Description } from "./protocol/description.js";
 export type { Kick, Member, ObjectMembers } from "./protocol/members.js";
 export type { CreateOptions, Initial } from "./document/creation.js";
 export type { RevertOptions, RevertResult, Version, VersionId, VersionList, VersionQuery } from "./protocol/versions.js";
-export { DataObject } from "./client/data_object.js";
-export type { Content, TransactOptions } from "./client/data_object.js";
 export { Remote } from "./document/remote.js";
 export type { MayWrite } from "./protocol/metadata.js";
 export type { DataObjectEvents, Refusal } from "./rejected/events.js";
