@@ -15,6 +15,7 @@ const READ_BY_TESTS = [
   "isAt",
   "isValid",
   "judges",
+  "lineage",
   "member",
   "outbox",
   "proceed",

@@ -5,8 +5,8 @@ import { brotliCompressSync, gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import { repository } from "./support.mjs";
 
-/** About 1% above the figure in docs/reference/performance.md. Change both together. */
-const GZIPPED_BYTES_MAX = 148_500;
+/** Slightly above the figure in docs/reference/performance.md. Change both together. */
+const GZIPPED_BYTES_MAX = 146_500;
 
 const PROGRAM = `
   import { Syncer } from "@syncline/client";
