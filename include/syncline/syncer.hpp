@@ -308,8 +308,8 @@ class Syncer {
   std::string address() const;
   bool connected() const;
   /// Connects without waiting for the pause, or shows the hub a new token from the token function.
-  /// Call it when the user's groups or grants have changed. Later requests have the new rights, and
-  /// catch_up() waits for those of an open object. Errors: kUnavailable, kTimeout;
+  /// Call it when the user's groups or grants have changed. Later requests and the open objects
+  /// then have the new rights. Errors: kUnavailable, kTimeout;
   /// kUnauthenticated for a rejected token, which leaves a live connection as it is.
   Pending<Unit> reconnect();
   /// Calls `callback` with the status once that is known, and then whenever it changes.

@@ -117,8 +117,21 @@ void Syncer::reconnect(Done<void> done) {
   when_ready([this, done = std::move(done)](const Result<void>& ready) {
     if (!ready.ok()) return done(ready);
     if (final_) return done(*final_);
-    link_.reconnect(done);
+    link_.reconnect([this, done](const Result<void>& accepted) {
+      accepted.ok() ? await_subscriptions(done) : done(accepted);
+    });
   });
+}
+
+void Syncer::await_subscriptions(Done<void> done) {
+  const auto left = std::make_shared<std::size_t>(replicas_.size() + 1);
+  // A copy that is denied ends, and reports that itself.
+  const Done<void> one = [left, done = std::move(done)](const Result<void>&) {
+    if (--*left == 0) done({});
+  };
+  for (const auto& [url, replica] : decltype(replicas_)(replicas_))
+    flushes_.add({.url = url, .replica = replica, .made = 0, .done = one});
+  one({});
 }
 
 void Syncer::on_up(const bus::Welcome& welcome) {

@@ -266,7 +266,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Connects, and waits until the edits are sent and the hub has answered for each copy. It gives
   /// up when no copy has finished for `timeout`, and never fails: take_losses() has the result.
   void prepare_sign_out(Duration timeout, Done<void> done);
-  /// As Link::reconnect().
+  /// As Link::reconnect(), and then waits until each copy has its new rights.
   void reconnect(Done<void> done);
 
  private:
@@ -330,6 +330,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     Done<void> done;
   };
   void continue_sign_out(SignOut wait);
+  void await_subscriptions(Done<void> done);
 
   ReplicaContext& context() { return *this; }
   /// Applies the options `strict_lists` and `typed_forms` to JSON operations.

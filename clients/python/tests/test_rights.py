@@ -59,9 +59,8 @@ def test_objects_and_lists_follow_a_new_token(connect, login_hub, url, tmp_path,
     for is_member in (False, True, False, True):
         groups[:] = ["acme"] if is_member else []
         bob.reconnect()
-        assert bob.can(team, "read") == is_member
-        bob.catch_up(public)
         assert copy.may_write == is_member
+        assert bob.can(team, "read") == is_member
         while len(listed.entries) != 1 + is_member:
             changes.next()
         if is_member:
