@@ -44,6 +44,24 @@ bus::Body refusal_of(const bus::Body& body, const Error& why) {
                       .rule = {}};
 }
 
+/// Calls `done` once each of `left` is subscribed or has failed, or the link is down. It waits for
+/// one at a time, since `flushes` visits all that wait.
+void await_each(Flushes& flushes, const Link& link,
+                const std::shared_ptr<std::vector<std::shared_ptr<Replica>>>& left,
+                Done<void> done) {
+  for (; link.up() && !left->empty(); left->pop_back()) {
+    const std::shared_ptr<Replica> replica = left->back();
+    if (const Result<bool> in_step = replica->in_step(0); !in_step.ok() || *in_step) continue;
+    left->pop_back();
+    auto next = [&flushes, &link, left, done = std::move(done)](const Result<void>&) {
+      await_each(flushes, link, left, done);
+    };
+    return flushes.add(
+        {.url = replica->url(), .replica = replica, .made = 0, .done = std::move(next)});
+  }
+  done({});
+}
+
 }  // namespace
 
 Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Connector& connector,
@@ -124,14 +142,9 @@ void Syncer::reconnect(Done<void> done) {
 }
 
 void Syncer::await_subscriptions(Done<void> done) {
-  const auto left = std::make_shared<std::size_t>(replicas_.size() + 1);
-  // A copy that is denied ends, and reports that itself.
-  const Done<void> one = [left, done = std::move(done)](const Result<void>&) {
-    if (--*left == 0) done({});
-  };
-  for (const auto& [url, replica] : decltype(replicas_)(replicas_))
-    flushes_.add({.url = url, .replica = replica, .made = 0, .done = one});
-  one({});
+  const auto left = std::make_shared<std::vector<std::shared_ptr<Replica>>>();
+  for (const auto& [url, replica] : replicas_) left->push_back(replica);
+  await_each(flushes_, link_, left, std::move(done));
 }
 
 void Syncer::on_up(const bus::Welcome& welcome) {
