@@ -205,3 +205,10 @@ for (const [name, subject, isHubWide] of [["its role", "member:muted"], ["its ro
     assert.deepEqual(await rightsOf(bob, "plan"), ["read", "write"]);
   });
 }
+
+test("declining removes a member whose role is denied only what non-members lack too", async (t) => {
+  const { ann, bob } = await start(t, undefined, rules(allow(["read", "subscribe"], "*"), allow("write", "invited"), deny("write", "member:guest", "/title")));
+  await ann.setMember("plan", BOB, "guest");
+  await bob.decline("plan", "invitation");
+  assert.deepEqual(await rolesOf(ann, "plan"), {});
+});

@@ -152,19 +152,33 @@ Result<PeopleChange> set_group(stored::Head& head, const Requester& by,
   return change;
 }
 
-/// Whether a rule of the object or the hub denies something to `subject`.
-bool is_denied_something(const access::Who& subject, const stored::Head& head,
-                         const access::Policy* policy) {
-  const auto denies = [&subject](const access::Rule& rule) {
-    return rule.effect == access::Effect::kDeny && std::ranges::count(rule.who, subject) > 0;
+/// The actions that rules of the object or the hub deny to `subject`.
+access::ActionSet denied_to(const access::Who& subject, const stored::Head& head,
+                            const access::Policy* policy) {
+  access::ActionSet denied;
+  const auto add = [&](const access::Rules& rules) {
+    for (const access::Rule& rule : rules.rules())
+      if (rule.effect == access::Effect::kDeny && std::ranges::count(rule.who, subject) > 0)
+        denied.add(rule.actions);
   };
-  return std::ranges::any_of(head.rules.rules(), denies) ||
-         (policy != nullptr && std::ranges::any_of(policy->rules().rules(), denies));
+  add(head.rules);
+  if (policy != nullptr) add(policy->rules());
+  return denied;
 }
 
-bool has_denied_role(const stored::Invited& member, const stored::Head& head,
-                     const access::Policy* policy) {
-  return is_denied_something({access::Who::Kind::kMember, member.role}, head, policy);
+/// Whether a rule denies something to the member's role that it might be allowed without its entry.
+bool would_gain_rights(const stored::Invited& member, const stored::Head& head,
+                       const access::Policy* policy) {
+  using enum access::Who::Kind;
+  const access::ActionSet denied = denied_to({kMember, member.role}, head, policy);
+  const auto needs_no_entry = [&head](const access::Who& who) {
+    if (who.kind == kInvited || who.kind == kMember) return head.invited.group_count() > 0;
+    return who.kind != kOwner;
+  };
+  return std::ranges::any_of(head.rules.rules(), [&](const access::Rule& rule) {
+    return rule.effect == access::Effect::kAllow && !(rule.actions & denied).empty() &&
+           std::ranges::any_of(rule.who, needs_no_entry);
+  });
 }
 
 }  // namespace
@@ -182,8 +196,8 @@ Result<void> check_leaving(const stored::Head& head, const std::string& identity
   }
   if (head.parent)
     return denied("its members are those of " + head.parent->url + "; leave that object");
-  if (has_denied_role(*member, head, policy) ||
-      is_denied_something({access::Who::Kind::kInvited, {}}, head, policy))
+  if (!denied_to({access::Who::Kind::kMember, member->role}, head, policy).empty() ||
+      !denied_to({access::Who::Kind::kInvited, {}}, head, policy).empty())
     return denied("a rule restricts it as a member; ask the owner to remove it");
   return {};
 }
@@ -326,7 +340,7 @@ Result<PeopleChange> change_people(stored::Head& head, const Requester& by,
   if (asked_by.empty()) return change;
   if (ownership) {
     withdraw_offer(head, change);
-  } else if (has_denied_role(*invited, head, by.policy)) {
+  } else if (would_gain_rights(*invited, head, by.policy)) {
     // The invitation ends, but the role stays.
     head.invited.set({by.identity, asked_by, false, invited->role});
     withdraw(change, by.identity, bus::Invitation{.url = head.url});
