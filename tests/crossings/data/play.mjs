@@ -37,6 +37,8 @@ const EVENTS = {
   async "reconnect"(setting, cells) {
     // Bob's edits always arrive first.
     await forEach(cells, ({ url }) => setting.flush(setting.bob, url));
+    // Otherwise Ann's peer might get a demotion between two of her edits.
+    if (setting.flushesLocally) await forEach(cells, ({ url }) => setting.flush(setting.ann, url));
     await setting.reconnect();
     await sync(setting, cells);
   },

@@ -161,6 +161,7 @@ class OnHost extends OnHub {
 /** Each program is a peer, and Ann's dials Bob's. In JavaScript, each is the client of its own `syncline peer`. */
 class OnPeers extends OnHub {
   locksOnlyCards = false;
+  flushesLocally = true;
   #processes = new Map();
   #identities = new Map();
   #bobsAddress;
