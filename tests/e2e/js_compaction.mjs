@@ -235,7 +235,8 @@ test("a rejection whose answer was lost is reported after a compaction", async (
 
 test("so is the partial rejection of a hub without whole updates", async () => {
   const { theirs, alice, mine } = await sharedWithLock();
-  Object.defineProperty(mine.replica.wire, "wholeUpdates", { value: false });
+  const { supports } = mine.replica.wire;
+  mine.replica.wire.supports = (feature) => feature !== "whole" && supports(feature);
   alice.socket.removeAllListeners("message");
   mine.value.locked.note = "denied";
   mine.value.list.push("allowed");
