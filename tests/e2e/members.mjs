@@ -176,10 +176,10 @@ test("no member can raise a role, even with the right to invite", async () => {
     const { url } = await newDoc(role, access);
     for (const identity of [BOB, CAROL])
       await assert.rejects(bob.setMember(url, identity, "editor"), DENIED);
-    await assert.rejects(bob.removeMember(url, BOB), DENIED);
+    await assert.rejects(bob.removeMember(url, CAROL), DENIED);
     await assert.rejects(bob.setAccess(url, "open"), DENIED);
     assert.equal((await bobs.send("PUT", url, BOBS_ROUTE, { role: "editor" })).status, 403);
-    assert.equal((await bobs.send("DELETE", url, BOBS_ROUTE)).status, 403);
+    assert.equal((await bobs.send("DELETE", url, `members/${encodeURIComponent(CAROL)}`)).status, 403);
     if (access) await bob.invite(url, BOB);
     assert.deepEqual(await rolesOf(url), [role]);
   }
