@@ -24,6 +24,7 @@ export interface Client {
 }
 
 export interface SynclineClient extends Client {
+  readonly syncer: Syncer;
   readonly object: DataObject<Board>;
 }
 
@@ -55,6 +56,7 @@ export class Author {
     readonly hub: string,
     readonly name: string,
     readonly sizes: Sizes,
+    readonly syncer: Syncer,
     readonly object: DataObject<Board>,
     private readonly link: Link,
   ) {
@@ -65,7 +67,7 @@ export class Author {
     const [name, link] = [`board${unique()}`, new Link()];
     const syncer = connect(hub, link, undefined, "hyperty://bench/bob");
     onClose(() => syncer.close());
-    return new Author(hub, name, sizes, await syncer.create<Board>(name, board(sizes), { access: "open", ...options }), link);
+    return new Author(hub, name, sizes, syncer, await syncer.create<Board>(name, board(sizes), { access: "open", ...options }), link);
   }
 
   /** Makes each of `count` edits an update of its own. The last one is marked for `reaches`. */
@@ -120,6 +122,7 @@ export async function openSyncline({ hub, name, sizes }: Author, database?: stri
   const object = await syncer.subscribe<Board>(name);
   return {
     link,
+    syncer,
     object,
     edits: viewEdits(object, sizes),
     data: () => object.data,

@@ -128,6 +128,30 @@ async function rejectionInUse(hub: string, sizes: Sizes, holderIn: (board: Board
   return [rejected, opening(bob)];
 }
 
+/** A schema rejects Ann's edits one by one: fields, pushes and removals. Bob then drops it, and she resumes each. */
+async function resuming(hub: string, records: number, count: number): Promise<Side[]> {
+  const [ann, bob] = await openWithSchema(hub, { tasks: records });
+  const { tasks } = ann.object.value;
+  let title = "The longest of all titles";
+  const place = (index: number): number => ((index * 101) % count) * Math.floor((records - count) / count);
+  const edits = [(at: number) => (tasks[at].title = title), () => tasks.push({ ...task(unique()), title }), (at: number) => tasks.splice(at, 1)];
+  const resumed = async (): Promise<Cost> => {
+    await bob.syncer.setSchema(bob.name, { properties: { tasks: { minItems: records, items: { properties: { title: { maxLength: title.length } } } } } });
+    title += "!";
+    await ann.leave();
+    await inTurns(count, (index) => edits[index % edits.length](place(index)));
+    await ann.comeBack();
+    await ann.settle();
+    const { rejected } = ann.object;
+    expect("the rejected edits", rejected.length, count);
+    await bob.syncer.setSchema(bob.name, {});
+    const cost = await bob.measure(ann, () => inTurns(count, (index) => ann.syncer.resume(rejected[index])));
+    expect("the remaining rejected edits", ann.object.rejected.length, 0);
+    return cost;
+  };
+  return [resumed, opening(bob)];
+}
+
 async function concurrentCreation(hub: string, tasks: number): Promise<Side[]> {
   const bob = await Author.create(hub, { tasks });
   const ann = await openSyncline(bob);
@@ -213,6 +237,7 @@ export function jobsFor({ hub, records }: Options): Record<string, Job> {
     creation: { title: "a concurrent creation there", against: "opening", target: 1, sides: () => concurrentCreation(hub, half) },
     "in-use": { title: "a rejection in a record, with a queue, `changed` and undo", against: "opening", target: 1, sides: () => rejectionInUse(hub, { tasks: half }, ({ tasks }) => tasks[half / 2]) },
     nested: { title: "the same beside nested records", against: "opening", target: 1, sides: () => rejectionInUse(hub, { nestedTasks: half }, (board) => board) },
+    resume: { title: `resume 250 rejected edits among ${shown(records)} records`, against: "opening", target: 20, sides: () => resuming(hub, records, 250) },
     tree: { title: `100 renames among ${shown(records)} tree nodes in React`, against: `${shown(records / 10)} nodes`, target: 2, sides: () => each([records, records / 10], (size) => renaming(hub, size)) },
   };
 }

@@ -135,6 +135,47 @@ test("resuming a report for each record does not read the list for each", async 
   });
 });
 
+/** Returns both copies of a list of 1,000 records, after the hub has rejected each of the writer's `edits`. */
+async function rejectEach(edits) {
+  const [ours, theirs] = await openOffline({ rows: records(1000) });
+  for (const edit of edits) ours.transact(() => edit(ours.value.rows));
+  await owner.setSchema(ours.url, { properties: { rows: { minItems: 1000, items: { properties: { title: { maxLength: 8 } } } } } });
+  await writer.goOnline();
+  assert.equal(ours.rejected.length, edits.length);
+  await owner.setSchema(ours.url, {});
+  return [ours, theirs];
+}
+
+test("resuming an edit of a list reads only the elements near it", async () => {
+  const edits = [
+    (rows) => (rows[300].title = "A long title"),
+    (rows) => rows.push({ id: "new", title: "A long title" }),
+    (rows) => rows.splice(600, 1),
+    (rows) => rows.splice(700, 1, "text", { title: "A long title" }),
+  ];
+  const [ours, theirs] = await rejectEach(edits);
+  theirs.value.rows.splice(500, 3);
+  await theirs.flush();
+  await writer.ping();
+  for (const edit of ours.rejected) {
+    const reads = await callsOf(Y.ContentType.prototype, "getContent", () => writer.resume(edit));
+    assert.ok(reads < 50, `${reads} elements were read for ${JSON.stringify(edit.writes)}`);
+  }
+  const expected = records(1000);
+  for (const edit of edits) edit(expected);
+  expected.splice(500, 3);
+  assert.deepEqual(ours.toJSON().rows, expected);
+});
+
+test("a resumed removal finds its element far from its index", async () => {
+  const [ours, theirs] = await rejectEach([(rows) => rows.splice(900, 1)]);
+  theirs.value.rows.splice(0, 400);
+  await theirs.flush();
+  await writer.ping();
+  await writer.resume(ours.rejected[0]);
+  assert.deepEqual(ours.toJSON().rows, records(1000).filter((_, n) => n >= 400 && n !== 900));
+});
+
 test("merging many records that two users have created does not decode the edit for each", async () => {
   await assertLinear(async (count) => {
     const [ours, theirs] = await openOffline({ byId: {} });

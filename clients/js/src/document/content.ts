@@ -10,7 +10,7 @@ export type Members = Record<string, unknown>;
 export const KEY_NAMES = ["id", "_id", "uuid", "guid", "key"];
 
 /** Up to this many numbers or booleans can be one value, such as a position or a colour. */
-const TUPLE_MAX = 16;
+export const TUPLE_MAX = 16;
 
 export function isTuple(list: unknown): list is unknown[] {
   return (

@@ -1,20 +1,23 @@
 // Repeats a rejected edit on the current document.
 import * as Y from "yjs";
 import { SynclineError } from "../../base/error.js";
-import { isTuple } from "../../document/content.js";
+import { isTuple, TUPLE_MAX } from "../../document/content.js";
 import { newTotalKey } from "../../document/counter_totals.js";
 import { units } from "../../document/difference.js";
 import { fromTyped, isTyped } from "../../document/json.js";
 import { Paths } from "../../document/paths.js";
 import { itemAt, structsIn } from "../../document/updates.js";
 import { CURRENT, hashOf, valueOf } from "../../document/version.js";
-import type { Element, Type } from "../../document/version.js";
+import type { Type } from "../../document/version.js";
 import { WriteLog } from "../../writing/write_log.js";
 import type { Bound, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
 import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
 
 /** The new IDs of both halves of each move. */
 type Halves = Record<"from" | "to", Map<string, Y.ID>>;
+
+/** Up to this distance, a search reads single elements. Beyond it, one copy of the list is cheaper. */
+const NEARBY_MAX = 64;
 
 const outdatedMove = (): SynclineError =>
   new SynclineError(
@@ -119,18 +122,19 @@ function editList(
   let at =
     (isXml ? indexBehind(list, left, removed.length > 0 ? undefined : bound) : undefined) ??
     Math.min(index, list.length);
-  const elements = removed.length > 0 ? CURRENT.elements(list) : [];
+  const sources = removed.some(({ move }) => move) ? CURRENT.elements(list) : [];
   const replaces = removed.length === inserted.length && !isXml;
   // The numbers of a position are overwritten, whatever they are now.
   const isPosition =
     replaces &&
-    index + removed.length <= elements.length &&
-    [elements, inserted].every((each) => isTuple(each.map(({ value }) => value)));
+    index + removed.length <= list.length &&
+    list.length <= TUPLE_MAX &&
+    [list.toArray(), inserted.map(({ value }) => value)].every(isTuple);
   for (const { hash, move, moved } of removed) {
     // The writer's later edits of a copy have gone to its source, which may then equal the copy.
-    const matches = ({ value }: Element): boolean =>
+    const matches = (value: unknown): boolean =>
       moved ? moved.includes(hashOf(CURRENT.typed(value))) : hashOf(CURRENT.json(value)) === hash;
-    const found = isPosition && !move ? at : nearest(elements, at, matches);
+    const found = isPosition && !move ? at : nearest(list, at, matches);
     if (found < 0 && move) throw outdatedMove();
     if (found < 0 && replaces)
       throw new SynclineError(
@@ -139,8 +143,8 @@ function editList(
         `${CANNOT} the element that it replaces in ${target.pointer} was changed or removed`,
       );
     if (found < 0) continue;
-    const [element] = elements.splice((at = found), 1);
-    if (move) halves.from.set(move, element!.id);
+    const [source] = sources.splice((at = found), 1);
+    if (move) halves.from.set(move, source!.id);
     list.delete(at);
   }
   if (inserted.length > 0)
@@ -153,10 +157,16 @@ function editList(
 }
 
 /** The index of the match that is nearest to `index`, or -1. */
-function nearest<T>(values: T[], index: number, matches: (value: T) => boolean): number {
-  for (let distance = 0; distance <= values.length; ++distance) {
+function nearest(
+  list: Y.Array<unknown>,
+  index: number,
+  matches: (value: unknown) => boolean,
+): number {
+  let values;
+  for (let distance = 0; distance <= list.length; ++distance) {
+    if (distance > NEARBY_MAX) values ??= list.toArray();
     for (const at of [index - distance, index + distance])
-      if (at in values && matches(values[at]!)) return at;
+      if (at >= 0 && at < list.length && matches(values ? values[at] : list.get(at))) return at;
   }
   return -1;
 }

@@ -7,7 +7,7 @@ import { fromTyped } from "../../document/json.js";
 import { addTrait } from "../../document/traits.js";
 import { itemAt } from "../../document/updates.js";
 import { CURRENT, hashOf, kindOf, KINDS, valueOf } from "../../document/version.js";
-import type { Element, Type } from "../../document/version.js";
+import type { Type } from "../../document/version.js";
 import { viewOfDocument } from "../../document/view_mark.js";
 import { isKeyed, keyedRecords } from "./keyed_records.js";
 import type { Found } from "./keyed_records.js";
@@ -123,10 +123,11 @@ export class Target {
     if (lookup) return this.parent!.findElement(lookup)?.value;
     if (!list || item?.parent === list) return undefined;
     // It has another ID: the object was compacted, its insertion was reapplied too, or a record around it was moved.
-    const isAlike = (element?: Element): boolean =>
-      element?.value instanceof Y.AbstractType && CURRENT.outline(element.value) === outline;
-    const elements = CURRENT.elements(list);
-    const alike = isAlike(elements[index]) ? [elements[index]!] : elements.filter(isAlike);
-    return alike.length === 1 ? alike[0]!.value : undefined;
+    const isAlike = (value: unknown): boolean =>
+      value instanceof Y.AbstractType && CURRENT.outline(value) === outline;
+    const values = (): unknown[] => CURRENT.elements(list).map(({ value }) => value);
+    const there = list instanceof Y.Array ? list.get(index) : values()[index];
+    const alike = isAlike(there) ? [there] : values().filter(isAlike);
+    return alike.length === 1 ? alike[0] : undefined;
   }
 }
