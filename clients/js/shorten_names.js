@@ -1,5 +1,6 @@
 // @ts-check
-// Shortens the member names of internal classes in the compiled ES modules, which a program's minifier cannot do.
+// Shortens the member names of internal classes, and of the interfaces with the tag `@shortKeys`, in the
+// compiled ES modules. A program's minifier cannot do that.
 // docs/internals/decisions/0119-npm-package.md has the conditions under which a name is safe to change.
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
@@ -31,7 +32,7 @@ const READ_BY_TESTS = [
 /** The declarations of JavaScript, the DOM and Yjs. */
 const FOREIGN_TYPES = /node_modules\/(typescript|yjs|y-protocols|lib0)\//;
 /** Frequent letters come first, and compress best. */
-const LETTERS = [..."etnrsioacldhupfmgybwvk"];
+const LETTERS = [..."etnrsioacldhupfmgybwvkxjqzETNRSIOACLDHUPFMGYBWVKXJQZ"];
 
 const config = ts.parseJsonConfigFileContent(
   JSON.parse(readFileSync("tsconfig.json", "utf8")),
@@ -55,13 +56,14 @@ function nodesIn(root) {
 const declarationsOf = (types) =>
   new Set(types.flatMap((type) => type.getSymbol()?.declarations ?? []));
 
+const publicSymbols = sources
+  .filter((file) => resolve(dirname(file.fileName)) === resolve("src"))
+  .flatMap((file) => checker.getSymbolAtLocation(file) ?? [])
+  .flatMap((entryPoint) => checker.getExportsOfModule(entryPoint));
+
 /** The exported classes and their ancestors. A program's subclass must not meet a short name. */
 function publicClasses() {
-  const types = sources
-    .filter((file) => resolve(dirname(file.fileName)) === resolve("src"))
-    .flatMap((file) => checker.getSymbolAtLocation(file) ?? [])
-    .flatMap((entryPoint) => checker.getExportsOfModule(entryPoint))
-    .map((symbol) => checker.getDeclaredTypeOfSymbol(symbol));
+  const types = publicSymbols.map((symbol) => checker.getDeclaredTypeOfSymbol(symbol));
   for (const type of types) types.push(...(type.getBaseTypes() ?? []));
   return declarationsOf(types);
 }
@@ -81,11 +83,96 @@ const ownerOf = (member) => (ts.isParameter(member) ? member.parent.parent : mem
  * Whether this declares a member of one of the client's classes that is not exported.
  * @param {ts.Declaration} declaration
  */
-function isInternal(declaration) {
+function isOfInternalClass(declaration) {
   const owner = ownerOf(declaration);
   return (
     !declaration.getSourceFile().isDeclarationFile && ts.isClassLike(owner) && !exported.has(owner)
   );
+}
+
+/** @param {ts.Declaration} member */
+const isPrivate = (member) => (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private) > 0;
+
+/**
+ * @param {ts.Node} node
+ * @param {string} tag
+ */
+const hasTag = (node, tag) => ts.getJSDocTags(node).some(({ tagName }) => tagName.text === tag);
+
+/**
+ * The types of the arguments that `call` may store, send or list the keys of.
+ * @param {ts.CallExpression} call
+ */
+function serializedBy(call) {
+  const takesAll = /^(encodeRecord|Object\.(keys|entries))$/.test(call.expression.getText());
+  const untyped = ts.TypeFlags.Any | ts.TypeFlags.Unknown | ts.TypeFlags.Never;
+  return call.arguments
+    .filter((each) => takesAll || (checker.getContextualType(each)?.flags ?? untyped) & untyped)
+    .map((each) => checker.getTypeAtLocation(ts.isAsExpression(each) ? each.expression : each));
+}
+
+/**
+ * @param {ts.Type} type
+ * @returns {type is ts.TypeReference}
+ */
+const isReference = (type) =>
+  (type.flags & ts.TypeFlags.Object) > 0 &&
+  /** @type {ts.ObjectType} */ (type.objectFlags & ts.ObjectFlags.Reference) > 0;
+
+/** The declarations that can be reached from the package's exports, or from a serialized value. */
+function exposedDeclarations() {
+  const types = new Set([
+    ...publicSymbols.map((symbol) => checker.getDeclaredTypeOfSymbol(symbol)),
+    ...publicSymbols.map((symbol) => checker.getTypeOfSymbol(symbol)),
+    ...sources.flatMap(nodesIn).filter(ts.isCallExpression).flatMap(serializedBy),
+  ]);
+  const exposed = new Set();
+  /** @param {ts.Declaration | undefined} node */
+  const expose = (node) =>
+    node &&
+    !exposed.has(node) &&
+    !node.getSourceFile().isDeclarationFile &&
+    !(isOfInternalClass(node) || isPrivate(node) || hasTag(node, "internal")) &&
+    exposed.add(node);
+  for (const type of types) {
+    const signatures = [...type.getCallSignatures(), ...type.getConstructSignatures()].filter(
+      ({ declaration }) => expose(declaration),
+    );
+    const members = type
+      .getProperties()
+      .filter(({ declarations = [] }) => declarations.filter(expose).length > 0);
+    const parts = [
+      ...(type.isUnionOrIntersection() ? type.types : []),
+      ...(type.aliasTypeArguments ?? []),
+      ...(isReference(type) ? checker.getTypeArguments(type) : []),
+      ...checker.getIndexInfosOfType(type).map((index) => index.type),
+      ...signatures.map((signature) => signature.getReturnType()),
+      ...[...members, ...signatures.flatMap(({ parameters }) => parameters)].map((symbol) =>
+        checker.getTypeOfSymbol(symbol),
+      ),
+    ];
+    for (const part of parts) types.add(part);
+  }
+  return exposed;
+}
+
+const exposed = exposedDeclarations();
+
+/**
+ * Whether this declares a key of an interface with `@shortKeys`, or sets one in an object literal.
+ * @param {ts.Declaration} declaration
+ * @returns {boolean}
+ */
+function isShortKey(declaration) {
+  const { parent } = declaration;
+  if (exposed.has(declaration)) return false;
+  if (!ts.isObjectLiteralExpression(parent)) {
+    const owner = ts.findAncestor(parent, ts.isInterfaceDeclaration);
+    return owner !== undefined && hasTag(owner, "shortKeys");
+  }
+  const expected = checker.getContextualType(parent)?.getNonNullableType();
+  const key = expected?.getProperty(ts.getNameOfDeclaration(declaration)?.getText() ?? "");
+  return key?.declarations?.some((each) => ts.isTypeElement(each) && isShortKey(each)) ?? false;
 }
 
 /**
@@ -93,7 +180,7 @@ function isInternal(declaration) {
  * @param {ts.Declaration} member
  */
 const isLocal = (member) =>
-  ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private && !bases.has(ownerOf(member));
+  isOfInternalClass(member) && isPrivate(member) && !bases.has(ownerOf(member));
 
 /**
  * The declarations of the property that `name` stands for: none if they are unknown, and null if it is no property.
@@ -157,10 +244,27 @@ function assignedKeysAt(node) {
     .map(({ name }) => name);
 }
 
+/**
+ * The names by which `node` lets code look for a member on an object that may be of another class.
+ * @param {ts.Node} node
+ */
+function looseKeysAt(node) {
+  if (ts.isClassElement(node) || ts.isParameterPropertyDeclaration(node, node.parent))
+    return "questionToken" in node && node.questionToken ? [node.name?.getText()] : [];
+  const source = ts.isAsExpression(node) ? node : ts.isSpreadAssignment(node) && node.expression;
+  if (!source) return [];
+  const type = checker.getTypeAtLocation(source);
+  return (type.isUnion() ? type.types : [type])
+    .flatMap((each) => each.getProperties())
+    .map(({ name }) => name);
+}
+
 /** The names that may mean any property, because the compiler does not check their use. */
 const reserved = new Set(READ_BY_TESTS);
-/** The names of the properties that are not members of internal classes. */
+/** The names of the properties that are neither members of internal classes nor short keys. */
 const external = new Set();
+/** The names that must have a short name of their own, since their objects have no fixed class. */
+const loose = new Set();
 /** @type {Map<ts.SourceFile, { local: string[], shared: string[] }>} The names that a module uses only for local members, and its other ones. */
 const modules = new Map();
 for (const file of program.getSourceFiles()) {
@@ -168,14 +272,15 @@ for (const file of program.getSourceFiles()) {
   const [local, shared] = [new Set(), new Set()];
   for (const node of nodesIn(file)) {
     for (const key of [...quotedKeysAt(node), ...assignedKeysAt(node)]) reserved.add(key);
+    if (!file.isDeclarationFile && node !== file)
+      for (const key of looseKeysAt(node)) loose.add(key);
     if (!ts.isIdentifier(node)) continue;
     const declarations = propertyAt(node);
     if (!declarations) continue;
     if (declarations.length === 0) reserved.add(node.text);
-    if (!declarations.every(isInternal)) external.add(node.text);
-    (declarations.every((each) => isInternal(each) && isLocal(each)) ? local : shared).add(
-      node.text,
-    );
+    const keys = declarations.filter((each) => !isOfInternalClass(each));
+    if (keys.length > 0) (keys.every(isShortKey) ? loose : external).add(node.text);
+    (declarations.every(isLocal) ? local : shared).add(node.text);
   }
   if (!file.isDeclarationFile)
     modules.set(file, {
@@ -185,37 +290,58 @@ for (const file of program.getSourceFiles()) {
 }
 
 /**
- * Gives each of `names` the next of the `short` ones that is not `taken`.
- * @param {Iterable<string>} names
- * @param {string[]} short
- * @param {Set<string>} taken
+ * The members that must get the same short name have the same group. Undefined if `name` stays.
+ * @param {string} name
+ * @param {ts.SourceFile} file
  */
-function shorten(names, short, taken) {
-  const free = short.filter((name) => !taken.has(name) && !reserved.has(name));
-  const long = [...names].filter((name) => !reserved.has(name));
-  if (long.length > free.length) throw new Error(`too few short names for ${long.length} members`);
-  return new Map(long.map((name, index) => [name, free[index]]));
+function groupOf(name, file) {
+  if (reserved.has(name)) return undefined;
+  if (modules.get(file)?.local.includes(name)) return `${file.fileName}#${name}`;
+  return external.has(name) ? undefined : name;
 }
 
-// A shared name is the same in all modules. It has two letters, so it never meets a local one.
-const sharedNames = new Set([...modules.values()].flatMap(({ shared }) => shared));
-const everywhere = shorten(
-  [...sharedNames].filter((name) => !external.has(name)),
-  LETTERS.flatMap((first) => [...LETTERS, ..."ETNRSIOACLDH"].map((second) => first + second)),
-  new Set([...external, ...[...modules.values()].flatMap(({ local }) => local)]),
-);
+/** @param {ts.Symbol} member */
+const isParameter = (member) => Number(member.declarations?.some(ts.isParameter) ?? false);
 
-// Only its own module can use a local member, so every module gets the same few letters.
-const letters = ["", 1, 2, 3].flatMap((round) => LETTERS.map((letter) => letter + round));
+/** @type {Map<string, Set<string>[]>} By group: the names that are taken in each class that has it. */
+const groups = new Map();
+for (const node of sources.flatMap(nodesIn).filter(ts.isClassLike)) {
+  const { symbol } = checker.getTypeAtLocation(node);
+  const members = [checker.getDeclaredTypeOfSymbol(symbol), checker.getTypeOfSymbol(symbol)]
+    .flatMap((type) => type.getProperties())
+    // All constructors then begin with the same assignments, which compresses well.
+    .sort((a, b) => isParameter(b) - isParameter(a));
+  const taken = new Set();
+  for (const { name, declarations } of members) {
+    const group = declarations?.[0] && groupOf(name, declarations[0].getSourceFile());
+    if (group) groups.set(group, [...(groups.get(group) ?? []), taken]);
+    else taken.add(name);
+  }
+}
+
+// Classes reuse the same few names. A loose name has two letters, so it never meets those.
+const reused = ["", 1, 2].flatMap((round) => LETTERS.map((letter) => letter + round));
+const unique = LETTERS.flatMap((first) => LETTERS.map((second) => first + second)).filter(
+  (name) => !external.has(name) && !reserved.has(name),
+);
+for (const name of loose)
+  if (!external.has(name) && !reserved.has(name) && !groups.has(name)) groups.set(name, []);
+const shortNames = new Map();
+for (const [group, classes] of groups) {
+  const short = loose.has(group)
+    ? unique.shift()
+    : reused.find((name) => !reserved.has(name) && classes.every((taken) => !taken.has(name)));
+  if (!short) throw new Error(`no short name is left for the member ${group}`);
+  for (const taken of classes) taken.add(short);
+  shortNames.set(group, short);
+}
+
 for (const [file, { local, shared }] of modules) {
-  const members = nodesIn(file)
-    .filter(ts.isClassLike)
-    .flatMap((type) => checker.getTypeAtLocation(type).getProperties())
-    .map(({ name }) => name);
-  const names = new Map([
-    ...[...everywhere].filter(([name]) => shared.includes(name)),
-    ...shorten(local, letters, new Set([...members, ...shared])),
-  ]);
+  const names = new Map(
+    [...local, ...shared]
+      .filter((name) => shortNames.has(groupOf(name, file)))
+      .map((name) => [name, shortNames.get(groupOf(name, file))]),
+  );
   if (names.size === 0) continue;
   const [outfile] = ts.getOutputFileNames(config, file.fileName, false);
   await build({

@@ -1,5 +1,7 @@
 // @syncline/client: live data objects in browsers and Node.
 // Bundlers emit modules in the order of these lines, and this one compresses well.
+export { liveText, toShared } from "./document/json.js";
+export type { Shareable } from "./document/json.js";
 export { DataObject } from "./client/data_object.js";
 export type { Content, TransactOptions } from "./client/data_object.js";
 export { UndoHistory } from "./undo/undo_history.js";
@@ -43,6 +45,4 @@ export type { SetElements } from "./collections/shared_set.js";
 export { Tree } from "./collections/tree.js";
 export { writeBack } from "./bindings/write_back.js";
 export { replace } from "./view/node.js";
-export { liveText, toShared } from "./document/json.js";
-export type { Shareable } from "./document/json.js";
 export type { Participant, Trace } from "./base/trace.js";

@@ -23,6 +23,7 @@ export interface Session {
   offline(until: Promise<unknown>): Promise<void>;
 }
 
+/** @shortKeys */
 export interface Intent {
   /** Creates the object: at once, or with `orOpen` if the hub does not have it. */
   creation: Creation | null;

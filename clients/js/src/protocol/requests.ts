@@ -13,6 +13,7 @@ export const RETRY_PAUSE = 1000;
 
 export type Request = { [N in MessageName]: Omit<MessageOf<N>, "request"> }[MessageName];
 
+/** @shortKeys */
 export interface RequestOptions {
   /** It may be sent again on a new connection, because the hub carries it out at most once. */
   repeatable?: boolean;
@@ -26,6 +27,7 @@ export interface RequestOptions {
   answered?(answer: Message, repeated: boolean): void;
 }
 
+/** @shortKeys */
 interface Waiting extends RequestOptions {
   message: Message;
   frame: Uint8Array;

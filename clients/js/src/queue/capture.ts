@@ -8,7 +8,10 @@ import { withoutCopies } from "../writing/tentative/marks.js";
 import { WriteLog } from "../writing/write_log.js";
 import type { Edit } from "./edit.js";
 
-/** How an update was made. */
+/**
+ * How an update was made.
+ * @shortKeys
+ */
 export interface Capture {
   /** Its range of IDs for each client. */
   clients: Ids[];

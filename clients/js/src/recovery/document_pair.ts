@@ -41,7 +41,10 @@ export class Made {
   }
 }
 
-/** What the reappliers of one rebase share. */
+/**
+ * What the reappliers of one rebase share.
+ * @shortKeys
+ */
 export interface Context {
   url: string;
   /** The new document. It begins with the hub's state. */

@@ -23,6 +23,7 @@ import type { DocumentPair } from "./document_pair.js";
 import type { RivalMerges } from "./rival_merges.js";
 import type { Target } from "./targets.js";
 
+/** @shortKeys */
 export interface Rewritten {
   /** Null if nothing has changed. */
   edit: Edit | null;

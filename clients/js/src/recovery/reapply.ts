@@ -15,6 +15,7 @@ import { LostWrites } from "./lost_writes.js";
 import { RejectedAmounts } from "./rejected_amounts.js";
 import { RivalMerges } from "./rival_merges.js";
 
+/** @shortKeys */
 export interface Reapplied {
   /** What the hub needs, or null if it has everything that could be made. */
   edit: Edit | null;

@@ -28,7 +28,10 @@ import { Rebase } from "./rebase.js";
 import type { HubState, Rebased, Trial } from "./rebase.js";
 import type { Origin, Outcome, Step } from "./steps.js";
 
-/** What a replica knows about its document and the hub's object, besides the hub's message. */
+/**
+ * What a replica knows about its document and the hub's object, besides the hub's message.
+ * @shortKeys
+ */
 export interface Copy {
   doc: Y.Doc;
   /** Set if the document began as an object that the hub's is not. */
@@ -49,6 +52,7 @@ export interface StoredState {
   confirmed(): Uint8Array[];
 }
 
+/** @shortKeys */
 export interface RebuildOptions {
   wait: boolean;
   isRejection?: boolean;

@@ -10,7 +10,10 @@ import type { Edit } from "../queue/edit.js";
 import { DocumentPair } from "./document_pair.js";
 import type { Type } from "./targets.js";
 
-/** One writer's member of one counter. */
+/**
+ * One writer's member of one counter.
+ * @shortKeys
+ */
 interface Part {
   /** Its total as the last edit has made it, and the sum of the rejected amounts in that. */
   total: number;

@@ -6,7 +6,10 @@ import { otherIncarnation } from "../queue/edit.js";
 import type { Run } from "./id_map.js";
 import type { Finished, Step } from "./steps.js";
 
-/** Valid until either document changes. */
+/**
+ * Valid until either document changes.
+ * @shortKeys
+ */
 export interface Succession {
   before: Y.Doc;
   doc: Y.Doc;

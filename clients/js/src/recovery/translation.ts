@@ -17,7 +17,10 @@ interface Lane {
   from: number;
 }
 
-/** Where the units of one old client may be. */
+/**
+ * Where the units of one old client may be.
+ * @shortKeys
+ */
 interface Clients {
   /** In the hub's map. */
   sources: Lane[];

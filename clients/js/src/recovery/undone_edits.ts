@@ -109,6 +109,7 @@ export function meetsUnsentTombstone(
   );
 }
 
+/** @shortKeys */
 interface QueuedEffect {
   /** Empty if the hub may have the edit. */
   inserted: Units[];

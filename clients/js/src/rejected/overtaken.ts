@@ -136,7 +136,10 @@ export function hasReached({ update }: Edit, clocks: Map<number, number>): boole
   return ids.length > 0 && ids.every(({ client, to }) => to <= (clocks.get(client) ?? 0));
 }
 
-/** How much of the queue the hub had with an update of a catch-up. */
+/**
+ * How much of the queue the hub had with an update of a catch-up.
+ * @shortKeys
+ */
 export interface Accepted {
   clocks: Map<number, number>;
   /** Otherwise the update is a state-vector difference, and its removals may precede those edits. */

@@ -19,7 +19,10 @@ function withoutEffect(update: Uint8Array): Uint8Array {
   );
 }
 
-/** What the new document has for the units of the old one. */
+/**
+ * What the new document has for the units of the old one.
+ * @shortKeys
+ */
 interface Rebuilt {
   /** The hub had this type, and no longer has it. */
   isGone: (id: Y.ID) => boolean;

@@ -30,7 +30,10 @@ interface RecordStore {
   save(): Promise<void>;
 }
 
-/** The calls of `resume` that wait together share one lock, one read and one save. */
+/**
+ * The calls of `resume` that wait together share one lock, one read and one save.
+ * @shortKeys
+ */
 interface Round {
   ready: Promise<unknown>;
   attempts: Promise<void>[];

@@ -20,7 +20,10 @@ type Phase =
   /** The replica has its channel, or waits for a connection or a retry. */
   | "idle";
 
-/** What an attachment needs from the subscription that owns the object. */
+/**
+ * What an attachment needs from the subscription that owns the object.
+ * @shortKeys
+ */
 export interface AttachmentOwner {
   readonly session: { readonly requests: Requests; state(): ConnectionState };
   readonly object: { readonly url: string; readonly doc: Y.Doc; readonly ended: Error | null };

@@ -16,6 +16,7 @@ const MESSAGE_OVERHEAD = 64;
 
 const NO_MARKS = new Uint8Array();
 
+/** @shortKeys */
 export interface ChannelOwner {
   received(message: Message): void;
   /** Subscribes on a new channel. */

@@ -58,7 +58,10 @@ import type { Tracer, Wire } from "./wire.js";
 import { Attachment } from "./attachment.js";
 import type { AttachmentOwner } from "./attachment.js";
 
-/** What a replica needs from its data object. */
+/**
+ * What a replica needs from its data object.
+ * @shortKeys
+ */
 export interface ReplicaHost {
   doc(): Y.Doc;
   /** Queues the view writes of this turn. */

@@ -6,6 +6,7 @@ import type { Replica } from "./replica.js";
 
 type Copy = Pick<Replica, "doc" | "channel" | "journal" | "rights" | "rebuilding" | "trace">;
 
+/** @shortKeys */
 export interface SenderEvents {
   /** The length of the queue has changed. */
   pending(): void;

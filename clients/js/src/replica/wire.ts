@@ -7,6 +7,7 @@ import type { RightsQueries } from "../protocol/members.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
 import type { ConditionalEditResult } from "./edit.js";
 
+/** @shortKeys */
 export interface Wire {
   /** Whether typed forms in assigned values name kinds. */
   readonly typedForms: boolean;

@@ -5,7 +5,10 @@ import { REJECTED } from "../rejected/rejected.js";
 import { editedIn, keysIn } from "./parts.js";
 import type { Storage } from "./storage.js";
 
-/** The URLs of the objects that have such edits. */
+/**
+ * The URLs of the objects that have such edits.
+ * @shortKeys
+ */
 export interface Losses {
   unsent: string[];
   rejected: string[];

@@ -45,7 +45,10 @@ export class Cleared extends Error {
   override message = "it does not keep what is written to it";
 }
 
-/** What a syncer knows about its user. */
+/**
+ * What a syncer knows about its user.
+ * @shortKeys
+ */
 export interface Login {
   /** The URL of the hub. */
   hub: string;
@@ -61,6 +64,7 @@ export interface Login {
   has(url: string, incarnation: string): Promise<boolean | null>;
 }
 
+/** @shortKeys */
 export interface UserHandlers {
   /** The user's records are found to be gone. */
   cleared(): void;

@@ -3,7 +3,10 @@
 import type { Whole } from "../document/updates.js";
 import type { ViewNode } from "./node.js";
 
-/** One call or assignment. */
+/**
+ * One call or assignment.
+ * @shortKeys
+ */
 export interface ViewWrite {
   readonly units: Whole;
   readonly turn: object;

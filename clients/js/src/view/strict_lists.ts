@@ -42,7 +42,10 @@ export function mayCoincide(list: unknown[], from: number, to: number): boolean 
     : isTuple(Object.values(value!)) && !recordKey(value!);
 }
 
-/** The list elements that one write removes and inserts. */
+/**
+ * The list elements that one write removes and inserts.
+ * @shortKeys
+ */
 interface Write extends Pick<Plan, "left" | "entered"> {
   /** For a removal whose gap is being refilled: the old index of the last element that is back. */
   refilled?: number | undefined;

@@ -31,7 +31,10 @@ import type { Reordering } from "./reordering.js";
 import { StrictLists } from "./strict_lists.js";
 import { editText, Plan } from "./assign/plan.js";
 
-/** How a view changes its document. The writing methods throw if the write is not allowed. */
+/**
+ * How a view changes its document. The writing methods throw if the write is not allowed.
+ * @shortKeys
+ */
 export interface Writer {
   /** The `DataObject` that the view belongs to. */
   readonly object: { readonly schema: unknown; transact<R>(body: () => R): R };
@@ -55,7 +58,10 @@ export interface Writer {
   writeQuietly(type: Container, change: () => void): boolean;
 }
 
-/** A write that assigns values in one node. */
+/**
+ * A write that assigns values in one node.
+ * @shortKeys
+ */
 export interface Assignment<R> {
   /** The values that are assigned, and those that the node shows in their place. */
   given: unknown[];

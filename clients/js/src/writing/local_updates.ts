@@ -27,6 +27,7 @@ const EVENTS = [
 /** How many listeners of those events this package adds. */
 const OWN_LISTENERS = 4 + SingleWrites.LISTENERS;
 
+/** @shortKeys */
 export interface UpdateSink {
   /** Called before the view writes of a turn are handed over, so that the view can complete them. */
   sealing(): void;

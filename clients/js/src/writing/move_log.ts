@@ -22,7 +22,10 @@ export interface Declaration {
   isComplete: boolean;
 }
 
-/** The view of a record that was removed from a list. */
+/**
+ * The view of a record that was removed from a list.
+ * @shortKeys
+ */
 export interface RemovedRecord {
   readonly target: object;
   readonly attached: boolean;

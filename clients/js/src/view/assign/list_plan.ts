@@ -21,6 +21,7 @@ const NEIGHBOURS_MAX = 8;
 /** A longer run of new numbers is written as one item. An item for each would make Yjs's merging quadratic. */
 const EXCHANGED_MAX = 1000;
 
+/** @shortKeys */
 export interface ListSplice extends Splice {
   /** The pairs that are known beforehand, relative to `index`. */
   known?: Pairing;

@@ -24,7 +24,10 @@ export function matchLists(
   return new Matcher(contents(before), contents(after), open).run(known);
 }
 
-/** A value, and the elements of each list that have it under one path of member names. */
+/**
+ * A value, and the elements of each list that have it under one path of member names.
+ * @shortKeys
+ */
 interface Feature {
   isString: boolean;
   before: number[];

@@ -31,6 +31,7 @@ import { readings } from "../readings.js";
 /** The members that hold the kind of an editor's node. An open editor cannot follow a change of one. */
 const KIND_NAMES = ["__type", "cell_type", "output_type"];
 
+/** @shortKeys */
 interface Step {
   type: Container | Y.Text;
   /** Null in a list or text. */

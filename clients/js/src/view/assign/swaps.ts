@@ -9,7 +9,10 @@ import type { MapNode } from "../map_node.js";
 import { nodeOf } from "../node.js";
 import type { ViewNode } from "../node.js";
 
-/** A view or snapshot of `source` that a plan assigns over a record in `node`. */
+/**
+ * A view or snapshot of `source` that a plan assigns over a record in `node`.
+ * @shortKeys
+ */
 export interface AssignedRecord {
   node: MapNode;
   key: string;
@@ -19,6 +22,7 @@ export interface AssignedRecord {
   changes: boolean;
 }
 
+/** @shortKeys */
 export interface AbsentParts {
   isPartial(): boolean;
   mayLackPartOf(map: Y.Map<unknown>, key: string): boolean;
