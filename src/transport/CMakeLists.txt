@@ -11,6 +11,7 @@ syncline_layer(transport LINK ZLIB::ZLIB SOURCES
   http_parser.cpp
   incoming_body.cpp
   loopback.cpp
+  proxy.cpp
   server.cpp
   websocket.cpp
   websocket_connection.cpp)
@@ -21,4 +22,4 @@ target_include_directories(syncline_transport SYSTEM PRIVATE ${Boost_INCLUDE_DIR
 # The name differs from that in adapters/asio, which configures Boost differently.
 syncline_private_boost(syncline_beast renamed)
 set_source_files_properties(http_parser.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_DEFINITIONS "${renamed}")
-target_compile_definitions(syncline_transport PRIVATE ZLIB_CONST)
+target_compile_definitions(syncline_transport PRIVATE ZLIB_CONST SYNCLINE_VERSION="${PROJECT_VERSION}")

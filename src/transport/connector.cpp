@@ -16,6 +16,9 @@ namespace {
 constexpr std::string_view kExample =
     "expected a URL such as ws://127.0.0.1:4455 or wss://hub.example.org";
 
+/// Web firewalls block requests without one.
+constexpr std::string_view kUserAgent = "Syncline/" SYNCLINE_VERSION;
+
 /// The longest name that DNS has.
 constexpr std::size_t kHostBytesMax = 253;
 
@@ -92,6 +95,8 @@ class WebSocketConnector::Attempt final : public StreamEvents,
     if (parsed.ok() && parsed->secure && !connector_.options_.tls)
       parsed = Error(Code::kMalformed,
                      "'" + shown_url_ + "': this program has no TLS support: use ws://");
+    if (const std::optional<Error>& rejection = connector_.login_pause_.error())
+      parsed = *rejection;
     if (!parsed.ok()) {
       connector_.executor_.post([weak = weak_from_this(), error = parsed.error()] {
         if (const auto self = weak.lock()) self->finish(error);
@@ -100,7 +105,7 @@ class WebSocketConnector::Attempt final : public StreamEvents,
     }
     url_ = *std::move(parsed);
     timer_ = connector_.executor_.after(connector_.options_.connect_timeout, [this] {
-      if (awaits_tunnel_) return finish(proxy_error("it timed out", Code::kTimeout));
+      if (tunnel_) return finish(proxy_error("it timed out", Code::kTimeout));
       finish(Error(Code::kTimeout, "the hub at " + shown_url_ + " timed out during the handshake"));
     });
     dial();
@@ -111,27 +116,33 @@ class WebSocketConnector::Attempt final : public StreamEvents,
 
   void on_bytes(ByteView bytes) override {
     const auto self = shared_from_this();
+    if (tunnel_) return on_tunnel_response(bytes);
     const auto state = parser_->feed(bytes);
     judge(state, bytes);
   }
   void on_drained() override {}
   void on_closed(const std::string&) override {
     const auto self = shared_from_this();
+    if (tunnel_) return finish(proxy_error("the connection was closed without a response"));
     judge(parser_->feed_end(), {});
   }
 
  private:
   void dial() {
     parser_.emplace();
-    awaits_tunnel_ = connector_.options_.proxy.has_value();
-    const std::string& address = awaits_tunnel_ ? proxy().address : url_.address;
+    if (connector_.options_.proxy) tunnel_.emplace();
+    const std::string& address = tunnel_ ? proxy().address : url_.address;
     connecting_ = connector_.network_.connect(address, [this](auto stream) {
       const auto self = shared_from_this();
-      awaits_tunnel_ ? request_tunnel(std::move(stream)) : on_connected(std::move(stream));
+      tunnel_ ? request_tunnel(std::move(stream)) : on_connected(std::move(stream));
     });
   }
 
   const Proxy& proxy() const { return *connector_.options_.proxy; }
+
+  std::string user_agent() const {
+    return std::string(connector_.options_.headers.find("User-Agent").value_or(kUserAgent));
+  }
 
   Error proxy_error(const std::string& cause, Code code = Code::kUnavailable) const {
     return {code, "cannot reach " + shown_url_ + " through the proxy at " + proxy().address + ": " +
@@ -142,27 +153,25 @@ class WebSocketConnector::Attempt final : public StreamEvents,
     if (!stream.ok()) return finish(proxy_error(stream.error().message()));
     stream_ = *std::move(stream);
     stream_->set_events(this);
-    std::string head = "CONNECT " + url_.address + " HTTP/1.1\r\nHost: " + url_.address + "\r\n";
+    std::string head = "CONNECT " + url_.address + " HTTP/1.1\r\nHost: " + url_.address +
+                       "\r\nUser-Agent: " + user_agent() + "\r\n";
     if (!proxy().authorization.empty())
       head += "Proxy-Authorization: " + proxy().authorization + "\r\n";
     stream_->write(view_of(head + "\r\n"));
   }
 
-  /// The head decides: a success has no body, and that of a refusal might repeat the password.
-  void on_tunnel_response(ResponseParser::State state) {
-    if (state == ResponseParser::State::kFailed) return finish(proxy_error(parser_->failure()));
-    const int status = parser_->status();
-    if (status == 0) return;
-    const std::string code = std::to_string(status);
-    // Tinyproxy answers a wrong password with 401.
-    if (status == 407 || status == 401)
-      return finish(proxy_error(
-          proxy().authorization.empty()
-              ? "it requires a login (" + code + "): use http://USER:PASSWORD@HOST:PORT"
-              : "it rejected the Basic login (" + code + "): check the user and password"));
-    if (status / 100 != 2) return finish(proxy_error("it answered CONNECT with status " + code));
-    awaits_tunnel_ = false;
-    parser_.emplace();
+  void on_tunnel_response(ByteView bytes) {
+    const Result<bool> is_complete = tunnel_->feed(text_of(bytes));
+    if (!is_complete.ok()) return finish(proxy_error(is_complete.error().message()));
+    if (!*is_complete) return;
+    if (!tunnel_->is_success()) {
+      const Error error = proxy_error(tunnel_->explain(proxy(), url_.address));
+      if (tunnel_->asks_for_login() && !proxy().authorization.empty())
+        connector_.login_pause_.note_rejection(error);
+      return finish(error);
+    }
+    connector_.login_pause_.note_success();
+    tunnel_.reset();
     on_connected(std::move(stream_));
   }
 
@@ -203,13 +212,13 @@ class WebSocketConnector::Attempt final : public StreamEvents,
     stream_->set_events(this);
     key_ = make_key(connector_.random_);
     Headers headers = connector_.options_.headers;
+    headers.set("User-Agent", user_agent());
     if (connector_.options_.compression) headers.set(kExtensionsHeader, std::string(kDeflateOffer));
     stream_->write(
         view_of(upgrade_request(url_.authority, url_.target, key_, subprotocol_, headers)));
   }
 
   void judge(ResponseParser::State state, ByteView early) {
-    if (awaits_tunnel_) return on_tunnel_response(state);
     if (state == ResponseParser::State::kMore) return;
     if (state == ResponseParser::State::kFailed) {
       finish(Error(Code::kUnavailable,
@@ -259,7 +268,8 @@ class WebSocketConnector::Attempt final : public StreamEvents,
   Handle timer_;
   Handle connecting_;
   std::unique_ptr<Stream> stream_;
-  bool awaits_tunnel_ = false;
+  /// Set until the proxy has opened the tunnel.
+  std::optional<TunnelResponse> tunnel_;
   std::string key_;
   std::optional<ResponseParser> parser_;
 };

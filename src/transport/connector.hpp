@@ -9,6 +9,7 @@
 #include "base/executor.hpp"
 #include "transport/connection.hpp"
 #include "transport/http.hpp"
+#include "transport/proxy.hpp"
 #include "transport/stream.hpp"
 #include "transport/tuning.hpp"
 
@@ -33,16 +34,8 @@ struct WebSocketUrl {
 /// Error: kMalformed, which says what a URL of a hub looks like.
 Result<WebSocketUrl> parse_websocket_url(const std::string& url);
 
-/// An HTTP proxy that opens tunnels with CONNECT.
-struct Proxy {
-  /// HOST:PORT.
-  std::string address;
-  /// The value of Proxy-Authorization; empty for none.
-  std::string authorization = {};
-};
-
 struct ConnectorOptions {
-  /// Sent with every request, such as Authorization.
+  /// Sent with every request, such as Authorization. User-Agent has a default.
   Headers headers;
   /// For wss://, which is refused without it. Outlives the connector.
   Tls* tls = nullptr;
@@ -75,6 +68,7 @@ class WebSocketConnector final : public Connector {
   Network& network_;
   Random& random_;
   ConnectorOptions options_;
+  ProxyLoginPause login_pause_{executor_};
   std::shared_ptr<WebSocketGroup> websockets_;
   // Those being opened. Destroying the connector ends them without a call.
   std::unordered_set<std::shared_ptr<Attempt>> attempts_;

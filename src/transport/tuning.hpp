@@ -1,6 +1,7 @@
 // The limits of the transport: unit in the name, the reason, and what happens past each.
 #pragma once
 
+#include <array>
 #include <cstddef>
 
 #include "base/executor.hpp"
@@ -67,6 +68,10 @@ inline constexpr std::size_t kStreamsMax = 50'000;
 /// From accepting (or connecting) to a complete request (or an open WebSocket). Past it: 408, or
 /// kTimeout.
 inline constexpr Duration kHandshakeTimeout = seconds(10);
+/// The pauses before a login that a proxy has rejected is sent again. The last one repeats. Many
+/// directories lock an account after 5 wrong logins within half an hour.
+inline constexpr std::array<Duration, 3> kProxyLoginPauses{seconds(10), seconds(300),
+                                                           seconds(3600)};
 /// How long a plain HTTP connection may stay without a request, or without taking its response.
 /// Past it: closed.
 inline constexpr Duration kIdleTimeout = seconds(60);

@@ -5,6 +5,7 @@ syncline_test(unit_transport LABEL unit
     handshake_test.cpp
     http_test.cpp
     loopback_test.cpp
+    proxy_test.cpp
     server_test.cpp
     websocket_test.cpp
     deflate_test.cpp

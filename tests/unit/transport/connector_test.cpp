@@ -141,6 +141,8 @@ TEST_F(ConnectorTest, AConnectionOpensAndCarriesMessages) {
   EXPECT_EQ(handler_.requests[0].path, "/sync");
   EXPECT_EQ(handler_.requests[0].query_value("token"), "secret");
   EXPECT_EQ(handler_.requests[0].headers.find("host"), "127.0.0.1:4455");
+  EXPECT_TRUE(
+      handler_.requests[0].headers.find("user-agent").value_or("").starts_with("Syncline/"));
 }
 
 TEST_F(ConnectorTest, TheHostIsNamedAsInTheUrl) {
