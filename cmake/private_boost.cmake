@@ -5,6 +5,8 @@
 function(syncline_private_boost name result)
   # The last two switch off includes whose paths the renaming would change.
   set(definitions boost=${name} BOOST_ASIO_DISABLE_BOOST_DATE_TIME BOOST_NO_USER_CONFIG)
+  # Since Boost 1.91, this is part of the names of Asio's C functions.
+  list(APPEND definitions BOOST_ASIO_VERSION_NAMESPACE=${name}_asio)
   # Asio's C functions, and its namespaces outside boost.
   foreach(global detail_posix_thread_function signal_handler
                  handler_alloc_helpers handler_cont_helpers handler_invoke_helpers
