@@ -65,6 +65,15 @@ std::vector<std::string> removal_warnings(const crdt::Update& update,
   return warnings;
 }
 
+/// Explains how to split the operations of a migration, if `error` asks for that.
+Error with_remedy(const Error& error) {
+  if (!error.message().ends_with("split it into several edits")) return error;
+  return {error.code(), std::string(error.reason()),
+          error.message() +
+              ". For a migration, set a schema that allows both forms, edit in batches, and then "
+              "set the strict schema"};
+}
+
 Result<void> check_content(const schema::Schema& schema, crdt::Doc& doc, const std::string& url,
                            std::uint64_t memory_max) {
   SYNCLINE_TRY(crdt::check_root_kind(doc, object::kDataRoot, crdt::TypeKind::kMap));
@@ -99,9 +108,11 @@ void SchemaChanges::receive(const bus::Message& message, const bus::SetSchema& r
       [this, plan, &memory](const bus::Message&, const Writer& writer) -> Result<Write> {
         const Result<Handle> copy = memory.claim_copy();
         if (!copy.ok()) return copy.error();
-        return memory.convert(
+        Result<Write> write = memory.convert(
             room_.ports.conversion_bytes, memory.read_bytes(),
             [&](std::uint64_t memory_max) { return rehearse(*plan, writer, memory_max); });
+        if (write.ok() || plan->edit.ops.empty()) return write;
+        return with_remedy(write.error());
       },
       [this, plan](const bus::Message& asked, const Result<Write>& write) {
         if (!writes_.reply_failure(asked, write)) finish(asked, *plan);
