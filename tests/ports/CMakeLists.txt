@@ -9,6 +9,8 @@ if(APPLE)
   # After <math.h>, zig's <float.h> defines nothing.
   target_compile_definitions(port_gtest PUBLIC FLT_MAX=__FLT_MAX__ DBL_MAX=__DBL_MAX__)
 endif()
+add_library(port_source_path STATIC ../support/source_path.cpp)
+target_compile_definitions(port_source_path PRIVATE SYNCLINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 # As in tests/CMakeLists.txt, but one ctest test per binary, because an emulator starts slowly. Under QEMU, a death
 # test cannot start its child.
@@ -16,7 +18,7 @@ function(syncline_test name)
   cmake_parse_arguments(ARG "" "LABEL" "SOURCES;LINK" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR}/tests)
-  target_link_libraries(${name} PRIVATE syncline_flags ${ARG_LINK} port_gtest)
+  target_link_libraries(${name} PRIVATE syncline_flags ${ARG_LINK} port_source_path port_gtest)
   set_target_properties(${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 6)
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1 --gtest_filter=-*DeathTest*)
   set_tests_properties(${name} PROPERTIES ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=10")
@@ -24,6 +26,10 @@ endfunction()
 
 syncline_test(port_library SOURCES library_test.cpp LINK syncline::syncline)
 add_subdirectory(../unit/encoding encoding)
+# On Linux, the usual tests cover the C API.
+if(SYNCLINE_C AND NOT LINUX)
+  add_subdirectory(../unit/c c)
+endif()
 if(NOT SYNCLINE_COMMAND)
   return()
 endif()

@@ -38,13 +38,26 @@ command_tests() {
   node tests/ledger/ledger.mjs "$work/syncline" recovery "$work/ledger_writer"
 }
 
+# Installs the library in $work/prefix, with the DLLs that the C API needs, and uses it from there.
+dll_tests() {
+  local prefix=$work/prefix
+  rm -rf "$prefix"
+  cmake --install "$work/tree" --component library --prefix "$prefix" >/dev/null
+  cp "$deps"/Library/bin/{libcrypto-3-x64,libssl-3-x64,libsodium,lz4,sqlite3,vcruntime140,zlib,zstd}.dll "$prefix/bin"
+  # It exports the functions of its header and nothing else.
+  diff <(grep -oP '\bsyncline_\w+(?=\()' include/syncline.h | sort -u) \
+    <(x86_64-w64-mingw32-objdump -p "$prefix/bin/libsyncline-c.dll" | sed -n '/Name Pointer\] Table/,/^$/s/.*[0-9]\] //p' | sort)
+  # Under Wine, Python fails to start if its output goes to a file, so it gets pipes.
+  : | WINEPATH='' wine "$deps/python/python.exe" -I tests/ports/dll.py "Z:$prefix" 2>&1 | cat
+}
+
 windows() {
   # With its debugger, Wine gives a crashed program the exit status 0.
-  local settings=(WINEPREFIX="$work/wine" WINEPATH="$deps/Library/bin" WINEDEBUG=-all WINEDLLOVERRIDES='mscoree=;mshtml=;winedbg.exe='
-                  LC_ALL=C.UTF-8)
+  local settings=(WINEPREFIX="$work/wine" WINEPATH="$deps/Library/bin;$work/tree/clients/c" WINEDEBUG=-all
+                  WINEDLLOVERRIDES='mscoree=;mshtml=;winedbg.exe=' LC_ALL=C.UTF-8)
   export "${settings[@]}"
   build --toolchain "$PWD/cmake/toolchains/windows.cmake" -D CMAKE_FIND_ROOT_PATH="$deps/Library" \
-    -D CMAKE_CROSSCOMPILING_EMULATOR=wine
+    -D CMAKE_CROSSCOMPILING_EMULATOR=wine -D SYNCLINE_C=ON
   # One server for all programs, and Wine's background processes start before a test can lend them its pipes.
   mkdir -p "$WINEPREFIX"
   wineserver -k || true
@@ -52,6 +65,7 @@ windows() {
   trap 'wineserver -k' EXIT
   wine winecfg /v win10 </dev/null >/dev/null 2>&1
   unit_tests
+  dll_tests
   command_tests .exe env "${settings[@]}" wine
 }
 
@@ -75,6 +89,8 @@ newest_gcc() {
   grep 'define BOOST_LIB_VERSION' "$deps/include/boost/version.hpp"
   build_library -D CMAKE_CXX_COMPILER="$compiler" -D CMAKE_PREFIX_PATH="$deps" -D SYNCLINE_MOLD=OFF
   unit_tests
+  # A new Boost may have names that cmake/private_boost.cmake misses. The test installs the tree of this path.
+  node tests/install/symbols.mjs "$work/tree/syncline"
 }
 
 # Nothing here runs a macOS program.

@@ -47,16 +47,17 @@ debian_libraries() {
   find "$deps" -type l -lname '/*' | while read -r link; do ln -sfn "$deps$(readlink "$link")" "$link"; done
 }
 
+# conda_packages DIRECTORY ARGUMENT...
 conda_packages() {
   command -v micromamba >/dev/null || fail "the target $target needs micromamba on the PATH (https://mamba.readthedocs.io)"
-  CONDA_OVERRIDE_OSX=14 micromamba create -q -y -p "$deps" --override-channels -c conda-forge "$@" >/dev/null
+  CONDA_OVERRIDE_OSX=14 micromamba create -q -y -p "$1" --override-channels -c conda-forge "${@:2}" >/dev/null
 }
 conda_libraries=('openssl=3' libsqlite libsodium lz4-c zstd zlib libzlib)
 
 # Boost, CLI11 and nlohmann/json are only headers, so the system's serve every target.
 link_headers() {
   mkdir -p "$1/include" "$1/share/cmake"
-  cp -r /usr/share/cmake/CLI11 "$1/share/cmake/"
+  cp -r /usr/share/cmake/CLI11 /usr/share/cmake/nlohmann_json "$1/share/cmake/"
   ln -sfn /usr/include/boost /usr/include/CLI /usr/include/nlohmann "$1/include/"
 }
 
@@ -73,7 +74,8 @@ build_cmark_for_windows() {
 }
 
 tools/setup.sh "ports-$target"
-if [ -f "$deps.done" ] || [[ $target =~ ^(libc\+\+|pip|container|debian) ]]; then
+# The stamp is a copy of this script, so a change of the script installs the libraries again.
+if cmp -s tools/ports/setup.sh "$deps.done" || [[ $target =~ ^(libc\+\+|pip|container|debian) ]]; then
   mkdir -p "${deps%/*}"
   exit 0
 fi
@@ -82,18 +84,19 @@ rm -rf "$deps"
 mkdir -p "${deps%/*}"
 case $target in
   windows)
-    conda_packages --platform win-64 "${conda_libraries[@]}" libcurl
+    conda_packages "$deps" --platform win-64 "${conda_libraries[@]}" libcurl
+    conda_packages "$deps/python" --platform win-64 python=3.12
     link_headers "$deps/Library"
     build_cmark_for_windows ;;
   arm64 | armhf)
     debian_libraries "$target"
     link_headers "$deps/usr" ;;
   macos)
-    conda_packages --platform osx-arm64 --no-deps "${conda_libraries[@]}"
+    conda_packages "$deps" --platform osx-arm64 --no-deps "${conda_libraries[@]}"
     link_headers "$deps" ;;
-  gcc) conda_packages gxx_linux-64 libboost-headers "${conda_libraries[@]}" ;;
+  gcc) conda_packages "$deps" gxx_linux-64 libboost-headers "${conda_libraries[@]}" ;;
   conan)
     python3 -m venv "$deps/python"
     "$deps/python/bin/pip" install -q --disable-pip-version-check 'conan>=2,<3' ;;
 esac
-touch "$deps.done"
+cp tools/ports/setup.sh "$deps.done"

@@ -1,8 +1,13 @@
 // Two users of the C API who share an object. Both are in poll mode, so no test needs a lock.
 #pragma once
 
-#include <gtest/gtest.h>
+#ifdef _WIN32
+#include <windows.h>
+#else
 #include <poll.h>
+#endif
+
+#include <gtest/gtest.h>
 #include <syncline.h>
 
 #include <deque>
@@ -39,6 +44,17 @@ Json gives(int code, Function function, Arguments... arguments) {
 }
 
 Json ok(auto function, auto... arguments) { return gives(SYNCLINE_OK, function, arguments...); }
+
+/// Blocks until one of two results of syncline_descriptor() is ready.
+inline void wait_for_either(intptr_t first, intptr_t second) {
+#ifdef _WIN32
+  const HANDLE both[] = {reinterpret_cast<HANDLE>(first), reinterpret_cast<HANDLE>(second)};
+  WaitForMultipleObjects(2, both, FALSE, INFINITE);
+#else
+  pollfd both[] = {{static_cast<int>(first), POLLIN}, {static_cast<int>(second), POLLIN}};
+  poll(both, 2, -1);
+#endif
+}
 
 /// A callback that records its calls.
 struct Recorder {
@@ -109,8 +125,7 @@ class CApi : public testing::Test {
       intptr_t second = -1;
       ok(syncline_descriptor, ann, &first);
       ok(syncline_descriptor, bob, &second);
-      pollfd both[] = {{static_cast<int>(first), POLLIN}, {static_cast<int>(second), POLLIN}};
-      poll(both, 2, -1);
+      wait_for_either(first, second);
       ok(syncline_poll, ann);
       ok(syncline_poll, bob);
     }
