@@ -14,7 +14,8 @@ const mangled = (kinds) => [...symbols(["--extern-only", "--no-demangle", ...arc
 test("every strong symbol of the static libraries is in one of our namespaces", () => {
   const strong = mangled(/[^uVW]/);
   assert.ok(strong.length > 1000);
-  assert.deepEqual(strong.filter((name) => !/^(_Z[A-Z]*(hn\d+_)?N[KRO]*\d+)?syncline/.test(name)), []);
+  // Since Boost 1.91, Asio's C functions have our name after the prefix asio_.
+  assert.deepEqual(strong.filter((name) => !/^(asio_|_Z[A-Z]*(hn\d+_)?N[KRO]*\d+)?syncline/.test(name)), []);
 });
 
 test("no symbol, even a weak one, has the name that it has in a program's own Boost", () => {
