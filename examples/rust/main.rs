@@ -26,5 +26,9 @@ fn main() -> Result<()> {
     for line in io::stdin().lines() {
         notes.append_text("/text", &(line? + "\n"))?;
     }
-    syncer.flush()
+    syncer.flush()?;
+    // The length then includes all that others have typed so far.
+    syncer.request(&notes, "catch_up", "{}")?;
+    println!("length: {}", notes.size("/text")?);
+    Ok(())
 }

@@ -31,8 +31,18 @@ extern "C" {
         object: *mut Raw,
         out: Out,
     ) -> c_int;
+    fn syncline_request(
+        syncer: Raw,
+        object: Raw,
+        name: Text,
+        arguments: Text,
+        done: *const Callback,
+        pending: *mut Raw,
+        out: Out,
+    ) -> c_int;
     fn syncline_flush(syncer: Raw, done: *const Callback, out: Out) -> c_int;
     fn syncline_get(object: Raw, pointer: Text, out: Out) -> c_int;
+    fn syncline_size(object: Raw, pointer: Text, out: Out) -> c_int;
     fn syncline_text_splice(
         object: Raw,
         pointer: Text,
@@ -111,6 +121,25 @@ impl Syncer {
         Ok(Object { handle })
     }
 
+    /// Makes the request `name` about `object`, and waits for its result.
+    pub fn request(&self, object: &Object, name: &str, arguments: &str) -> Result<String> {
+        let name = CString::new(name)?;
+        let arguments = CString::new(arguments)?;
+        unsafe {
+            checked(|out| {
+                syncline_request(
+                    self.handle.0,
+                    object.handle.0,
+                    name.as_ptr(),
+                    arguments.as_ptr(),
+                    null(),
+                    null_mut(),
+                    out,
+                )
+            })
+        }
+    }
+
     pub fn flush(&self) -> Result<()> {
         unsafe { checked(|out| syncline_flush(self.handle.0, null(), out)) }?;
         Ok(())
@@ -125,6 +154,13 @@ impl Object {
     pub fn get(&self, pointer: &str) -> Result<String> {
         let pointer = CString::new(pointer)?;
         unsafe { checked(|out| syncline_get(self.handle.0, pointer.as_ptr(), out)) }
+    }
+
+    /// Returns the length of a list, or that of a text in UTF-16 code units.
+    pub fn size(&self, pointer: &str) -> Result<usize> {
+        let pointer = CString::new(pointer)?;
+        let size = unsafe { checked(|out| syncline_size(self.handle.0, pointer.as_ptr(), out)) }?;
+        Ok(size.parse()?)
     }
 
     pub fn append_text(&self, pointer: &str, text: &str) -> Result<()> {

@@ -229,7 +229,7 @@ test("a copy of the browser editor, built with the npm tarball, shares text and 
   assert.match(await alice.getByRole("status").textContent(), /^alice: connected/);
   assert.equal(await asking(hub).json(["get", "comm://example.org/notes", "/text"]), "Hello, Alice");
 
-  /** Runs a build of examples/c or examples/rust, and types on both sides. */
+  /** Runs a build of examples/c or examples/rust, and types on both sides. Returns what it printed. */
   async function shareWith(language, program) {
     const child = spawn(program, [hub.url], { env: { LD_LIBRARY_PATH: join(root, "usr/lib") }, stdio: ["pipe", "pipe", "inherit"] });
     t.after(() => child.kill("SIGKILL"));
@@ -240,14 +240,17 @@ test("a copy of the browser editor, built with the npm tarball, shares text and 
     await alice.keyboard.insertText(`Hello, ${language}`);
     await when(() => printed.includes(`Hello, ${language}`), (check) => child.stdout.on("data", check), "the browser's text");
     child.stdin.end();
-    assert.deepEqual(await once(child, "exit"), [0, null]);
+    assert.deepEqual(await once(child, "close"), [0, null]);
+    return printed;
   }
   await t.test("the C example shares the browser editor's text", () =>
     shareWith("C", join(buildProject(join(work, "examples/c"), join(root, "usr")), "notes")));
-  await t.test("the Rust example shares the browser editor's text", () => {
+  await t.test("the Rust example shares the browser editor's text", async () => {
     const program = join(work, "rust");
     output("rustc", ["--edition=2021", "-L", join(root, "usr/lib"), join(work, "examples/rust/main.rs"), "-o", program]);
-    return shareWith("Rust", program);
+    const printed = await shareWith("Rust", program);
+    const text = await asking(hub).json(["get", "comm://example.org/notes", "/text"]);
+    assert.ok(printed.endsWith(`length: ${text.length}\n`), printed);
   });
   assert.deepEqual(errors, []);
 });
