@@ -70,6 +70,11 @@ export const LAYOUT = map({
 /** The members that a release may move or delete. */
 export const RETIRED = ["draft", "chores", "prefs", "diary", "caption"];
 
+/** The members that hold records. */
+export const WITH_RECORDS = ["cards", "rows", "shapes", "queue", "outline"];
+/** A release may forbid a record with such a name, so that record is guarded. Its siblings are not. */
+export const isOldRecord = (name) => /^old\d+$/.test(name);
+
 /** Makes a record whose tokens all start with `name`. */
 export function newRecord(layout, name) {
   const members = Object.entries(layout.members).filter(([, member]) => !member.optional);
@@ -156,7 +161,7 @@ export const nodesOf = cached((copy) => {
   const nodes = [];
   const visit = (layout, value, place, path, parent) => {
     const plain = parent?.plain || (layout.kind === "plain" && layout.type === "map");
-    const node = { layout, value, place, path, plain, guarded: parent?.guarded || layout.guarded };
+    const node = { layout, value, place, path, plain, guarded: parent?.guarded || layout.guarded || (layout.name && isOldRecord(value?.[layout.name])) };
     nodes.push(node);
     if (value === undefined || value === null) return;
     for (const [step, steps, inner, child] of childrenOf(layout, value)) visit(inner, child, place ? `${place}/${step}` : step, path.concat(steps), node);

@@ -42,6 +42,11 @@ def call(name, *arguments):
     return result
 
 
+def request(syncer, name, done=None, **arguments):
+    """Waits for the result, unless it has the callback `done`."""
+    return call("request", syncer, None, name, arguments, done, None)
+
+
 def transact(board, calls, roll_back=False):
     """Each of `calls` is a function's name, and its arguments after the object."""
     failures = []
@@ -97,16 +102,16 @@ class Handles:
 
 
 def serve(start, code_of):
-    """Answers each line of standard input. `start(handles, request)` returns a session."""
+    """Answers each line of standard input. `start(handles, message)` returns a session."""
     handles = Handles()
     for line in sys.stdin:
-        request, answer = json.loads(line), {}
+        message, answer = json.loads(line), {}
         try:
-            if request["op"] in ("start", "stop"):
+            if message["op"] in ("start", "stop"):
                 handles.release()
-                session = request["op"] == "start" and start(handles, request)
+                session = message["op"] == "start" and start(handles, message)
             else:
-                answer["result"] = session.perform(**request)
+                answer["result"] = session.perform(**message)
         except Failure as failure:
             answer = {"error": failure.args[0]["message"], "code": code_of(failure.args[0])}
         print(json.dumps(answer), flush=True)

@@ -2,7 +2,9 @@
 
 import json
 
-from c_api import Failure, call, serve, transact
+from c_api import Failure, call, request, serve, transact
+
+UNAVAILABLE = 503
 
 
 def describe(parked):
@@ -20,16 +22,15 @@ def describe(parked):
 class Session:
     """One life of the program, from "start" to "stop"."""
 
-    def __init__(self, handles, request):
-        options = {name: request[name] for name in request.keys() - {"op", "room", "is_device"}}
-        if request["is_device"]:
+    def __init__(self, handles, start):
+        options = {name: start[name] for name in start.keys() - {"op", "room", "is_device"}}
+        if start["is_device"]:
             options.update(data_key="07" * 32, merge_when_slow=True, save_interval=3_600_000)
-        self.handles, self.url = handles, f"yjs://local/{request['room']}"
-        self.board = self.failure = self.flushed = None
-        self.reported = set()
+        self.handles, self.url = handles, f"yjs://local/{start['room']}"
+        self.board = self.failure = self.outcomes = None
+        self.reported, self.endings = set(), []
         self.syncer = handles.new("new", options, None)
         handles.notices(self.syncer, None, "refused")  # in place of the log's warnings
-        call("subscribe", self.syncer, self.url, None, handles.callback(self.opened), None)
 
     def opened(self, code, error, board):
         if code:
@@ -44,8 +45,17 @@ class Session:
         if self.failure:
             raise self.failure
         match op:
+            case "open":
+                self.outcomes = None
+                done = self.handles.callback(self.opened)
+                return call("subscribe", self.syncer, self.url, None, done, None)
             case "is open":
                 return bool(self.board)
+            case "close":
+                self.board = self.outcomes = None
+                return request(self.syncer, "unsubscribe", url=self.url, keep=True)
+            case "objects":
+                return request(self.syncer, "objects")
             case "save":
                 call("save", self.syncer, None)
                 new = [one for one in call("parked", self.syncer) if one["id"] not in self.reported]
@@ -60,9 +70,9 @@ class Session:
             case "sign out":
                 return self.sign_out(value)
             case "catch up":
-                return self.flush()
+                return self.catch_up()
             case "end reason":
-                return self.board and self.endings and self.endings[0]["reason"] or None
+                return self.endings[0]["reason"] if self.endings else None
             case "read":
                 return call("get", self.board, "")
             case "undo" | "redo":
@@ -90,15 +100,21 @@ class Session:
             return failure.args[0]["reason"]
         return ""
 
-    def flush(self):
-        """Returns whether an earlier call's `flush` has succeeded. C has no `catch_up`."""
-        if self.flushed is None:
-            codes = self.flushed = []
-            call("flush", self.syncer, self.handles.callback(lambda code, *_: codes.append(code)))
-        if not self.flushed:
+    def catch_up(self):
+        """Returns whether an earlier call's `catch_up`, or a closed copy's `flush`, succeeded."""
+        if self.outcomes is None:
+            outcomes = self.outcomes = []
+            done = self.handles.callback(lambda code, value, _: outcomes.append((code, value)))
+            if self.board:
+                request(self.syncer, "catch_up", done, url=self.url)
+            else:
+                request(self.syncer, "flush", done)
+        if not self.outcomes:
             return False
-        codes, self.flushed = self.flushed, None
-        return codes == [0]
+        [(code, error)], self.outcomes = self.outcomes, None
+        if code not in (0, UNAVAILABLE):
+            raise Failure(error)
+        return code == 0
 
 
 serve(Session, lambda error: error["code"])

@@ -51,7 +51,17 @@ function erase({ value }, { target }) {
   return index >= 0 && { index, next: value.replace(target, "") };
 }
 
-export const CHANGES = {
+/** Makes the change `like` with a record that a release may forbid. */
+const withOldRecord = (like, on) => ({
+  ...COMMON_CHANGES[like],
+  on,
+  like,
+  needs: "old records",
+  weight: 20,
+  plan: (node, step) => COMMON_CHANGES[like].plan(node, { ...step, token: `old${step.number}` }),
+});
+
+const COMMON_CHANGES = {
   set: { on: is("field"), weight: 3, plan: (_, { token }) => ({ next: token }) },
   "set tuple": { on: is("tuple"), plan: (_, { number }) => ({ next: [number, number] }) },
   "set cell": {
@@ -286,4 +296,11 @@ export const CHANGES = {
     like: "overwrite",
     plan: ({ layout }, { token }) => ({ destroys: true, next: newRecord(layout, `!${token}`) }),
   },
+};
+
+export const CHANGES = {
+  ...COMMON_CHANGES,
+  "insert an old record": withOldRecord("insert", (node) => is("list")(node) && node.layout.of.name),
+  "enqueue an old record": withOldRecord("enqueue", is("ordered")),
+  "plant an old record": withOldRecord("plant", is("tree")),
 };

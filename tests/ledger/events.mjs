@@ -4,11 +4,13 @@
 //   needs     the feature or features of a profile that it needs
 //   for       selects the writers that it can happen to; without it, it concerns no single writer
 //   isLocal   it can also happen to a writer whose connection is stalled
+//   opens     its writer first opens a closed copy
 //   choose    draws its `argument`
 //   perform   makes it happen, and tells the ledger what that means for the promise
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { isWithin, kindOf, nodesOf, RULES, storedAt } from "./board.mjs";
+import { canClose, closeCopy, reopenCopy } from "./closed_copies.mjs";
 import { withValue } from "./edit.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
 import { loseObject } from "./lost_objects.mjs";
@@ -134,6 +136,7 @@ export const EVENTS = {
   audit: { weight: 3, perform: (run) => run.audit() },
   copy: {
     weight: 15,
+    opens: true,
     for: (writer) => writer.copy,
     async perform(run, writer) {
       if (!writer.link) await run.sync(writer);
@@ -165,9 +168,9 @@ export const EVENTS = {
   // Until its next sync a client hears nothing, so a long wait makes its socket look dead.
   wait: { needs: "offline", weight: 8, choose: (chance) => chance.pick([20, 600, 5000, 40_000]), perform: (_run, _writer, ms) => clock.advance(ms) },
 
-  undo: { needs: "undo", isLocal: true, weight: 20, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "undo") },
-  redo: { needs: "undo", isLocal: true, weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
-  "resume a rejected edit": { needs: "resuming", weight: 10, for: (writer) => writer.file || isTab(writer), perform: resume },
+  undo: { needs: "undo", isLocal: true, opens: true, weight: 20, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "undo") },
+  redo: { needs: "undo", isLocal: true, opens: true, weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
+  "resume a rejected edit": { needs: "resuming", opens: true, weight: 10, for: (writer) => writer.file || isTab(writer), perform: resume },
   revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
   "revert a part": {
     needs: "partial reverts",
@@ -250,6 +253,7 @@ export const EVENTS = {
     choose: (chance, setup) => [someMigration(chance, setup), chance.pick([0, 0.2, 0.5, 1, 2, 5])],
     perform: ({ releases, setup }, _writer, [name, killAfterMs]) => releases.release(name, { killAfterMs, isRequired: setup.features.includes("minimum versions") }),
   },
+  "forbid old records": { needs: "old records", weight: 50, perform: ({ releases }) => releases.release("forbid the unsent old records") },
   kill: { needs: "kills", ...KILL },
 
   "sign out": { needs: "sign-outs", weight: 10, for: (writer) => writer.file || isTab(writer), perform: (run, writer) => signOut(run, writer, { hasNetwork: true }) },
@@ -261,6 +265,37 @@ export const EVENTS = {
   "lose power": { needs: "device options", ...KILL },
   // After a real second without an acknowledgement, a program holds its next edits back.
   "be slow": { needs: "device options", weight: 6, perform: () => sleep(1050) },
+
+  "close the copy": { needs: "closed copies", isLocal: true, weight: 20, for: canClose, perform: closeCopy },
+  "send and close the copy": {
+    needs: "closed copies",
+    weight: 8,
+    for: canClose,
+    async perform(run, writer) {
+      await run.push(writer);
+      await closeCopy(run, writer);
+    },
+  },
+  "close the copy and die": {
+    needs: "closed copies",
+    isLocal: true,
+    weight: 6,
+    for: canClose,
+    async perform(run, writer) {
+      await closeCopy(run, writer);
+      await KILL.perform(run, writer);
+    },
+  },
+  "close the copy and audit": {
+    needs: "closed copies",
+    weight: 4,
+    for: canClose,
+    async perform(run, writer) {
+      await closeCopy(run, writer);
+      await run.audit();
+    },
+  },
+  "open the copy": { needs: "closed copies", isLocal: true, weight: 5, for: (writer) => writer.isClosed, perform: reopenCopy },
 
   "back up the object": { needs: "object restores", weight: 10, perform: ({ restores }) => restores.backUp() },
   "restore the object": { needs: "object restores", weight: 10, perform: ({ restores }) => restores.restore() },

@@ -14,7 +14,7 @@ export async function loseObject(run, leaver) {
     await writer.settle();
   }
   for (const edit of ledger.edits.slice(1)) Object.assign(edit, { delivered: Infinity, mayBeRejected: true });
-  ledger.restoredAt = ++ledger.time;
+  run.lostAt = ledger.restoredAt = ++ledger.time;
   if (leaver) {
     const reason = await outcomeOf(run, leaver, true);
     if (reason !== "unsent_edits") throw new Fault("wrong sign-out", `${leaver.name} has a lost object, and gets "${reason}"`);

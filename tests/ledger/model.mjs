@@ -93,7 +93,13 @@ export class Ledger {
 
   /** Notes that `writer` and the hub have each other's edits. */
   synced(writer) {
-    this.#syncedAt.set(writer, ++this.time);
+    this.flushed(writer);
+    this.#syncedAt.set(writer, this.time);
+  }
+
+  /** Notes that the hub has answered all edits of `writer`, whose copy may still be behind. */
+  flushed(writer) {
+    this.time++;
     for (const edit of this.editsOf(writer).filter(({ delivered }) => delivered === Infinity)) {
       edit.delivered = this.time;
       // The rule was in force for as long as the edit could reach the hub.

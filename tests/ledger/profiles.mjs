@@ -3,7 +3,7 @@
 // A run uses only a few of the writers, members and features, so that its edits meet. Each writer and
 // feature has the probability with which a run has it. A member that is listed twice is drawn twice as often.
 import { Chance } from "../property/support.mjs";
-import { LAYOUT, RETIRED } from "./board.mjs";
+import { LAYOUT, RETIRED, WITH_RECORDS } from "./board.mjs";
 
 const ALL_MEMBERS = Object.keys(LAYOUT.members).filter((name) => name !== "archive" && !LAYOUT.members[name].versioned);
 /** Every profile draws these, beside its JavaScript writers. */
@@ -44,7 +44,7 @@ export const PROFILES = {
   releases: {
     steps: 60,
     writers: { ann: ["javascript", 1], ann2: ["second tab", 0.3], bob: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 0.6], pam: ["python", 0.6], cid: ["c", 0.4] },
-    features: { ...FEATURES, releases: 1, "minimum versions": 0.6, kills: 0.5, stalls: 0.7, offline: 0.8, reloads: 0.4, restarts: 0.4, undo: 0.2, compaction: 0.2, "hub restarts": 0.2, schema: 0.2, resuming: 0.3 },
+    features: { ...FEATURES, releases: 1, "minimum versions": 0.6, kills: 0.5, stalls: 0.7, offline: 0.8, reloads: 0.4, restarts: 0.4, undo: 0.2, compaction: 0.2, "hub restarts": 0.2, schema: 0.2, resuming: 0.3, "old records": 0.5, rules: 0.4 },
     members: ALL_MEMBERS,
   },
   members: {
@@ -56,32 +56,32 @@ export const PROFILES = {
   restores: {
     steps: 60,
     writers: { ann: ["javascript", 0.8], bob: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 0.6], pam: ["python", 0.6], yjs: ["yjs", 0.2] },
-    features: { ...FEATURES, "object restores": 1, erasure: 0.4, kills: 0.5, stalls: 0.5, offline: 0.8, restarts: 0.4, compaction: 0.4, "hub restarts": 0.2 },
+    features: { ...FEATURES, "object restores": 1, erasure: 0.4, kills: 0.5, stalls: 0.5, offline: 0.8, restarts: 0.4, compaction: 0.4, "hub restarts": 0.2, "closed copies": 0.4 },
     // An assignment of two places can make a row unrecognisable, for which the model has no excuse.
     members: ALL_MEMBERS.filter((name) => name !== "rows"),
   },
   sign_outs: {
     steps: 40,
     writers: { ann: ["javascript", 1], ann2: ["second tab", 0.5], ...WRITERS, cat: ["cpp", 0.5], pam: ["python", 0.5], cid: ["c", 0.5] },
-    features: { "two places": 0.5, "sign-outs": 1, stalls: 0.5, offline: 0.8, reloads: 0.4, restarts: 0.4, undo: 0.2, compaction: 0.2, schema: 0.2, rules: 0.2, resuming: 0.3 },
+    features: { "two places": 0.5, "sign-outs": 1, stalls: 0.5, offline: 0.8, reloads: 0.4, restarts: 0.4, undo: 0.2, compaction: 0.2, schema: 0.2, rules: 0.2, resuming: 0.3, "closed copies": 0.5 },
     members: ALL_MEMBERS,
   },
   lost_objects: {
     steps: 40,
     writers: { ann: ["javascript", 1], ann2: ["second tab", 0.4], bob: ["javascript", 0.5], cat: ["cpp", 0.5], pam: ["python", 0.5], cid: ["c", 0.5] },
-    features: { "two places": 0.5, "lost objects": 1, "owner's copy": 0.4, stalls: 0.5, offline: 0.8, restarts: 0.4 },
+    features: { "two places": 0.5, "lost objects": 1, "owner's copy": 0.4, stalls: 0.5, offline: 0.8, restarts: 0.4, "closed copies": 0.5 },
     members: ALL_MEMBERS,
   },
   devices: {
     steps: 60,
     writers: { ann: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 1], pam: ["python", 0.6], cid: ["c", 0.7] },
-    features: { ...FEATURES, "device options": 1, stalls: 0.8, offline: 0.7, restarts: 0.4, undo: 0.3, compaction: 0.2, "hub restarts": 0.05, schema: 0.3, rules: 0.3, resuming: 0.3 },
+    features: { ...FEATURES, "device options": 1, "closed copies": 1, stalls: 0.8, offline: 0.7, restarts: 0.4, undo: 0.3, compaction: 0.2, "hub restarts": 0.05, schema: 0.3, rules: 0.3, resuming: 0.3 },
     members: [...ALL_MEMBERS, "point", "point", "point", "title", "cards"],
   },
 };
 
 /** The members on which a feature acts. */
-const MEMBERS_OF = { schema: ["title", "point", "point", "tags", "seats"], rules: ["budget", "budget", "cards", "rows", "rows"], defaults: ["extras", "index", "memo"] };
+const MEMBERS_OF = { schema: ["title", "point", "point", "tags", "seats"], rules: ["budget", "budget", "cards", "rows", "rows"], defaults: ["extras", "index", "memo"], "old records": WITH_RECORDS };
 
 /** `without` lists the kinds of writer to leave out. */
 export function setupOf(profile, seed, without = []) {

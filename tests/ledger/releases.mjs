@@ -2,7 +2,7 @@
 //
 // Release N writes N to the member `release`, and its schema allows no other value there.
 import { isDeepStrictEqual } from "node:util";
-import { RETIRED, tokensOf } from "./board.mjs";
+import { isOldRecord, LAYOUT, RETIRED, tokensOf, WITH_RECORDS } from "./board.mjs";
 import { effectsOf } from "./effects.mjs";
 import { Fault } from "./model.mjs";
 import { realNow, turn } from "./world/clock.mjs";
@@ -27,8 +27,15 @@ const retiring = (member) => ({
   },
 });
 
+/** The schema of a member that holds records, of which none may have one of these names. */
+function withoutRecords(member, names) {
+  const { type, of } = LAYOUT.members[member];
+  const record = { properties: { [of.name]: { not: { enum: names } } } };
+  return type === "list" ? { items: record } : { additionalProperties: { properties: { value: record } } };
+}
+
 /**
- * Each takes the hub's content. It returns its `operations`, the `members` that they leave, and the
+ * Each takes the hub's content and the ledger. It returns its `operations`, the `members` that they leave, and the
  * schema's changed `properties`. It returns false if it does not apply.
  */
 const MIGRATIONS = {
@@ -47,6 +54,11 @@ const MIGRATIONS = {
     operations: [{ op: "copy", from: "/draft", pointer: "/final" }],
     members: { final: draft },
     properties: { draft: { const: draft } },
+  },
+  "forbid the unsent old records"(content, { edits }) {
+    const stored = tokensOf(content).map(({ token }) => token);
+    const names = new Set(edits.flatMap(({ puts }) => puts.map(({ token }) => token)).filter((token) => isOldRecord(token) && !stored.includes(token)));
+    return names.size > 0 && { properties: Object.fromEntries(WITH_RECORDS.map((member) => [member, withoutRecords(member, [...names])])) };
   },
   "a misfit": () => ({ operations: [set("/title", "!misfit")], properties: { point: false }, status: 422 }),
   ...Object.assign({}, ...RETIRED.map(retiring)),
@@ -69,7 +81,7 @@ export class Releases {
   async release(name, { isRequired = false, killAfterMs } = {}) {
     const { hub, ledger } = this.run;
     const before = await this.#state();
-    const { operations = [], members, properties, status: expected = 200 } = MIGRATIONS[name](before.content) || {};
+    const { operations = [], members, properties, status: expected = 200 } = MIGRATIONS[name](before.content, ledger) || {};
     const release = (before.content.release ?? 0) + 1;
     const wanted = {
       schema: { required: ["release"], properties: { ...before.schema?.properties, ...properties, release: { const: release } } },

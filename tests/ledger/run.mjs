@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as Y from "yjs";
 import { Chance } from "../property/support.mjs";
 import { INITIAL, LAYOUT, RULES, SCHEMA, toYjs } from "./board.mjs";
+import { reopenCopy } from "./closed_copies.mjs";
 import { chooseEdit, EDITS_MAX, halvesOf, performEdit } from "./edit.mjs";
 import { EVENTS } from "./events.mjs";
 import { Files } from "./files.mjs";
@@ -29,6 +30,8 @@ const PATIENCE_MS = 12_000;
 const PRESENCE_MS = 25_000;
 /** With the feature "stalls", one writer after the other only works locally for this many steps. */
 const STALL_STEPS = 20;
+/** With the feature "old records", the probability that a writer makes a further edit, so that its queue grows. */
+const NEXT_EDIT = 0.6;
 /** Leaves out the steps whose printed line matches, in order to look past a known fault. */
 const SKIPPED = process.env.SYNCLINE_LEDGER_SKIP ? new RegExp(process.env.SYNCLINE_LEDGER_SKIP) : null;
 
@@ -40,6 +43,8 @@ export class Run {
   copies = new Map();
   writers = [];
   backupTime = 0;
+  /** When the hub last lost the object. */
+  lostAt = 0;
   /** Set in a run with releases. */
   releases = null;
   /** Set in a run with roles. */
@@ -62,6 +67,9 @@ export class Run {
         if (step && !SKIPPED?.test(describeStep(step))) await this.#perform(step);
       }
       await this.audit();
+      const closed = this.writers.filter(({ isClosed }) => isClosed);
+      for (const writer of closed) await reopenCopy(this, writer);
+      if (closed.length > 0) await this.audit();
       if (this.setup.features.includes("presence")) await this.#auditPresence();
     } finally {
       for (const writer of this.writers) await writer.close?.();
@@ -85,7 +93,7 @@ export class Run {
     if (features.includes("object restores")) this.restores = new Restores(this);
     await this.restores?.backUp();
     for (const [name, kind] of Object.entries(writers)) {
-      const writer = Object.assign(this.#newWriter(name, kind), { strictLists: this.ledger.isStrict, strictDefaults: features.includes("defaults"), isDevice: features.includes("device options") });
+      const writer = Object.assign(this.#newWriter(name, kind), { strictLists: this.ledger.isStrict, strictDefaults: features.includes("defaults"), isDevice: features.includes("device options"), loadsOnDemand: features.includes("closed copies") });
       this.writers.push(writer);
       if (!writer.link) continue;
       await this.open(writer, { online: true });
@@ -121,10 +129,12 @@ export class Run {
     const chance = new Chance(this.setup.seed * 1000 + index);
     const events = Object.entries(EVENTS).filter(([, { needs = [] }]) => [needs].flat().every((feature) => this.setup.features.includes(feature)));
     const last = this.script.at(-1);
-    const event = !last?.keepsTurn && chance.weighted([[100, null], ...events.map(([name, { weight }]) => [weight, name])]);
+    const goesOn = last?.keepsTurn || (last?.change && this.setup.features.includes("old records") && chance.chance(NEXT_EDIT));
+    const event = !goesOn && chance.weighted([[100, null], ...events.map(([name, { weight }]) => [weight, name])]);
     if (!event) {
       const number = this.script.flatMap(halvesOf).length + 1;
-      const writer = last?.keepsTurn ? this.writers.find(({ name }) => name === last.by) : chance.pick(this.writers);
+      const writer = goesOn ? this.writers.find(({ name }) => name === last.by) : chance.pick(this.writers);
+      if (writer.isClosed) return { event: "open the copy", by: writer.name };
       return number <= EDITS_MAX && chooseEdit(this, writer, chance, number);
     }
     const { for: applies, choose, isLocal } = EVENTS[event];
@@ -137,6 +147,7 @@ export class Run {
     if (!step.change || step.by !== this.script.at(-1)?.by) await clock.endTurn();
     this.script.push(step);
     const writer = this.writers.find(({ name }) => name === step.by);
+    if (step.change || EVENTS[step.event].opens) await reopenCopy(this, writer);
     if (step.change) await performEdit(this, writer, step);
     else await EVENTS[step.event].perform(this, writer, step.argument);
     if (step.keepsTurn) return;
@@ -149,10 +160,10 @@ export class Run {
     return this.writers.every(({ name, link }) => userOf(name) !== userOf(writer.name) || link?.isOffline);
   }
 
-  /** Starts a client. Unless it may go `online`, it must open the object from its storage. */
-  async open(writer, { online = false } = {}) {
+  /** Starts a client, or calls `start`. Unless it may go `online`, it must open the object from its storage. */
+  async open(writer, { online = false, start = () => writer.open() } = {}) {
     let isOpen = false;
-    const opening = Promise.resolve(writer.open()).finally(() => (isOpen = true));
+    const opening = Promise.resolve(start()).finally(() => (isOpen = true));
     opening.catch(() => {}); // awaited below
     await this.until(`${writer.name} does not open the object`, async () => {
       await writer.settle();
@@ -160,7 +171,7 @@ export class Run {
       return isOpen;
     });
     await opening;
-    if (this.setup.features.includes("presence")) await writer.setPresence({ name: writer.name, round: 1 });
+    if (this.setup.features.includes("presence") && !writer.isClosed) await writer.setPresence({ name: writer.name, round: 1 });
   }
 
   async restart(writer, how) {
@@ -198,9 +209,11 @@ export class Run {
     return (await this.pull(writer)) || sent;
   }
 
-  /** Lets a writer's traffic flow until it and the hub have the same content. */
+  /** Lets a writer's traffic flow until it and the hub have the same content, or until a closed copy is flushed. */
   async sync(writer) {
     await clock.endTurn();
+    // A closed copy without unsent edits does not learn that the hub has lost the object.
+    if (this.ledger.basisOf(writer.name) < this.lostAt) await reopenCopy(this, writer);
     let own, stored;
     const difference = () => Object.keys({ ...own, ...stored }).filter((key) => !isDeepStrictEqual(own[key], stored[key]))
       .map((key) => `; it has ${key} = ${JSON.stringify(own[key])}, and the hub ${JSON.stringify(stored[key])}`);
@@ -209,14 +222,15 @@ export class Run {
       let caughtUp = await writer.hasCaughtUp();
       while (await this.#exchange(writer)) caughtUp = false;
       if (caughtUp || (await writer.hasCaughtUp())) {
-        [own, { value: stored }] = await Promise.all([writer.read(), this.hub.content()]);
+        if (!writer.isClosed) [own, { value: stored }] = await Promise.all([writer.read(), this.hub.content()]);
         if (isDeepStrictEqual(own, stored) && !(await this.#exchange(writer))) return true;
       }
       await writer.wait();
       return false;
     });
     for (const report of writer.takeReports?.() ?? []) this.ledger.report(writer.name, report);
-    this.ledger.synced(writer.name);
+    if (writer.isClosed) this.ledger.flushed(writer.name);
+    else this.ledger.synced(writer.name);
     this.ledger.auditDenied((await this.hub.content()).value);
   }
 
@@ -235,6 +249,8 @@ export class Run {
   /** Checks the states that the clients have set at their start, and then new ones. */
   async #auditPresence() {
     const clients = this.writers.filter(({ link }) => link);
+    const program = clients.find((client) => client instanceof CWriter);
+    if (program) await this.#addVisitor(program.appVersion);
     // After maintenance, a JavaScript client waits for a timer before it subscribes again.
     if (this.restores) await clock.advance(5000);
     // While one client waits for a timer, another may give up its connection.
@@ -255,6 +271,15 @@ export class Run {
       const seen = new Map(await Promise.all(clients.map(async (client) => [client.name, await client.presence()])));
       if (round > 1 || realNow() - this.#startedAt < PRESENCE_MS) auditPresence(seen, round);
     }
+  }
+
+  /** A C program learns the others' presence only when one changes. A visitor without a name causes that, and renews none. */
+  async #addVisitor(appVersion) {
+    const visitor = Object.assign(this.#newWriter("visitor", "javascript"), { appVersion });
+    this.writers.push(visitor);
+    await this.open(visitor, { online: true });
+    visitor.setPresence({});
+    await this.sync(visitor);
   }
 
   async until(problem, attempt) {

@@ -147,7 +147,8 @@ syncline::SyncerOptions options_of(const Value& request) {
                                   .poll = true,
                                   .strict_lists = request["strict_lists"] == true,
                                   .strict_defaults = request["strict_defaults"] == true,
-                                  .app_version = request["app_version"].as<std::uint64_t>()};
+                                  .app_version = request["app_version"].as<std::uint64_t>(),
+                                  .load_on_demand = request["load_on_demand"] == true};
   if (request["is_device"] == true) {
     if (!options.data.empty()) options.data_key.assign(32, 7);
     options.merge_when_slow = true;
@@ -161,7 +162,7 @@ class Session {
  public:
   explicit Session(const Value& request)
       : syncer_(options_of(request)),
-        opening_(syncer_.subscribe(syncline::room_url(request["room"].string()))),
+        url_(syncline::room_url(request["room"].string())),
         on_refused_(syncer_.on_refused([this](const std::string&, const syncline::Error& error) {
           notices_.emplace_back(error.message());
         })) {}
@@ -169,7 +170,10 @@ class Session {
   syncline::Syncer& syncer() { return syncer_; }
 
   Value perform(const std::string& op, const Value& request) {
+    if (op == "open") return open();
     if (op == "is open") return finish_opening();
+    if (op == "close") return close();
+    if (op == "objects") return syncer_.objects().get();
     if (op == "save") return save();
     if (op == "notices") return std::exchange(notices_, {});
     if (op == "resume") return resume();
@@ -196,9 +200,23 @@ class Session {
   }
 
  private:
+  Value open() {
+    opening_ = syncer_.subscribe(url_);
+    catching_up_.reset();
+    return {};
+  }
+
+  Value close() {
+    syncer_.unsubscribe(url_, {.keep = true}).get();
+    opening_.reset();
+    catching_up_.reset();
+    pins_.clear();
+    return {};
+  }
+
   bool finish_opening() {
-    if (!opening_.ready()) return false;
-    object_ = opening_.get();
+    if (!opening_->ready()) return false;
+    object_ = opening_->get();
     history_.emplace(object_);
     view_.emplace(syncline::view<Board>(object_));
     return true;
@@ -299,13 +317,14 @@ class Session {
     return std::string(error.reason());
   }
 
-  /// Returns whether the `catch_up` that an earlier call started has succeeded.
+  /// Returns whether the `catch_up` that an earlier call started has succeeded. For a closed copy,
+  /// that is a `flush`.
   bool catch_up() {
-    if (!catching_up_) catching_up_ = syncer_.catch_up(object_.url());
+    if (!catching_up_) catching_up_ = opening_ ? syncer_.catch_up(url_) : syncer_.flush();
     if (!catching_up_->ready()) return false;
     try {
       std::exchange(catching_up_, std::nullopt)->get();
-      return object_.unacknowledged() == 0;
+      return !opening_ || object_.unacknowledged() == 0;
     } catch (const syncline::Error& error) {
       if (error.code() != syncline::Code::kUnavailable) throw;
       return false;
@@ -333,7 +352,9 @@ class Session {
   }
 
   syncline::Syncer syncer_;
-  syncline::Pending<DataObject> opening_;
+  const std::string url_;
+  /// Empty while the copy is closed.
+  std::optional<syncline::Pending<DataObject>> opening_;
   Value::Array notices_;
   syncline::Handle on_refused_;
   DataObject object_;

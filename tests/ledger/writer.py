@@ -31,12 +31,12 @@ class Session:
     """One life of the program, from "start" to "stop"."""
 
     def __init__(self, request):
-        names = "hub", "identity", "data", "strict_lists", "strict_defaults", "app_version"
-        options = {name: request[name] for name in names}
+        options = {name: request[name] for name in request.keys() - {"op", "room", "is_device"}}
         if request["is_device"]:
             options.update(data_key=bytes(range(32)), merge_when_slow=True, save_interval=3600)
         self.syncer = syncline.AsyncSyncer(**options)
-        self.opening = asyncio.create_task(self.syncer.subscribe(request["room"]))
+        self.room = request["room"]
+        self.opening = None  # while the copy is closed
         self.catching_up = None
         self.board = None
         self.cards = {}
@@ -44,8 +44,14 @@ class Session:
 
     async def perform(self, op, request):
         match op:
+            case "open":
+                return self.open()
             case "is open":
                 return self.finish_opening()
+            case "close":
+                return await self.close()
+            case "objects":
+                return await self.syncer.objects()
             case "save":
                 return await self.save()
             case "resume":
@@ -68,6 +74,20 @@ class Session:
                 return self.syncer.set_presence(self.board.url, request["value"])
             case "presence":
                 return [other.state for other in self.syncer.presence(self.board.url)]
+
+    def open(self):
+        self.cancel_catch_up()
+        self.opening = asyncio.create_task(self.syncer.subscribe(self.room))
+
+    async def close(self):
+        self.cancel_catch_up()
+        await self.syncer.unsubscribe(self.room, keep=True)
+        self.opening, self.cards = None, {}
+
+    def cancel_catch_up(self):
+        if self.catching_up:
+            self.catching_up.cancel()
+        self.catching_up = None
 
     def finish_opening(self):
         if self.opening.done():
@@ -138,9 +158,10 @@ class Session:
         return ""
 
     def catch_up(self):
-        """Returns whether the `catch_up` that an earlier call started has succeeded."""
+        """Returns whether an earlier call's `catch_up`, or a closed copy's `flush`, succeeded."""
         if self.catching_up is None:
-            self.catching_up = asyncio.create_task(self.syncer.catch_up(self.board.url))
+            request = self.syncer.catch_up(self.room) if self.opening else self.syncer.flush()
+            self.catching_up = asyncio.create_task(request)
         if not self.catching_up.done():
             return False
         finished, self.catching_up = self.catching_up, None
@@ -148,7 +169,7 @@ class Session:
             finished.result()
         except syncline.UnavailableError:
             return False
-        return self.board.unacknowledged == 0
+        return not self.opening or self.board.unacknowledged == 0
 
     async def stop(self):
         await self.syncer.close()

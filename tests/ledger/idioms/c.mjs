@@ -1,5 +1,5 @@
 // The ways to write through the C API. Each names a function of syncline.h, and its arguments after the object.
-// The API has no function for `replace`, an OrderedList, a Counter or a set.
+// The API has no function for `replace`, an OrderedList or a set.
 import { alone, byIndex, dependent, transaction, valueAfter } from "./idiom.mjs";
 
 const END = -1;
@@ -44,4 +44,5 @@ export const IDIOMS = {
   plant: { tree_insert: ({ path, to, element }) => write("tree_insert", path, null, to, 0, json(element)) },
   reparent: { tree_move: ({ path, id, to }) => write("tree_move", path, id, to, 0) },
   prune: { tree_erase: ({ path, id }) => write("tree_erase", path, id) },
+  vote: { counter_add: ({ path, amount }) => write("counter_add", path, amount) },
 };

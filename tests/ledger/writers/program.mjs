@@ -62,6 +62,10 @@ function reportsIn(message) {
 
 class ProgramWriter {
   appVersion = 0;
+  /** Its copy is only in its data file. That stays so when the program restarts. */
+  isClosed = false;
+  /** How many frames it has received. */
+  frames = 0;
   #process;
   #socket;
   #reports = [];
@@ -80,7 +84,10 @@ class ProgramWriter {
       path,
       protocols: socket.protocol,
       opened() {},
-      received: (frame) => socket.send(frame),
+      received: (frame) => {
+        this.frames++;
+        socket.send(frame);
+      },
       closed: () => socket.terminate(),
     });
     socket.on("message", send).on("close", close).on("error", () => {});
@@ -89,8 +96,19 @@ class ProgramWriter {
   async open() {
     await this.#process.listening;
     const hub = `ws://127.0.0.1:${this.#process.proxy.address().port}`;
-    await this.#process.call("start", { hub, identity: `hyperty://example.org/${this.name}`, data: this.file, room: this.hub.room, strict_lists: this.strictLists, strict_defaults: this.strictDefaults, app_version: this.appVersion, is_device: this.isDevice });
-    while (!(await this.#process.call("is open"))) await sleep(1);
+    await this.#process.call("start", { hub, identity: `hyperty://example.org/${this.name}`, data: this.file, room: this.hub.room, strict_lists: this.strictLists, strict_defaults: this.strictDefaults, app_version: this.appVersion, is_device: this.isDevice, load_on_demand: this.loadsOnDemand && Boolean(this.file) });
+    if (!this.isClosed) await this.openCopy();
+  }
+
+  async openCopy() {
+    this.isClosed = false;
+    await this.call("open");
+    while (!(await this.call("is open"))) await sleep(1);
+  }
+
+  async closeCopy() {
+    this.isClosed = true;
+    await this.call("close");
   }
 
   /** Stops the program. Its edits are in the data file, since `settle` saves them. */
@@ -117,8 +135,10 @@ class ProgramWriter {
   }
 
   /** Resolves to the reason why it has failed, or to "". */
-  signOut(timeout) {
-    return this.call("sign out", { value: timeout });
+  async signOut(timeout) {
+    const reason = await this.call("sign out", { value: timeout });
+    if (!reason) this.isClosed = false; // the copy is gone
+    return reason;
   }
 
   undo(direction) {
