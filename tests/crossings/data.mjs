@@ -33,7 +33,7 @@ function printFailure({ name, error }) {
 /** Plays and returns the cells of one setting and language. */
 async function playAll(setting, language, hub) {
   const cells = COLUMNS.flatMap((column) => cellsOf(setting, language, column));
-  // The C API cannot change rules or a schema, which Bob does.
+  // The C API cannot move an element of an OrderedList, which Bob does.
   const [ann, bob] = [new Program("Ann", language), new Program("Bob", language === "c" ? "cpp" : language)];
   for (const script of new Set(cells.map((cell) => cell.script))) {
     if (!script.play) continue;

@@ -23,6 +23,7 @@ const ROWS = [
   ...["c", "cpp", "python"].flatMap((language) => [{ language }, { language, storage: "data file", isFile: true, hasOneUser: true }]),
   { language: "python", storage: "delayed data file", isFile: true, hasOneUser: true, options: { save_interval: 0.5, merge_when_slow: true } },
   { language: "python", storage: "encrypted data file", isFile: true, hasOneUser: true, options: { data_key: "07".repeat(32) } },
+  ...["c", "cpp", "python"].map((language) => ({ language, storage: "closed copy", isFile: true, hasOneUser: true, closes: true, options: { load_on_demand: true } })),
 ];
 
 /** Each begins with Ann offline. She has a copy with `cell.secret`, and has not sent her edit `cell.note`. */
@@ -256,8 +257,15 @@ class Cell {
     if (this.row.storage && !this.row.options?.data_key) await eventually(() => this.#stored(this.secret, this.note), [this.secret, this.note]);
   }
 
-  call(op, fields) {
-    return this.program.call(op, { url: this.url, ...fields });
+  /** In a row that `closes`, the copy is open only during a call that needs the object. */
+  async call(op, fields) {
+    const send = (name) => this.program.call(name, { url: this.url, ...fields });
+    if (!this.row.closes) return send(op);
+    if (!["subscribe", "read", "assign"].includes(op)) return send(op === "catch up" ? "flush" : op);
+    if (op !== "subscribe") await send("subscribe");
+    const result = await send(op);
+    await send("close");
+    return result;
   }
 
   async start(token, options = {}) {
@@ -298,8 +306,7 @@ class Cell {
     await this.leave();
     assert.equal(await this.noteOnHub(), undefined);
     await this.start(tokenOf("ann"));
-    // The C API cannot list stored objects, so its driver lists the open ones.
-    if (this.row.language !== "c") assert.deepEqual(await this.call("objects"), hasNote ? [this.url] : []);
+    assert.deepEqual(await this.call("objects"), hasNote ? [this.url] : []);
     await this.call("subscribe");
     await this.call("catch up");
     assert.equal(await this.noteOnHub(), hasNote ? this.note : undefined);

@@ -7,8 +7,7 @@ const RESTORED_A_COPY = /undo has restored a copy/;
 
 /** The cells that cannot be played, since there is no function to call. */
 export const UNPLAYABLE = [
-  { cells: /^peers\/c\//, reason: "the C API has no peers" },
-  { cells: /\/c\/.*(XML|Counter|set|OrderedList)$/, reason: "the C API has no XML, Counter, set or OrderedList" },
+  { cells: /\/c\/.*(XML|set|OrderedList)$/, reason: "the C API has no XML, set or OrderedList" },
   { cells: /\/c\/(copy and paste|a move with strict lists)\/in an OrderedList\//, reason: "the C API cannot insert or move in an OrderedList" },
 ];
 

@@ -1,10 +1,9 @@
 """Ann's program for the C API. It answers those requests of driver.cpp that C has functions for."""
 
-import contextlib
 import json
 import signal
 
-from c_api import END, Failure, call, serve, transact
+from c_api import END, Failure, call, request, serve, transact
 
 
 def code_of(error):
@@ -42,6 +41,8 @@ def write(board, op, path, value):
             transact(board, [("remove", [*path, 0]), ("insert", path, END, first)])
         case "text add":
             call("text_splice", board, path, END, 0, value["insert"])
+        case "counter add":
+            call("counter_add", board, path, value)
         case "tree add":
             call("tree_insert", board, path, None, None, END, text)
         case "tree paste":
@@ -57,42 +58,50 @@ def write(board, op, path, value):
 class Session:
     """One syncer, from "start" to "stop"."""
 
-    def __init__(self, handles, request):
-        self.handles, self.token = handles, request["value"].get("token")
+    def __init__(self, handles, start):
+        self.handles, self.token = handles, start["value"].get("token")
+        self.warnings = []
+        call("set_log_sink", handles.callback(self.log))
         tokens = None if self.token is None else handles.callback(self.answer_token)
-        self.syncer = handles.new("new", request["value"], tokens)
+        self.syncer = handles.new("new", start["value"], tokens)
         self.statuses = handles.notices(self.syncer, None, "connection")
-        handles.notices(self.syncer, None, "refused")  # in place of the log's warnings
-        self.boards, self.histories, self.endings = {}, {}, {}
+        self.boards, self.histories = {}, {}
+
+    def log(self, _code, record, _handle):
+        if record["level"] in ("warning", "error"):
+            self.warnings.append(record["message"])
 
     def answer_token(self, _code, _value, question):
         call("answer", question, 0, json.dumps(self.token))
 
     def perform(self, op, url, path, value):
         board, status = self.boards.get(url), self.statuses[-1] if self.statuses else {}
-        # This also fails once the syncer is wiped.
-        parked = [one for one in call("parked", self.syncer) if one["url"] == url]
         match op:
             case "connected":
                 return status.get("connected", False)
             case "connection error":
                 return status.get("error") and code_of(status["error"])
-            case "objects":
-                return [each for each, endings in self.endings.items() if not endings]
+            case "warnings":
+                return self.warnings
+            case "execute":
+                return request(self.syncer, op, url=url, method=value[0], parameters=value[1])
+            case "objects" | "flush":
+                return request(self.syncer, op)
             case "reports":
-                return [code_of(one["why"]) for one in parked]
+                return [code_of(one["why"]) for one in self.parked(url)]
             case "read":
                 return read(board, path)
+            case "counter read":
+                return call("counter_value", board, path)
             case "tree read":
                 nodes = call("tree_children", board, path, None)
                 return [read(board, [*path, node, "value"]) for node in nodes]
             case "subscribe":
                 self.subscribe(url)
             case "catch up":
-                call("flush", self.syncer, None)
-                # C has no `catch_up`. The hub's earlier messages arrive before this refusal.
-                with contextlib.suppress(Failure):
-                    self.subscribe(f"{url}-missing")
+                request(self.syncer, "catch_up", url=url)
+            case "close":
+                request(self.syncer, "unsubscribe", url=url, keep=True)
             case "set token":
                 self.token = value
             case "sign out":
@@ -101,7 +110,7 @@ class Session:
                 call("wipe", self.syncer)
             case "forget":
                 call("unsubscribe", self.syncer, url, None)
-                for one in call("parked", self.syncer):
+                for one in self.parked(url):
                     call("drop", self.syncer, url, one["id"], None)
             case "save and die":
                 for last in value:
@@ -112,7 +121,7 @@ class Session:
                 call(op, self.histories[url])
             case "resume":
                 call("undo_end_step", self.histories[url])
-                for one in parked:
+                for one in self.parked(url):
                     call("resume", self.syncer, url, one["id"], None)
             case _:
                 call("undo_end_step", self.histories[url])
@@ -122,7 +131,9 @@ class Session:
     def subscribe(self, url):
         board = self.boards[url] = self.handles.new("subscribe", self.syncer, url, None, None)
         self.histories[url] = self.handles.new("undo_new", board, "", {"capture_timeout": 3_600_000})
-        self.endings[url] = self.handles.notices(self.syncer, board, "ended")
+
+    def parked(self, url):
+        return [one for one in call("parked", self.syncer) if one["url"] == url]
 
 
 serve(Session, code_of)

@@ -149,7 +149,8 @@ syncline::SyncerOptions options_of(const Value& given, SharedText& token) {
                                   .data = text(given, "data"),
                                   .listen = text(given, "listen"),
                                   .strict_lists = given.find("strict_lists") != nullptr,
-                                  .strict_defaults = given.find("strict_defaults") != nullptr};
+                                  .strict_defaults = given.find("strict_defaults") != nullptr,
+                                  .load_on_demand = given.find("load_on_demand") != nullptr};
   token.set(text(given, "token"));
   if (given.find("token")) options.new_token = [&token] { return token.get(); };
   if (const Value* const peer = given.find("peer"))
@@ -186,6 +187,10 @@ class Session {
       set_schema(url, value);
     } else if (op == "catch up") {
       syncer_.catch_up(url).get();
+    } else if (op == "flush") {
+      syncer_.flush().get();
+    } else if (op == "close") {
+      syncer_.unsubscribe(url, {.keep = true}).get();
     } else if (op == "set token") {
       token_.set(value.string());
     } else if (op == "forget") {
@@ -212,7 +217,7 @@ class Session {
 
   void keep(const std::string& url, const DataObject& object) {
     const syncline::UndoHistory history(object, {.capture_timeout = std::chrono::hours(1)});
-    copies_.emplace(url, Copy{object, history});
+    copies_.insert_or_assign(url, Copy{object, history});
   }
 
   void set_schema(const std::string& url, const Value& change) {

@@ -134,7 +134,7 @@ class Session:
                 return self.syncer.execute(url, *value)
             case "sign out":
                 return self.syncer.sign_out(timeout=value / 1000)
-            case "objects" | "wipe":
+            case "objects" | "flush" | "wipe":
                 return getattr(self.syncer, op)()
             case "reports":
                 return [code_of(parked.why) for parked in self.parked(url)]
@@ -150,6 +150,8 @@ class Session:
                 self.syncer.set_schema(url, value["schema"], operations=value["operations"])
             case "catch up":
                 self.syncer.catch_up(url)
+            case "close":
+                self.syncer.unsubscribe(url, keep=True)
             case "set token":
                 self.token = value
             case "forget":
