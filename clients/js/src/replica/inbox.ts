@@ -15,6 +15,7 @@ import type { Notices } from "../rejected/notices.js";
 import { overtakenBy } from "../rejected/overtaken.js";
 import type { Accepted } from "../rejected/overtaken.js";
 import { groupBy } from "../rejected/overtaken_groups.js";
+import type { ContestedRemovals } from "../rejected/overtaken_removals.js";
 import type { Recovery } from "../recovery/recovery.js";
 import type { ReplicaHost } from "./replica.js";
 
@@ -28,6 +29,8 @@ function clocksAfter(updates: Uint8Array[]): Map<number, number> {
 export class Inbox {
   /** Whether updates are being applied, or their observers run. */
   applying = false;
+  /** Those that wait for the last part of a message. */
+  private readonly removals: ContestedRemovals[] = [];
 
   constructor(
     private readonly host: Pick<ReplicaHost, "doc" | "seal">,
@@ -54,8 +57,11 @@ export class Inbox {
     for (const each of accepted) each.compared = last;
   }
 
-  /** Applies updates that the hub has, and deletes the local replacements that lose to them. `accepted`: the hub's clocks, at a catch-up. */
-  applyRemote(updates: Uint8Array[], by = "", accepted?: Accepted): void {
+  /**
+   * Applies updates that the hub has, and deletes the local replacements that lose to them. `accepted`: the hub's clocks, at a catch-up.
+   * `hasMore`: further parts of the same message follow.
+   */
+  applyRemote(updates: Uint8Array[], by = "", accepted?: Accepted, hasMore = false): void {
     const { outbox, notices, recovery } = this;
     const doc = this.host.doc();
     for (const update of updates) {
@@ -74,7 +80,9 @@ export class Inbox {
       );
       deleteUnits(transaction, losers);
     });
-    if (overtaken?.removals) notices.addRemovals(overtaken.removals, doc);
+    if (overtaken?.removals) this.removals.push(overtaken.removals);
+    // The hub leaves out overwritten values, so the copy of a moved record may be complete only with a later part.
+    if (!hasMore) for (const each of this.removals.splice(0)) notices.addRemovals(each, doc);
     if (losers.length > 0) this.enqueue(deletionOf(losers));
   }
 

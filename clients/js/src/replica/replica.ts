@@ -552,7 +552,7 @@ export class Replica {
       this.rights.foresight.noteAuthor(update, by, this.doc);
       const content = unmarked(update);
       this.journal?.received(content);
-      this.inbox.applyRemote([content], by, accepted[at]);
+      this.inbox.applyRemote([content], by, accepted[at], at + 1 < parts.length);
     }
   }
 
