@@ -49,14 +49,6 @@ Result<Value> checked(const Value& value, Path& path, bool in_list) {
   return wire_value(value);
 }
 
-/// Returns the size of a shared or plain list.
-std::optional<std::size_t> size_of_list(const Element& element) {
-  if (is_type(element, TypeKind::kArray)) return Array(*type_in(element)).size();
-  const auto* plain = std::get_if<Value>(&element);
-  return plain != nullptr && plain->is_array() ? std::optional(plain->items().size())
-                                               : std::nullopt;
-}
-
 /// Makes `change` in `plain`, which is the value at the first `depth` steps of its path.
 void apply_to_plain(const Change& change, std::size_t depth, Value& plain) {
   const bool splices = change.type == Change::Type::kSplice;
@@ -85,6 +77,13 @@ NewType new_text(std::string text) {
 }
 
 }  // namespace
+
+std::optional<std::size_t> size_of_list(const Element& element) {
+  if (is_type(element, TypeKind::kArray)) return Array(*type_in(element)).size();
+  const auto* plain = std::get_if<Value>(&element);
+  return plain != nullptr && plain->is_array() ? std::optional(plain->items().size())
+                                               : std::nullopt;
+}
 
 Path to_path(std::vector<std::string> tokens) {
   return {std::make_move_iterator(tokens.begin()), std::make_move_iterator(tokens.end())};

@@ -59,6 +59,9 @@ Error wrong_kind(const Path& path, const Element& element, const std::string& wa
 /// place after the last.
 Path to_path(std::vector<std::string> tokens);
 
+/// Returns the length of a shared or plain list, and nullopt for another value.
+std::optional<std::size_t> size_of_list(const Element& element);
+
 /// The list index that a step means: itself, decimal digits, or `size` for "-".
 std::optional<std::size_t> index_of(const Step& step, std::size_t size);
 

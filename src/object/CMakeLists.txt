@@ -10,7 +10,9 @@ syncline_layer(object SOURCES
   draft_base.cpp
   element_index.cpp
   hierarchy.cpp
-  initial.cpp live_object.cpp
+  initial.cpp
+  key_index.cpp
+  live_object.cpp
   live_text.cpp
   live_xml.cpp
   located.cpp

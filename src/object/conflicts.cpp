@@ -23,28 +23,33 @@ bool is_within(const Path& inner, const Path& outer) {
 /// The distance between two indexes.
 std::size_t between(std::size_t a, std::size_t b) { return a > b ? a - b : b - a; }
 
-Result<void> remake_list(const Change& change, content::Tree& tree, const Value& list,
+/// Whether `element` has the JSON `value`. Most other records differ in their first member.
+bool has_json(const crdt::Element& element, const Value& value) {
+  if (content::is_type(element, crdt::TypeKind::kMap) && value.is_object() &&
+      !value.members().empty()) {
+    const auto& [name, first] = value.members().front();
+    const std::optional<crdt::Element> member = crdt::Map(*content::type_in(element)).get(name);
+    if (!member || to_json(*member) != first) return false;
+  }
+  return to_json(element) == value;
+}
+
+/// REQUIRES: `list` is a list.
+Result<void> remake_list(const Change& change, content::Tree& tree, const crdt::Element& list,
                          std::size_t* chosen) {
-  const Value::Array& now = list.items();
+  const std::size_t size = content::size_of_list(list).value();
   const Value::Array& removed = change.removed.items();
-  std::size_t index = std::min(change.index, now.size());
-  bool found = removed.empty();
-  for (std::size_t at = 0; !removed.empty() && at + removed.size() <= now.size(); ++at) {
-    const bool here =
-        std::equal(removed.begin(), removed.end(), now.begin() + static_cast<std::ptrdiff_t>(at));
-    if (!here || (found && between(at, change.index) >= between(index, change.index))) continue;
-    index = at;
-    found = true;
-  }
-  if (!found && change.context.find(kReplaces) != nullptr) {
-    // The numbers of a position are overwritten, whatever they are now.
-    found = change.index + removed.size() <= now.size() && content::is_tuple(change.inserted) &&
-            content::is_tuple(list);
-    if (!found)
-      return Error(Code::kNotFound,
-                   "the edit cannot be reapplied: the element that it replaces in " +
-                       to_pointer(change.path) + " was changed or removed");
-  }
+  const bool replaces = change.context.find(kReplaces) != nullptr;
+  // The numbers of a position are overwritten, whatever they are now.
+  const bool is_position = replaces && change.index + removed.size() <= size &&
+                           content::is_tuple(change.inserted) && content::is_tuple(to_json(list));
+  const std::optional<std::size_t> at =
+      is_position ? change.index : find_run(list, removed, change.index);
+  const std::size_t index = at.value_or(std::min(change.index, size));
+  const bool found = at.has_value();
+  if (!found && replaces)
+    return Error(Code::kNotFound, "the edit cannot be reapplied: the element that it replaces in " +
+                                      to_pointer(change.path) + " was changed or removed");
   if (chosen != nullptr) *chosen = index;
   if (found && !removed.empty()) SYNCLINE_TRY(tree.erase(change.path, index, removed.size()));
   const Value* const typed = change.context.find("content");
@@ -104,6 +109,27 @@ std::optional<Value> value_at(crdt::SharedType& root, const Path& path) {
   return to_json(found.element);
 }
 
+std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Array& run,
+                                    std::size_t index) {
+  const std::size_t size = content::size_of_list(list).value_or(0);
+  if (run.size() > size) return std::nullopt;
+  const std::size_t last = size - run.size();
+  const auto* const plain = std::get_if<Value>(&list);
+  const auto is_at = [&](std::size_t at) {
+    return at <= last && std::ranges::all_of(run, [&](const Value& value) {
+             return plain != nullptr
+                        ? plain->items()[at++] == value
+                        : has_json(crdt::Array(*content::type_in(list)).get(at++), value);
+           });
+  };
+  index = std::min(index, last);
+  for (std::size_t distance = 0; distance <= std::max(index, last - index); ++distance) {
+    if (distance <= index && is_at(index - distance)) return index - distance;
+    if (distance > 0 && is_at(index + distance)) return index + distance;
+  }
+  return std::nullopt;
+}
+
 void mark_replacements(Changes& edit) {
   const auto size = [](const Value& list) { return list.is_array() ? list.items().size() : 0; };
   // The removals by their index before the edit, which a replacement has after it.
@@ -144,10 +170,11 @@ Result<void> remake(const Change& change, content::Tree& tree, std::size_t* inde
     case Change::Type::kDelete:
       return tree.remove(change.path);
     case Change::Type::kSplice: {
-      SYNCLINE_TRY_ASSIGN(now, tree.get(change.path));
-      if (now.is_array() && change.inserted.is_array())
-        return remake_list(change, tree, now, index);
-      if (now.is_string() && change.inserted.is_string()) {
+      SYNCLINE_TRY_ASSIGN(found, tree.require(change.path));
+      if (content::size_of_list(found.element) && change.inserted.is_array())
+        return remake_list(change, tree, found.element, index);
+      if (const Value now = to_json(found.element);
+          now.is_string() && change.inserted.is_string()) {
         SYNCLINE_TRY(tree.require_text(change.path));
         return remake_text(change, tree, now.string());
       }

@@ -20,6 +20,10 @@ std::vector<Path> common_places(const Changes& ours, const Changes& theirs);
 /// What is there; nullopt for nothing. REQUIRES: a map.
 std::optional<Value> value_at(crdt::SharedType& root, const Path& path);
 
+/// Returns where `list` has the elements `run`, nearest to `index`. It reads no farther than that.
+std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Array& run,
+                                    std::size_t index);
+
 /// Joins each removal of list elements with the insertion in its place. If those elements have
 /// changed, remake() then overwrites the numbers of a position, and otherwise fails with kNotFound.
 /// REQUIRES: `edit` has all its removals before its insertions.

@@ -151,6 +151,26 @@ Value::Array json_of_all(std::span<const crdt::Element> elements) {
   return items;
 }
 
+/// Returns the indexes of the plain elements that are in both lists. Their values alone would not
+/// tell which of two equal ones was removed.
+std::vector<std::pair<std::size_t, std::size_t>> common_values(crdt::Array from, crdt::Array to) {
+  std::map<crdt::ID, std::size_t> indexes;
+  for (const crdt::ID id : content::element_ids(from.type())) indexes.emplace(id, indexes.size());
+  const std::vector<crdt::ID> ids = content::element_ids(to.type());
+  const std::vector<crdt::Element> before = from.elements();
+  const std::vector<crdt::Element> after = to.elements();
+  std::vector<std::pair<std::size_t, std::size_t>> common;
+  for (std::size_t j = 0; j < ids.size(); ++j) {
+    const auto found = indexes.find(ids[j]);
+    if (found == indexes.end() || (!common.empty() && found->second <= common.back().first))
+      continue;
+    const auto* const was = std::get_if<Value>(&before[found->second]);
+    const auto* const is = std::get_if<Value>(&after[j]);
+    if (was != nullptr && is != nullptr && *was == *is) common.emplace_back(found->second, j);
+  }
+  return common;
+}
+
 bool have_same_json(const crdt::Element& a, const crdt::Element& b) {
   const SharedType* const from = type_in(a);
   const SharedType* const to = type_in(b);
@@ -295,7 +315,8 @@ class Comparison {
     const std::size_t first = changes_.size();
     std::size_t i = 0;
     std::size_t j = 0;
-    for (const auto& [next_i, next_j] : common) {
+    const auto kept = common.empty() ? common_values(from, to) : common;
+    for (const auto& [next_i, next_j] : kept) {
       if (i < next_i || j < next_j)
         element_splices(std::span(old_elements).subspan(i, next_i - i),
                         std::span(elements).subspan(j, next_j - j), j);

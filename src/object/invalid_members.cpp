@@ -95,8 +95,7 @@ class WrittenMembers final : public schema::Source {
   mutable bool needs_more_ = false;
 };
 
-}  // namespace
-
+/// Whether `update` has structs, and each writes one plain value to a member of a map.
 bool writes_plain_members(const crdt::Update& update) {
   return !update.structs.empty() && std::ranges::all_of(update.structs, [](const auto& of) {
     return std::ranges::all_of(of.second, [](const crdt::Struct& one) {
@@ -104,6 +103,8 @@ bool writes_plain_members(const crdt::Update& update) {
     });
   });
 }
+
+}  // namespace
 
 std::optional<schema::Violation> find_invalid_member(const schema::Schema& schema,
                                                      const crdt::Update& update, crdt::Doc& doc) {

@@ -10,9 +10,6 @@
 
 namespace syncline::object {
 
-/// Whether `update` has structs, and each writes one plain value to a member of a map.
-bool writes_plain_members(const crdt::Update& update);
-
 /// Returns what a SchemaGuard of `doc` would find after `update`, if the update only sets members
 /// to plain values, and one of them is invalid whatever the other members are. Otherwise it returns
 /// nullopt, and the update may still be invalid.

@@ -46,6 +46,14 @@ void add_changed_units(const crdt::Update& update, crdt::IdSet& units) {
     for (const crdt::Struct& one : structs) units.add(client, one.id.clock, one.length);
 }
 
+crdt::IdSet changed_units(const crdt::Transaction& transaction) {
+  crdt::IdSet units = transaction.deletes();
+  for (const auto& [client, end] : transaction.after().clocks())
+    if (const crdt::Clock start = transaction.before().get(client); start < end)
+      units.add(client, start, end - start);
+  return units;
+}
+
 /// Stands in for the syncer of a copy that has ended.
 class EndedEvents final : public LiveObjectEvents {
  public:
@@ -113,9 +121,10 @@ void LiveObject::set_events(LiveObjectEvents* events) {
   listen();
 }
 
-void LiveObject::retire() {
-  retired_ = std::make_unique<EndedEvents>(*ended_, owner());
+void LiveObject::retire(const Error& why) {
+  retired_ = std::make_unique<EndedEvents>(ended_.value_or(why), owner());
   events_ = retired_.get();
+  end(why);
   // A callback may hold a handle to this object.
   delivery_.end_all();
 }
@@ -135,6 +144,7 @@ std::unique_ptr<crdt::Doc> LiveObject::adopt(std::unique_ptr<crdt::Doc> doc,
   root_ = root;
   authors_.clear();
   reader_.clear();
+  keys_ = {};
   orders_.clear();
   listen();
   if (guard_) guard_->watch(*doc_);
@@ -426,9 +436,13 @@ void LiveObject::write_directly(FunctionRef<void()> body) {
   if (in_transaction())
     throw Error(Code::kConflict, "inside", "undo and redo cannot be part of a transaction");
   ask_to_write().or_throw();
-  orders_.clear();
   change([&] {
     const std::vector<Handle> watching = record_events();
+    Handle noting;
+    if (!orders_.empty())
+      noting = doc_->on_after_transaction([this](crdt::Transaction& transaction) {
+        orders_.note_remote(*doc_, changed_units(transaction));
+      });
     body();
   });
 }

@@ -28,6 +28,7 @@
 #include "object/authors.hpp"
 #include "object/copies.hpp"
 #include "object/delivery.hpp"
+#include "object/key_index.hpp"
 #include "object/orders.hpp"
 #include "object/positions.hpp"
 #include "object/roots.hpp"
@@ -119,9 +120,9 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   void set_events(LiveObjectEvents* events);
   /// May be null. Needs the executor's lock.
   const LiveObjectEvents* events() const { return events_; }
-  /// Lets go of the events and callbacks of a copy that has ended. It still reports why, and its
-  /// owner. REQUIRES: ended(), and no callback of it is running.
-  void retire();
+  /// Ends the copy unless it has ended, and lets go of its events and callbacks. It still reports
+  /// why, and its owner. REQUIRES: no callback of it is running.
+  void retire(const Error& why);
   /// Ends the copy for the program, while the syncer still sends its changes. No observer is called
   /// again.
   void abandon();
@@ -257,6 +258,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Value take(content::PathReader::Sighting sighting) const { return reader_.take(sighting); }
   Anchors& anchors() { return anchors_; }
   Copies& copies() { return copies_; }
+  KeyIndex& keys() { return keys_; }
   Orders& orders() { return orders_; }
   PositionRuns& position_runs() { return position_runs_; }
 
@@ -340,6 +342,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Handle updates_;
   mutable content::PathReader reader_;
   Anchors anchors_;
+  KeyIndex keys_;
   Orders orders_;
   PositionRuns position_runs_;
   bool has_warned_of_doubling_ = false;

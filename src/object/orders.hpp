@@ -34,7 +34,8 @@ class Orders {
 
   /// Notes a local write at `path`.
   void note_write(std::string_view root, const Path& path);
-  /// Notes that a remote change has inserted or deleted `units`. REQUIRES: it has not ended.
+  /// Notes that a remote change or an undo has inserted or deleted `units`. REQUIRES: it has not
+  /// ended.
   void note_remote(const crdt::Doc& doc, const crdt::IdSet& units);
   void clear() { known_.clear(); }
   bool empty() const { return known_.empty(); }

@@ -111,20 +111,50 @@ Result<void> restore_types(const Path& path, const Value& typed, content::Tree& 
   return tree.convert(path, std::move(input));
 }
 
+/// The first edit of a string replaces it with a text, so the string must be as it was.
+Result<void> check_string(const Change& change, const content::Tree& tree) {
+  if (change.context.find("content") == nullptr || !change.old_value ||
+      !change.old_value->is_string() || value_at(tree.root(), change.path) == change.old_value)
+    return {};
+  return text_changed(change.path);
+}
+
+/// A new text or XML, in the `typed` value for `path`, must not replace one that another client has
+/// made there meanwhile.
+Result<void> check_added(const Path& path, const Value& typed, const content::Tree& tree) {
+  const content::Found found = tree.find(path);
+  const crdt::SharedType* const now = found.found() ? found.type() : nullptr;
+  const Value* const type = typed.find("$type");
+  if (now == nullptr || type == nullptr || *type == "value" || *type == "array" ||
+      now->kind() == crdt::TypeKind::kArray)
+    return {};
+  if (const Value* const entries = typed.find("entries"))
+    for (const auto& [key, entry] : entries->members())
+      SYNCLINE_TRY(check_added(below(path, key), entry, tree));
+  if (*type == "map" || now->kind() == crdt::TypeKind::kMap || to_json(found.element) == "" ||
+      content::to_typed(found.element) == typed)
+    return {};
+  return text_changed(path);
+}
+
+/// In another object, an equal number or string at another index is another element.
+Result<void> check_removed(const Change& change, const content::Tree& tree) {
+  if (change.rich || !change.removed.is_array() ||
+      std::ranges::all_of(change.removed.items(), &Value::is_object))
+    return {};
+  SYNCLINE_TRY_ASSIGN(list, tree.require(change.path));
+  if (find_run(list.element, change.removed.items(), change.index) == change.index) return {};
+  return Error(Code::kNotFound, to_pointer(change.path) + " has other elements");
+}
+
 /// In a copy, only indexes say where an edit of a text belongs, so the text must be as it was.
 Result<void> check_text(const Change& change, const content::Tree& tree) {
+  const Value* const base = change.context.find("base");
+  if (base == nullptr) return check_string(change, tree);
   Path path = change.path;
-  bool is_same = true;
-  if (const Value* const base = change.context.find("base")) {
-    path.resize(path.size() - std::min(path.size(), (*base)["up"].as<std::size_t>()));
-    const content::Found found = tree.find(path);
-    is_same = found.found() && content::to_typed(found.element) == (*base)["content"];
-  } else if (change.context.find("content") != nullptr && change.old_value &&
-             change.old_value->is_string()) {
-    // The first edit of a string replaces it with a text.
-    is_same = value_at(tree.root(), path) == change.old_value;
-  }
-  if (is_same) return {};
+  path.resize(path.size() - std::min(path.size(), (*base)["up"].as<std::size_t>()));
+  const content::Found found = tree.find(path);
+  if (found.found() && content::to_typed(found.element) == (*base)["content"]) return {};
   return text_changed(path);
 }
 
@@ -169,6 +199,13 @@ Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& re
   Change moved = change;
   moved.path = std::move(place.path);
   if (place.is_copy) SYNCLINE_TRY(check_text(moved, tree));
+  if (records.options().is_other_object) {
+    SYNCLINE_TRY(check_string(moved, tree));
+    SYNCLINE_TRY(check_removed(moved, tree));
+  }
+  if (const Value* const typed = change.context.find("content");
+      typed != nullptr && change.type == Change::Type::kAdd)
+    SYNCLINE_TRY(check_added(moved.path, *typed, tree));
   if (change.context.find("after") != nullptr) {
     SYNCLINE_TRY_ASSIGN(found, text_at(moved.path, tree));
     SYNCLINE_TRY_ASSIGN(now, place_in_text(change, records.edit(), *found.type()));
@@ -199,10 +236,6 @@ Result<void> check_move(const Change& change, const Changes& edit, content::Tree
   if (change.context.find(kOutdatedMove) != nullptr) return outdated_move(change.path);
   if (change.rich || !change.removed.is_array() || change.removed.items().empty()) return {};
   const Value::Array& removed = change.removed.items();
-  SYNCLINE_TRY_ASSIGN(place, records.place_of(change, tree));
-  const Path& path = place.path;
-  SYNCLINE_TRY_ASSIGN(list, tree.get(path));
-  if (!list.is_array() || !std::ranges::search(list.items(), removed).empty()) return {};
   const auto inserts_it = [&](const Change& other) {
     return other.inserted.is_array() &&
            std::ranges::find_first_of(other.inserted.items(), removed) !=
@@ -210,7 +243,11 @@ Result<void> check_move(const Change& change, const Changes& edit, content::Tree
   };
   if (change.context.find(kMoveSource) == nullptr && std::ranges::none_of(edit, inserts_it))
     return {};
-  return outdated_move(path);
+  SYNCLINE_TRY_ASSIGN(place, records.place_of(change, tree));
+  SYNCLINE_TRY_ASSIGN(list, tree.require(place.path));
+  if (!content::size_of_list(list.element) || find_run(list.element, removed, change.index))
+    return {};
+  return outdated_move(place.path);
 }
 
 }  // namespace syncline::object

@@ -1,6 +1,7 @@
 #include "object/record_finder.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include "content/record_match.hpp"
 #include "crdt/inspect.hpp"
@@ -30,26 +31,27 @@ bool is_missing(const Result<Path>& path) {
   return !path.ok() && path.error().code() == Code::kNotFound;
 }
 
-/// Searches the element's own `list`, which may be null, and then all others.
+/// Prefers the element's own `list`, which may be null, to all others.
 Result<Path> find_by_identity(const Value& mark, crdt::SharedType* list, const Path& recorded,
-                              crdt::SharedType& root) {
+                              crdt::SharedType& root, KeyIndex& keys) {
   const auto identity = mark["identity"].as<std::string>();
-  std::vector<Path> paths;
-  if (list != nullptr) {
-    const std::vector<crdt::Element> elements = crdt::Array(*list).elements();
-    for (std::size_t i = 0; i < elements.size(); ++i)
-      if (identity_of(elements[i]) == identity) paths.push_back(below(list->path(), i));
-  }
-  if (paths.empty()) {
+  std::vector<ListedElement> namesakes;
+  if (mark.find("key") != nullptr) {
+    namesakes = keys.find(root, identity);
+  } else {
     const ElementIndex index(root);
-    const std::span<const ListedElement> namesakes = index.find(identity);
-    if (namesakes.size() <= mark["others"].as<std::size_t>()) return record_removed(recorded, mark);
-    for (const ListedElement& one : namesakes)
-      if (one.has_members(mark["names"].items()))
-        paths.push_back(below(one.list->path(), one.index));
+    std::ranges::copy(index.find(identity), std::back_inserter(namesakes));
   }
-  if (paths.size() != 1) return ambiguous_key(identity);
-  return paths.front();
+  if (std::ranges::count(namesakes, list, &ListedElement::list) > 0) {
+    std::erase_if(namesakes, [&](const ListedElement& one) { return one.list != list; });
+  } else {
+    if (namesakes.size() <= mark["others"].as<std::size_t>()) return record_removed(recorded, mark);
+    std::erase_if(namesakes, [&](const ListedElement& one) {
+      return !one.has_members(mark["names"].items());
+    });
+  }
+  if (namesakes.size() != 1) return ambiguous_key(identity);
+  return below(namesakes.front().list->path(), namesakes.front().index);
 }
 
 /// Finds an element that has another ID: the object was compacted, the element's insertion was
@@ -71,7 +73,7 @@ std::optional<std::size_t> find_by_outline(crdt::SharedType& list, const Value& 
 
 /// `holder` is the current path of the record's map or list, unless that is missing.
 Result<Path> find_marked(const Value& mark, const Path& recorded, const Result<Path>& holder,
-                         const content::Tree& tree) {
+                         const content::Tree& tree, KeyIndex& keys) {
   const auto* const index = std::get_if<std::size_t>(&recorded.back());
   if (index == nullptr) {
     if (!holder.ok()) return holder;
@@ -86,7 +88,8 @@ Result<Path> find_marked(const Value& mark, const Path& recorded, const Result<P
   if (const crdt::SharedType* const record = crdt::live_type_at(tree.root().doc(), marked_id(mark));
       record != nullptr && record->parent() == list)
     return record->path();
-  if (mark.find("identity") != nullptr) return find_by_identity(mark, list, recorded, tree.root());
+  if (mark.find("identity") != nullptr)
+    return find_by_identity(mark, list, recorded, tree.root(), keys);
   const auto now = list != nullptr ? find_by_outline(*list, mark, *index) : std::nullopt;
   if (!now) return record_removed(recorded, mark);
   return below(*holder, *now);
@@ -175,11 +178,12 @@ Result<Path> RecordFinder::locate(const Path& recorded, Marks marks, content::Tr
   Result<Path> holder = follow(Path(recorded.begin(), recorded.end() - 1),
                                marks.first(marks.size() - 1), tree, missing);
   if (!holder.ok() && !is_missing(holder)) return holder;
-  Result<Path> path = find_marked(marks.back(), recorded, holder, tree);
+  Result<Path> path = find_marked(marks.back(), recorded, holder, tree, keys_);
   const bool restores = is_missing(path) && holder.ok() && missing == Missing::kRestore;
   if (const Value* const mark = restores ? mark_with_content(id, edit_) : nullptr) {
     // It may have moved to a list that a partial copy lacks.
-    if (const Value* const identity = mark->find("identity"); identity != nullptr && is_partial_)
+    if (const Value* const identity = mark->find("identity");
+        identity != nullptr && options_.is_partial)
       return ambiguous_key("in a partial copy, " + identity->string());
     path = put_record_back(*mark, below(*holder, recorded.back()), tree);
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "content/tree.hpp"
+#include "object/key_index.hpp"
 
 namespace syncline::object {
 
@@ -19,9 +20,16 @@ class RecordFinder {
     bool is_copy = false;
   };
 
-  /// `edit` must outlive this. `is_partial`: the document lacks parts of its object.
-  explicit RecordFinder(const Changes& edit, bool is_partial = false)
-      : edit_(edit), is_partial_(is_partial) {}
+  struct Options {
+    /// The document lacks parts of its object.
+    bool is_partial = false;
+    /// The edit was made on another object, whose strings may differ.
+    bool is_other_object = false;
+  };
+
+  /// `edit` and `keys` must outlive this. `keys` is the index of the document to edit.
+  RecordFinder(const Changes& edit, KeyIndex& keys, Options options)
+      : edit_(edit), keys_(keys), options_(options) {}
 
   /// Returns where `change` applies now. Puts a record back whose removal has overtaken the edit.
   /// Errors: kNotFound if another record is gone; kConflict "ambiguous_key"; those of Tree.
@@ -33,6 +41,7 @@ class RecordFinder {
   Result<void> remove(const Change& change, content::Tree& tree);
 
   const Changes& edit() const { return edit_; }
+  const Options& options() const { return options_; }
   /// Returns the records that place_of() has put back.
   const std::vector<crdt::ID>& restored() const { return restored_; }
 
@@ -46,7 +55,8 @@ class RecordFinder {
   Result<Path> locate(const Path& recorded, Marks marks, content::Tree& tree, Missing missing);
 
   const Changes& edit_;
-  const bool is_partial_;
+  KeyIndex& keys_;
+  const Options options_;
   /// The current IDs of the records that were found, since the edit may change their keys.
   std::map<crdt::ID, crdt::ID> found_;
   std::vector<crdt::ID> restored_;

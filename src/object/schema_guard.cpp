@@ -100,13 +100,17 @@ void note_list(const crdt::Event& event, Touched& list) {
 }  // namespace
 
 void SchemaGuard::watch(crdt::Doc& doc) {
+  observe(doc);
+  if (std::exchange(restored_, nullptr) != &doc) begin_anew();
+}
+
+void SchemaGuard::observe(crdt::Doc& doc) {
   doc_ = &doc;
   root_ = doc.root(kDataRoot, crdt::TypeKind::kMap).take_or_throw();
   watching_ = root_->observe_deep(
       [this](std::span<const crdt::Event> events, crdt::Transaction&) { note(events); });
   touched_ = {};
   violation_.reset();
-  if (std::exchange(restored_, nullptr) != &doc) begin_anew();
 }
 
 void SchemaGuard::begin_anew() {

@@ -31,6 +31,8 @@ class SchemaGuard {
   /// Guards `doc` from here on, which must outlive this or the next watch(). What is in it counts
   /// as kept.
   void watch(crdt::Doc& doc);
+  /// The same without the cost of the way back: keep() and restored() must not be called.
+  void observe(crdt::Doc& doc);
 
   /// What of all that changed since the last question does not keep to the schema.
   std::optional<schema::Violation> violation();

@@ -253,7 +253,8 @@ TEST(RichText, ReapplyingADifferenceGivesTheSameDocument) {
     const auto before = copy_of(alice.live->doc());
     for (int i = 0; i < 5; ++i) editor.edit(alice.object);
     const Changes edit = object::restorable_difference(*before, alice.live->doc());
-    object::RecordFinder records(edit);
+    object::KeyIndex keys;
+    object::RecordFinder records(edit, keys, {});
     for (const Change& change : edit) {
       content::Tree tree(object::open_root(*before, change.root, object::root_kind_for(change)));
       const Result<void> done = object::reapply(change, tree, records);

@@ -1,6 +1,7 @@
 // UndoHistory while another client writes.
 #include <gtest/gtest.h>
 
+#include "syncline/tree.hpp"
 #include "syncline/undo_history.hpp"
 #include "unit/object/object_support.hpp"
 
@@ -34,6 +35,25 @@ class SharedUndo : public ::testing::TestWithParam<crdt::ClientId> {
   const DataObject his_ = bob_.object;
   UndoHistory history_{hers_, {.capture_timeout = std::chrono::hours(1)}};
 };
+
+TEST_P(SharedUndo, ATreeFollowsAnUndoWithoutANewIndex) {
+  const Tree tree(hers_["nodes"]);
+  const std::string group = tree.push_back(std::nullopt, "group");
+  const std::string shape = tree.push_back(group, "shape");
+  const std::vector<std::function<void()>> edits{[&] { tree.move(shape, std::nullopt, 0); },
+                                                 [&] { tree.erase(group); },
+                                                 [&] { tree.push_back(group, "other"); }};
+  for (const auto& edit : edits) {
+    history_.end_step();
+    edit();
+    history_.undo();
+    EXPECT_FALSE(hers_.live()->orders().empty());
+    EXPECT_EQ(tree.children(), std::vector{group});
+    EXPECT_EQ(tree.children(group), std::vector{shape});
+  }
+  history_.redo();
+  EXPECT_EQ(tree.children(group).size(), 2U);
+}
 
 TEST_P(SharedUndo, ARacedOverwriteLeavesAValue) {
   hers_["title"] = "Hers";

@@ -82,8 +82,17 @@ function addMember(map: Y.Map<unknown>, key: string, value: unknown, at: string)
       addMember(now, name, entry, `${at}/${name}`);
   else if ($type === "array" && now instanceof Y.Array && !isPosition)
     now.push(values.map((each) => fromTyped(each, at)));
+  else if (
+    isWriting(now) &&
+    /^(text|xml)/.test($type) &&
+    hashOf(CURRENT.typed(now)) !== hashOf(value)
+  )
+    throw textChanged(at);
   else map.set(key, fromTyped(value, at));
 }
+
+const isWriting = (value: unknown): boolean =>
+  (value instanceof Y.Text || value instanceof Y.XmlFragment) && value.length > 0;
 
 /** The index before or behind a unit, or undefined if `type` does not have it. */
 function indexAt(type: Type, unit: StoredId, side: "before" | "behind"): number | undefined {
