@@ -115,7 +115,7 @@ syncline_optimize_sources(warm syncline_room
                           "members/(calls|invitations|people)|creation|write/edits|history/(history|query)|room_rights|subdocuments")
 syncline_optimize_sources(warm syncline_table "tasks/.*")
 syncline_optimize_sources(warm syncline_sync
-                          "queue/kept|pending_creation|recovery/.*|replica_lifecycle|requests|syncer_.*|talks?|flushes")
+                          "closed_copies|queue/kept|pending_creation|recovery/.*|replica_lifecycle|requests|syncer_.*|talks?|flushes")
 syncline_optimize_sources(cold syncline_command "arguments.*|command_line")
 
 # Sources that need a unit of their own, because their private names clash with those of a neighbour.

@@ -117,6 +117,9 @@ struct SyncerOptions {
   /// How long changes may wait to share one write to `data`. A crash can lose the unsent edits of
   /// that time. save() and the destructor write at once.
   std::chrono::milliseconds save_interval{0};
+  /// If true, the copies in `data` stay closed until subscribe() or open() asks for them, except
+  /// those with unsent edits. A closed copy takes no memory and gets no updates.
+  bool load_on_demand = false;
 };
 
 /// Changes the `data_key` of a closed data file. An empty key means a plain file, so this also
@@ -158,6 +161,11 @@ struct SelectedPaths {
 struct SubscribeOptions {
   /// The part of the object to subscribe to (docs/guides/partial.md).
   SelectedPaths only{};
+};
+
+struct UnsubscribeOptions {
+  /// Closes the copy, and leaves it in the data file (docs/guides/offline.md).
+  bool keep = false;
 };
 
 struct RevertOptions {
@@ -338,6 +346,10 @@ class Syncer {
   /// them; one without gives up after a while with kTimeout, and they are lost. A
   /// subscribe() or open() before then keeps the copy.
   Pending<Unit> unsubscribe(const std::string& url);
+  /// With `keep`, it ends the program's object at once, and completes when that is saved. Its
+  /// unsent edits still go out, and subscribe() gives a new object, also offline. Also kMalformed
+  /// with a hub but no `data`; the errors of save().
+  Pending<Unit> unsubscribe(const std::string& url, const UnsubscribeOptions& options);
   /// Deletes the object for all subscribers. Offline, this works only for an object that was never
   /// uploaded. Errors: kNotFound, kDenied, kGone.
   Pending<Unit> remove(const std::string& url);
@@ -457,8 +469,8 @@ class Syncer {
   /// Completes when every local change so far is durable in `data`. Errors: kInternal "storage",
   /// while the syncer keeps retrying.
   Pending<Unit> save();
-  /// Returns the sorted URLs of the subscribed objects, including those in `data`. A hosting syncer
-  /// returns all hosted objects that it may read.
+  /// Returns the sorted URLs of the subscribed objects, and of all copies in `data`. A hosting
+  /// syncer returns all hosted objects that it may read.
   Pending<std::vector<std::string>> objects();
   /// Waits until the hub has all edits and copies, or no object has finished for `timeout`, and
   /// then calls wipe(). If that would lose an edit, it throws kConflict "unsent_edits" or
@@ -477,8 +489,9 @@ class Syncer {
   /// Local edits that wait for a decision: refused ones, and objects that stopped syncing.
   std::vector<Parked> parked() const;
   /// Reapplies a parked edit to the current state, or lets an object that stopped syncing try
-  /// again. Errors: kNotFound if it is no longer parked or the object is not subscribed, and the
-  /// errors of the edit.
+  /// again. After an offline open() with another initial value, that merges the edits into the
+  /// hub's object. Errors: kNotFound if it is no longer parked or the object has no copy here, and
+  /// the errors of the edit.
   Pending<Unit> resume(const Parked& parked);
   /// Discards a parked edit, or the local edits of an object that stopped syncing. An object that
   /// was created offline at a URL in use ends with kConflict "dropped"; subscribe() then returns

@@ -4,6 +4,7 @@ syncline_layer(sync SOURCES
   queue/delayed_storage.cpp
   queue/journal.cpp
   queue/kept.cpp
+  closed_copies.cpp
   flushes.cpp
   link.cpp
   losses.cpp
@@ -17,6 +18,8 @@ syncline_layer(sync SOURCES
   recovery/lost_writes.cpp
   recovery/rival_merges.cpp
   recovery/foreseen_denials.cpp
+  recovery/foreseen_violations.cpp
+  recovery/joint_report.cpp
   recovery/overruled_edits.cpp
   recovery/overtaken_groups.cpp
   recovery/overtaken_moves.cpp

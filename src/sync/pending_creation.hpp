@@ -33,6 +33,9 @@ class PendingCreation {
   const SharedBytes& first() const { return first_; }
   /// Whether any object at the URL will do, as for Syncer::open().
   bool merges() const { return creation_.merges(); }
+  /// Lets the later edits go to an object with another initial state. This is not stored.
+  void take_any() { takes_any_ = true; }
+  bool takes_any() const { return takes_any_; }
   /// Whether merging into `remote` would add only the later edits.
   bool began_like(const crdt::Doc& remote) const;
   /// Returns the request, and counts it as sent.
@@ -54,6 +57,7 @@ class PendingCreation {
   Creation creation_;
   SharedBytes first_;
   SharedBytes replaced_;
+  bool takes_any_ = false;
 };
 
 }  // namespace syncline::sync

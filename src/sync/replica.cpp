@@ -74,6 +74,10 @@ std::string changes_text(std::uint64_t changes) {
   return std::to_string(changes) + (changes == 1 ? " local change" : " local changes");
 }
 
+Error unsubscribed_error(const std::string& url) {
+  return {Code::kUnavailable, "unsubscribed", url + " is not subscribed any more"};
+}
+
 Replica::Replica(ReplicaContext& context, std::string url, std::unique_ptr<crdt::Doc> doc,
                  std::shared_ptr<Journal> journal)
     : context_(&context),
@@ -164,10 +168,15 @@ void Replica::use_schema(const Value& schema, bool is_partial) {
       (none ? !schema_ : schema_ && *schema_ == schema))
     return;
   schema_ = none ? nullptr : std::make_shared<const Value>(schema);
-  if (is_partial) return live_->set_unchecked_schema(none ? Value() : schema);
+  apply_schema();
+}
+
+void Replica::apply_schema() {
+  if (is_partial_ || schema_app_version_ < app_version_)
+    return live_->set_unchecked_schema(schema_ ? *schema_ : Value());
   std::optional<schema::Schema> compiled;
-  if (!none) {
-    Result<schema::Schema> result = schema::Schema::compile(schema);
+  if (schema_) {
+    Result<schema::Schema> result = schema::Schema::compile(*schema_);
     if (result.ok()) {
       compiled = *std::move(result);
     } else {

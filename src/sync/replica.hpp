@@ -89,6 +89,8 @@ class ReplicaContext {
   virtual std::int64_t wall_ms() const = 0;
   /// Whether a copy of the object is followed here.
   virtual bool follows(const std::string& url) const = 0;
+  /// Whether it has a copy here, which may be closed.
+  virtual bool has_copy(const std::string& url) const = 0;
   /// Why what is kept of an object could not be read; nullptr where it could.
   virtual const Error* damaged(const std::string& url) const = 0;
   virtual std::shared_ptr<Journal> journal(const std::string& url) = 0;
@@ -103,6 +105,8 @@ class ReplicaContext {
 
 /// "1 change", "2 changes".
 std::string changes_text(std::uint64_t count);
+/// Returns the error that ends an object when its program unsubscribes.
+Error unsubscribed_error(const std::string& url);
 
 /// Identity. Thread: its syncer's executor.
 class Replica final : public object::LiveObjectEvents,
@@ -172,6 +176,8 @@ class Replica final : public object::LiveObjectEvents,
 
   /// Asks again what is to become of what is held.
   void resume();
+  /// The same, when the program asks. An open() then merges with whichever object it meets.
+  void resume_by_request();
   /// Gives up what is held: the local edits, or the whole object where it was never created.
   void drop();
   /// Makes changes anew that were parked, as one transaction, and forgets that they were. Errors:
@@ -204,6 +210,10 @@ class Replica final : public object::LiveObjectEvents,
   Result<void> import(Bytes update);
   /// Ends it: reads go on, writes are refused with `why`.
   void end(const Error& why);
+  /// Ends it, and leaves its journal as it is.
+  void suspend();
+  /// Goes on with a new live() of the same content. The caller must retire the old one.
+  void renew_object();
   /// The syncer goes away: writes are refused with kUnavailable.
   void detach();
 
@@ -239,6 +249,8 @@ class Replica final : public object::LiveObjectEvents,
     kRebuild,  ///< the hub's state, for a new document
   };
 
+  /// Makes `live_` check writes against `schema_`, if it can.
+  void apply_schema();
   /// Looks for the room: creates the object, or subscribes.
   void seek();
   void leave_channel();
@@ -268,7 +280,8 @@ class Replica final : public object::LiveObjectEvents,
   void meet_existing(const Error& error);
   void decide_existing(const Error& error, std::unique_ptr<crdt::Doc> remote);
   void join_existing();
-  void take_existing();
+  /// `keeps_edits`: the queue is made again there, by value.
+  void take_existing(bool keeps_edits = false);
   /// The object that exists takes nothing of it: it waits for a decision again.
   void part_again(const Error& why);
   Result<void> rename(const std::string& to);

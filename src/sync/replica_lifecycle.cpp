@@ -53,21 +53,42 @@ void forget_overtaken_removals(const Changes& changes, crdt::Doc& doc) {
   }
 }
 
-/// Makes all of the changes by value, as one edit, or none of them.
-Result<void> remake_changes(object::LiveObject& live, const Changes& changes) try {
+Error other_initial_value(const std::string& url) {
+  return {Code::kConflict, "exists",
+          url +
+              " exists, and began with another initial value: resume this parked entry to merge "
+              "the edits into it, or drop it to discard them"};
+}
+
+/// Whether a change has failed only because the document lacks what it was made on.
+bool lacks_place(const Error& error) {
+  return error.code() == Code::kNotFound || error.code() == Code::kSchema ||
+         error.reason() == "text_changed" || error.reason() == "ambiguous_key";
+}
+
+/// Makes all of the changes by value, as one edit, or none of them. With `placeless`, they were
+/// made on another object, and those that have no place in this one go there instead.
+Result<void> remake_changes(object::LiveObject& live, const Changes& changes,
+                            Changes* placeless = nullptr) try {
+  Changes left;
   live.transact_or_roll_back([&] {
     live.allow_reordering();
     live.tentative().lists_all_moves = false;
     object::RecordFinder records(
-        changes, access::view_of_copy(live.doc().state_vector()) != access::kWholeView);
+        changes, live.keys(),
+        {.is_partial = access::view_of_copy(live.doc().state_vector()) != access::kWholeView,
+         .is_other_object = placeless != nullptr});
     for (const Change& change : changes)
-      live.write(change.root, object::root_kind_for(change),
-                 [&](content::Tree& tree) -> Result<void> {
-                   SYNCLINE_TRY(object::check_move(change, changes, tree, records));
-                   return object::reapply(change, tree, records);
-                 });
+      live.write(change.root, object::root_kind_for(change), [&](content::Tree& tree) {
+        Result<void> made = object::check_move(change, changes, tree, records);
+        if (made.ok()) made = object::reapply(change, tree, records);
+        if (made.ok() || placeless == nullptr || !lacks_place(made.error())) return made;
+        left.push_back(change);
+        return Result<void>();
+      });
     for (const crdt::ID record : records.restored()) live.shared_records().push_back(record);
   });
+  if (placeless != nullptr) *placeless = std::move(left);
   return {};
 } catch (const Error& error) {
   return error;
@@ -109,10 +130,10 @@ void Replica::restore(const Kept& kept) {
   }
   selection_.wanted = selection_.held = kept.facts.only;
   selection_.read_paths = kept.facts.read_paths;
-  use_schema(kept.facts.schema ? *kept.facts.schema : Value(),
-             access::view_of_copy(live_->doc().state_vector()) != access::kWholeView);
+  schema_ = kept.facts.schema;
   schema_app_version_ = kept.facts.schema_app_version;
-  if (schema_ && schema_app_version_ < app_version_) live_->set_unchecked_schema(*schema_);
+  is_partial_ = access::view_of_copy(live_->doc().state_vector()) != access::kWholeView;
+  apply_schema();
   rights_.restore(kept.facts.read_only);
   if (live_->doc().has_pending()) want_ = Want::kDiff;
   if (!position_ && !kept.facts.creation) {  // take_existing() was interrupted.
@@ -220,8 +241,10 @@ void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> rem
   // With the same beginning, a merge adds only the local edits.
   if (creation_.merges() && remote && creation_.began_like(*remote)) return join_existing();
   if (!resolver_.has_hook()) {
-    hold(error);
-    return context_->on_refused(*this, error);
+    if (remote && creation_.takes_any()) return take_existing(true);
+    const Error why = remote ? other_initial_value(url_) : error;
+    hold(why);
+    return context_->on_refused(*this, why);
   }
   Conflict conflict{.cause = Conflict::Cause::kExists, .url = url_, .error = error};
   conflict.local = value_of(live_->doc());
@@ -289,12 +312,13 @@ void Replica::part_again(const Error& why) {
 }
 
 /// The object that exists takes the place of what was made here.
-void Replica::take_existing() {
+void Replica::take_existing(bool keeps_edits) {
   // Only after open() are the writes until the rebuild meant for whichever object is there.
-  recovery_.set_remade(!creation_.merges() || !edits_.empty());
-  creation_ = {};
+  recovery_.set_remade(!keeps_edits && (!creation_.merges() || !edits_.empty()));
   // Until the rebuild, the program writes on this state.
-  edits_.reset({.state = state_of(live_->doc())});
+  const SharedBytes state = keeps_edits ? creation_.first() : state_of(live_->doc());
+  creation_ = {};
+  edits_.reset({.state = state}, keeps_edits ? edits_.outbox().edits() : Queue());
   recovery_.note_drop();
   subscribe(Want::kRebuild);
   settle();
@@ -302,7 +326,7 @@ void Replica::take_existing() {
 
 Result<void> Replica::rename(const std::string& to) {
   SYNCLINE_TRY_ASSIGN(url, bus::object_url(to));
-  if (context_->follows(url))
+  if (context_->has_copy(url))
     return Error(Code::kConflict, "exists", "there is a copy of " + url + " here already");
   if (const Error* damage = context_->damaged(url)) return *damage;
   edits_.move_to(context_->journal(url), creation_.first());
@@ -327,6 +351,11 @@ void Replica::hold(const Error& why) {
 void Replica::resume() {
   if (resolver_.release()) edits_.store({Released{0}});
   if (phase_ == Phase::kDown) seek();
+}
+
+void Replica::resume_by_request() {
+  if (creation_.is_open() && creation_.merges()) creation_.take_any();
+  resume();
 }
 
 void Replica::drop() {
@@ -400,9 +429,16 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
                                          rebased.succession.get());
   }
   if (remakes) {
-    for (auto& [why, decision] : decisions)
-      if (!decision.remake.empty() && !remake_changes(*live_, decision.remake).ok())
-        std::ranges::move(decision.remake, std::back_inserter(decision.report));
+    const bool is_other_object = outcome.verdict == Recovery::Verdict::kRemake;
+    for (auto& [why, decision] : decisions) {
+      if (decision.remake.empty()) continue;
+      if (is_other_object) object::mark_replacements(decision.remake);
+      const Result<void> made =
+          remake_changes(*live_, decision.remake, is_other_object ? &decision.report : nullptr);
+      if (made.ok()) continue;
+      std::ranges::move(decision.remake, std::back_inserter(decision.report));
+      if (is_other_object) why = made.error();
+    }
     edits_.mark_stand_ins();
     recovery_.set_remade(!edits_.empty());
     edits_.hold_until_stored();
@@ -453,6 +489,24 @@ Result<void> Replica::remake(const ParkedEdit& parked) {
 }
 
 // ---- the end ------------------------------------------------------------------------------------
+
+void Replica::suspend() {
+  phase_ = Phase::kEnded;
+  ended_ = unsubscribed_error(url_);
+  retry_.reset();
+  ++attempt_;
+  leave_channel();
+}
+
+void Replica::renew_object() {
+  rights_.note_own(live_->doc());
+  const crdt::DocOptions options{.client = object::draw_client_id(context_->random()),
+                                 .cleanup = false};
+  live_ = std::make_shared<object::LiveObject>(url_, context_->identity(),
+                                               crdt::copy_of(live_->doc(), options),
+                                               &context_->executor(), this);
+  apply_schema();
+}
 
 void Replica::forget(const Error& why) {
   if (phase_ == Phase::kEnded) return;

@@ -43,6 +43,13 @@ Error load_error(const Error& error) {
   return error.reason() == storage::kDamaged ? storage::storage_error(error.message()) : error;
 }
 
+/// Lets neighbouring objects share an equal schema, since each journal holds its own.
+void share_schema(Facts& facts, std::shared_ptr<const Value>& last) {
+  if (!facts.schema) return;
+  if (!last || *last != *facts.schema) last = facts.schema;
+  facts.schema = last;
+}
+
 /// An encrypted object with damaged metadata is known only by this name.
 std::string stored_name_of(const StorageHooks& hooks, const std::string& url) {
   return hooks.stored_name ? hooks.stored_name(url) : url;
@@ -70,16 +77,14 @@ void read_owner(storage::Storage& storage,
   });
 }
 
-void ReplicaStore::open(std::string identity, std::function<void(Result<Objects>)> done) {
+void ReplicaStore::open(std::string identity, Visit visit, std::function<void(Result<void>)> done) {
   auto opening = std::make_shared<Opening>();
+  opening->visit = std::move(visit);
   opening->done = std::move(done);
   read_owner(ports_.storage, scope_.bind([this, identity,
                                           opening](Result<std::optional<StoreOwner>> found) {
     if (!found.ok()) return opening->done(found.error());
-    if (!*found)
-      return write_owner({.identity = identity}, [opening](const Result<void>& claimed) {
-        opening->done(claimed.ok() ? Result<Objects>(Objects()) : claimed.error());
-      });
+    if (!*found) return write_owner({.identity = identity}, opening->done);
     owner_ = **found;
     if (owner_.identity != identity)
       return opening->done(Error(Code::kConflict, "other_identity",
@@ -116,7 +121,7 @@ void ReplicaStore::list_next(std::shared_ptr<Opening> opening) {
       "", opening->after, tuning::kStoredListed,
       scope_.bind([this, opening](const Result<std::vector<storage::ListEntry>>& entries) {
         if (!entries.ok()) return opening->done(entries.error());
-        if (entries->empty()) return opening->done(std::move(opening->objects));
+        if (entries->empty()) return opening->done({});
         std::vector<std::string> urls;
         for (auto entry = entries->rbegin(); entry != entries->rend(); ++entry)
           if (entry->object != kOwnerRecord) urls.push_back(entry->object);
@@ -135,7 +140,8 @@ void ReplicaStore::load_next(std::shared_ptr<Opening> opening, std::vector<std::
         if (stored.ok() && !stored->has_value())
           stored = storage::storage_error(
               "the data file lists this object but cannot find it; run `syncline check FILE`");
-        Result<Kept> kept = stored.ok() ? read_kept(**stored) : load_error(stored.error());
+        Result<Kept> kept =
+            stored.ok() ? read_kept(**stored, skips_settled_) : load_error(stored.error());
         if (!kept.ok()) {
           std::string message = url + ": " + kept.error().message();
           if (is_damaged_copy(stored)) message += "; " + remedy_for_damage(url);
@@ -146,10 +152,23 @@ void ReplicaStore::load_next(std::shared_ptr<Opening> opening, std::vector<std::
           damaged_.emplace(stored_name_of(ports_.hooks, url), error);
           return load_next(opening, urls);
         }
+        share_schema(kept->facts, opening->schema);
         journals_[url] = std::make_shared<Journal>(ports_, url, *kept, **stored);
-        opening->objects.emplace_back(url, std::move(*kept));
+        opening->visit(url, *kept);
         load_next(opening, urls);
       }));
+}
+
+bool ReplicaStore::has_copy(const std::string& url) const {
+  const auto found = journals_.find(url);
+  return found != journals_.end() && found->second->has_copy();
+}
+
+std::vector<std::string> ReplicaStore::copies() const {
+  std::vector<std::string> urls;
+  for (const auto& [url, journal] : journals_)
+    if (journal->has_copy()) urls.push_back(url);
+  return urls;
 }
 
 const Error* ReplicaStore::damaged(const std::string& url) const {

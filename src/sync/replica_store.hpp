@@ -37,13 +37,19 @@ void read_owner(storage::Storage& storage,
 /// Identity. Thread: the executor.
 class ReplicaStore {
  public:
-  explicit ReplicaStore(JournalPorts ports) : ports_(std::move(ports)) {}
+  /// With `skips_settled`, open() reads as read_kept() does with it.
+  explicit ReplicaStore(JournalPorts ports, bool skips_settled = false)
+      : ports_(std::move(ports)), skips_settled_(skips_settled) {}
 
-  using Objects = std::vector<std::pair<std::string, Kept>>;
-  /// Reads everything that is kept, but for what is damaged(), and makes the storage `identity`'s
-  /// if it is nobody's yet. Errors: {kConflict, "other_identity" or "other_use"}, and whatever
-  /// concerns the whole storage. Call once; `done` comes in a later turn.
-  void open(std::string identity, std::function<void(Result<Objects>)> done);
+  using Visit = std::function<void(const std::string& url, const Kept& kept)>;
+  /// Shows `visit` everything that is kept, but for what is damaged(), and makes the storage
+  /// `identity`'s if it is nobody's yet. Errors: {kConflict, "other_identity" or "other_use"}, and
+  /// whatever concerns the whole storage. Call once; `done` comes in a later turn.
+  void open(std::string identity, Visit visit, std::function<void(Result<void>)> done);
+
+  /// Whether a copy of the object is stored, and the sorted URLs of all such objects.
+  bool has_copy(const std::string& url) const;
+  std::vector<std::string> copies() const;
 
   /// Stores the owner's subject, unless it is empty. If that fails, the next call tries again.
   void note_subject(const std::string& subject);
@@ -62,14 +68,17 @@ class ReplicaStore {
  private:
   struct Opening {
     std::string after;
-    Objects objects;
-    std::function<void(Result<Objects>)> done;
+    /// That of the last object with one.
+    std::shared_ptr<const Value> schema;
+    Visit visit;
+    std::function<void(Result<void>)> done;
   };
   void write_owner(const StoreOwner& owner, std::function<void(Result<void>)> done);
   void list_next(std::shared_ptr<Opening> opening);
   void load_next(std::shared_ptr<Opening> opening, std::vector<std::string> urls);
 
   const JournalPorts ports_;
+  const bool skips_settled_;
   /// As it is stored.
   StoreOwner owner_;
   std::map<std::string, std::shared_ptr<Journal>> journals_;

@@ -104,6 +104,7 @@ Syncer::~Syncer() {
   for (const auto& [url, replica] : replicas_) replica->detach();
   for (const auto& replica : ended_) replica->detach();
   const Error ended(Code::kUnavailable, "the syncer was destroyed");
+  if (closed_) closed_->fail_all(ended);
   lists_.close(ended);
   transfers_.fail_all(ended);
   requests_.fail_all(ended);
@@ -168,6 +169,7 @@ void Syncer::on_down(const Error& why, bool final) {
   if (final) final_ = why;
   down_ = why;
   flushes_.on_down();
+  if (closed_) closed_->unload_later();
   while (!creating_.empty()) create_offline(creating_.begin()->first);
   if (options_.hooks.on_connection) options_.hooks.on_connection(&why);
   lists_.on_down(why);
@@ -425,7 +427,10 @@ void Syncer::on_close(bus::Channel channel) {
   if (const auto replica = node.mapped().lock()) talks_.follow(replica->url(), 0);
 }
 
-void Syncer::on_settled(Replica&) { flushes_.finish_later(); }
+void Syncer::on_settled(Replica&) {
+  flushes_.finish_later();
+  if (closed_) closed_->unload_later();
+}
 
 void Syncer::on_refused(Replica& replica, const Error& error) {
   if (options_.hooks.on_refused) options_.hooks.on_refused(replica.url(), error);
@@ -458,7 +463,7 @@ void Syncer::on_ended(Replica& replica) {
 }
 
 void Syncer::retire_ended() {
-  for (const auto& replica : std::exchange(ended_, {})) replica->live()->retire();
+  for (const auto& replica : std::exchange(ended_, {})) replica->live()->retire(*replica->ended());
   if (last_copies_.size() < sweep_copies_at_) return;
   std::erase_if(last_copies_, [](const auto& copy) { return copy.second.expired(); });
   sweep_copies_at_ = 2 * last_copies_.size();

@@ -16,6 +16,7 @@
 
 #include "base/callback_scope.hpp"
 #include "bus/edit_operations.hpp"
+#include "sync/closed_copies.hpp"
 #include "sync/flushes.hpp"
 #include "sync/link.hpp"
 #include "sync/losses.hpp"
@@ -108,6 +109,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     bool is_storage_volatile = false;
     /// Whether updates wait behind one that is unacknowledged for tuning::kSlowAck, and are merged.
     bool merge_when_slow = false;
+    /// Whether the settled copies in `storage` start closed.
+    bool load_on_demand = false;
     StorageHooks storage_hooks = {};
   };
 
@@ -161,6 +164,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// host can be reached: what was written and not acknowledged is parked. Answered once that is
   /// stored.
   void unsubscribe(const std::string& url, Done<void> done);
+  /// Ends the program's object, and leaves its copy in the storage. Its edits are still sent.
+  /// Answered once they are stored. Errors: kNotFound; kMalformed without a data file.
+  void close(const std::string& url, Done<void> done);
   /// Deletes the object everywhere. One that began here, and that no host has confirmed, is
   /// forgotten where none can be reached.
   void remove(const std::string& url, Done<void> done);
@@ -251,7 +257,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// with kInternal "storage" instead of waiting for a disk that rejects writes.
   void save_at_host(Done<void> done) { flushes_.add_save(replicas_, std::move(done)); }
 
-  /// The objects followed here.
+  /// The objects that have a copy here, sorted.
   std::vector<std::string> urls() const;
 
   /// Local edits that wait for a decision. Parked ones can be made anew on the object as it is now
@@ -299,6 +305,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void on_ended(Replica& replica) override;
   std::int64_t wall_ms() const override { return clock_.wall_ms(); }
   bool follows(const std::string& url) const override { return replicas_.contains(url); }
+  bool has_copy(const std::string& url) const override { return follows(url) || is_closed(url); }
   const Error* damaged(const std::string& url) const override {
     return store_ ? store_->damaged(url) : nullptr;
   }
@@ -316,7 +323,10 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     Handle timeout = {};
   };
   void open_store();
-  void opened(Result<ReplicaStore::Objects> objects);
+  void opened(const Result<void>& read);
+  bool is_closed(const std::string& url) const { return closed_ && closed_->contains(url); }
+  /// If `url` has a closed copy, loads it, calls `retry` or else `fail`, and returns true.
+  bool load_first(const std::string& url, std::function<void()> retry, const Done<void>& fail);
   void create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc, bus::Create create,
                    Done<Object> done);
   /// Nobody answers now: the objects begin as local ones.
@@ -327,9 +337,12 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     Duration connect_by;
     Duration deadline;
     std::size_t copies;
+    /// The closed copies that are still to be compared with the hub.
+    std::shared_ptr<std::vector<std::string>> closed;
     Done<void> done;
   };
   void continue_sign_out(SignOut wait);
+  void resume_now(const std::string& url, std::uint64_t id, const Done<void>& done);
   void await_subscriptions(Done<void> done);
 
   ReplicaContext& context() { return *this; }
@@ -394,6 +407,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::optional<Error> down_;
 
   std::map<std::string, std::shared_ptr<Replica>> replicas_;
+  /// Null without `store_`.
+  std::unique_ptr<ClosedCopies> closed_;
   std::unordered_map<bus::Channel, std::weak_ptr<Replica>> channels_;
   /// Those that had to wait for the connection, by URL.
   std::map<std::string, std::weak_ptr<Replica>> held_back_;

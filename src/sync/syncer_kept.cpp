@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/log.hpp"
-#include "object/client_id.hpp"
 #include "sync/own_url.hpp"
 #include "sync/syncer.hpp"
 #include "sync/tuning.hpp"
@@ -30,29 +29,25 @@ void Syncer::open_store() {
   store_ = std::make_unique<ReplicaStore>(JournalPorts{.executor = executor_,
                                                        .clock = clock_,
                                                        .storage = *options_.storage,
-                                                       .hooks = options_.storage_hooks});
-  store_->open(identity_, [this, alive = scope_.watch()](auto objects) {
-    if (!alive.expired()) opened(std::move(objects));
-  });
+                                                       .hooks = options_.storage_hooks},
+                                          options_.load_on_demand);
+  closed_ = std::make_unique<ClosedCopies>(context(), *store_, replicas_);
+  const auto visit = [this](const std::string& url, const Kept& kept) {
+    parked_.restore(url, kept);
+    if (kept.facts.followed && !(options_.load_on_demand && kept.is_settled()))
+      closed_->restore(url, kept);
+  };
+  store_->open(identity_, visit, scope_.bind([this](const Result<void>& read) { opened(read); }));
 }
 
-void Syncer::opened(Result<ReplicaStore::Objects> objects) {
-  if (objects.ok()) {
-    ready_ = Result<void>();
-    for (auto& [url, kept] : *objects) {
-      parked_.restore(url, kept);
-      if (!kept.facts.followed) continue;
-      // Whatever was made before keeps its client ids; what is made from here on has a new one.
-      const auto replica = std::make_shared<Replica>(
-          context(), url, local_document(kept, object::draw_client_id(random_)),
-          store_->journal(url));
-      replica->restore(kept);
-      replicas_[url] = replica;
-    }
+void Syncer::opened(const Result<void>& read) {
+  ready_ = read;
+  if (read.ok()) {
     link_.start();
   } else {
-    ready_ = Result<void>(objects.error());
-    final_ = objects.error();
+    replicas_.clear();
+    parked_ = {};
+    final_ = read.error();
   }
   for (const Done<void>& waiting : std::exchange(waiting_, {})) waiting(*ready_);
 }
@@ -65,6 +60,40 @@ void Syncer::when_ready(Done<void> done) {
   }
 }
 
+// ---- closed copies ------------------------------------------------------------------------------
+
+bool Syncer::load_first(const std::string& url, std::function<void()> retry,
+                        const Done<void>& fail) {
+  const Result<std::string> canonical = own_url(url, identity_);
+  if (!canonical.ok() || !is_closed(*canonical)) return false;
+  closed_->load(*canonical,
+                withdrawable([retry = std::move(retry), fail](const Result<void>& loaded) {
+                  loaded.ok() ? retry() : fail(loaded);
+                }));
+  return true;
+}
+
+void Syncer::close(const std::string& url, Done<void> done) {
+  const Result<std::string> canonical = own_url(url, identity_);
+  const auto fail = [&](const Error& error) { later([done, error] { done(error); }); };
+  if (!canonical.ok()) return fail(canonical.error());
+  if (!replica_options_.has_data_file)
+    return fail({Code::kMalformed, "keep needs a data file: set data, or remove keep"});
+  if (is_closed(*canonical)) return save(std::move(done));
+  const auto known = replica(*canonical);
+  if (!known) return fail({Code::kNotFound, url + " is not subscribed here"});
+  leaving_.insert(known.get());
+  // In a turn of its own, since the caller may be in a transaction or an observer.
+  when_ready([this, known, done = std::move(done)](const Result<void>& ready) {
+    if (!ready.ok()) return done(ready);
+    if (leaving_.erase(known.get()) > 0 && !known->ended()) {
+      closed_->close(*known, unsubscribed_error(known->url()));
+      talks_.forget(known->url());
+    }
+    save(done);
+  });
+}
+
 // ---- objects that begin here --------------------------------------------------------------------
 
 void Syncer::create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc, bus::Create create,
@@ -75,7 +104,7 @@ void Syncer::create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc,
                            done = std::move(done)](const Result<void>& ready) {
     if (!ready.ok()) return done(ready.error());
     if (const Error* damage = damaged(url)) return done(*damage);
-    if (const auto known = replica(url))
+    if (has_copy(url))
       return done(Error(Code::kConflict, "exists", "this syncer already has a copy of " + url));
     const auto made =
         std::make_shared<Replica>(context(), url, std::move(*held), store_->journal(url));
@@ -169,8 +198,15 @@ Losses Syncer::take_losses() {
     losses.unsent.insert(url);
     if (const Error* const why = replica->unknown()) losses.cause = why->message();
   }
+  // The wait has ended before the hub was asked about all closed copies.
+  if (awaits_hub && closed_ && losses.unsent.empty())
+    for (std::string& url : closed_->urls()) losses.unsent.insert(std::move(url));
   if (down_) losses.cause = down_->message();
-  for (const Parked& edit : parked()) losses.rejected.insert(edit.url);
+  for (const Parked& edit : parked()) {
+    losses.rejected.insert(edit.url);
+    // Waiting does not help a copy that needs a decision.
+    if (edit.id == 0 && !down_) losses.cause = edit.why.message();
+  }
   return losses;
 }
 
@@ -178,10 +214,13 @@ void Syncer::prepare_sign_out(Duration timeout, Done<void> done) {
   when_ready([this, timeout, done = std::move(done)](const Result<void>& ready) {
     if (!ready.ok()) return done({});
     link_.connect_now();
+    const auto closed = std::make_shared<std::vector<std::string>>();
+    if (closed_) *closed = closed_->urls();
     continue_sign_out({.timeout = timeout,
                        .connect_by = clock_.now() + tuning::kSignOutConnect,
                        .deadline = clock_.now() + timeout,
-                       .copies = replicas_.size(),
+                       .copies = replicas_.size() + closed->size(),
+                       .closed = closed,
                        .done = done});
   });
 }
@@ -189,8 +228,14 @@ void Syncer::prepare_sign_out(Duration timeout, Done<void> done) {
 void Syncer::continue_sign_out(SignOut wait) {
   const Duration now = clock_.now();
   const bool has_hub = link_.up() || (link_.connecting() && now < wait.connect_by);
-  const auto copies = static_cast<std::size_t>(std::ranges::count_if(
+  // A restored hub may lack a part of a closed copy too.
+  std::vector<std::string>& closed = *wait.closed;
+  for (; link_.up() && !closed.empty() && closed_->in_transit() < tuning::kSignOutCopies;
+       closed.pop_back())
+    if (is_closed(closed.back())) closed_->load(closed.back(), [](const Result<void>&) {});
+  auto copies = static_cast<std::size_t>(std::ranges::count_if(
       replicas_, [&](const auto& entry) { return is_behind(*entry.second, has_hub); }));
+  if (has_hub && closed_) copies += closed.size() + closed_->loading();
   if (copies < wait.copies) {
     wait.copies = copies;
     wait.deadline = now + wait.timeout;
@@ -207,21 +252,27 @@ void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {
   later([this, url, id, done = std::move(done)] {
     const Result<std::string> canonical = own_url(url, identity_);
     if (!canonical.ok()) return done(canonical.error());
-    const auto known = replica(*canonical);
-    if (!known)
-      return done(Error(Code::kNotFound,
-                        url + " was deleted or unsubscribed, so the edit cannot be reapplied"));
-    if (id == 0) {
-      known->resume();
-      return done({});
-    }
-    const ParkedEdit* const edit = parked_.find(*canonical, id);
-    if (edit == nullptr) return done(no_rejected_edit(url, id));
-    // Observers run during the call, so it gets a copy.
-    const Result<void> remade = known->remake(ParkedEdit(*edit));
-    if (remade.ok()) parked_.remove(*canonical, id);
-    done(remade);
+    if (!load_first(url, [=, this] { resume_now(*canonical, id, done); }, done))
+      resume_now(*canonical, id, done);
   });
+}
+
+void Syncer::resume_now(const std::string& url, std::uint64_t id, const Done<void>& done) {
+  const auto known = replica(url);
+  if (!known)
+    return done(Error(Code::kNotFound,
+                      url + " was deleted or unsubscribed, so the edit cannot be reapplied; "
+                            "if the object exists, subscribe first"));
+  if (id == 0) {
+    known->resume_by_request();
+    return done({});
+  }
+  const ParkedEdit* const edit = parked_.find(url, id);
+  if (edit == nullptr) return done(no_rejected_edit(url, id));
+  // Observers run during the call, so it gets a copy.
+  const Result<void> remade = known->remake(ParkedEdit(*edit));
+  if (remade.ok()) parked_.remove(url, id);
+  done(remade);
 }
 
 void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {

@@ -149,6 +149,11 @@ void Syncer::get_copy(const std::string& url, const Value& only, Done<Object> do
   }
   if (const Error* damage = damaged(*canonical))
     return later([done, error = *damage] { done(error); });
+  if (load_first(
+          url, [=, this] { get_copy(url, only, done); },
+          [done](const Result<void>& failed) { done(failed.error()); }))
+    return;
+  if (closed_) closed_->keep_open(*canonical);
   if (const auto creating = creating_.find(*canonical); creating != creating_.end()) {
     creating->second.subscribing.push_back(std::move(done));
     return;
@@ -245,11 +250,13 @@ void Syncer::unsubscribe(const std::string& url, Done<void> done) {
     };
     return options_.storage->load(name, scope_.bind(loaded));
   }
+  if (load_first(url, [=, this] { unsubscribe(url, done); }, done)) return;
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   if (!known) {
     later([done, url] { done(Error(Code::kNotFound, url + " is not subscribed here")); });
     return;
   }
+  if (closed_) closed_->keep_open(*canonical);
   leaving_.insert(known.get());
   const auto leave = [this, alive = scope_.watch(), known, done](const Result<void>& flushed) {
     if (!alive.expired() && !known->ended() && !leaving_.contains(known.get())) return done({});
@@ -268,8 +275,7 @@ void Syncer::unsubscribe(const std::string& url, Done<void> done) {
 
 void Syncer::unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void> done) {
   const bus::Channel channel = replica->channel();
-  replica->end(
-      {Code::kUnavailable, "unsubscribed", replica->url() + " is not subscribed any more"});
+  replica->end(unsubscribed_error(replica->url()));
   // The next run is to find it ended, and parked what the host lacks.
   const auto store = [this, alive = scope_.watch(), done](const Result<void>&) {
     if (alive.expired()) return done(Error(Code::kUnavailable, "the syncer ended"));
@@ -281,8 +287,10 @@ void Syncer::unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void>
 }
 
 void Syncer::remove(const std::string& url, Done<void> done) {
+  if (load_first(url, [=, this] { remove(url, done); }, done)) return;
   const Result<std::string> canonical = own_url(url, identity_);
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
+  if (known && closed_) closed_->keep_open(*canonical);
   // It is not the one that the host has at this URL.
   if (known && !known->confirmed() && (!link_.up() || known->resolver().held())) {
     known->forget({Code::kGone, url + " was deleted"});
@@ -450,8 +458,9 @@ void Syncer::warn_of_pending() {
 void Syncer::flush(Done<void> done) { flushes_.add(replicas_, std::move(done)); }
 
 std::vector<std::string> Syncer::urls() const {
-  std::vector<std::string> urls;
+  std::vector<std::string> urls = closed_ ? closed_->urls() : std::vector<std::string>();
   for (const auto& [url, replica] : replicas_) urls.push_back(url);
+  std::ranges::sort(urls);
   return urls;
 }
 

@@ -64,7 +64,7 @@ void Syncer::open(const std::string& url, const Value& initial, CreateRequest re
   };
   when_ready(withdrawable([this, url = *canonical, create_it, done](const Result<void>& ready) {
     if (!ready.ok()) return done(ready.error());
-    if (store_ && !link_.up() && !follows(url)) return create_it(true);
+    if (store_ && !link_.up() && !has_copy(url)) return create_it(true);
     subscribe(url, [create_it, done](Result<Object> found) {
       const bool absent = !found.ok() && (found.error().code() == Code::kNotFound ||
                                           found.error().code() == Code::kGone);

@@ -85,6 +85,9 @@ inline constexpr std::size_t kListedPaths = 16;
 /// Bytes of journal before an object is folded: about 1 ms of loading. A large object waits longer
 /// (docs/internals/formats.md). Past it: one snapshot takes the journal's place.
 inline constexpr std::size_t kJournalFoldBytes = 64 * 1024;
+/// Bytes that a closed copy may take beyond its folded document's plain size. Past it: it is
+/// folded.
+inline constexpr std::size_t kJournalRestBytes = 8 * 1024;
 /// Objects asked for at once when a data file is opened.
 inline constexpr std::size_t kStoredListed = 256;
 /// A create waits for the answer of a host that seems to be there. Past it: the object begins as a
@@ -94,6 +97,8 @@ inline constexpr Duration kCreateOnline = seconds(2);
 inline constexpr Duration kSignOutConnect = seconds(3);
 /// How often a sign-out counts the copies that it waits for. Each count visits all of them.
 inline constexpr Duration kSignOutPoll = std::chrono::milliseconds(10);
+/// The closed copies that a sign-out has in memory at a time. The others wait.
+inline constexpr std::size_t kSignOutCopies = 8;
 
 /// A first state of this size is loaded without the syncer's lock. A smaller one takes less than a
 /// millisecond.

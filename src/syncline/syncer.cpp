@@ -54,11 +54,15 @@ void check(const SyncerOptions& options) {
     reject(!options.headers.empty(), "headers");
     reject(!options.data_key.empty(), "data_key");
     reject(options.merge_when_slow, "merge_when_slow");
+    reject(options.load_on_demand, "load_on_demand");
     reject(options.save_interval.count() != 0, "save_interval");
     return;
   }
   if (!options.data_key.empty() && options.data.empty())
     throw Error(Code::kMalformed, "data_key needs a data file: set data, or remove data_key");
+  if (options.load_on_demand && options.data.empty())
+    throw Error(Code::kMalformed,
+                "load_on_demand needs a data file: set data, or remove load_on_demand");
   if (options.save_interval.count() < 0 || options.save_interval > kSaveIntervalMax)
     throw Error(Code::kMalformed, "invalid save_interval of " +
                                       std::to_string(options.save_interval.count()) +
@@ -142,10 +146,11 @@ void Syncer::Impl::open_data(SyncerOptions& options) {
   if (user.subject.empty()) return;
   // The syncer may end before its first connection, which would store the subject.
   std::optional<sync::ReplicaStore> store;
-  wait_for<sync::ReplicaStore::Objects>(*runtime, [&](auto done) {
+  wait_for<Unit>(*runtime, [&](auto done) {
     store.emplace(
-        sync::JournalPorts{runtime->executor(), runtime->executor(), *storage, storage_hooks_});
-    store->open(identity, std::move(done));
+        sync::JournalPorts{runtime->executor(), runtime->executor(), *storage, storage_hooks_},
+        true);
+    store->open(identity, [](const auto&...) {}, unit(std::move(done)));
   });
   const Executor::Guard guard = runtime->enter();
   store->note_subject(user.subject);
@@ -226,6 +231,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .strict_defaults = options.strict_defaults,
           .is_storage_volatile = options.data.empty(),
           .merge_when_slow = options.merge_when_slow,
+          .load_on_demand = options.load_on_demand,
           .storage_hooks = storage_hooks_});
   updater = std::make_shared<object::Updater>(runtime, *syncer);
   if (!host) updater->hub_url = url;
@@ -429,6 +435,12 @@ Pending<DataObject> Syncer::subscribe(const std::string& url, const SubscribeOpt
 Pending<Unit> Syncer::unsubscribe(const std::string& url) {
   return impl_->ask<Unit>(
       [&](auto done) { impl_->syncer->unsubscribe(url, unit(std::move(done))); });
+}
+
+Pending<Unit> Syncer::unsubscribe(const std::string& url, const UnsubscribeOptions& options) {
+  // A host or a peer keeps its objects anyway.
+  if (!options.keep || impl_->host) return unsubscribe(url);
+  return impl_->ask<Unit>([&](auto done) { impl_->syncer->close(url, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::remove(const std::string& url) {

@@ -48,6 +48,8 @@ Reader::~Reader() {
 }
 
 Result<void> Reader::prepare() {
+  // 256 kB hold the indexes. A snapshot is read once, and each commit empties this cache anyway.
+  SYNCLINE_TRY(database_.execute("PRAGMA cache_size=-256"));
   SYNCLINE_TRY(rows_.prepare(database_));
   return database_.prepare(
       {{statements_.object, "SELECT id FROM object WHERE url = ?1"},

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/log.hpp"
-#include "crdt/stored_state.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -13,11 +12,6 @@ namespace {
 
 /// What a row costs beside its bytes, so that many tiny entries are folded too.
 constexpr std::size_t kRowBytes = 32;
-
-std::size_t uncompressed_size(const Kept& kept) {
-  if (!kept.folded) return 0;
-  return static_cast<std::size_t>(crdt::StoredState::read(*kept.folded).value().update_bytes());
-}
 
 }  // namespace
 
@@ -33,7 +27,7 @@ Journal::Journal(JournalPorts ports, std::string url, const Kept& kept,
       last_parked_(kept.last_parked),
       known_(true),
       snapshot_bytes_(stored.snapshot.size()),
-      document_bytes_(uncompressed_size(kept)) {
+      document_bytes_(kept.document_bytes) {
   for (const storage::Record& record : stored.tail) tail_bytes_ += record.bytes.size() + kRowBytes;
 }
 
@@ -199,6 +193,7 @@ void Journal::recall(std::function<void(Result<Kept>)> done) {
     const auto self = weak.lock();
     if (!self) return;
     Result<Kept> kept = stored.ok() ? self->complete(*stored) : stored.error();
+    if (kept.ok()) self->document_bytes_ = kept->document_bytes;
     if (--self->recalls_ == 0) self->saved_meanwhile_.clear();
     done(std::move(kept));
   });
@@ -217,10 +212,17 @@ Result<Kept> Journal::complete(const std::optional<storage::Stored>& stored) con
 }
 
 void Journal::fold_if_long() {
-  if (folding_ ||
-      tail_bytes_ < std::max({tuning::kJournalFoldBytes, 2 * snapshot_bytes_, document_bytes_}))
-    return;
-  folding_ = true;
+  if (tail_bytes_ >= std::max({tuning::kJournalFoldBytes, 2 * snapshot_bytes_, document_bytes_}))
+    begin_fold();
+}
+
+void Journal::fold_if_loose() {
+  // The snapshot may hold a queue, which is not compressed.
+  if (tail_bytes_ + snapshot_bytes_ >= tuning::kJournalRestBytes + document_bytes_) begin_fold();
+}
+
+void Journal::begin_fold() {
+  if (std::exchange(folding_, true)) return;
   recall([this, covered = tail_bytes_](Result<Kept> kept) { fold(std::move(kept), covered); });
 }
 
@@ -234,7 +236,7 @@ void Journal::fold(Result<Kept> kept, std::size_t covered) {
     return;
   }
   kept->fold();
-  document_bytes_ = uncompressed_size(*kept);
+  document_bytes_ = kept->document_bytes;
   Bytes snapshot = kept->encode_snapshot();
   const std::size_t bytes = snapshot.size();
   ports_.storage.fold(

@@ -47,6 +47,11 @@ class Journal : public std::enable_shared_from_this<Journal> {
 
   const std::string& url() const { return url_; }
   const Facts& facts() const { return facts_; }
+  /// Whether it holds a copy, and not only the rejected edits of one that has ended.
+  bool has_copy() const { return known_ && facts_.followed; }
+
+  /// Folds the journal of a copy that is being closed, if that makes later starts read much less.
+  void fold_if_loose();
 
   /// Appends the entries.
   void write(std::vector<JournalEntry> entries);
@@ -98,6 +103,7 @@ class Journal : public std::enable_shared_from_this<Journal> {
   void finish_saved();
   Result<Kept> complete(const std::optional<storage::Stored>& stored) const;
   void fold_if_long();
+  void begin_fold();
   void fold(Result<Kept> kept, std::size_t covered);
 
   const JournalPorts ports_;

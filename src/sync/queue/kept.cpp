@@ -440,6 +440,12 @@ Bytes encode_entry(const JournalEntry& entry) {
   return writer.take();
 }
 
+bool Kept::is_settled() const {
+  // That position marks a copy whose deletions a restored hub may lack.
+  return queue.empty() && !facts.creation && !facts.incarnation.empty() && !facts.missing &&
+         !parked.contains(0) && position != encoding::kMaxSafeInteger;
+}
+
 Result<void> Kept::replay(const storage::Record& record) {
   if (record.kind == storage::RecordKind::kHead) {
     SYNCLINE_TRY_ASSIGN(decoded, Facts::decode(record.bytes));
@@ -475,6 +481,7 @@ void Kept::replay(JournalEntry entry) {
     position = settled->position;
   } else if (auto* reset = std::get_if<Reset>(&entry)) {
     folded = nullptr;
+    document_bytes = 0;
     base.clear();
     if (!reset->state->empty()) base.push_back(std::move(reset->state));
     first = nullptr;
@@ -545,6 +552,8 @@ std::deque<Made> shortened(const std::deque<Made>& queue) {
 void Kept::fold() {
   if (base.empty()) return;
   folded = share(fold_base(*this));
+  document_bytes =
+      static_cast<std::size_t>(crdt::StoredState::read(*folded).value().update_bytes());
   base.clear();
 }
 
@@ -578,7 +587,7 @@ Bytes Kept::encode_snapshot() const {
   return writer.take();
 }
 
-Result<Kept> read_kept(const storage::Stored& stored) {
+Result<Kept> read_kept(const storage::Stored& stored, bool skips_settled) {
   Kept kept;
   SYNCLINE_TRY_ASSIGN(facts, Facts::decode(stored.head));
   kept.facts = std::move(facts);
@@ -590,7 +599,6 @@ Result<Kept> read_kept(const storage::Stored& stored) {
     if (SharedBytes base = read_bytes(reader); format < 3 && !base->empty()) {
       kept.base.push_back(std::move(base));
     } else if (!base->empty()) {
-      SYNCLINE_TRY(crdt::StoredState::read(*base));
       kept.folded = std::move(base);
     }
     if (read_flag(reader)) kept.first = read_bytes(reader);
@@ -616,7 +624,12 @@ Result<Kept> read_kept(const storage::Stored& stored) {
   if ((kept.facts.followed && kept.seq == 0 && stored.snapshot.empty()) ||
       (kept.facts.creation && !kept.first))
     return Error(Code::kMalformed, "the data file is missing the object's initial state");
+  if (skips_settled && kept.is_settled() && kept.parked.empty()) return kept;
   SYNCLINE_TRY(check_updates(kept));
+  if (kept.folded) {
+    SYNCLINE_TRY_ASSIGN(state, crdt::StoredState::read(*kept.folded));
+    kept.document_bytes = static_cast<std::size_t>(state.update_bytes());
+  }
   return kept;
 }
 

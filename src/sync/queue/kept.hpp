@@ -137,6 +137,8 @@ struct Kept {
   /// What the room has: a stored document (null: an empty one), and updates in order of arrival.
   SharedBytes folded;
   std::vector<SharedBytes> base;
+  /// The size of `folded` without compression; 0 if read_kept() has not unpacked it.
+  std::size_t document_bytes = 0;
   /// Of an object that no room has confirmed; else null.
   SharedBytes first;
   std::uint64_t position = 0;
@@ -148,6 +150,9 @@ struct Kept {
   /// Of the newest journal entry.
   std::uint64_t seq = 0;
 
+  /// Whether the hub had all of this copy when they last met, and no decision about it is open.
+  bool is_settled() const;
+
   /// Entries with a seq that was replayed already change nothing. Error: kMalformed, kUnavailable.
   Result<void> replay(const storage::Record& record);
   void replay(JournalEntry entry);
@@ -157,8 +162,9 @@ struct Kept {
   Bytes encode_snapshot() const;
 };
 
-/// Errors as Facts::decode, for all that is stored.
-Result<Kept> read_kept(const storage::Stored& stored);
+/// Errors as Facts::decode, for all that is stored. With `skips_settled`, the document of a settled
+/// copy without parked edits is not checked, and must not be used.
+Result<Kept> read_kept(const storage::Stored& stored, bool skips_settled = false);
 
 /// The same updates, decoded; the stored document is the first of them.
 std::vector<crdt::Update> base_updates(const Kept& kept);

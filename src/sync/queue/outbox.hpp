@@ -22,7 +22,7 @@ struct Rejection {
   Error error;
   /// The access rule that has denied it, if any.
   std::string rule = {};
-  /// It is from mark_foreseen_denials(), and shares its report with no other.
+  /// The client has made it in the hub's place. It shares its report with no other.
   bool is_foreseen = false;
 };
 using SharedRejection = std::shared_ptr<const Rejection>;
@@ -54,6 +54,8 @@ class Outbox {
     SharedRejection rejection = nullptr;
     /// It is a rejected move that the client cannot make again.
     bool has_lost_source = false;
+    /// If it is rejected, divide_report() can tell its changes from others'. It is not stored.
+    bool is_separable = false;
     /// What it removes of the edits that were reapplied before it was rejected. It is not stored.
     crdt::DeleteSet reapplied_removals = {};
     Duration sent_at{0};

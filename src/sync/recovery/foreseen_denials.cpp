@@ -2,22 +2,11 @@
 
 #include <algorithm>
 
-#include "object/invalid_members.hpp"
-#include "object/schema_guard.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 
 namespace syncline::sync {
 namespace {
-
-/// Whether `hub` shows `type` in the JSON of the root "data".
-bool is_json_container(crdt::TypeView type, const crdt::Doc& hub) {
-  for (; type.holder; type = crdt::unit_at(hub, *type.holder)->parent)
-    if (crdt::live_type_at(hub, *type.holder) == nullptr ||
-        (type.kind != crdt::TypeKind::kMap && type.kind != crdt::TypeKind::kArray))
-      return false;
-  return type.root == object::kDataRoot;
-}
 
 /// Whether `update` writes only members that are still as its author saw them.
 bool writes_current_members(const crdt::Update& update, const access::Touches& touches,
@@ -44,53 +33,14 @@ void keep_only_ids(crdt::Update& update) {
       if (one.is_item()) one = {.id = one.id, .length = one.length};
 }
 
-/// Whether `update` certainly leaves all list elements at their indexes.
-bool keeps_indexes(const crdt::Update& update, const crdt::Doc& hub) {
-  const auto is_member = [](const crdt::UnitView* unit, const crdt::IdRange&) {
-    return unit != nullptr && unit->key;
-  };
-  return object::writes_plain_members(update) && crdt::all_parts(hub, update.deletes, is_member);
-}
-
-void reject_as_foreseen(Outbox::Entry& entry, const Error& error, const std::string& rule = {}) {
-  entry.refused = true;
-  entry.rejection = std::make_shared<const Rejection>(
-      Rejection{.error = error, .rule = rule, .is_foreseen = true});
-}
-
-/// Applies the edits that are not rejected to `doc`, which becomes a copy of `hub`. Before each,
-/// `judge` may reject it, or return false to stop.
-void rehearse_queue(Queue& queue, const crdt::Doc& hub, std::unique_ptr<crdt::Doc>& doc,
-                    FunctionRef<bool(Outbox::Entry&, const crdt::Update&)> judge) {
-  const crdt::StateVector accepted = hub.state_vector();
-  // What the rejected edits have written or deleted.
-  crdt::IdSet undone;
-  for (Outbox::Entry& entry : queue) {
-    crdt::Update update = decoded(*entry.update);
-    if (entry.relayed || entry.needs_new_ids || !entry.refused_units.empty()) return;
-    if (has_reached(update, accepted)) continue;
-    if (entry.refused && &entry == &queue.back()) return;
-    if (!doc) doc = without(hub, {});
-    if (!entry.tentative.restored.empty() || !doc->unmet(update).empty() ||
-        stands_on(update, undone) || overlap(update.deletes, undone) ||
-        crdt::has_rival_creation(*doc, update, entry.tentative.units))
-      return;
-    if (!entry.refused && !judge(entry, update)) return;
-    if (entry.refused) {
-      undone.add(units_of(update));
-      undone.add(update.deletes);
-      keep_only_ids(update);
-    }
-    doc->apply(std::move(update));
-  }
-}
-
 }  // namespace
 
 void mark_foreseen_denials(Queue& queue, const crdt::Doc& hub, const access::Foresight& rules,
                            const access::Authors& authors, const std::string& url) {
+  const crdt::StateVector accepted = hub.state_vector();
   std::unique_ptr<crdt::Doc> doc;
-  rehearse_queue(queue, hub, doc, [&](Outbox::Entry& entry, const crdt::Update& update) {
+  // Returns false if the verdicts on the later edits are uncertain.
+  const auto judge = [&](Outbox::Entry& entry, const crdt::Update& update) {
     const access::Touches touches = access::trace(update, *doc, authors);
     const auto is_read = [&](const access::Touch& touch) {
       return rules.reads(access::place_of(*doc, touch.node));
@@ -102,48 +52,48 @@ void mark_foreseen_denials(Queue& queue, const crdt::Doc& hub, const access::For
       return false;
     reject_as_foreseen(entry, denial->error, denial->rule);
     return true;
-  });
+  };
+  // What the rejected edits have written or deleted.
+  crdt::IdSet undone;
+  for (Outbox::Entry& entry : queue) {
+    crdt::Update update = decoded(*entry.update);
+    if (!is_own_whole_edit(entry)) return;
+    if (has_reached(update, accepted)) continue;
+    if (entry.refused && &entry == &queue.back()) return;
+    if (!doc) doc = without(hub, {});
+    if (!can_rehearse(entry, update, *doc) || stands_on(update, undone) ||
+        overlap(update.deletes, undone) || (!entry.refused && !judge(entry, update)))
+      return;
+    if (entry.refused) {
+      undone.add(units_of(update));
+      undone.add(update.deletes);
+      keep_only_ids(update);
+    }
+    doc->apply(std::move(update));
+  }
 }
 
-void mark_foreseen_violations(Queue& queue, const crdt::Doc& hub, const Value& schema,
-                              const std::string& url) {
-  crdt::IdSet written;
-  crdt::IdSet deleted;
-  // A mere deletion overtakes the queue as soon as the hub has its units.
-  crdt::IdSet awaited;
-  bool has_candidate = false;
-  for (const Outbox::Entry& entry : queue) {
-    const crdt::Update update = decoded(*entry.update);
-    // The paths in the reports would count the elements of this edit.
-    if (entry.refused && !keeps_indexes(update, hub)) return;
-    if (update.structs.empty()) awaited.add(update.deletes);
-    written.add(units_of(update));
-    deleted.add(update.deletes);
-    if (!entry.refused && object::writes_plain_members(update)) has_candidate = true;
-  }
-  const auto frees_deletion = [&](const Outbox::Entry& entry) {
-    return entry.refused && overlap(units_of(decoded(*entry.update)), awaited);
-  };
-  if (!has_candidate || std::ranges::any_of(queue, frees_deletion)) return;
-  const Result<schema::Schema> compiled = schema::Schema::compile(schema);
-  if (!compiled.ok()) return;
-  std::unique_ptr<crdt::Doc> doc;
-  std::optional<object::SchemaGuard> guard;
-  rehearse_queue(queue, hub, doc, [&](Outbox::Entry& entry, const crdt::Update& update) {
-    if (tree_of(*doc) == nullptr) return false;
-    if (!guard) guard.emplace(*compiled).watch(*doc);
-    // The hub will reject the previous edit, or the rebase may change this one.
-    if (guard->violation() || !entry.tentative.units.empty() || !entry.tentative.moves.empty())
+bool is_own_whole_edit(const Outbox::Entry& entry) {
+  return !entry.relayed && !entry.needs_new_ids && entry.refused_units.empty();
+}
+
+bool can_rehearse(const Outbox::Entry& entry, const crdt::Update& update, const crdt::Doc& doc) {
+  return entry.tentative.restored.empty() && doc.unmet(update).empty() &&
+         !crdt::has_rival_creation(doc, update, entry.tentative.units);
+}
+
+bool is_json_container(crdt::TypeView type, const crdt::Doc& doc) {
+  for (; type.holder; type = crdt::unit_at(doc, *type.holder)->parent)
+    if (crdt::live_type_at(doc, *type.holder) == nullptr ||
+        (type.kind != crdt::TypeKind::kMap && type.kind != crdt::TypeKind::kArray))
       return false;
-    const auto violation = object::find_invalid_member(*compiled, update, *doc);
-    if (!violation) return !overlap(units_of(update), awaited);
-    // In one batch with the edit that overwrites it, an invalid value would be accepted.
-    if (overlap(units_of(update), deleted) || stands_on(update, written) ||
-        !entry.tentative.totals.empty())
-      return false;
-    reject_as_foreseen(entry, violation->error(url));
-    return true;
-  });
+  return type.root == object::kDataRoot;
+}
+
+void reject_as_foreseen(Outbox::Entry& entry, const Error& error, const std::string& rule) {
+  entry.refused = entry.is_separable = true;
+  entry.rejection = std::make_shared<const Rejection>(
+      Rejection{.error = error, .rule = rule, .is_foreseen = true});
 }
 
 }  // namespace syncline::sync

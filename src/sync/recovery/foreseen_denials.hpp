@@ -1,5 +1,4 @@
-// Finds the queued edits that the schema or rules about values forbid, so that one rebuild rejects
-// them all.
+// Finds the queued edits that rules about values forbid, so that one rebuild rejects them all.
 #pragma once
 
 #include <string>
@@ -16,9 +15,14 @@ namespace syncline::sync {
 void mark_foreseen_denials(Queue& queue, const crdt::Doc& hub, const access::Foresight& rules,
                            const access::Authors& authors, const std::string& url);
 
-/// The same for the edits that set a member to a plain value that `schema` forbids.
-/// REQUIRES also: no rule denies an edit, since the hub would give that reason first.
-void mark_foreseen_violations(Queue& queue, const crdt::Doc& hub, const Value& schema,
-                              const std::string& url);
+// The parts that mark_foreseen_violations() shares.
+
+/// False for an import, and for an edit whose IDs the hub has rejected or recorded.
+bool is_own_whole_edit(const Outbox::Entry& entry);
+/// Whether `doc` can apply the edit, which is no undo and has no rival there.
+bool can_rehearse(const Outbox::Entry& entry, const crdt::Update& update, const crdt::Doc& doc);
+/// Whether `doc` shows `type` in the JSON of the root "data".
+bool is_json_container(crdt::TypeView type, const crdt::Doc& doc);
+void reject_as_foreseen(Outbox::Entry& entry, const Error& error, const std::string& rule = {});
 
 }  // namespace syncline::sync

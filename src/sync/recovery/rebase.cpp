@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <functional>
 #include <iterator>
-#include <map>
 #include <utility>
 
 #include "access/view_mark.hpp"
@@ -11,6 +10,7 @@
 #include "crdt/reapply.hpp"
 #include "object/conflicts.hpp"
 #include "object/reapply.hpp"
+#include "sync/recovery/joint_report.hpp"
 #include "sync/recovery/lost_writes.hpp"
 #include "sync/recovery/overruled_edits.hpp"
 #include "sync/recovery/overtaken_removals.hpp"
@@ -64,24 +64,32 @@ std::vector<RejectedEdits> describe_groups(const std::vector<RejectionGroup>& gr
     for (const std::size_t index : entries) queue[index].refused = true;
     return describe_rejected(options.confirmed, queue, hub, options.reported, detail, redone);
   };
+  const auto is_separable = [&](const RejectionGroup& group) {
+    return std::ranges::all_of(group.entries,
+                               [&](std::size_t index) { return queue[index].is_separable; });
+  };
+  // Each description reads the object and the queue, so the separable groups share one.
+  const bool shares = std::ranges::count_if(groups, is_separable) > 1;
   std::vector<RejectedEdits> all(groups.size());
-  // Each description reads the object and the queue, so the foreseen edits share one.
-  std::vector<std::size_t> foreseen;
-  std::map<std::size_t, RejectedEdits*> by_entry;
+  std::vector<RejectedEdits*> sharing;
+  std::vector<std::vector<std::size_t>> parts;
+  std::vector<std::size_t> entries;
   for (std::size_t i = 0; i < groups.size(); ++i) {
-    const std::vector<std::size_t>& entries = groups[i].entries;
-    if (entries.size() == 1 && groups[i].is_foreseen()) {
-      foreseen.push_back(entries.front());
-      by_entry.emplace(entries.front(), &all[i]);
-      all[i].count = queue[entries.front()].changes;
-    } else {
-      all[i] = describe(entries, options.has_hook ? RejectedDetail::kTrees : RejectedDetail::kNone);
+    const std::vector<std::size_t>& own = groups[i].entries;
+    if (!shares || !is_separable(groups[i])) {
+      all[i] = describe(own, options.has_hook ? RejectedDetail::kTrees : RejectedDetail::kNone);
+      continue;
     }
+    sharing.push_back(&all[i]);
+    parts.push_back(own);
+    entries.insert(entries.end(), own.begin(), own.end());
+    for (const std::size_t index : own) all[i].count += queue[index].changes;
   }
-  if (foreseen.empty()) return all;
-  RejectedEdits joint = describe(foreseen, RejectedDetail::kEntries);
-  for (std::size_t i = 0; i < joint.changes.size(); ++i)
-    by_entry.at(joint.entries[i])->changes.push_back(std::move(joint.changes[i]));
+  if (!shares) return all;
+  RejectedEdits joint = describe(entries, RejectedDetail::kDocument);
+  std::vector<Changes> reports =
+      divide_report(std::move(joint.changes), parts, queue, *hub, *joint.document);
+  for (std::size_t i = 0; i < sharing.size(); ++i) sharing[i]->changes = std::move(reports[i]);
   return all;
 }
 

@@ -35,7 +35,7 @@ struct RebaseOptions {
   content::Tree::Gate may_edit = {};
   /// If set, tells whether the hub would deny an update of a document.
   std::function<bool(const crdt::Update&, const crdt::Doc&)> is_denied = {};
-  /// If set, calls mark_foreseen_denials().
+  /// If set, calls mark_foreseen_denials() or mark_foreseen_violations().
   std::function<void(Queue&, const crdt::Doc& hub)> foresee = {};
   /// Whether a conflict hook needs the trees of the rejected edits.
   bool has_hook = false;

@@ -23,6 +23,9 @@ Error RebuildCause::why_undone(const std::string& url) const {
     return {Code::kConflict, bus::kCreatedMeanwhile,
             "writes were undone because another client has removed their place in " + url};
   if (has_undone_edit && !rejection) return moved_meanwhile("writes were", url);
+  if (is_due_to_drop() && !rejection)
+    return {Code::kConflict, "rebuilt",
+            "writes were undone because the hub's " + url + " has no place for them"};
   if (!is_compacted)
     return rejection.value_or(
         Error(Code::kConflict, "rebuilt", "this copy of " + url + " had to be rebuilt"));

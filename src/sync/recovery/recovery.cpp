@@ -5,7 +5,7 @@
 
 #include "access/view_mark.hpp"
 #include "bus/incarnation.hpp"
-#include "sync/recovery/foreseen_denials.hpp"
+#include "sync/recovery/foreseen_violations.hpp"
 #include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/recovery/undone_edits.hpp"

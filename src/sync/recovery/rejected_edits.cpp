@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <map>
 #include <set>
 #include <utility>
 
@@ -62,41 +61,6 @@ object::MayDiffer types_around(const crdt::IdSet& units, const crdt::Doc& doc) {
     return true;
   });
   return [types = std::move(types)](crdt::ID type) { return types.contains(type); };
-}
-
-/// Returns the refused entry of `queue` that has made each of the `changes` of members.
-std::vector<std::size_t> entries_of(const Changes& changes, const Queue& queue, crdt::Doc& room,
-                                    crdt::Doc& here) {
-  // The two documents may have a record at different indexes.
-  std::map<Path, std::size_t> removers;
-  std::map<Path, std::size_t> writers;
-  std::size_t last = 0;
-  const auto note = [&last](const crdt::IdSet& units, const crdt::Doc& doc, auto& by_path) {
-    crdt::all_parts(doc, units, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
-      if (unit == nullptr || !unit->key) return true;
-      const std::optional<crdt::ID>& holder = unit->parent.holder;
-      const crdt::SharedType* const map = holder ? crdt::live_type_at(doc, *holder) : nullptr;
-      if (holder && map == nullptr) return true;
-      Path path = map != nullptr ? map->path() : Path();
-      path.emplace_back(std::string(*unit->key));
-      by_path.emplace(std::move(path), last);
-      return true;
-    });
-  };
-  for (std::size_t index = 0; index < queue.size(); ++index) {
-    if (!queue[index].refused) continue;
-    last = index;
-    const crdt::Update update = decoded(*queue[index].update);
-    note(update.deletes, room, removers);
-    note(units_of(update), here, writers);
-  }
-  std::vector<std::size_t> entries;
-  for (const Change& change : changes) {
-    const auto& by_path = change.type == Change::Type::kDelete ? removers : writers;
-    const auto found = by_path.find(change.path);
-    entries.push_back(found != by_path.end() ? found->second : last);
-  }
-  return entries;
 }
 
 /// What is in `here` and not in `room`, as far as it is `untaken`. What stands in the place of
@@ -278,7 +242,7 @@ RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt:
   for (const Outbox::Entry& entry : queue) taken.add(emptied(decoded(*entry.update), room));
   untaken.units = minus(std::move(untaken.units), reported);
   RejectedEdits rejected;
-  const auto here = base_before(confirmed, queue, taken);
+  auto here = base_before(confirmed, queue, taken);
   const crdt::DeleteSet undone = deleted_by(queue);
   for (const Outbox::Entry& entry : queue) {
     if (detail == RejectedDetail::kTrees && entry.refused && !rejected.before)
@@ -290,8 +254,7 @@ RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt:
   }
   if (detail == RejectedDetail::kTrees) rejected.after = value_of(*here);
   rejected.changes = changes_of(untaken, room, *here);
-  if (detail == RejectedDetail::kEntries)
-    rejected.entries = entries_of(rejected.changes, queue, room, *here);
+  if (detail == RejectedDetail::kDocument) rejected.document = std::move(here);
   return rejected;
 }
 

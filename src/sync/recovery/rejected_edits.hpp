@@ -14,8 +14,8 @@ namespace syncline::sync {
 /// What a description has beside the changes.
 enum class RejectedDetail {
   kNone,
-  kTrees,    ///< `before` and `after`
-  kEntries,  ///< `entries`; only for the edits of mark_foreseen_denials()
+  kTrees,     ///< `before` and `after`
+  kDocument,  ///< `document`
 };
 
 struct RejectedEdits {
@@ -26,8 +26,8 @@ struct RejectedEdits {
   /// The tree before the first of them, and with the whole queue.
   std::optional<Value> before;
   std::optional<Value> after;
-  /// For each change, the index of its edit in the queue.
-  std::vector<std::size_t> entries;
+  /// The document with the whole queue, to which the paths of the writes refer.
+  std::unique_ptr<crdt::Doc> document;
   /// Set by rebase().
   SharedRejection why;
 };

@@ -53,13 +53,13 @@ class JournalTest : public ::testing::Test {
     executor_.run();
     return rows().tail.empty();
   }
-  Result<void> open(const std::string& identity, ReplicaStore::Objects* objects = nullptr) {
+  Result<void> open(const std::string& identity, std::vector<std::string>* urls = nullptr) {
     ReplicaStore store(ports_);
     Result<void> result = Error(Code::kInternal, "no answer");
-    store.open(identity, [&](Result<ReplicaStore::Objects> opened) {
-      result = opened.ok() ? Result<void>() : Result<void>(opened.error());
-      if (opened.ok() && objects != nullptr) *objects = *std::move(opened);
-    });
+    const auto visit = [urls](const std::string& url, const Kept&) {
+      if (urls != nullptr) urls->push_back(url);
+    };
+    store.open(identity, visit, [&](const Result<void>& opened) { result = opened; });
     executor_.run();
     return result;
   }
@@ -225,10 +225,9 @@ TEST_F(JournalTest, ADamagedObjectDoesNotTakeTheOthersWithIt) {
   executor_.run();
   ReplicaStore store(ports_);
   std::size_t objects = 0;
-  store.open(kAlice, [&](const Result<ReplicaStore::Objects>& opened) {
-    ASSERT_TRUE(opened.ok()) << opened.error().message();
-    objects = opened->size();
-  });
+  store.open(
+      kAlice, [&](const std::string&, const Kept&) { ++objects; },
+      [](const Result<void>& opened) { EXPECT_TRUE(opened.ok()); });
   executor_.run();
   EXPECT_EQ(objects, 1u);
   EXPECT_EQ(store.damaged(kUrl), nullptr);
@@ -241,10 +240,10 @@ TEST_F(JournalTest, ADataFileBelongsToOneIdentity) {
   const auto one = journal();
   one->write({made(1)});
   executor_.run();
-  ReplicaStore::Objects objects;
+  std::vector<std::string> objects;
   ASSERT_TRUE(open(kAlice, &objects).ok());
   ASSERT_EQ(objects.size(), 1u);
-  EXPECT_EQ(objects[0].first, kUrl);
+  EXPECT_EQ(objects[0], kUrl);
   EXPECT_EQ(open("hyperty://example.org/bob").error().reason(), "other_identity");
 }
 

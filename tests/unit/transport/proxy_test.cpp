@@ -53,14 +53,14 @@ TEST(TunnelResponse, ARefusalNamesItsCause) {
 TEST(ProxyLoginPause, ThePausesGrowUntilALoginSucceeds) {
   FakeExecutor executor;
   ProxyLoginPause pause(executor);
-  const auto expect_pause = [&](int seconds) {
+  const auto expect_pause = [&](int length) {
     pause.note_rejection({Code::kUnavailable, "rejected"});
-    executor.advance(std::chrono::seconds(seconds - 1));
-    EXPECT_TRUE(pause.error()) << seconds;
+    executor.advance(std::chrono::seconds(length - 1));
+    EXPECT_TRUE(pause.error()) << length;
     executor.advance(std::chrono::seconds(1));
-    EXPECT_FALSE(pause.error()) << seconds;
+    EXPECT_FALSE(pause.error()) << length;
   };
-  for (const int seconds : {10, 300, 3600, 3600}) expect_pause(seconds);
+  for (const int length : {10, 300, 3600, 3600}) expect_pause(length);
   pause.note_success();
   expect_pause(10);
 }
