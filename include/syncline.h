@@ -18,6 +18,9 @@
 // syncer's thread, or in poll mode inside syncline_poll() and waiting requests. Observers of a
 // local write run inside that write. A callback may call this API, and other threads' calls wait
 // for it. So do not call the API while you hold a mutex that a callback locks.
+//
+// Forks. In a child, a call with one of the parent's handles gives SYNCLINE_UNAVAILABLE "forked",
+// and releasing it does nothing.
 #ifndef SYNCLINE_H_
 #define SYNCLINE_H_
 
@@ -69,6 +72,8 @@ typedef struct syncline_listener syncline_listener;
 typedef struct syncline_question syncline_question;
 /// This program's changes to one object, as steps to undo.
 typedef struct syncline_undo_history syncline_undo_history;
+/// A request of syncline_request(), for syncline_cancel(). Releasing it does not cancel.
+typedef struct syncline_pending syncline_pending;
 
 /// A function with its state. The library copies this struct. Neither function may unwind or
 /// longjmp.
@@ -85,6 +90,10 @@ typedef struct syncline_callback {
 SYNCLINE_API void syncline_release(void* handle);
 /// Frees what a call has stored in `*out`. Ignores NULL.
 SYNCLINE_API void syncline_free(char* json);
+/// Sends the log of the whole process to `callback`, as {"level", "component", "message"}. The
+/// level is "debug", "info", "warning" or "error". NULL removes the sink. It is called on any
+/// thread, one call at a time, and must not call this API.
+SYNCLINE_API int syncline_set_log_sink(const syncline_callback* callback, char** out);
 
 // ---- The syncer ----
 
@@ -92,9 +101,15 @@ SYNCLINE_API void syncline_free(char* json);
 ///
 /// Options, as SyncerOptions in syncline/syncer.hpp describes them:
 /// - strings: identity, hub, token, data, listen, proxy;
-/// - booleans: poll, compression, typed_forms, strict_lists, strict_defaults, merge_when_slow;
+/// - booleans: poll, compression, typed_forms, strict_lists, strict_defaults, merge_when_slow,
+///   load_on_demand;
 /// - numbers: app_version, save_interval;
-/// - headers, an object of strings; data_key, 64 hexadecimal digits.
+/// - headers, an object of strings; data_key, 64 hexadecimal digits;
+/// - peer, an object with the members of PeerOptions in syncline/peer.hpp.
+///
+/// With the option exact_values, all values that cross this API have bytes as {"$bytes": "BASE64"},
+/// and 64-bit integers as {"$bigint": "DIGITS"}. An object whose only member has such a name gains
+/// one more "$". Without it, a value that is read and written back may change.
 ///
 /// `token` may be NULL. It is called for each connection and before a token expires, with a
 /// syncline_question as its handle. Answer with a JSON string, at once or later from any thread.
@@ -126,7 +141,10 @@ SYNCLINE_API int syncline_rekey_data(const char* path, const char* old_key, cons
                                      char** out);
 /// Registers a callback for the notices called `name`. These need NULL as `object`:
 /// - "connection": {"connected", "error"}, once the status is known and at each change;
-/// - "refused": {"url", "error"}, when the hub has rejected a local write.
+/// - "refused": {"url", "error"}, when the hub has rejected a local write;
+/// - "invitation": {"url", "by"};
+/// - "offer": {"url", "by", "until_ms"}, of an object's ownership;
+/// - "declined": {"url", "what", "by", "reason"}, for this identity's offer or invitation.
 ///
 /// These need an object of this syncer:
 /// - "presence": [{"session", "state"}] of all other subscribers;
@@ -135,6 +153,20 @@ SYNCLINE_API int syncline_rekey_data(const char* path, const char* old_key, cons
 SYNCLINE_API int syncline_on(syncline_syncer* syncer, syncline_object* object, const char* name,
                              const syncline_callback* callback, syncline_listener** listener,
                              char** out);
+
+// ---- Requests by name (docs/reference/c.md#requests) ----
+
+/// Makes the request `name`, such as "catch_up" or "edit". `arguments` is a JSON object or NULL. An
+/// unknown name or argument gives SYNCLINE_MALFORMED. A request about files needs `object`, and
+/// waits as long as it takes. For the others, `object` may be NULL, or stand for the argument url.
+/// `pending` may be NULL. Otherwise it needs `done`, and gets a handle.
+SYNCLINE_API int syncline_request(syncline_syncer* syncer, syncline_object* object,
+                                  const char* name, const char* arguments,
+                                  const syncline_callback* done, syncline_pending** pending,
+                                  char** out);
+/// Withdraws a request that has not been sent, or a transfer before its last step. Result: whether
+/// it did. `done` then gets SYNCLINE_UNAVAILABLE "cancelled"; otherwise the request goes on.
+SYNCLINE_API int syncline_cancel(syncline_pending* pending, char** out);
 
 // ---- Objects ----
 
@@ -148,7 +180,7 @@ SYNCLINE_API int syncline_open(syncline_syncer* syncer, const char* url, const c
 SYNCLINE_API int syncline_subscribe(syncline_syncer* syncer, const char* url, const char* options,
                                     const syncline_callback* done, syncline_object** object,
                                     char** out);
-/// Ends the local copy once the hub has its edits.
+/// Ends the local copy once the hub has its edits. The request "unsubscribe" can keep it stored.
 SYNCLINE_API int syncline_unsubscribe(syncline_syncer* syncer, const char* url,
                                       const syncline_callback* done, char** out);
 /// Completes when every local change so far is acknowledged, rejected or parked.
@@ -161,6 +193,10 @@ SYNCLINE_API int syncline_save(syncline_syncer* syncer, const syncline_callback*
 SYNCLINE_API int syncline_may_write(syncline_object* object, char** out);
 /// Result: the value at `pointer`. A live text is a string. Fails with SYNCLINE_NOT_FOUND.
 SYNCLINE_API int syncline_get(syncline_object* object, const char* pointer, char** out);
+/// Result: the length of the list or text at `pointer`, or the number of a map's members.
+SYNCLINE_API int syncline_size(syncline_object* object, const char* pointer, char** out);
+/// Result: the sorted keys of the map at `pointer`.
+SYNCLINE_API int syncline_keys(syncline_object* object, const char* pointer, char** out);
 /// Sets a value, whose parent must exist. It writes only what differs, and does not wait.
 SYNCLINE_API int syncline_set(syncline_object* object, const char* pointer, const char* json,
                               char** out);
@@ -173,6 +209,12 @@ SYNCLINE_API int syncline_remove(syncline_object* object, const char* pointer, c
 /// units, and stop at the end. A string or a missing member becomes a live text.
 SYNCLINE_API int syncline_text_splice(syncline_object* object, const char* pointer, size_t index,
                                       size_t length, const char* text, char** out);
+/// Adds to the counter at `pointer`, which it creates if that is missing. Concurrent amounts add
+/// up.
+SYNCLINE_API int syncline_counter_add(syncline_object* object, const char* pointer, int64_t amount,
+                                      char** out);
+/// Result: the sum of the counter at `pointer`; 0 if it is missing.
+SYNCLINE_API int syncline_counter_value(syncline_object* object, const char* pointer, char** out);
 /// Calls `body` on this thread, and makes its writes to `object` one update. If it returns nonzero,
 /// none of them stays, and the error is SYNCLINE_CONFLICT "rolled_back". A nested transaction that
 /// fails also fails the outer one.
@@ -199,6 +241,9 @@ SYNCLINE_API int syncline_drop(syncline_syncer* syncer, const char* url, uint64_
 
 // ---- Messages ----
 
+/// Gives the other subscribers' presence, as in the notice "presence", which comes only on a
+/// change.
+SYNCLINE_API int syncline_presence(syncline_syncer* syncer, const char* url, char** out);
 /// Publishes this syncer's presence while it is connected. The JSON "null" clears it.
 SYNCLINE_API int syncline_set_presence(syncline_syncer* syncer, const char* url, const char* json,
                                        char** out);
@@ -230,6 +275,8 @@ SYNCLINE_API int syncline_undo_new(syncline_object* object, const char* pointer,
 SYNCLINE_API int syncline_undo(syncline_undo_history* history, char** out);
 /// Repeats the step that was undone last. Result: as above.
 SYNCLINE_API int syncline_redo(syncline_undo_history* history, char** out);
+/// Result: {"can_undo", "can_redo"}.
+SYNCLINE_API int syncline_undo_state(syncline_undo_history* history, char** out);
 /// Makes the next change start a new step.
 SYNCLINE_API int syncline_undo_end_step(syncline_undo_history* history, char** out);
 

@@ -1,5 +1,5 @@
 # libsyncline-c, which implements include/syncline.h. It links the layers' archives, so nothing is compiled twice.
-add_library(syncline_c SHARED arguments.cpp messages.cpp objects.cpp results.cpp syncer.cpp)
+add_library(syncline_c SHARED arguments.cpp handles.cpp messages.cpp objects.cpp requests.cpp results.cpp syncer.cpp)
 add_library(syncline::c ALIAS syncline_c)
 target_include_directories(syncline_c PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
 target_link_libraries(syncline_c PRIVATE $<BUILD_INTERFACE:syncline_flags> $<BUILD_INTERFACE:syncline_syncline>)
@@ -15,7 +15,18 @@ list(TRANSFORM names REPLACE ".* " "")
 if(APPLE)
   list(TRANSFORM names PREPEND LINKER:-exported_symbol,_)
   target_link_options(syncline_c PRIVATE ${names} LINKER:-dead_strip)
-elseif(NOT WIN32)
+elseif(WIN32)
+  # The file is installed too, because MSVC makes its import library from it. The DLL has one name under all compilers.
+  set(exports ${PROJECT_BINARY_DIR}/syncline-c.def)
+  list(JOIN names "\n  " names)
+  file(CONFIGURE OUTPUT ${exports} CONTENT "LIBRARY libsyncline-c.dll\nEXPORTS\n  @names@\n" @ONLY)
+  target_sources(syncline_c PRIVATE ${exports})
+  set_target_properties(syncline_c PROPERTIES PREFIX lib)
+  if(MINGW)
+    # Programs then need none of the compiler's DLLs.
+    target_link_options(syncline_c PRIVATE -static)
+  endif()
+else()
   set(exports ${CMAKE_CURRENT_BINARY_DIR}/exports.map)
   file(CONFIGURE OUTPUT ${exports} CONTENT "{ global: @names@; local: *; };\n" @ONLY)
   # nodelete: a thread that closes a syncer may still run after dlclose().

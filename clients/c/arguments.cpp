@@ -28,11 +28,12 @@ Value::Binary key_from_hex(std::string_view digits, const char* name) {
   return key;
 }
 
-Options::Options(const char* json) {
-  if (json == nullptr) return;
-  Value given = parsed(json, "options");
-  if (!given.is_object()) throw_invalid("options", "expected a JSON object");
-  unread_ = std::move(given).members();
+Options::Options(const char* json)
+    : Options(json != nullptr ? parsed(json, "options") : Value::object(), "options") {}
+
+Options::Options(Value members, const char* name) {
+  if (!members.is_object()) throw_invalid(name, "expected a JSON object");
+  unread_ = std::move(members).members();
 }
 
 void Options::reject_others() const {

@@ -26,6 +26,8 @@ Value::Binary key_from_hex(std::string_view digits, const char* name);
 class Options {
  public:
   explicit Options(const char* json);
+  /// For a nested object, which is the parameter `name`.
+  Options(Value members, const char* name);
 
   /// Sets `field` if the option is given and not null. Returns whether it did.
   template <typename T>

@@ -5,27 +5,54 @@
 #include <utility>
 #include <variant>
 
+#include "json_form.hpp"
 #include "syncline.h"
+#include "syncline/named_requests.hpp"
 #include "syncline/syncer.hpp"
 #include "syncline/undo_history.hpp"
 
 namespace syncline::c {
 
+/// Returns how many forks lie between the first caller's process and this one.
+int fork_count();
+
 using AnyQuestion = std::variant<Question, TokenRequest>;
-using Held = std::variant<Syncer, DataObject, Handle, AnyQuestion, UndoHistory>;
+
+struct Held {
+  std::variant<Syncer, DataObject, Handle, AnyQuestion, UndoHistory, named::Running> value;
+  /// That of its syncer.
+  JsonForm form;
+  int forks = fork_count();
+
+  /// A forked child has none of the syncer's threads, which may have held its locks.
+  bool is_inherited() const { return forks != fork_count(); }
+};
 
 /// Returns a handle that owns `value` until syncline_release().
 template <typename Opaque = void, typename T>
-Opaque* new_handle(T value) {
-  return reinterpret_cast<Opaque*>(new Held(std::in_place_type<T>, std::move(value)));
+Opaque* new_handle(T value, JsonForm form = {}) {
+  return reinterpret_cast<Opaque*>(
+      new Held{decltype(Held::value)(std::in_place_type<T>, std::move(value)), form});
 }
 
-/// Returns what a handle owns. Throws kMalformed for NULL or another type.
+/// Returns what a handle owns. Throws kMalformed for NULL or another type, and kUnavailable
+/// "forked".
 template <typename T>
 T& held_as(void* handle, const char* type) {
-  if (T* const value = std::get_if<T>(static_cast<Held*>(handle))) return *value;
-  throw Error(Code::kMalformed, std::string("expected a ") + type + ", found " +
-                                    (handle == nullptr ? "NULL" : "a handle of another type"));
+  auto* const held = static_cast<Held*>(handle);
+  T* const value = held != nullptr ? std::get_if<T>(&held->value) : nullptr;
+  if (value == nullptr)
+    throw Error(Code::kMalformed, std::string("expected a ") + type + ", found " +
+                                      (handle == nullptr ? "NULL" : "a handle of another type"));
+  if (held->is_inherited())
+    throw Error(Code::kUnavailable, "forked",
+                "a forked child cannot use its parent's handles: fork before syncline_new()");
+  return *value;
+}
+
+/// For NULL it returns the default, since held() reports that.
+inline JsonForm form_of(const void* handle) {
+  return handle != nullptr ? static_cast<const Held*>(handle)->form : JsonForm();
 }
 
 inline Syncer& held(syncline_syncer* handle) { return held_as<Syncer>(handle, "syncline_syncer"); }
@@ -38,6 +65,9 @@ inline AnyQuestion held(syncline_question* handle) {
 }
 inline UndoHistory held(syncline_undo_history* handle) {
   return held_as<UndoHistory>(handle, "syncline_undo_history");
+}
+inline named::Running held(syncline_pending* handle) {
+  return held_as<named::Running>(handle, "syncline_pending");
 }
 
 }  // namespace syncline::c

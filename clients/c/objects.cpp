@@ -1,5 +1,6 @@
 // The C functions that read and write one object: values, texts, trees, undo and files.
 #include "results.hpp"
+#include "syncline/counter.hpp"
 #include "syncline/notices.hpp"
 #include "syncline/tree.hpp"
 
@@ -7,9 +8,6 @@ using namespace syncline;
 using namespace syncline::c;
 
 namespace {
-
-/// A large file may take any time, and a transfer fails by itself when the connection is lost.
-constexpr auto kTransferTimeout = std::chrono::milliseconds::max();
 
 Node node_at(syncline_object* object, const char* pointer) {
   return held(object).at(required(pointer, "pointer"));
@@ -27,19 +25,35 @@ int syncline_may_write(syncline_object* object, char** out) {
 }
 
 int syncline_get(syncline_object* object, const char* pointer, char** out) {
-  return guarded(out, [&] { return node_at(object, pointer).get(); });
+  return guarded(out, [&] { return form_of(object).tagged(node_at(object, pointer).get()); });
+}
+
+int syncline_size(syncline_object* object, const char* pointer, char** out) {
+  return guarded(out, [&] { return Value(node_at(object, pointer).size()); });
+}
+
+int syncline_keys(syncline_object* object, const char* pointer, char** out) {
+  return guarded(out, [&] { return Value(node_at(object, pointer).keys()); });
+}
+
+int syncline_counter_add(syncline_object* object, const char* pointer, int64_t amount, char** out) {
+  return guarded(out, [&] { Counter(node_at(object, pointer)).add(amount); });
+}
+
+int syncline_counter_value(syncline_object* object, const char* pointer, char** out) {
+  return guarded(out, [&] { return Value(Counter(node_at(object, pointer)).value()); });
 }
 
 int syncline_set(syncline_object* object, const char* pointer, const char* json, char** out) {
-  return guarded(out, [&] { node_at(object, pointer) = parsed(json); });
+  return guarded(out, [&] { node_at(object, pointer) = form_of(object).read(json); });
 }
 
 int syncline_insert(syncline_object* object, const char* pointer, size_t index, const char* json,
                     char** out) {
   return guarded(out, [&] {
     const Node list = node_at(object, pointer);
-    if (index == SYNCLINE_END) return list.push_back(parsed(json));
-    list.insert(index, parsed(json));
+    if (index == SYNCLINE_END) return list.push_back(form_of(object).read(json));
+    list.insert(index, form_of(object).read(json));
   });
 }
 
@@ -75,9 +89,10 @@ int syncline_transact(syncline_object* object, int (*body)(void* context), void*
 int syncline_observe(syncline_object* object, const char* pointer,
                      const syncline_callback* callback, syncline_listener** listener, char** out) {
   return add_listener(callback, listener, out, [&](const Receiver& receiver) {
-    return node_at(object, pointer).observe([receiver](const Changes& changes) {
-      receiver.send(notices::to_value(changes));
-    });
+    return node_at(object, pointer)
+        .observe([receiver, form = form_of(object)](const Changes& changes) {
+          receiver.send(form.tagged(notices::to_value(changes)));
+        });
   });
 }
 
@@ -87,7 +102,7 @@ int syncline_tree_insert(syncline_object* object, const char* pointer, const cha
     const Node node = node_at(object, pointer);
     const Tree tree(node);
     const Tree::Parent under = optional_id(parent);
-    const Value value = parsed(json);
+    const Value value = form_of(object).read(json);
     if (index == SYNCLINE_END && id == nullptr) return tree.push_back(under, value);
     std::string inserted;
     node.object().read([&] {
@@ -142,6 +157,13 @@ int syncline_undo(syncline_undo_history* history, char** out) {
 
 int syncline_redo(syncline_undo_history* history, char** out) {
   return guarded(out, [&] { return Value(held(history).redo()); });
+}
+
+int syncline_undo_state(syncline_undo_history* history, char** out) {
+  return guarded(out, [&] {
+    const UndoHistory steps = held(history);
+    return Value::object({{"can_undo", steps.can_undo()}, {"can_redo", steps.can_redo()}});
+  });
 }
 
 int syncline_undo_end_step(syncline_undo_history* history, char** out) {

@@ -1,9 +1,11 @@
 #include "results.hpp"
 
+#include <array>
 #include <exception>
 #include <string>
 
 #include "encoding/utf16.hpp"
+#include "syncline/log.hpp"
 #include "syncline/notices.hpp"
 
 namespace syncline::c {
@@ -67,6 +69,18 @@ void Receiver::call(int code, const Value& value, void* handle) const {
 
 }  // namespace syncline::c
 
-void syncline_release(void* handle) { delete static_cast<syncline::c::Held*>(handle); }
-
 void syncline_free(char* json) { delete[] json; }
+
+int syncline_set_log_sink(const syncline_callback* callback, char** out) {
+  using namespace syncline;
+  return c::guarded(out, [&] {
+    const c::Receiver receiver(callback);
+    if (!receiver) return set_log_sink({});
+    set_log_sink([receiver](const LogRecord& record) {
+      constexpr std::array kLevels{"debug", "info", "warning", "error"};
+      receiver.send({{"level", kLevels.at(static_cast<std::size_t>(record.level))},
+                     {"component", record.component},
+                     {"message", record.message}});
+    });
+  });
+}

@@ -11,6 +11,10 @@
 
 namespace syncline::c {
 
+constexpr std::chrono::milliseconds kRequestTimeout = std::chrono::seconds(30);
+/// A large file may take any time, and a transfer fails by itself when the connection is lost.
+constexpr auto kTransferTimeout = std::chrono::milliseconds::max();
+
 /// Stores `result` for syncline_free(), unless `out` is NULL.
 void store(const Value& result, char** out);
 /// Stores the exception that is being handled, and returns its code.
@@ -54,14 +58,15 @@ class Receiver {
 /// Runs a request whose result is a Value or nothing. `start` returns its Pending.
 template <typename Start>
 int request(const syncline_callback* done, char** out, const Start& start,
-            std::chrono::milliseconds timeout = std::chrono::seconds(30)) noexcept {
+            std::chrono::milliseconds timeout = kRequestTimeout, JsonForm form = {}) noexcept {
   return guarded(out, [&]() -> std::optional<Value> {
     const Receiver receiver(done);
     auto pending = start();
     const auto fail = [receiver](const Error& error) { receiver.fail(error); };
     if constexpr (std::same_as<decltype(pending), Pending<Value>>) {
-      if (!receiver) return pending.get(timeout);
-      pending.then([receiver](const Value& result) { receiver.send(result); }, fail);
+      if (!receiver) return form.tagged(pending.get(timeout));
+      pending.then([receiver, form](const Value& result) { receiver.send(form.tagged(result)); },
+                   fail);
     } else if (receiver) {
       pending.then([receiver] { receiver.send(nullptr); }, fail);
     } else {

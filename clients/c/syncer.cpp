@@ -9,8 +9,22 @@ using namespace syncline::c;
 
 namespace {
 
-SyncerOptions syncer_options(const char* json) {
-  Options given(json);
+PeerOptions peer_options(const Value& members) {
+  Options given(members, "option peer");
+  PeerOptions options;
+  given.read("gossip", options.gossip);
+  given.read("connect", options.connect);
+  given.read("pub", options.pub);
+  given.read("lan", options.lan);
+  given.read("relay", options.relay);
+  given.read("allow", options.allow);
+  given.read("quota_mib", options.quota_mib);
+  given.read("network", options.network);
+  given.reject_others();
+  return options;
+}
+
+SyncerOptions syncer_options(Options given) {
   SyncerOptions options;
   given.read("identity", options.identity);
   given.read("hub", options.hub);
@@ -26,6 +40,8 @@ SyncerOptions syncer_options(const char* json) {
   given.read("merge_when_slow", options.merge_when_slow);
   given.read("app_version", options.app_version);
   given.read("save_interval", options.save_interval);
+  given.read("load_on_demand", options.load_on_demand);
+  if (Value peer; given.read("peer", peer)) options.peer = peer_options(peer);
   if (std::map<std::string, std::string> headers; given.read("headers", headers))
     options.headers = {headers.begin(), headers.end()};
   if (std::string key; given.read("data_key", key))
@@ -50,16 +66,18 @@ CreateOptions create_options(const char* json) {
 /// As request(), for one whose result is an object.
 template <typename Start>
 int request_object(const syncline_callback* done, syncline_object** object, char** out,
-                   const Start& start) noexcept {
+                   JsonForm form, const Start& start) noexcept {
   if (object != nullptr) *object = nullptr;
   return guarded(out, [&] {
     if (const Receiver receiver{done}) {
       start().then(
-          [receiver](const DataObject& opened) { receiver.send(nullptr, new_handle(opened)); },
+          [receiver, form](const DataObject& opened) {
+            receiver.send(nullptr, new_handle(opened, form));
+          },
           [receiver](const Error& error) { receiver.fail(error); });
     } else {
       required(object, "object");
-      *object = new_handle<syncline_object>(start().get());
+      *object = new_handle<syncline_object>(start().get(), form);
     }
   });
 }
@@ -72,12 +90,15 @@ int syncline_new(const char* options, const syncline_callback* token, syncline_s
   return guarded(out, [&] {
     const Receiver receiver(token);
     required(syncer, "syncer");
-    SyncerOptions chosen = syncer_options(options);
+    Options given(options);
+    JsonForm form;
+    given.read("exact_values", form.is_exact);
+    SyncerOptions chosen = syncer_options(std::move(given));
     if (receiver)
       chosen.async_token = [receiver](const TokenRequest& asked) {
         receiver.send(nullptr, new_handle(AnyQuestion(asked)));
       };
-    *syncer = new_handle<syncline_syncer>(Syncer(std::move(chosen)));
+    *syncer = new_handle<syncline_syncer>(Syncer(std::move(chosen)), form);
   });
 }
 
@@ -132,16 +153,16 @@ int syncline_rekey_data(const char* path, const char* old_key, const char* new_k
 int syncline_open(syncline_syncer* syncer, const char* url, const char* initial,
                   const char* options, const syncline_callback* done, syncline_object** object,
                   char** out) {
-  return request_object(done, object, out, [&] {
+  return request_object(done, object, out, form_of(syncer), [&] {
     return held(syncer).open(required(url, "url"),
-                             initial ? parsed(initial, "initial") : Value::object(),
+                             initial ? form_of(syncer).read(initial, "initial") : Value::object(),
                              create_options(options));
   });
 }
 
 int syncline_subscribe(syncline_syncer* syncer, const char* url, const char* options,
                        const syncline_callback* done, syncline_object** object, char** out) {
-  return request_object(done, object, out, [&] {
+  return request_object(done, object, out, form_of(syncer), [&] {
     Options given(options);
     SubscribeOptions chosen;
     given.read("only", chosen.only.paths);
@@ -164,7 +185,7 @@ int syncline_save(syncline_syncer* syncer, const syncline_callback* done, char**
 }
 
 int syncline_parked(syncline_syncer* syncer, char** out) {
-  return guarded(out, [&] { return notices::parked_edits(held(syncer)); });
+  return guarded(out, [&] { return form_of(syncer).tagged(notices::parked_edits(held(syncer))); });
 }
 
 int syncline_resume(syncline_syncer* syncer, const char* url, uint64_t id,

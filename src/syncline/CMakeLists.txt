@@ -11,6 +11,7 @@ syncline_layer(syncline SOURCES
   local_files.cpp
   local_peer.cpp
   moved_in.cpp moves_back.cpp
+  named_requests.cpp
   object_files.cpp
   peer_commands.cpp
   rekey_data.cpp
@@ -23,4 +24,5 @@ syncline_layer(syncline SOURCES
   token_source.cpp
   undo_history.cpp)
 # In an object file of its own, a linker leaves it and the whole peer out of programs that use no peer.
-set_source_files_properties(local_peer.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# The same holds for the table that only the bindings use.
+set_source_files_properties(local_peer.cpp named_requests.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -37,7 +37,6 @@ class Session:
             self.failure = Failure(error)
             return
         self.history = self.handles.new("undo_new", board, "", {"capture_timeout": 60_000})
-        self.presence = self.handles.notices(self.syncer, board, "presence")
         self.endings = self.handles.notices(self.syncer, board, "ended")
         self.board = board
 
@@ -80,7 +79,7 @@ class Session:
             case "set presence":
                 return call("set_presence", self.syncer, self.url, json.dumps(value))
             case "presence":
-                return [other["state"] for others in self.presence[-1:] for other in others]
+                return [other["state"] for other in call("presence", self.syncer, self.url)]
             case "write":
                 [[name, *arguments]] = calls
                 call(name, self.board, *arguments)

@@ -249,8 +249,6 @@ export class Run {
   /** Checks the states that the clients have set at their start, and then new ones. */
   async #auditPresence() {
     const clients = this.writers.filter(({ link }) => link);
-    const program = clients.find((client) => client instanceof CWriter);
-    if (program) await this.#addVisitor(program.appVersion);
     // After maintenance, a JavaScript client waits for a timer before it subscribes again.
     if (this.restores) await clock.advance(5000);
     // While one client waits for a timer, another may give up its connection.
@@ -271,15 +269,6 @@ export class Run {
       const seen = new Map(await Promise.all(clients.map(async (client) => [client.name, await client.presence()])));
       if (round > 1 || realNow() - this.#startedAt < PRESENCE_MS) auditPresence(seen, round);
     }
-  }
-
-  /** A C program learns the others' presence only when one changes. A visitor without a name causes that, and renews none. */
-  async #addVisitor(appVersion) {
-    const visitor = Object.assign(this.#newWriter("visitor", "javascript"), { appVersion });
-    this.writers.push(visitor);
-    await this.open(visitor, { online: true });
-    visitor.setPresence({});
-    await this.sync(visitor);
   }
 
   async until(problem, attempt) {

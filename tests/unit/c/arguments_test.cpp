@@ -63,8 +63,11 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   syncline_listener* listener = nullptr;
   syncline_undo_history* second = nullptr;
   intptr_t descriptor = 0;
+  syncline_pending* pending = nullptr;
+  ok(syncline_request, ann, nullptr, "flush", nullptr, &recorder().callback, &pending);
 
-  std::set<std::string> covered;
+  // Its only argument may be NULL.
+  std::set<std::string> covered{"set_log_sink"};
 #define SPOIL(name, ...)                                  \
   {                                                       \
     SCOPED_TRACE(#name);                                  \
@@ -88,6 +91,12 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(flush, "h.", ann, nullptr);
   SPOIL(save, "h.", ann, nullptr);
   SPOIL(get, "hr", board, "");
+  SPOIL(size, "hr", board, "");
+  SPOIL(keys, "hr", board, "");
+  SPOIL(counter_add, "hr.", board, "/votes", 1);
+  SPOIL(counter_value, "hr", board, "/votes");
+  SPOIL(request, "hhro..", ann, board, "files", "{}", nullptr, nullptr);
+  SPOIL(cancel, "h", pending);
   SPOIL(set, "hrj", board, "/a", "1");
   SPOIL(insert, "hr.j", board, "/a", SYNCLINE_END, "1");
   SPOIL(remove, "hr", board, "/title");
@@ -97,6 +106,7 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(parked, "h", ann);
   SPOIL(resume, "hr..", ann, kUrl, 1U, nullptr);
   SPOIL(drop, "hr..", ann, kUrl, 1U, nullptr);
+  SPOIL(presence, "hr", ann, kUrl);
   SPOIL(set_presence, "hrj", ann, kUrl, "{}");
   SPOIL(send_event, "hrrj.", ann, kUrl, "ping", "1", nullptr);
   SPOIL(execute, "hrrjo.", ann, kUrl, "add", "1", "{}", nullptr);
@@ -105,6 +115,7 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(undo_new, "hror", board, "", "{}", &second);
   SPOIL(undo, "h", history);
   SPOIL(redo, "h", history);
+  SPOIL(undo_state, "h", history);
   SPOIL(undo_end_step, "h", history);
   SPOIL(upload, "hro.", board, file.c_str(), "{}", nullptr);
   SPOIL(download, "hjr.", board, "{}", file.c_str(), nullptr);
@@ -115,6 +126,7 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
 #undef SPOIL
   EXPECT_EQ(covered, declared_functions());
   EXPECT_EQ(ok(syncline_get, board, ""), R"({"title": "Plan"})"_json);
+  syncline_release(pending);
   syncline_release(history);
   syncline_release(nullptr);
   syncline_free(nullptr);

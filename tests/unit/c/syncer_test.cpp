@@ -38,6 +38,7 @@ TEST_F(CApi, PresenceAndEventsReachAnotherUser) {
   ok(syncline_set_presence, ann, kUrl, R"({"x": 1})");
   EXPECT_EQ(next(presence)[0]["state"], R"({"x": 1})"_json);
   EXPECT_TRUE(presence.last[0].contains("session"));
+  EXPECT_EQ(ok(syncline_presence, bob, kUrl), presence.last);
   ok(syncline_send_event, ann, kUrl, "ping", "7", nullptr);
   EXPECT_EQ(next(events), Json({{"url", kUrl}, {"name", "ping"}, {"value", 7}, {"by", kAnn}}));
 }

@@ -127,9 +127,15 @@ class Calls(Connection):
         return Request("subscribe", timeout, {"url": url, "only": only})
 
     @request
-    def unsubscribe(self, url: str, *, timeout: float | None = None) -> Request[None]:
-        """Ends the local copy once the hub has its edits."""
-        return Request("unsubscribe", timeout, {"url": url})
+    def unsubscribe(
+        self, url: str, *, keep: bool = False, timeout: float | None = None
+    ) -> Request[None]:
+        """Ends the local copy once the hub has its edits.
+
+        With `keep`, it ends the object at once, and leaves the copy in the data file. Its unsent
+        edits still go out, and `subscribe` gives a new object, also offline.
+        """
+        return Request("unsubscribe", timeout, {"url": url, "keep": keep})
 
     @request
     def remove(self, url: str, *, timeout: float | None = None) -> Request[None]:
@@ -261,7 +267,7 @@ class Calls(Connection):
 
     @request
     def resume(self, parked: Parked, *, timeout: float | None = None) -> Request[None]:
-        """Reapplies a parked edit to the current state."""
+        """Reapplies a parked edit to the current state, or merges an `open` that met "exists"."""
         return Request("resume", timeout, {"url": parked.url, "id": parked.id})
 
     @request

@@ -85,6 +85,7 @@ class Connection(ABC):
         data_key: bytes | None = None,
         merge_when_slow: bool = False,
         save_interval: float = 0,
+        load_on_demand: bool = False,
     ) -> None:
         """Starts connecting in the background, and reconnects whenever that is needed.
 
@@ -118,6 +119,8 @@ class Connection(ABC):
                 values that they overwrite. Other clients, history and rules never see those.
             save_interval: The seconds that changes may wait to share one write to `data`. A crash
                 can lose the unsent edits of that time.
+            load_on_demand: If True, the copies in `data` stay closed until `subscribe` or `open`
+                asks for them, except those with unsent edits.
 
         `token` and `on_conflict` cannot make requests. `on_conflict` runs with the syncer's lock
         held, and so does a plain `token` function in an AsyncSyncer or with `poll`.
@@ -168,6 +171,7 @@ class Connection(ABC):
             "data_key": data_key,
             "merge_when_slow": merge_when_slow,
             "save_interval": save_interval,
+            "load_on_demand": load_on_demand,
         }
         if token and not identity:
             _interruptibly(lambda: session.start(**options))

@@ -1,0 +1,179 @@
+// Requests by name, exact values and forks through the C API.
+#include <fstream>
+#include <regex>
+
+#ifndef _WIN32
+#include <sys/wait.h>
+#include <unistd.h>
+#endif
+
+#include "support/source_path.hpp"
+#include "unit/c/fixture.hpp"
+
+namespace syncline::test {
+namespace {
+
+/// Makes a request that waits, and expects `code`.
+Json asks(int code, syncline_syncer* syncer, syncline_object* object, const char* name,
+          const Json& arguments = Json::object()) {
+  return gives(code, syncline_request, syncer, object, name, arguments.dump().c_str(), nullptr,
+               nullptr);
+}
+
+TEST_F(CApi, ADeviceCatchesUpAndClaimsAJobOnce) {
+  ok(syncline_set, board, "/worker", "null");
+  EXPECT_EQ(asks(0, ann, nullptr, "flush"), nullptr);
+  asks(0, bob, nullptr, "catch_up", {{"url", kUrl}});
+  EXPECT_EQ(ok(syncline_keys, copy, ""), Json({"title", "worker"}));
+  const Json claim = R"({"ops": [{"op": "test", "pointer": "/worker", "value": null},
+                                 {"op": "set", "pointer": "/worker", "value": "bob"}]})"_json;
+  EXPECT_EQ(asks(0, bob, copy, "edit", claim)["results"].size(), 2U);
+  EXPECT_EQ(asks(409, bob, copy, "edit", claim)["reason"], "test_failed");
+  EXPECT_EQ(ok(syncline_get, copy, "/worker"), "bob");
+  EXPECT_EQ(asks(0, bob, nullptr, "objects"), Json::array({kUrl}));
+  EXPECT_EQ(asks(0, bob, copy, "can", {{"action", "administer"}}), false);
+}
+
+TEST_F(CApi, AWrongRequestIsNotStarted) {
+  asks(400, ann, board, "catchup");
+  asks(400, ann, nullptr, "catch_up");
+  asks(400, ann, nullptr, "files");
+  asks(400, ann, board, "remove", {{"now", true}});
+  asks(400, ann, board, "remove", Json::array());
+  asks(400, ann, board, "kick", {{"identity", 1}});
+  asks(400, ann, board, "history", {{"limit", -1}});
+  asks(400, ann, board, "set_schema");
+  syncline_pending* pending = nullptr;
+  gives(400, syncline_request, ann, board, "remove", nullptr, nullptr, &pending);
+  EXPECT_EQ(asks(0, ann, board, "set_schema", {{"schema", nullptr}})["changed"], false);
+}
+
+TEST_F(CApi, EachDocumentedRequestTakesItsDocumentedArguments) {
+  std::ifstream page(source_path("docs/reference/c.md"));
+  const std::regex word("`([a-z_]+)`");
+  std::size_t count = 0;
+  std::string line;
+  while (std::getline(page, line) && !line.starts_with("| Request |")) continue;
+  for (std::getline(page, line); std::getline(page, line) && line.starts_with('|');) {
+    const std::size_t second = line.find('|', 1);
+    const std::string names = line.substr(0, second);
+    const std::string arguments = line.substr(second, line.find('|', second + 1) - second);
+    std::string expected;
+    for (std::sregex_iterator at(arguments.begin(), arguments.end(), word), end; at != end; ++at)
+      expected += (expected.empty() ? "" : ", ") + at->str(1);
+    for (std::sregex_iterator at(names.begin(), names.end(), word), end; at != end; ++at, ++count)
+      EXPECT_EQ(asks(400, ann, board, at->str(1).c_str(), {{"?", 1}})["message"],
+                "unknown argument \"?\": " + at->str(1) + " takes " +
+                    (expected.empty() ? "none" : expected));
+  }
+  EXPECT_EQ(count, 51U);
+}
+
+TEST_F(CApi, AnUploadCanBeCancelled) {
+  std::ofstream(file) << std::string(3'000'000, 'x');
+  Recorder& done = recorder();
+  syncline_pending* pending = nullptr;
+  ok(syncline_request, ann, board, "upload_from", Json({{"path", file}}).dump().c_str(),
+     &done.callback, &pending);
+  EXPECT_EQ(ok(syncline_cancel, pending), true);
+  EXPECT_EQ(next(done)["reason"], "cancelled");
+  EXPECT_EQ(ok(syncline_cancel, pending), false);
+  syncline_release(pending);
+  EXPECT_EQ(done.drops, 1);
+  EXPECT_EQ(asks(0, ann, board, "files"), Json::array());
+}
+
+TEST_F(CApi, AClosedCopyStaysInTheDataFile) {
+  const Json options{{"data", file}, {"load_on_demand", true}};
+  start_bob(options);
+  ok(syncline_set, copy, "/title", "\"Shed\"");
+  asks(0, bob, copy, "unsubscribe", {{"keep", true}});
+  gives(503, syncline_set, copy, "/title", "1");
+  ok(syncline_flush, bob, nullptr);
+  EXPECT_EQ(asks(0, bob, nullptr, "objects"), Json::array({kUrl}));
+  start_bob(options);
+  EXPECT_EQ(ok(syncline_get, copy, "/title"), "Shed");
+}
+
+TEST_F(CApi, InvitationsOffersAndDeclinesArrive) {
+  const Recorder& invitation = on(bob, nullptr, "invitation");
+  const Recorder& offer = on(bob, nullptr, "offer");
+  const Recorder& declined = on(ann, nullptr, "declined");
+  asks(0, ann, board, "invite", {{"identity", kBob}});
+  EXPECT_EQ(next(invitation), Json({{"url", kUrl}, {"by", kAnn}}));
+  asks(0, ann, board, "transfer", {{"to", kBob}});
+  EXPECT_EQ(next(offer)["by"], kAnn);
+  asks(0, bob, copy, "decline_offer", {{"reason", "busy"}});
+  EXPECT_EQ(next(declined)["reason"], "busy");
+}
+
+TEST_F(CApi, ExactValuesSurviveAWriteBack) {
+  start_bob({{"exact_values", true}});
+  const Json exact = R"({"key": {"$bytes": "AAH/"}, "serial": {"$bigint": "-9223372036854775808"},
+                         "odd": {"$$bigint": "data"}})"_json;
+  Recorder& changes = recorder();
+  ok(syncline_observe, copy, "", &changes.callback, &changes.listener);
+  ok(syncline_set, copy, "/settings", exact.dump().c_str());
+  EXPECT_EQ(changes.last[0]["new"], exact);
+  EXPECT_EQ(ok(syncline_get, copy, "/settings"), exact);
+  ok(syncline_flush, bob, nullptr);
+  const Json read = R"({"ops": [{"op": "get", "pointer": "/settings"}]})"_json;
+  EXPECT_EQ(asks(0, bob, copy, "edit", read)["results"][0], exact);
+  asks(0, ann, board, "catch_up");
+  EXPECT_EQ(ok(syncline_get, board, "/settings"), R"({"key": {"0": 0, "1": 1, "2": 255},
+      "serial": -9223372036854775808, "odd": {"$bigint": "data"}})"_json);
+  for (const char* invalid : {R"({"$bigint": 1})", R"({"$bigint": "9223372036854775808"})",
+                              R"({"$bigint": "1.5"})", R"({"$bytes": "A"})"})
+    gives(400, syncline_set, copy, "/settings", invalid);
+}
+
+TEST_F(CApi, CountersSizesAndTheStateOfUndo) {
+  syncline_undo_history* history = nullptr;
+  ok(syncline_undo_new, board, "", nullptr, &history);
+  EXPECT_EQ(ok(syncline_counter_value, board, "/votes"), 0);
+  ok(syncline_counter_add, board, "/votes", 5);
+  ok(syncline_counter_add, board, "/votes", -2);
+  EXPECT_EQ(ok(syncline_counter_value, board, "/votes"), 3);
+  EXPECT_EQ(ok(syncline_size, board, ""), 2);
+  gives(422, syncline_counter_value, board, "/title");
+  EXPECT_EQ(ok(syncline_undo_state, history), Json({{"can_undo", true}, {"can_redo", false}}));
+  syncline_release(history);
+}
+
+TEST_F(CApi, TheLogReachesItsSink) {
+  Recorder& log = recorder();
+  ok(syncline_set_log_sink, &log.callback);
+  ok(syncline_save, ann, nullptr);
+  ok(syncline_set_log_sink, nullptr);
+  EXPECT_EQ(log.last["level"], "warning");
+  EXPECT_EQ(log.drops, 1);
+}
+
+TEST_F(CApi, ASyncerCanBeAPeer) {
+  syncline_syncer* peer = nullptr;
+  gives(400, syncline_new, R"({"peer": {"lans": true}})", nullptr, &peer);
+  ok(syncline_new, R"({"peer": {"gossip": "127.0.0.1:0"}})", nullptr, &peer);
+  asks(0, peer, nullptr, "create", {{"url", "peer://self/map"}});
+  EXPECT_EQ(asks(0, peer, nullptr, "peer_status")["objects"][0]["role"], "owner");
+  syncline_release(peer);
+}
+
+#ifndef _WIN32
+TEST_F(CApi, AForkedChildGetsAnErrorAndNeverWaits) {
+  const pid_t child = fork();
+  if (child == 0) {
+    const bool is_refused = syncline_set(board, "/title", "1", nullptr) == SYNCLINE_UNAVAILABLE &&
+                            syncline_flush(host, nullptr, nullptr) == SYNCLINE_UNAVAILABLE;
+    syncline_release(board);
+    syncline_release(host);
+    _exit(is_refused ? 0 : 1);
+  }
+  int status = -1;
+  waitpid(child, &status, 0);
+  EXPECT_EQ(status, 0);
+  ok(syncline_set, board, "/title", "2");
+}
+#endif
+
+}  // namespace
+}  // namespace syncline::test
