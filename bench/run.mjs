@@ -48,6 +48,7 @@ const programs = {
   python: { file: 'python/run.py' },
   cost: { file: 'cost/run.py' },
   devices: { file: 'devices/run.py' },
+  documents: { file: 'documents/run.py' },
   tree: { file: 'tree/run.ts', nodeFlags: ['--expose-gc'] },
   client: {
     file: 'client/run.ts',

@@ -13,7 +13,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from harness import build_cpp, print_row, running_hub
+from harness import absent_hub, build_cpp, print_row, running_hub
 
 import syncline
 
@@ -31,13 +31,6 @@ new_syncer = functools.partial(syncline.Syncer, identity="hyperty://bench/robot"
 
 def address(port: int) -> str:
     return f"ws://127.0.0.1:{port}"
-
-
-@contextlib.contextmanager
-def absent_hub() -> Iterator[int]:
-    with socket.socket() as reserved:
-        reserved.bind(("127.0.0.1", 0))
-        yield reserved.getsockname()[1]
 
 
 @contextlib.contextmanager

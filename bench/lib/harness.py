@@ -2,6 +2,7 @@
 
 import contextlib
 import re
+import socket
 import subprocess
 import tempfile
 import threading
@@ -25,6 +26,14 @@ def running_hub() -> Iterator[int]:
         finally:
             hub.terminate()
             hub.wait()
+
+
+@contextlib.contextmanager
+def absent_hub() -> Iterator[int]:
+    """Yields a port that refuses connections."""
+    with socket.socket() as reserved:
+        reserved.bind(("127.0.0.1", 0))
+        yield reserved.getsockname()[1]
 
 
 def build_cpp(job: str) -> str:
