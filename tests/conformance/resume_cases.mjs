@@ -108,7 +108,7 @@ export const CASES = {
   "a denied record keeps its kinds": { ours: [["push", "/todo", card("d")]], theirs: [], deny: "/todo", then: [["push", "/todo", card("d")]] },
   "a denied position overwrites a newer one": { ours: [["set", "/at", [1, 2]]], theirs: [["set", "/at", [3, 4]]], deny: "/at", then: [["set", "/at", [1, 2]]] },
   "a denied new text does not replace a newer one": {
-    ours: [["set", "/todo/0/summary", text("new")]], theirs: [["set", "/todo/0/summary", text("newer")]], deny: "/todo", records: [["a", "summary"]], error: "text_changed",
+    ours: [["set", "/todo/0/summary", text("new")]], theirs: [], later: [["set", "/todo/0/summary", text("newer")]], deny: "/todo", error: "text_changed",
   },
   "denied work keeps its kinds": { ours: workIn("/todo/0"), theirs: [["remove", "/todo/1"]], deny: "/todo", then: workIn("/todo/0") },
   "denied typing keeps its place": {
