@@ -247,7 +247,8 @@ def migrate_rows(owner, guest, url, data, access, edit):
             (
                 each.why.reason,
                 str(each.why).replace(url, ""),
-                [(change.type, change.path, change.old, change.new) for change in each.changes],
+                # An index may count a row that another report holds, so the key names the record.
+                [(one.type, one.record or one.path, one.old, one.new) for one in each.changes],
             )
             for each in bob.parked()
         ]
@@ -263,7 +264,7 @@ def test_one_rebuild_rejects_all_writes_of_a_renamed_field(owner, guest, url, tm
     (rows, reports), rebuilds = migrate_rows(owner, guest, url, tmp_path / "bob.db", "open", edit)
     assert all(row["done"] for row in rows)
     assert [changes for _, _, changes in reports] == [
-        [("add", ("rows", index, "name"), None, "new")] for index in range(30)
+        [("add", syncline.RecordPath(key, ("name",)), None, "new")] for key in range(30)
     ]
     assert rebuilds == 1
 

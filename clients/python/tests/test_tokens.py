@@ -187,6 +187,7 @@ def test_the_proxy_gets_its_login_and_the_hub_gets_the_headers(connect, hub):
                 assert client.recv(4096).decode().split("\r\n")[:-2] == [
                     f"CONNECT 127.0.0.1:{hub.port} HTTP/1.1",
                     f"Host: 127.0.0.1:{hub.port}",
+                    f"User-Agent: Syncline/{syncline.__version__}",
                     "Proxy-Authorization: Basic YTpiQA==",
                 ]
                 client.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n")
