@@ -39,17 +39,18 @@ Result<void> remake_list(const Change& change, content::Tree& tree, const crdt::
                          std::size_t* chosen) {
   const std::size_t size = content::size_of_list(list).value();
   const Value::Array& removed = change.removed.items();
-  const bool replaces = change.context.find(kReplaces) != nullptr;
-  // The numbers of a position are overwritten, whatever they are now.
-  const bool is_position = replaces && change.index + removed.size() <= size &&
-                           content::is_tuple(change.inserted) && content::is_tuple(to_json(list));
-  const std::optional<std::size_t> at =
-      is_position ? change.index : find_run(list, removed, change.index);
+  const std::optional<std::size_t> at = find_run(list, removed, change.index);
   const std::size_t index = at.value_or(std::min(change.index, size));
-  const bool found = at.has_value();
-  if (!found && replaces)
-    return Error(Code::kNotFound, "the edit cannot be reapplied: the element that it replaces in " +
-                                      to_pointer(change.path) + " was changed or removed");
+  bool found = at.has_value();
+  if (!found && change.context.find(kReplaces) != nullptr) {
+    // The numbers of a position are overwritten, whatever they are now.
+    found = change.index + removed.size() <= size && content::is_tuple(change.inserted) &&
+            content::is_tuple(to_json(list));
+    if (!found)
+      return Error(Code::kNotFound,
+                   "the edit cannot be reapplied: the element that it replaces in " +
+                       to_pointer(change.path) + " was changed or removed");
+  }
   if (chosen != nullptr) *chosen = index;
   if (found && !removed.empty()) SYNCLINE_TRY(tree.erase(change.path, index, removed.size()));
   const Value* const typed = change.context.find("content");

@@ -238,8 +238,17 @@ TEST_F(OtherInitialValueTest, ASetElementNeverShiftsTheHubsList) {
   resume(0);
   EXPECT_EQ(hers_["same"].get(), Value::array({0, 7, 5}));
   EXPECT_EQ(hers_["other"].get(), Value::array({0, 20, 0}));
+  EXPECT_EQ(bob_->syncer->parked().size(), 1U);
+}
+
+TEST_F(OtherInitialValueTest, AResumedElementReplacesItsValueAtAnotherIndex) {
+  hers_["sizes"] = Value::array({9, 10, 20, 30});
+  go_offline();
+  open({{"sizes", Value::array({10, 20, 30})}})["sizes"][1] = 7;
+  go_online();
+  resume(0);
   resume(bob_->syncer->parked().at(0).id);
-  EXPECT_EQ(hers_["other"].get(), Value::array({0, 7, 0}));
+  EXPECT_EQ(hers_["sizes"].get(), Value::array({9, 10, 7, 30}));
 }
 
 TEST_F(OtherInitialValueTest, AReadersEditsAreParkedWhole) {
