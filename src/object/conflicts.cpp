@@ -15,10 +15,7 @@ namespace syncline::object {
 namespace {
 
 constexpr const char* kReplaces = "replaces";
-
-bool is_within(const Path& inner, const Path& outer) {
-  return inner.size() >= outer.size() && std::equal(outer.begin(), outer.end(), inner.begin());
-}
+constexpr const char* kListSize = "size";
 
 /// The distance between two indexes.
 std::size_t between(std::size_t a, std::size_t b) { return a > b ? a - b : b - a; }
@@ -39,7 +36,12 @@ Result<void> remake_list(const Change& change, content::Tree& tree, const crdt::
                          std::size_t* chosen) {
   const std::size_t size = content::size_of_list(list).value();
   const Value::Array& removed = change.removed.items();
-  const std::optional<std::size_t> at = find_run(list, removed, change.index);
+  // An equal number in another slot of a position is another coordinate.
+  const bool is_position = old_list_size(change) == size && content::is_tuple(change.inserted) &&
+                           content::is_tuple(to_json(list));
+  const std::optional<std::size_t> at = is_position && change.index + removed.size() <= size
+                                            ? change.index
+                                            : find_run(list, removed, change.index);
   const std::size_t index = at.value_or(std::min(change.index, size));
   bool found = at.has_value();
   if (!found && change.context.find(kReplaces) != nullptr) {
@@ -85,7 +87,36 @@ Result<void> remake_text(const Change& change, content::Tree& tree, const std::s
   return tree.insert_text(change.path, index, change.inserted.string());
 }
 
+void join_replacements(Changes& edit, bool only_numbers) {
+  const auto size = [](const Value& list) { return list.is_array() ? list.items().size() : 0; };
+  // The removals by their index before the edit, which a replacement has after it.
+  std::map<std::tuple<std::string, Path, std::size_t>, Change*> removals;
+  std::map<std::pair<std::string, Path>, std::size_t> removed;
+  for (Change& change : edit) {
+    if (size(change.removed) > 0) {
+      std::size_t& earlier = removed[{change.root, change.path}];
+      removals[{change.root, change.path, change.index + earlier}] = &change;
+      earlier += size(change.removed);
+    } else if (const auto old = removals.find({change.root, change.path, change.index});
+               old != removals.end() && size(old->second->removed) == size(change.inserted) &&
+               (!only_numbers ||
+                (content::is_tuple(old->second->removed) && content::is_tuple(change.inserted)))) {
+      change.removed = std::exchange(old->second->removed, Value::array());
+      if (!only_numbers) set_context(change, kReplaces, true);
+      if (const Value* const old_size = old->second->context.find(kListSize))
+        set_context(change, kListSize, *old_size);
+    }
+  }
+  std::erase_if(edit, [](const Change& change) {
+    return change.removed == Value::array() && change.inserted == Value::array();
+  });
+}
+
 }  // namespace
+
+bool is_within(const Path& inner, const Path& outer) {
+  return inner.size() >= outer.size() && std::equal(outer.begin(), outer.end(), inner.begin());
+}
 
 std::vector<Path> common_places(const Changes& ours, const Changes& theirs) {
   std::set<Path> places;
@@ -131,26 +162,21 @@ std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Arra
   return std::nullopt;
 }
 
-void mark_replacements(Changes& edit) {
-  const auto size = [](const Value& list) { return list.is_array() ? list.items().size() : 0; };
-  // The removals by their index before the edit, which a replacement has after it.
-  std::map<std::tuple<std::string, Path, std::size_t>, Change*> removals;
-  std::map<std::pair<std::string, Path>, std::size_t> removed;
-  for (Change& change : edit) {
-    if (size(change.removed) > 0) {
-      std::size_t& earlier = removed[{change.root, change.path}];
-      removals[{change.root, change.path, change.index + earlier}] = &change;
-      earlier += size(change.removed);
-    } else if (const auto old = removals.find({change.root, change.path, change.index});
-               old != removals.end() && size(old->second->removed) == size(change.inserted)) {
-      change.removed = std::exchange(old->second->removed, Value::array());
-      set_context(change, kReplaces, true);
-    }
-  }
-  std::erase_if(edit, [](const Change& change) {
-    return change.removed == Value::array() && change.inserted == Value::array();
-  });
+void note_list_size(Change& splice, std::size_t size) {
+  if (!std::ranges::all_of(splice.removed.items(), &Value::is_object))
+    set_context(splice, kListSize, size);
 }
+
+std::optional<std::size_t> old_list_size(const Change& splice) {
+  const Value* const size = splice.context.find(kListSize);
+  if (size == nullptr || splice.removed.items().size() != splice.inserted.items().size())
+    return std::nullopt;
+  return size->as<std::size_t>();
+}
+
+void mark_replacements(Changes& edit) { join_replacements(edit, false); }
+
+void join_replaced_numbers(Changes& edit) { join_replacements(edit, true); }
 
 Result<void> remake(const Change& change, content::Tree& tree, std::size_t* index) {
   switch (change.type) {

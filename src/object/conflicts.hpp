@@ -13,6 +13,9 @@
 
 namespace syncline::object {
 
+/// Whether `inner` is `outer` or lies below it.
+bool is_within(const Path& inner, const Path& outer);
+
 /// The places that both sets of changes touch: the shorter path of each two that are one within the
 /// other, sorted, none within another. REQUIRES: net changes (net_changes.hpp) of the same tree.
 std::vector<Path> common_places(const Changes& ours, const Changes& theirs);
@@ -24,10 +27,18 @@ std::optional<Value> value_at(crdt::SharedType& root, const Path& path);
 std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Array& run,
                                     std::size_t index);
 
+/// Notes the length that the list had before the edit. A plain element has no key, so its index
+/// identifies it only in a list of that length.
+void note_list_size(Change& splice, std::size_t size);
+/// Returns that length for a splice that replaces elements one for one.
+std::optional<std::size_t> old_list_size(const Change& splice);
+
 /// Joins each removal of list elements with the insertion in its place. If those elements have
 /// changed, remake() then overwrites the numbers of a position, and otherwise fails with kNotFound.
 /// REQUIRES: `edit` has all its removals before its insertions.
 void mark_replacements(Changes& edit);
+/// Joins only those of numbers, so that remake() keeps them in their slot of a position.
+void join_replaced_numbers(Changes& edit);
 
 /// Makes a change on a tree that may have moved on since: a splice goes to where what it removed is
 /// now, nearest to where it was, or stays at its index where that is gone. Errors as Tree's: the

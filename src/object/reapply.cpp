@@ -143,7 +143,10 @@ Result<void> check_removed(const Change& change, const content::Tree& tree) {
       std::ranges::all_of(change.removed.items(), &Value::is_object))
     return {};
   SYNCLINE_TRY_ASSIGN(list, tree.require(change.path));
-  if (find_run(list.element, change.removed.items(), change.index) == change.index) return {};
+  const std::optional<std::size_t> size = old_list_size(change);
+  if ((!size || size == content::size_of_list(list.element)) &&
+      find_run(list.element, change.removed.items(), change.index) == change.index)
+    return {};
   return Error(Code::kNotFound, to_pointer(change.path) + " has other elements");
 }
 

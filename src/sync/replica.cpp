@@ -414,12 +414,13 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts, const crdt::Sta
     for (const bus::Part& part : parts) edits_.note_arrival(*part.update);
   crdt::IdSet tentative = edits_.tentative();
   for (const auto& [client, clock] : accepted.clocks()) tentative.remove(client, 0, clock);
-  // At a catch-up, a conflict hook has already been asked about each write in a removed record. The
-  // hub rejects all edits of a reader, who would be told twice.
-  const bool is_decided = (resolver_.has_hook() && edits_.is_durable()) || rights_.is_read_only();
+  // The hub rejects all edits of a reader, who would be told twice.
   const Removals which =
-      phase_ == Phase::kLive || is_decided ? Removals::kPossibleMoves : Removals::kAll;
+      phase_ == Phase::kLive || rights_.is_read_only() ? Removals::kPossibleMoves : Removals::kAll;
   Overtaken overtaken = overtaken_by(parts, live_->doc(), edits_, which, accepted, is_log);
+  resolver_.erase_decided(overtaken.changes);
+  for (Changes& group : overtaken.in_doubt) resolver_.erase_decided(group);
+  std::erase_if(overtaken.in_doubt, [](const Changes& group) { return group.empty(); });
   if (overtaken.changes.empty() && overtaken.in_doubt.empty())
     return live_->apply_remote(remote, tentative);
   recovery_.note_reported(overtaken.units);

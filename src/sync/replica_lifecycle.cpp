@@ -481,8 +481,9 @@ Result<void> Replica::remake(const ParkedEdit& parked) {
   const Journal::Batch batch = edits_.batch();
   // After a crash it would be parked still, and could be made again.
   edits_.hold_until_stored();
-  SYNCLINE_TRY(
-      remake_changes(*live_, parked.lost ? still_lost(parked, live_->doc()) : parked.changes));
+  Changes changes = parked.lost ? still_lost(parked, live_->doc()) : parked.changes;
+  object::join_replaced_numbers(changes);
+  SYNCLINE_TRY(remake_changes(*live_, changes));
   edits_.store({Released{parked.id}});
   edits_.hold_until_stored();  // Now also for the release.
   return {};

@@ -43,7 +43,7 @@ class ReplicaStore {
 
   using Visit = std::function<void(const std::string& url, const Kept& kept)>;
   /// Shows `visit` everything that is kept, but for what is damaged(), and makes the storage
-  /// `identity`'s if it is nobody's yet. Errors: {kConflict, "other_identity" or "other_use"}, and
+  /// `identity`'s if it has no owner. Errors: {kConflict, "other_identity" or "other_use"}, and
   /// whatever concerns the whole storage. Call once; `done` comes in a later turn.
   void open(std::string identity, Visit visit, std::function<void(Result<void>)> done);
 

@@ -107,6 +107,7 @@ export const CASES = {
   },
   "a denied record keeps its kinds": { ours: [["push", "/todo", card("d")]], theirs: [], deny: "/todo", then: [["push", "/todo", card("d")]] },
   "a denied position overwrites a newer one": { ours: [["set", "/at", [1, 2]]], theirs: [["set", "/at", [3, 4]]], deny: "/at", then: [["set", "/at", [1, 2]]] },
+  "a denied number keeps its slot beside an equal one": { ours: [["set", "/at/1", 7]], theirs: [], later: [["set", "/at/1", 20]], deny: "/at", then: [["set", "/at/1", 7]] },
   "a denied new text does not replace a newer one": {
     ours: [["set", "/todo/0/summary", text("new")]], theirs: [], later: [["set", "/todo/0/summary", text("newer")]], deny: "/todo", error: "text_changed",
   },

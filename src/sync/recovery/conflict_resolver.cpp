@@ -1,5 +1,6 @@
 #include "sync/recovery/conflict_resolver.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include "base/log.hpp"
@@ -96,6 +97,14 @@ std::optional<Error> ConflictResolver::weigh(const std::string& url, crdt::Doc& 
   decided_ = true;
   remote_ = wanted_.empty() ? nullptr : std::move(remote);
   return std::nullopt;
+}
+
+void ConflictResolver::erase_decided(Changes& changes) const {
+  std::erase_if(changes, [&](const Change& change) {
+    return change.root == object::kDataRoot && std::ranges::any_of(wanted_, [&](const auto& one) {
+             return object::is_within(change.path, one.first);
+           });
+  });
 }
 
 ConflictResolver::Wanted ConflictResolver::take_wanted() {

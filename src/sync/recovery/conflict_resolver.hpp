@@ -51,6 +51,8 @@ class ConflictResolver {
   /// Makes the local tree win over the room's at the coming subscription.
   void keep_all() { keeps_all_ = true; }
   bool take_keeps_all() { return std::exchange(keeps_all_, false); }
+  /// Removes the `changes` at the paths whose value the hook has chosen. They need no report.
+  void erase_decided(Changes& changes) const;
   /// Returns the decisions and forgets them.
   Wanted take_wanted();
   /// Carries out the decisions as one edit, and forgets them. Returns whether there were any.

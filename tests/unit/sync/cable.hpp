@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/executor.hpp"
 #include "transport/connection.hpp"
 
 namespace syncline::sync {

@@ -14,11 +14,12 @@ namespace {
 /// Alice owns the board. Bob has a data file, and may lose his connection.
 class ClosedCopiesTest : public HypertiesTest {
  protected:
-  void start_bob() {
+  void start_bob(ConflictHook hook = {}) {
     bob_.reset();
     settle();
     sequence_.clear();
-    bob_ = hyperty(kBob, {.storage = &file_, .load_on_demand = true}, &cable_);
+    bob_ = hyperty(
+        kBob, {.storage = &file_, .on_conflict = std::move(hook), .load_on_demand = true}, &cable_);
   }
   void go_offline() {
     cable_.unplug();
@@ -180,6 +181,49 @@ TEST_F(ClosedCopiesTest, KeepingNeedsADataFile) {
   EXPECT_EQ(close().error().code(), Code::kNotFound);
 }
 
+/// Bob writes in a shape while offline, and has a conflict hook.
+class OvertakenWithHookTest : public ClosedCopiesTest {
+ protected:
+  /// Returns Bob's reports after Alice has run `edit`.
+  std::vector<Parked> meet(const Resolution& answer, const std::function<void()>& edit) {
+    hers_["log"]["a"] = Value::object({{"y", 0}});
+    start_bob([answer](const Conflict&) { return answer; });
+    const DataObject his = subscribe(*bob_);
+    go_offline();
+    his["log"]["a"]["y"] = 33;
+    edit();
+    go_online();
+    EXPECT_EQ(his.get(), hers_.get());
+    return bob_->syncer->parked();
+  }
+};
+
+TEST_F(OvertakenWithHookTest, AWriteInARestoredRecordIsReportedWithoutAConflict) {
+  const std::vector<Parked> parked = meet(Resolution::drop(), [&] {
+    hers_["log"]["a"].remove();
+    hers_["log"]["a"] = Value::object({{"y", 0}});
+  });
+  ASSERT_EQ(parked.size(), 1U);
+  resume(parked[0].id);
+  EXPECT_EQ(hers_["log"]["a"]["y"], 33);
+}
+
+TEST_F(OvertakenWithHookTest, MergeReportsAWriteInARemovedRecord) {
+  const std::vector<Parked> parked = meet(Resolution::merge(), [&] { hers_["log"]["a"].remove(); });
+  ASSERT_EQ(parked.size(), 1U);
+  EXPECT_EQ(parked[0].why.reason(), "moved_meanwhile");
+}
+
+TEST_F(OvertakenWithHookTest, KeepNeedsNoReport) {
+  EXPECT_TRUE(meet(Resolution::keep(), [&] { hers_["log"]["a"].remove(); }).empty());
+  EXPECT_EQ(hers_["log"]["a"]["y"], 33);
+}
+
+TEST_F(OvertakenWithHookTest, DropNeedsNoReport) {
+  EXPECT_TRUE(meet(Resolution::drop(), [&] { hers_["log"]["a"].remove(); }).empty());
+  EXPECT_EQ(hers_["log"].size(), 0U);
+}
+
 class OtherInitialValueTest : public ClosedCopiesTest {
  protected:
   /// Bob's newer program opens the board offline.
@@ -238,6 +282,18 @@ TEST_F(OtherInitialValueTest, ASetElementNeverShiftsTheHubsList) {
   resume(0);
   EXPECT_EQ(hers_["same"].get(), Value::array({0, 7, 5}));
   EXPECT_EQ(hers_["other"].get(), Value::array({0, 20, 0}));
+  ASSERT_EQ(bob_->syncer->parked().size(), 1U);
+  resume(bob_->syncer->parked()[0].id);
+  EXPECT_EQ(hers_["other"].get(), Value::array({0, 7, 0}));
+}
+
+TEST_F(OtherInitialValueTest, ASetElementOfAListOfAnotherLengthIsParked) {
+  hers_["sizes"] = Value::array({9, 0, 0, 0});
+  go_offline();
+  open({{"sizes", Value::array({0, 0, 0})}})["sizes"][1] = 7;
+  go_online();
+  resume(0);
+  EXPECT_EQ(hers_["sizes"].get(), Value::array({9, 0, 0, 0}));
   EXPECT_EQ(bob_->syncer->parked().size(), 1U);
 }
 

@@ -122,7 +122,7 @@ function indexBehind(type: Type, left: StoredId | null, bound: Bound): number | 
 
 /** A splice goes to where its removed elements are now, nearest to where they were. An element that has changed stays. */
 function editList(
-  { index, left, bound, removed, inserted }: Splice,
+  { index, left, bound, size, removed, inserted }: Splice,
   target: Target,
   halves: Halves,
 ): void {
@@ -133,7 +133,8 @@ function editList(
     Math.min(index, list.length);
   const sources = removed.some(({ move }) => move) ? CURRENT.elements(list) : [];
   const replaces = removed.length === inserted.length && !isXml;
-  // The numbers of a position are overwritten, whatever they are now.
+  const { length } = list;
+  // The numbers of a position are overwritten, whatever they are now. In a list of another length, they may have shifted.
   const isPosition =
     replaces &&
     index + removed.length <= list.length &&
@@ -143,7 +144,9 @@ function editList(
     // The writer's later edits of a copy have gone to its source, which may then equal the copy.
     const matches = (value: unknown): boolean =>
       moved ? moved.includes(hashOf(CURRENT.typed(value))) : hashOf(CURRENT.json(value)) === hash;
-    const found = isPosition && !move ? at : nearest(list, at, matches);
+    const overwrites = isPosition && !move;
+    let found = overwrites && (size ?? length) === length ? at : nearest(list, at, matches);
+    if (found < 0 && overwrites) found = at;
     if (found < 0 && move) throw outdatedMove();
     if (found < 0 && replaces)
       throw new SynclineError(

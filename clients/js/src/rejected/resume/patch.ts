@@ -62,6 +62,8 @@ export interface Splice {
   /** The element before it. */
   left: StoredId | null;
   bound?: Bound;
+  /** The list's length after the edit. */
+  size?: number;
   /** `hash` is that of the JSON. `move` is equal in both halves of a move, and `moved` has the hashes of their typed forms. */
   removed: { hash: string; move?: string | undefined; moved?: string[] }[];
   inserted: { value: unknown; move?: string | undefined }[];

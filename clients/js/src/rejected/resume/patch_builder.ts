@@ -287,6 +287,7 @@ export class PatchBuilder {
         }
       }
     }
+    for (const splice of splices) splice.size = index;
     return splices;
   }
 
