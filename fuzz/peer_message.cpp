@@ -15,6 +15,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const ByteView input(data, size);
   if (const auto message = peer::decode_message(input); message.ok())
     SYNCLINE_CHECK(peer::decode_message(peer::encode_message(*message)).ok(), "a message");
+  if (const auto entry = peer::decode_file_entry(input); entry.ok())
+    SYNCLINE_CHECK(peer::decode_file_entry(peer::encode_file_entry(*entry)).ok(), "a file entry");
   const std::string text = std::string(peer::kTicketPrefix) + encoding::to_base64url(input);
   if (const auto ticket = peer::decode_ticket(text); ticket.ok())
     SYNCLINE_CHECK(peer::decode_ticket(peer::encode_ticket(*ticket)).ok(), "a ticket");

@@ -90,6 +90,30 @@ struct Peer {
   std::vector<std::string> allow;
   std::size_t quota_mib = 256;
   std::string network;
+  std::vector<std::string> announce;
+};
+struct Found {
+  Caller caller;
+  std::string path;
+  std::string content = "{}";
+  std::vector<std::string> owners;
+  /// Empty: a new one. "-" reads standard input.
+  std::string code;
+  bool json = false;
+};
+struct Recover {
+  Caller caller;
+  std::string object;
+  std::string code = "-";
+  std::vector<std::string> remove;
+  std::vector<std::string> owners;
+  bool deletes = false;
+  bool force = false;
+};
+struct Drop {
+  Caller caller;
+  std::string object;
+  bool force = false;
 };
 struct Peers {
   Caller caller;
@@ -435,6 +459,9 @@ int run(const Peer& arguments);
 int run(const Peers& arguments);
 int run(const Tickets& arguments);
 int run(const Join& arguments);
+int run(const Found& arguments);
+int run(const Recover& arguments);
+int run(const Drop& arguments);
 int run(const FeedReset& arguments);
 int run(const FeedPublish& arguments);
 int run(const FeedRead& arguments);
@@ -487,12 +514,12 @@ struct Finished {
 };
 
 using Command =
-    std::variant<Finished, Hub, Peer, Peers, Tickets, Join, FeedPublish, FeedRead, FeedReset,
-                 BenchPeers, Check, Backup, Restore, Token, Demo, DemoPartner, Create, Get, Set,
-                 Edit, Delete, Watch, List, Info, Compact, Export, Import, Invite, Kick, Transfer,
-                 Accept, Decline, Access, Execute, Event, PolicyCheck, ParkedEdits, Engine,
-                 BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory, Upload, Download,
-                 Files, SetSchema, SetMember, EraseIdentity>;
+    std::variant<Finished, Hub, Peer, Peers, Tickets, Join, Found, Recover, Drop, FeedPublish,
+                 FeedRead, FeedReset, BenchPeers, Check, Backup, Restore, Token, Demo, DemoPartner,
+                 Create, Get, Set, Edit, Delete, Watch, List, Info, Compact, Export, Import, Invite,
+                 Kick, Transfer, Accept, Decline, Access, Execute, Event, PolicyCheck, ParkedEdits,
+                 Engine, BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory, Upload,
+                 Download, Files, SetSchema, SetMember, EraseIdentity>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

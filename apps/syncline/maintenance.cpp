@@ -15,6 +15,7 @@
 #include "commands.hpp"
 #include "partial_restore.hpp"
 #include "peer/gossip/receipt_log.hpp"
+#include "peer/network/ticket_log.hpp"
 #include "peer/object/entry_store.hpp"
 #include "peer/settings.hpp"
 #include "progress_bar.hpp"
@@ -35,8 +36,10 @@ namespace {
 class ObjectDecoder final : private Random {
  public:
   Result<void> decode(const std::string& url, const storage::Stored& stored) {
-    // The store's checksums are the only check of a peer's settings, receipts, feeds and blobs.
-    if (url == peer::kSettingsRecord || url == peer::kReceiptsRecord || url.starts_with("ssb:"))
+    // The store's checksums are the only check of a peer's settings, tickets, receipts, feeds and
+    // blobs.
+    if (url == peer::kSettingsRecord || url == peer::kReceiptsRecord ||
+        url == peer::kTicketsRecord || url.starts_with("ssb:"))
       return {};
     if (storage::is_history_key(url)) return histories_.add_part(url, stored);
     if (storage::is_file_key(url)) return files_.add_key(url, stored);

@@ -1,5 +1,6 @@
 #include "peer_copy.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "connection.hpp"
@@ -10,6 +11,16 @@
 #include "terminal.hpp"
 
 namespace syncline::command {
+namespace {
+
+bool keeps_deleted_copy(Client& hub, const std::string& url) {
+  const Value status = ask_peer(hub, "status", nullptr);
+  return std::ranges::any_of(status["objects"].items(), [&](const Value& one) {
+    return one["url"] == Value(url) && one["role"] == Value("deleted");
+  });
+}
+
+}  // namespace
 
 int run_for_peer(const ParkedEdits& arguments) {
   if (arguments.id || arguments.merge || !arguments.rename.empty())
@@ -34,9 +45,11 @@ std::optional<Bytes> copy_after_removal(Client& hub, const std::string& url) {
     hub.describe(url);
     return std::nullopt;
   } catch (const Error& error) {
-    if (error.reason() != "kicked") throw;
+    const bool is_kicked = error.reason() == "kicked";
+    if (!is_kicked && !keeps_deleted_copy(hub, url)) throw;
+    note((is_kicked ? "this peer was removed from " + url : url + " was deleted") +
+         ": exporting its last copy, with its rejected edits");
   }
-  note("this peer was removed from " + url + ": exporting its last copy, with its rejected edits");
   return ask_peer(hub, "export", Value::object({{"url", url}})).binary();
 }
 

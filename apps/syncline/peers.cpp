@@ -1,9 +1,11 @@
-// peer, peers, tickets, join, feed: running a peer, and the commands that only a peer answers.
+// Running a peer, and the commands that only a peer answers.
 #include <filesystem>
+#include <iostream>
 #include <memory>
 
 #include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
+#include "adapters/os/terminal.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
 #include "encoding/json.hpp"
@@ -29,6 +31,13 @@ std::string count_text(const Value& object, std::string_view name, const char* w
   return ", " + styled(Style::kYellow, field_text(object, name) + " " + what);
 }
 
+std::string files_text(const Value& object) {
+  const Value* const count = object.find("files");
+  if (count == nullptr || count->number() == 0) return "";
+  return ", " + field_text(object, "files") + (count->number() == 1 ? " file" : " files") + " of " +
+         field_text(object, "file_bytes") + " bytes";
+}
+
 std::string section(const Value& status, const char* name, std::string (*line)(const Value&)) {
   const Value* const list = status.find(name);
   if (list == nullptr || list->items().empty()) return "";
@@ -52,7 +61,8 @@ std::string status_text(const Value& status) {
   out += title("objects") + "\n";
   for (const Value& one : status.find("objects")->items()) {
     out += "  " + field_text(one, "url") + "  " + field_text(one, "role") + ", " +
-           field_text(one, "bytes") + " bytes" + count_text(one, "unsent", "unsent") +
+           field_text(one, "bytes") + " bytes" + files_text(one) +
+           count_text(one, "unsent", "unsent") +
            count_text(one, "rejected_edits", "rejected (see `syncline parked URL`)") + "\n";
     for (const auto& [member, role] : one.find("members")->members())
       out += "    " + member + "  " + role.string() + "\n";
@@ -60,7 +70,12 @@ std::string status_text(const Value& status) {
   if (status.find("objects")->items().empty()) out += "  none\n";
   out += section(status, "downloads", [](const Value& one) {
     return field_text(one, "url") + "  " + field_text(one, "bytes") + " of " +
-           field_text(one, "size") + " bytes";
+           field_text(one, "size") + " bytes" +
+           (one.find("file") != nullptr ? " of file " + field_text(one, "file") : "");
+  });
+  out += section(status, "invitations", [](const Value& one) {
+    return field_text(one, "url") + "  as " + field_text(one, "role") + ", by " +
+           field_text(one, "by");
   });
   out += section(status, "forks", [](const Value& one) {
     return field_text(one, "url") + "  by " + field_text(one, "identity") + " at entry " +
@@ -77,6 +92,15 @@ std::string ticket_text(const Value& ticket) {
     state += " until " + field_text(ticket, "expires");
   return field_text(ticket, "id") + "  " + field_text(ticket, "url") + "  " +
          field_text(ticket, "role") + "  " + state + "\n";
+}
+
+std::string recovery_code_of(const std::string& argument) {
+  if (argument != "-") return argument;
+  if (adapters::os::is_terminal(0)) tell("Type the recovery code, and press Enter:");
+  std::string line;
+  std::getline(std::cin, line);
+  // An editor may have saved the code with a byte order mark.
+  return line.starts_with("\xEF\xBB\xBF") ? line.substr(3) : line;
 }
 
 }  // namespace
@@ -103,7 +127,8 @@ int run(const Peer& arguments) {
                              .relay = arguments.relay,
                              .allow = arguments.allow,
                              .quota_mib = arguments.quota_mib,
-                             .network = arguments.network};
+                             .network = arguments.network,
+                             .announce = arguments.announce};
   const auto peer =
       must_mean([&] { return std::make_unique<server::HubProcess>(std::move(options)); });
   log::info("peer", "data directory: " + adapters::os::to_text(std::filesystem::canonical(
@@ -152,6 +177,50 @@ int run(const Join& arguments) {
     return ask_peer(arguments.caller, "join", Value::object({{"ticket", arguments.ticket}}));
   });
   print(joined.as<std::string>() + "\n");
+  return kDone;
+}
+
+int run(const Found& arguments) {
+  if (arguments.code == "-" && arguments.content == "-")
+    throw Usage{"--code and --data cannot both read standard input"};
+  Value parameters = Value::object({{"path", arguments.path},
+                                    {"data", json_of("--data", arguments.content)},
+                                    {"owners", arguments.owners}});
+  if (!arguments.code.empty()) parameters.set("code", recovery_code_of(arguments.code));
+  const Value founded = must_mean([&] { return ask_peer(arguments.caller, "found", parameters); });
+  if (arguments.json) {
+    print(json_text(founded, true));
+    return kDone;
+  }
+  print(styled(Style::kBold, "url") + "      " + field_text(founded, "url") + "\n" +
+        styled(Style::kBold, "founder") + "  " + field_text(founded, "founder") + "\n" +
+        styled(Style::kBold, "code") + "     " + field_text(founded, "code") + "\n");
+  if (arguments.code.empty())
+    note(
+        "keep the URL and the code off this device; the code is not stored, and cannot be shown "
+        "again");
+  return kDone;
+}
+
+int run(const Recover& arguments) {
+  const std::string url = object_url(arguments.object);
+  const Value parameters = Value::object({{"url", url},
+                                          {"code", recovery_code_of(arguments.code)},
+                                          {"remove", arguments.remove},
+                                          {"owners", arguments.owners},
+                                          {"delete", arguments.deletes},
+                                          {"force", arguments.force}});
+  const Value members =
+      must_mean([&] { return ask_peer(arguments.caller, "recover", parameters); });
+  if (arguments.deletes) return kDone;
+  for (const auto& [member, role] : members.members()) print(member + "  " + role.string() + "\n");
+  note("this takes effect on other peers as it reaches them: see `syncline peers --wait URL`");
+  return kDone;
+}
+
+int run(const Drop& arguments) {
+  ask_peer(arguments.caller, "drop_copy",
+           Value::object({{"url", object_url(arguments.object)}, {"force", arguments.force}}));
   return kDone;
 }
 

@@ -20,6 +20,7 @@ PeerOptions peer_options(const Value& members) {
   given.read("allow", options.allow);
   given.read("quota_mib", options.quota_mib);
   given.read("network", options.network);
+  given.read("announce", options.announce);
   given.reject_others();
   return options;
 }

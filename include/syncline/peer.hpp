@@ -35,6 +35,8 @@ struct PeerOptions {
   std::size_t quota_mib = 256;
   /// `ssb`, or a 32-byte key in base64. Empty: Syncline's own network.
   std::string network{};
+  /// The HOST:PORTs at which others reach `gossip`, as behind a forwarded port. Tickets name them.
+  std::vector<std::string> announce{};
 
   /// Leave this as it is. A program that never makes PeerOptions does not link the peer's code.
   void (*make)(detail::PeerSetup&) = &detail::make_peer;

@@ -45,6 +45,37 @@ struct TicketStatus {
   std::string used_by{};
 };
 
+struct FoundOptions {
+  /// The owners besides this peer.
+  std::vector<std::string> owners{};
+  /// The code of an earlier object, to use for this one too. Empty: a new one is drawn.
+  std::string code{};
+};
+
+struct FoundedObject {
+  std::string url{};
+  /// The recovery code. No peer stores it.
+  std::string code{};
+  /// The identity that a relay's `allow` and quota refer to.
+  std::string founder{};
+};
+
+struct RecoverOptions {
+  /// The members to remove, and those to name owners.
+  std::vector<std::string> remove{};
+  std::vector<std::string> owners{};
+  /// Deletes the object for all members.
+  bool delete_object = false;
+  /// Goes on although a relay is out of reach. The removed members' edits that only it has are
+  /// lost.
+  bool force = false;
+};
+
+struct DropOptions {
+  /// Also drops the changes that no other peer has.
+  bool force = false;
+};
+
 struct PeerStatus {
   struct Connection {
     std::string identity{};
@@ -56,12 +87,12 @@ struct PeerStatus {
     std::string url{};
     PeerRole role = PeerRole::kNone;
     std::map<std::string, PeerRole> members{};
-    /// The changes of this peer that no other peer is known to have stored.
+    /// The changes and files of this peer that no other peer is known to have stored.
     std::uint64_t unsent = 0;
     /// The edits of this peer that a demotion or a kick has undone.
     std::uint64_t rejected_edits = 0;
   };
-  /// A large change that is partly here.
+  /// A large change or a file that is partly here.
   struct Download {
     std::string url{};
     std::uint64_t bytes = 0;
@@ -90,6 +121,22 @@ class PeerCommands {
   /// kNotFound, kConflict "owner" for the founder.
   Pending<Unit> set_role(const std::string& url, const std::string& identity, PeerRole role) const;
 
+  /// Creates an object whose founder is a recovery code, and not this device. Errors: kMalformed,
+  /// kConflict "exists", kGone.
+  Pending<FoundedObject> found(const std::string& path, Value initial = Value::object(),
+                               FoundOptions options = FoundOptions()) const;
+  /// Syncs the object, acts as its founder, and returns its members. A peer that is no member
+  /// becomes an owner. Errors: kMalformed or kDenied "recovery_code"; kNotFound; kUnavailable
+  /// "not_synced".
+  Pending<std::map<std::string, PeerRole>> recover(const std::string& url, const std::string& code,
+                                                   RecoverOptions options = RecoverOptions()) const;
+
+  /// Returns `url` with this peer's key in place of `self`, so that it holds on other machines.
+  Pending<std::string> shared_url(const std::string& url) const;
+  /// Deletes only this peer's copy and files. It stays a member, and its next use of the URL
+  /// fetches the object again. Errors: kConflict "unsent_edits", or "owner" for the founder.
+  Pending<Unit> drop_copy(const std::string& url, DropOptions options = DropOptions()) const;
+
   /// Returns a ticket that admits one peer. Errors: kDenied, kNotFound; kConflict if no other peer
   /// could reach this one.
   Pending<std::string> ticket(const std::string& url,
@@ -102,9 +149,9 @@ class PeerCommands {
   /// kUnavailable, kMalformed.
   Pending<std::string> join(const std::string& ticket) const;
 
-  /// Completes when another peer, a relay or a pub has stored all of this peer's changes to the
-  /// object, including this syncer's so far. Errors: kTimeout, after which they are still sent;
-  /// kDenied "rejected" while the object has rejected edits; those of Syncer::flush().
+  /// Completes when another peer, a relay or a pub has stored all of this peer's changes and files
+  /// of the object, including this syncer's so far. Errors: kTimeout, after which they are still
+  /// sent; kDenied "rejected" while the object has rejected edits; those of Syncer::flush().
   Pending<Unit> wait_until_sent(const std::string& url,
                                 std::chrono::milliseconds timeout = std::chrono::seconds(25)) const;
 
@@ -120,6 +167,8 @@ class PeerCommands {
  private:
   template <typename T, typename Read>
   Pending<T> call(const char* method, Value parameters, Read read) const;
+  /// The same, once the peer has this syncer's edits.
+  Pending<Unit> call_after_flush(const char* method, const Value& parameters) const;
 
   Syncer* syncer_;
 };

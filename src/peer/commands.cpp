@@ -56,6 +56,10 @@ void Commands::execute(const std::string& method, const Value& parameters,
       {"tickets", &Commands::list_tickets},
       {"cancel", &Commands::cancel_ticket},
       {"join", &Commands::join},
+      {"found", &Commands::found},
+      {"recover", &Commands::recover},
+      {"shared_url", &Commands::shared_url},
+      {"drop_copy", &Commands::drop_copy},
       {"wait", &Commands::wait},
       {"rejected", &Commands::rejected},
       {"lost", &Commands::lost},
@@ -197,15 +201,31 @@ Result<void> Commands::join(const Value& parameters, const Done<Value>& done) {
   SYNCLINE_TRY_ASSIGN(ticket, decode_ticket(text));
   if (ticket.issuer == peer_.context.self())
     return Error(Code::kConflict, "this peer issued the ticket: run `join` on the invitee's peer");
+  // Behind a forwarded port, the issuer does not know the address that reaches it.
+  for (const ssb::Address& address : peer_.dialer.addresses())
+    if (address.key == ticket.issuer && std::ranges::count(ticket.addresses, address) == 0)
+      ticket.addresses.push_back(address);
   peer_.joiner.redeem(
       ticket, peer_.dialer.discovers(), [this, ticket, done](const Result<Joiner::Route>& route) {
         if (!route.ok()) return done(route.error());
         remember(ticket, *route);
         peer_.settings.save([this, url = ticket.url, done](const Result<void>& saved) {
-          saved.ok() ? peer_.fetcher.fetch(url, answer_with(url, done)) : done(saved.error());
+          saved.ok() ? fetch_joined(url, answer_with(url, done)) : done(saved.error());
         });
       });
   return {};
+}
+
+void Commands::fetch_joined(const std::string& url, const Done<>& done) {
+  peer_.fetcher.fetch(url, [this, url, done](const Result<void>& fetched) {
+    if (!fetched.ok()) return done(fetched);
+    // A former member has a copy already, and its room learns of the new grant once that is stored.
+    Object& object = *peer_.objects.find(url);
+    if (object.ready() && object.role() == Role::kNone)
+      return done(Error(Code::kUnavailable, "the ticket was accepted, but its grant to " + url +
+                                                " has not arrived; try again"));
+    object.when_stored(done);
+  });
 }
 
 void Commands::remember(const Ticket& ticket, const Joiner::Route& route) {
@@ -218,13 +238,72 @@ void Commands::remember(const Ticket& ticket, const Joiner::Route& route) {
   peer_.dialer.add(*route);
 }
 
+Result<void> Commands::found(const Value& parameters, const Done<Value>& done) {
+  return peer_.recovery.found(parameters, done);
+}
+
+Result<void> Commands::recover(const Value& parameters, const Done<Value>& done) {
+  SYNCLINE_TRY_ASSIGN(url, url_in(parameters));
+  peer_.invitations.close(url);
+  return peer_.recovery.recover(url, parameters, done);
+}
+
+// ---- this peer's copy ----
+
+Result<void> Commands::shared_url(const Value& parameters, const Done<Value>& done) {
+  SYNCLINE_TRY_ASSIGN(url, url_in(parameters));
+  done(Value(url));
+  return {};
+}
+
+Result<void> Commands::drop_copy(const Value& parameters, const Done<Value>& done) {
+  SYNCLINE_TRY(check_parameter_names(parameters, {"url", "force"}));
+  SYNCLINE_TRY_ASSIGN(object, object_in(parameters));
+  SYNCLINE_TRY_ASSIGN(is_forced, flag_parameter(parameters, "force"));
+  const std::string& url = object->url();
+  if (object->membership().founder() == peer_.context.self())
+    return Error(Code::kConflict, "owner",
+                 "this peer has founded " + url + ", so it can only delete it for all members");
+  if (peer_.objects.relays(object->membership().founder()))
+    return Error(Code::kConflict, "this peer relays " + url + ", and would fetch it again");
+  const auto check = [this, object = object, is_forced = is_forced]() -> Result<void> {
+    if (is_forced || (peer_.receipts.count_unsent(*object) == 0 && object->undone_edits() == 0))
+      return {};
+    return Error(Code::kConflict, "unsent_edits",
+                 object->url() +
+                     " has changes that are only on this peer: wait until they are "
+                     "sent, or use `force` to lose them");
+  };
+  SYNCLINE_TRY(check());
+  const Done<> dropped = [this, id = object->id(), done](const Result<void>& result) {
+    if (result.ok()) peer_.files.forget_all(id);
+    answer_with({}, done)(result);
+  };
+  // The check is repeated, since a client may write until the copy is discarded.
+  peer_.invitations.ignore(url, [object = object, check, dropped](const Result<void>& saved) {
+    if (!saved.ok()) return dropped(saved);
+    object->when_stored([object, check, dropped](const Result<void>& stored) {
+      const Result<void> allowed = stored.ok() ? check() : stored;
+      allowed.ok() ? object->discard(room::ReplicaEnd::kDeleted, dropped) : dropped(allowed);
+    });
+  });
+  return {};
+}
+
 // ---- this peer's edits ----
 
 Result<void> Commands::wait(const Value& parameters, const Done<Value>& done) {
   SYNCLINE_TRY_ASSIGN(object, object_in(parameters));
   SYNCLINE_TRY_ASSIGN(timeout, time_parameter(parameters, "timeout"));
+  const auto explain = [this, object = object, done](const Result<void>& sent) {
+    const bool timed_out = !sent.ok() && sent.error().code() == Code::kTimeout;
+    if (const auto fault = timed_out ? peer_.full_relays.fault_of(*object) : std::nullopt)
+      return done(
+          Error(Code::kTimeout, "changes of " + object->url() + " are not sent: " + *fault));
+    answer_with({}, done)(sent);
+  };
   peer_.receipts.when_sent(*object, timeout ? Duration(*timeout) : tuning::kReceiptTimeout,
-                           answer_with({}, done));
+                           explain);
   return {};
 }
 
@@ -234,6 +313,8 @@ Result<void> Commands::rejected(const Value& parameters, const Done<Value>& done
   if (!action.empty() && action != "resume" && action != "drop")
     return Error(Code::kMalformed, "invalid action " + encoding::write_json_short(action) +
                                        ": expected resume or drop");
+  // No other peer takes the new files of a member that can no longer write.
+  if (action == "drop" && object->role() < Role::kWriter) peer_.receipts.waive(*object);
   if (count_undone_entries(*object, peer_.context.self()) == 0) {
     done(Value::array());
     return {};

@@ -33,6 +33,10 @@ class Commands {
   Result<void> list_tickets(const Value& parameters, const Done<Value>& done);
   Result<void> cancel_ticket(const Value& parameters, const Done<Value>& done);
   Result<void> join(const Value& parameters, const Done<Value>& done);
+  Result<void> found(const Value& parameters, const Done<Value>& done);
+  Result<void> recover(const Value& parameters, const Done<Value>& done);
+  Result<void> shared_url(const Value& parameters, const Done<Value>& done);
+  Result<void> drop_copy(const Value& parameters, const Done<Value>& done);
   Result<void> wait(const Value& parameters, const Done<Value>& done);
   Result<void> rejected(const Value& parameters, const Done<Value>& done);
   Result<void> lost(const Value& parameters, const Done<Value>& done);
@@ -47,6 +51,7 @@ class Commands {
   /// Waits for the relays that are still connecting, so that the ticket names them.
   Result<void> issue_when_connected(const Value& parameters, Duration started,
                                     const Done<Value>& done);
+  void fetch_joined(const std::string& url, const Done<>& done);
   void remember(const Ticket& ticket, const Joiner::Route& route);
   Result<void> join_pub(const std::string& text, const Done<Value>& done);
   /// Waits for the pubs to send the newer messages of the own feed.

@@ -2,11 +2,14 @@
 #pragma once
 
 #include <functional>
+#include <map>
+#include <optional>
 #include <set>
 
 #include "base/executor.hpp"
 #include "base/log_throttle.hpp"
 #include "peer/names.hpp"
+#include "peer/object/entry.hpp"
 #include "peer/tuning.hpp"
 #include "peer/warnings.hpp"
 #include "storage/storage.hpp"
@@ -16,6 +19,8 @@ class RoomTable;
 }
 
 namespace syncline::peer {
+
+class Object;
 
 template <typename T = void>
 using Done = std::function<void(Result<T>)>;
@@ -45,6 +50,9 @@ struct Context {
   Warnings warnings = {};
   /// Set while pubs carry the entries. A feed repeats old entries, so checkpoints forget none.
   bool uses_pubs = false;
+  /// If an object has own changes that no other peer has, returns how far each own log was sent.
+  std::function<std::optional<std::map<LogId, Sequence>>(const Object&)> sent_if_unsent =
+      [](const Object&) { return std::nullopt; };
 
   const PublicKey& self() const { return keys.public_key; }
 };

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "bus/app_version.hpp"
+#include "peer/replies.hpp"
 #include "table/table.hpp"
 
 namespace syncline::peer {
@@ -63,6 +64,13 @@ const char* ignored_part(const bus::Body& body) {
   return nullptr;
 }
 
+/// Whether a deletion can mean nothing but the local copy.
+bool is_only_a_copy(const Object& object, const PublicKey& self) {
+  const Membership& membership = object.membership();
+  return object.damaged() || membership.is_former(self) ||
+         (membership.deleted() && !membership.erased());
+}
+
 }  // namespace
 
 bus::Bus& Gateway::bus() const { return context_.rooms->ports().bus; }
@@ -96,14 +104,22 @@ Result<bool> Gateway::handle(bus::Message& message) {
   }
   if (auto* subscribe = std::get_if<bus::Subscribe>(&message.body)) subscribe->create_open = false;
   Object* const object = objects_.find(message.to);
-  if (std::holds_alternative<bus::Delete>(message.body) && object != nullptr &&
-      (object->damaged() || object->membership().is_former(context_.self()))) {
-    object->discard(reply_to(message));
-  } else if (owner != context_.self() && !fetcher_.is_here(message.to)) {
+  if (std::holds_alternative<bus::Decline>(message.body) &&
+      invitations_.all().contains(message.to)) {
+    invitations_.ignore(message.to, reply_to(context_, message));
+    return true;
+  }
+  invitations_.close(message.to);
+  const auto* const file = std::get_if<bus::File>(&message.body);
+  const bool is_deletion = std::holds_alternative<bus::Delete>(message.body) && object != nullptr;
+  const bool needs_object = !(is_deletion && is_only_a_copy(*object, context_.self())) &&
+                            (file == nullptr || file->op != bus::file_op::kAbort);
+  if (needs_object && owner != context_.self() && !fetcher_.is_here(message.to)) {
     SYNCLINE_TRY(hold(message));
-  } else if (std::holds_alternative<bus::Delete>(message.body) && owner != context_.self() &&
-             object != nullptr && !object->membership().deleted()) {
-    return Error(Code::kDenied, "only the founder of " + message.to + " can delete it");
+  } else if (is_deletion) {
+    return remove(message, *object);
+  } else if (file != nullptr) {
+    SYNCLINE_TRY(files_.receive(message, object));
   } else if (const auto* invite = std::get_if<bus::Invite>(&message.body)) {
     SYNCLINE_TRY(change_member(message, invite->identity, Role::kReader));
   } else if (const auto* kick = std::get_if<bus::Kick>(&message.body)) {
@@ -112,6 +128,23 @@ Result<bool> Gateway::handle(bus::Message& message) {
     return false;
   }
   return true;
+}
+
+Result<bool> Gateway::remove(const bus::Message& message, Object& object) {
+  if (is_only_a_copy(object, context_.self())) {
+    // A damaged copy is fetched again, and may have the only copy of a file.
+    const bool keeps_files = object.damaged().has_value();
+    object.discard(room::ReplicaEnd::kReload,
+                   [this, &object, keeps_files,
+                    done = reply_to(context_, message)](const Result<void>& dropped) {
+                     if (dropped.ok() && !keeps_files) catalog_.forget_all(object.id());
+                     done(dropped);
+                   });
+    return true;
+  }
+  if (object.membership().founder() == context_.self() || object.membership().deleted())
+    return false;
+  return Error(Code::kDenied, "only the founder of " + message.to + " can delete it");
 }
 
 Result<void> Gateway::check_create(const bus::Create& request, const PublicKey& owner) const {
@@ -139,12 +172,12 @@ Result<void> Gateway::hold(const bus::Message& message) {
   if (std::holds_alternative<bus::Unsubscribe>(message.body) && !fetcher_.is_fetching(message.to))
     return room::unsubscribed(message.to);
   ++held_;
-  fetcher_.fetch(message.to,
-                 [this, message, progress = prolong(message)](const Result<void>& fetched) {
-                   progress->reset();
-                   --held_;
-                   fetched.ok() ? bus().send(message) : bus().refuse(message, fetched.error());
-                 });
+  fetcher_.fetch(message.to, [this, message,
+                              progress = prolong(context_, message)](const Result<void>& fetched) {
+    progress->reset();
+    --held_;
+    fetched.ok() ? bus().send(message) : bus().refuse(message, fetched.error());
+  });
   return {};
 }
 
@@ -156,45 +189,20 @@ Result<void> Gateway::change_member(const bus::Message& message, const std::stri
   // An invitation without a role takes no right away.
   if (role == Role::kReader) role = std::max(role, object->membership().role_of(member));
   SYNCLINE_TRY(object->set_role(member, role));
-  object->when_stored(reply_to(message));
+  object->when_stored(reply_to(context_, message));
   return {};
 }
 
 void Gateway::run_command(const bus::Message& message, const bus::Execute& request) {
   execute_(
       request.method, request.parameters,
-      [this, message, progress = prolong(message)](Result<Value> result) {
+      [this, message, progress = prolong(context_, message)](Result<Value> result) {
         progress->reset();
         if (!result.ok()) return bus().refuse(message, result.error());
         bus().send({.from = message.to,
                     .to = message.from,
                     .body = bus::ValueReply{bus::request_of(message.body), std::move(*result)}});
       });
-}
-
-Done<> Gateway::reply_to(const bus::Message& message) const {
-  return [this, message](const Result<void>& result) {
-    if (!result.ok()) return bus().refuse(message, result.error());
-    bus().send(
-        {.from = message.to, .to = message.from, .body = bus::Done{bus::request_of(message.body)}});
-  };
-}
-
-std::shared_ptr<Handle> Gateway::prolong(const bus::Message& message) const {
-  auto timer = std::make_shared<Handle>();
-  if (!message.plain)
-    send_progress({.from = message.to,
-                   .to = message.from,
-                   .body = bus::Provisional{bus::request_of(message.body)}},
-                  *timer);
-  return timer;
-}
-
-void Gateway::send_progress(const bus::Message& notice, Handle& timer) const {
-  timer = context_.executor.after(tuning::kProgressPeriod, [this, notice, &timer] {
-    if (bus().attached(notice.to)) send_progress(bus::Message(notice), timer);
-  });
-  bus().send(notice);
 }
 
 }  // namespace syncline::peer

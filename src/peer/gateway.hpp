@@ -1,14 +1,15 @@
 // Gateway: sees the requests of local clients for peer:// objects before any room does.
 //
 // It makes them act as this peer, rejects what such an object cannot do, turns invitations and
-// kicks into control entries, and holds requests back while their object is fetched.
+// kicks into control entries, passes the requests for files on, and holds requests back while their
+// object is fetched.
 #pragma once
 
 #include <functional>
-#include <memory>
 
 #include "bus/bus.hpp"
-#include "peer/fetcher.hpp"
+#include "peer/files/file_gateway.hpp"
+#include "peer/parts.hpp"
 
 namespace syncline::peer {
 
@@ -18,12 +19,16 @@ class Gateway final : public bus::Interceptor {
   /// Executes a method at kCommandUrl.
   using Execute = std::function<void(const std::string& method, const Value&, Done<Value>)>;
 
-  Gateway(Context& context, Objects& objects, Fetcher& fetcher, Execute execute)
-      : context_(context),
-        objects_(objects),
-        fetcher_(fetcher),
+  /// The parts must outlive it.
+  Gateway(const Parts& parts, Execute execute)
+      : context_(parts.context),
+        objects_(parts.objects),
+        fetcher_(parts.fetcher),
+        invitations_(parts.invitations),
+        catalog_(parts.files),
+        files_(parts.context, parts.files, parts.file_fetcher),
         execute_(std::move(execute)),
-        identity_(identity_of(context.self())) {}
+        identity_(identity_of(parts.context.self())) {}
 
   bus::Address unalias(bus::Address url) const override {
     return resolve_self(std::move(url), context_.self());
@@ -38,15 +43,15 @@ class Gateway final : public bus::Interceptor {
   Result<void> check_create(const bus::Create& request, const PublicKey& owner) const;
   Result<void> hold(const bus::Message& message);
   Result<void> change_member(const bus::Message& message, const std::string& identity, Role role);
-  /// Returns a callback that answers `message` with Done or an error.
-  Done<> reply_to(const bus::Message& message) const;
-  /// Tells the sender now and then that its request goes on, while the handle lives.
-  std::shared_ptr<Handle> prolong(const bus::Message& message) const;
-  void send_progress(const bus::Message& notice, Handle& timer) const;
+  /// Returns false for the founder's deletion, which the room handles.
+  Result<bool> remove(const bus::Message& message, Object& object);
 
   Context& context_;
   Objects& objects_;
   Fetcher& fetcher_;
+  InvitationInbox& invitations_;
+  FileCatalog& catalog_;
+  FileGateway files_;
   const Execute execute_;
   const std::string identity_;
   std::size_t held_ = 0;

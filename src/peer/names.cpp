@@ -11,12 +11,17 @@ namespace {
 
 constexpr std::string_view kBase32 = "abcdefghijklmnopqrstuvwxyz234567";
 constexpr std::string_view kIdentityPrefix = "hyperty://peer/";
-constexpr std::size_t kKeyLetters = 52;
 
-std::optional<PublicKey> from_base32(std::string_view text) {
-  if (text.size() != kKeyLetters) return std::nullopt;
-  PublicKey key{};
-  std::size_t filled = 0;
+std::optional<PublicKey> key_from_base32(std::string_view text) {
+  const std::optional<Bytes> bytes = from_base32(text);
+  if (!bytes || bytes->size() != sizeof(PublicKey)) return std::nullopt;
+  return ssb::to_array<sizeof(PublicKey)>(*bytes);
+}
+
+}  // namespace
+
+std::optional<Bytes> from_base32(std::string_view text) {
+  Bytes bytes;
   unsigned buffer = 0;
   unsigned bits = 0;
   for (const char letter : text) {
@@ -26,24 +31,23 @@ std::optional<PublicKey> from_base32(std::string_view text) {
     bits += 5;
     if (bits < 8) continue;
     bits -= 8;
-    key[filled++] = static_cast<std::uint8_t>(buffer >> bits);
+    bytes.push_back(static_cast<std::uint8_t>(buffer >> bits));
     buffer &= (1U << bits) - 1;
   }
-  // Stray bits in the last letter would give one key several names.
-  return buffer == 0 ? std::optional(key) : std::nullopt;
+  // Stray bits or letters at the end would give one key several names.
+  return buffer == 0 && bits < 5 ? std::optional(bytes) : std::nullopt;
 }
 
-}  // namespace
-
-std::string to_base32(const PublicKey& key) {
+std::string to_base32(ByteView bytes) {
   std::string text;
   unsigned buffer = 0;
   unsigned bits = 0;
-  for (const std::uint8_t byte : key) {
+  for (const std::uint8_t byte : bytes) {
     buffer = buffer << 8 | byte;
     for (bits += 8; bits >= 5; bits -= 5) text += kBase32[(buffer >> (bits - 5)) & 31];
   }
-  return text += kBase32[(buffer << (5 - bits)) & 31];
+  if (bits > 0) text += kBase32[(buffer << (5 - bits)) & 31];
+  return text;
 }
 
 std::string identity_of(const PublicKey& key) {
@@ -52,7 +56,7 @@ std::string identity_of(const PublicKey& key) {
 
 Result<PublicKey> parse_identity(std::string_view identity) {
   if (identity.starts_with(kIdentityPrefix))
-    if (const auto key = from_base32(identity.substr(kIdentityPrefix.size()))) return *key;
+    if (const auto key = key_from_base32(identity.substr(kIdentityPrefix.size()))) return *key;
   return Error(Code::kMalformed,
                "invalid peer identity " + encoding::write_json_short(identity) +
                    ": expected hyperty://peer/KEY, as `syncline peers` prints it");
@@ -62,7 +66,7 @@ Result<PublicKey> owner_of(std::string_view url) {
   SYNCLINE_TRY_ASSIGN(canonical, bus::object_url(url));
   if (canonical == url && url.starts_with(kScheme)) {
     const std::string_view rest = url.substr(kScheme.size());
-    if (const auto key = from_base32(rest.substr(0, rest.find('/')))) return *key;
+    if (const auto key = key_from_base32(rest.substr(0, rest.find('/')))) return *key;
   }
   return Error(Code::kMalformed, "invalid peer URL " + canonical +
                                      ": expected peer://self/PATH, or peer://KEY/PATH with the 52 "

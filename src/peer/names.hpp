@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,7 +21,8 @@ inline constexpr std::string_view kSelf = "peer://self/";
 inline constexpr std::string_view kCommandUrl = "peer://local/commands";
 
 /// Lower-case base32 without padding.
-std::string to_base32(const PublicKey& key);
+std::string to_base32(ByteView bytes);
+std::optional<Bytes> from_base32(std::string_view text);
 
 /// `hyperty://peer/KEY`
 std::string identity_of(const PublicKey& key);

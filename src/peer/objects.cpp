@@ -36,7 +36,7 @@ Object& Objects::open(const std::string& url) {
   if (!object) {
     object = std::make_unique<Object>(context_, url, [this](Object& changed, const Change& change) {
       for (const Object::Observer& observer : observers_) observer(changed, change);
-      if (change.affects_members()) notify_if_room(changed.membership().founder());
+      notify_if_room(changed.membership().founder(), change.affects_members());
     });
     by_owner_.emplace(object->membership().founder(), object.get());
   }
@@ -85,8 +85,24 @@ bool Objects::knows_member(const PublicKey& key) const {
 std::size_t Objects::bytes_of(const PublicKey& founder) const {
   std::size_t used = 0;
   const auto [begin, end] = by_owner_.equal_range(founder);
-  for (auto owned = begin; owned != end; ++owned) used += owned->second->ledger().bytes();
+  for (auto owned = begin; owned != end; ++owned) {
+    const auto files = file_bytes_.find(owned->second->id());
+    used += owned->second->ledger().bytes() + (files != file_bytes_.end() ? files->second : 0);
+  }
   return used;
+}
+
+void Objects::set_file_bytes(const ObjectId& id, std::size_t bytes) {
+  const bool has_shrunk = std::exchange(file_bytes_[id], bytes) > bytes;
+  const Object* const object = find(id);
+  if (has_shrunk && object != nullptr) notify_if_room(object->membership().founder(), true);
+}
+
+std::vector<ObjectId> Objects::starved() const {
+  std::vector<ObjectId> ids;
+  for (const auto& [founder, starved] : starved_)
+    ids.insert(ids.end(), starved.objects.begin(), starved.objects.end());
+  return ids;
 }
 
 Allowance Objects::allowance_for(const std::string& url) const {
@@ -103,7 +119,17 @@ Allowance Objects::allowance_for(const std::string& url) const {
 }
 
 bool Objects::has_room(const std::string& url, std::size_t bytes, const PublicKey& source) {
-  if (bytes <= allowance_for(url).control) return true;
+  return report_if_full(bytes <= allowance_for(url).control, url, source);
+}
+
+bool Objects::has_room_for_file(const std::string& url, std::size_t bytes,
+                                const PublicKey& source) {
+  const std::size_t for_edits = context_.options.quota_bytes / tuning::kQuotaShareForEdits;
+  return report_if_full(bytes + for_edits <= allowance_for(url).content, url, source);
+}
+
+bool Objects::report_if_full(bool fits, const std::string& url, const PublicKey& source) {
+  if (fits) return true;
   report(url, source, quota_error(owner_of(url).value()));
   note_starved(url);
   return false;
@@ -118,14 +144,16 @@ void Objects::note_starved(const std::string& url) {
   if (starved.objects.size() < tuning::kItemsMax)
     starved.objects.insert(object_id(context_.crypto, url));
   starved.bytes = std::max(starved.bytes, bytes_of(founder));
+  for (const auto& observer : starved_observers_) observer(object_id(context_.crypto, url));
 }
 
-void Objects::notify_if_room(const PublicKey& founder) {
+void Objects::notify_if_room(const PublicKey& founder, bool may_have_pruned) {
   const auto found = starved_.find(founder);
   if (found == starved_.end()) return;
   const std::size_t used = bytes_of(founder);
   // Only a checkpoint or a deletion frees space, and other entries may have come before it.
-  const bool freed = used < std::max(found->second.bytes, context_.options.quota_bytes);
+  const bool freed =
+      used < found->second.bytes || (may_have_pruned && used < context_.options.quota_bytes);
   if (!freed) return;
   context_.warnings.clear({"quota", identity_of(founder)});
   const auto starved = starved_.extract(found);

@@ -35,6 +35,8 @@ class Objects {
   const std::map<ObjectId, std::string>& wanted() const { return wanted_; }
   /// Whether this peer has founded the object at `url`, is or was its member, or wants it.
   bool is_involved_in(const std::string& url) const;
+  /// Whether this peer stores the objects of `owner` as a relay.
+  bool relays(const PublicKey& owner) const;
   /// Whether control entries for `url` are accepted.
   bool accepts(const std::string& url) const;
   /// Whether this peer takes in and passes on the object's data, as a member or as a relay.
@@ -44,6 +46,16 @@ class Objects {
 
   /// Whether a relay's quota has room for an entry of this size. If not, it logs that.
   bool has_room(const std::string& url, std::size_t bytes, const PublicKey& source);
+  /// The same for the content of a file, which leaves a part of the quota for edits.
+  bool has_room_for_file(const std::string& url, std::size_t bytes, const PublicKey& source);
+  /// Sets what an object's files take of the quota.
+  void set_file_bytes(const ObjectId& id, std::size_t bytes);
+  /// The objects that lack content because of the quota.
+  std::vector<ObjectId> starved() const;
+  /// Reports an object each time that its content exceeds the quota.
+  void on_starved(std::function<void(const ObjectId&)> observer) {
+    starved_observers_.push_back(std::move(observer));
+  }
   /// Reports each object whose entries exceeded the quota, once space has been freed.
   void on_room(std::function<void(const ObjectId&)> observer) {
     room_observers_.push_back(std::move(observer));
@@ -61,11 +73,12 @@ class Objects {
 
  private:
   void load_after(const std::string& after, Done<> done);
-  bool relays(const PublicKey& owner) const;
   std::size_t bytes_of(const PublicKey& founder) const;
   Allowance allowance_for(const std::string& url) const;
   void note_starved(const std::string& url);
-  void notify_if_room(const PublicKey& founder);
+  bool report_if_full(bool fits, const std::string& url, const PublicKey& source);
+  /// With `may_have_pruned`, it is enough that the quota is not used up.
+  void notify_if_room(const PublicKey& founder, bool may_have_pruned);
 
   /// The objects of one founder that lack entries because of the quota.
   struct Starved {
@@ -80,7 +93,9 @@ class Objects {
   std::map<ObjectId, std::string> wanted_;
   std::vector<Object::Observer> observers_;
   std::map<PublicKey, Starved> starved_;
+  std::map<ObjectId, std::size_t> file_bytes_;
   std::vector<std::function<void(const ObjectId&)>> room_observers_;
+  std::vector<std::function<void(const ObjectId&)>> starved_observers_;
   std::uint64_t received_ = 0;
   std::uint64_t rejected_ = 0;
   CallbackScope scope_;

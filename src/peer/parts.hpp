@@ -4,11 +4,15 @@
 #include <vector>
 
 #include "peer/fetcher.hpp"
+#include "peer/files/file_fetcher.hpp"
 #include "peer/gossip/downloads.hpp"
 #include "peer/gossip/feed_carrier.hpp"
 #include "peer/network/address_book.hpp"
+#include "peer/network/full_relays.hpp"
+#include "peer/network/invitation_inbox.hpp"
 #include "peer/network/joiner.hpp"
 #include "peer/network/ticket_office.hpp"
+#include "peer/recovery/recovery.hpp"
 
 namespace syncline::peer {
 
@@ -28,6 +32,11 @@ struct Parts {
   Fetcher& fetcher;
   TicketOffice& tickets;
   Joiner& joiner;
+  InvitationInbox& invitations;
+  const FullRelays& full_relays;
+  Recovery& recovery;
+  FileCatalog& files;
+  FileFetcher& file_fetcher;
   /// The addresses at which other peers can reach this one.
   const std::vector<ssb::Address>& addresses;
 };

@@ -5,6 +5,8 @@
 
 #include "base/log.hpp"
 #include "peer/commands.hpp"
+#include "peer/files/file_gossip.hpp"
+#include "peer/files/part_server.hpp"
 #include "peer/gateway.hpp"
 #include "peer/gossip/log_gossip.hpp"
 #include "peer/gossip/set_gossip.hpp"
@@ -36,7 +38,11 @@ struct Peer::Impl {
               .network_key = options.network_key,
               .accept = [this](const PublicKey& key) { return accepts(key); },
               .accept_guest =
-                  [this](const PublicKey& key) { return reception.accepts_guest(key); }}) {}
+                  [this](const PublicKey& key) { return reception.accepts_guest(key); }}) {
+    context.sent_if_unsent = [this](const Object& object) {
+      return receipts.sent_if_unsent(object);
+    };
+  }
 
   bool accepts(const PublicKey& key);
   std::optional<Duration> ask_for(const std::string& url);
@@ -55,10 +61,15 @@ struct Peer::Impl {
   Twins twins{context, links};
   SetGossip sets{context, objects, links};
   LogGossip logs{context, objects, links, node};
-  Receipts receipts{context, objects, links};
+  FileCatalog files{context, objects};
+  FileFetcher file_fetcher{context, objects, links, files};
+  FileGossip file_gossip{context, objects, links, files, file_fetcher};
+  PartServer part_server{objects, links, files, file_fetcher};
+  FullRelays full_relays{context, objects, links};
+  Receipts receipts{context, objects, settings, links, files};
   AddressBook address_book{
       context, objects, settings, links, node, addresses, keys_of(options.connect)};
-  Ephemeral ephemeral{context, objects, links};
+  Ephemeral ephemeral{context, objects, links, files};
   OwnFeed own_feed{context, node, classic, dialer};
   FeedCarrier carrier{context, objects, classic, own_feed, receipts};
   Fetcher fetcher{context,
@@ -73,13 +84,19 @@ struct Peer::Impl {
                        }}};
   TicketOffice tickets{context, objects, settings, node};
   Joiner joiner{context, node};
-  const Parts parts{context, objects,      settings,         node,     classic,  links,
-                    dialer,  address_book, sets.downloads(), receipts, own_feed, carrier,
-                    fetcher, tickets,      joiner,           addresses};
+  InvitationInbox invitations{
+      context, objects, settings,
+      links,   fetcher, [this](const std::string& url) { return joiner.is_joining(url); }};
+  Recovery recovery{context, objects, settings, {links, node, dialer}, fetcher, receipts};
+  const Parts parts{context, objects,      settings,         node,        classic,     links,
+                    dialer,  address_book, sets.downloads(), receipts,    own_feed,    carrier,
+                    fetcher, tickets,      joiner,           invitations, full_relays, recovery,
+                    files,   file_fetcher, addresses};
   Commands commands{parts};
-  Gateway gateway{context, objects, fetcher,
-                  [this](const std::string& method, const Value& parameters,
-                         const Done<Value>& done) { commands.execute(method, parameters, done); }};
+  Gateway gateway{
+      parts, [this](const std::string& method, const Value& parameters, const Done<Value>& done) {
+        commands.execute(method, parameters, done);
+      }};
   RoomStorage room_storage{context, objects,
                            [this](const Object& object) { ephemeral.on_room_opened(object); }};
 };
@@ -108,7 +125,8 @@ Result<void> Peer::Impl::go_online() {
   if (!options.gossip.empty()) {
     SYNCLINE_TRY_ASSIGN(address, address_book.listen(options.gossip));
     listening = address;
-    if (address.host == "0.0.0.0" || address.host == "::")
+    addresses = options.announce;
+    if (addresses.empty() && (address.host == "0.0.0.0" || address.host == "::"))
       for (const std::string& host : options.hosts)
         addresses.push_back({host, address.port, address.key});
     if (addresses.empty()) addresses.push_back(address);
@@ -146,7 +164,9 @@ void Peer::start(table::RoomTable& rooms, Done<> done) {
   const auto load_objects = then([&peer, go_online] {
     peer.receipts.load([&peer, go_online] { peer.objects.load(go_online); });
   });
-  peer.settings.load(then([&peer, load_objects] { peer.classic.load(load_objects); }));
+  const auto load_files = then([&peer, load_objects] { peer.files.load(load_objects); });
+  const auto load_tickets = then([&peer, load_files] { peer.tickets.load(load_files); });
+  peer.settings.load(then([&peer, load_tickets] { peer.classic.load(load_tickets); }));
 }
 
 storage::Storage& Peer::storage() { return impl_->room_storage; }
@@ -154,6 +174,7 @@ room::Replicator& Peer::replicator() { return impl_->ephemeral; }
 const ssb::KeyPair& Peer::keys() const { return impl_->context.keys; }
 Value Peer::status() const { return describe_peer(impl_->parts); }
 Objects& Peer::objects() { return impl_->objects; }
+const FileCatalog& Peer::files() const { return impl_->files; }
 Links& Peer::links() { return impl_->links; }
 ssb::Node& Peer::node() { return impl_->node; }
 

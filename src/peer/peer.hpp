@@ -20,6 +20,7 @@ class Replicator;
 
 namespace syncline::peer {
 
+class FileCatalog;
 class Links;
 class Objects;
 
@@ -30,6 +31,8 @@ struct Options {
   std::string gossip = {};
   /// If `gossip` is a wildcard, the hosts under which other machines reach this one.
   std::vector<std::string> hosts = {};
+  /// If not empty, the addresses that tickets and other members get in place of those.
+  std::vector<ssb::Address> announce = {};
   std::vector<ssb::Address> connect = {};
   std::vector<ssb::Address> pubs = {};
   /// Null: the local network is not searched.
@@ -59,6 +62,7 @@ class Peer {
 
   // For demonstrations, benchmarks and tests.
   Objects& objects();
+  const FileCatalog& files() const;
   Links& links();
   ssb::Node& node();
 

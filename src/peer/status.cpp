@@ -1,5 +1,6 @@
 #include "peer/status.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "ssb/keys.hpp"
@@ -14,33 +15,57 @@ Value describe_object(const Object& object, const Parts& peer) {
   if (object.role() == Role::kNone && peer.objects.replicates(object)) role = "relay";
   if (membership.is_former(self)) role = "revoked";
   if (object.damaged()) role = "damaged";
-  Value::Object members;
-  for (const auto& [member, its_role] : membership.members())
-    members.emplace_back(identity_of(member), name(its_role));
+  if (membership.deleted()) role = "deleted";
+  const ObjectFiles& files = peer.files.of(object.id());
   const Ledger& ledger = object.ledger();
   return Value::object({{"url", object.url()},
                         {"role", role},
-                        {"members", std::move(members)},
+                        {"members", describe_members(membership)},
                         {"keys", membership.key_count()},
                         {"logs", ledger.logs().size()},
                         {"entries", ledger.data_entries()},
                         {"missing", ledger.missing().size()},
                         {"bytes", ledger.bytes()},
+                        {"files", files.count},
+                        {"file_bytes", files.bytes},
                         {"unsent", peer.receipts.count_unsent(object)},
                         {"rejected_edits", object.undone_edits()}});
 }
 
-Value describe_downloads(const Downloads& downloads) {
+Value describe_downloads(const Parts& peer) {
   Value::Array all;
-  for (const auto& [hash, download] : downloads.all())
+  for (const FileName& name : peer.file_fetcher.downloads()) {
+    const File& file = *peer.files.find(name);
+    const std::uint64_t bytes = std::min(file.entry.size, file.stored_parts * bus::kFilePartBytes);
+    all.push_back(Value::object({{"url", peer.objects.find(name.object)->url()},
+                                 {"bytes", bytes},
+                                 {"size", file.entry.size},
+                                 {"file", to_text(name.file)}}));
+  }
+  for (const auto& [hash, download] : peer.downloads.all())
     all.push_back(Value::object(
         {{"url", download.url}, {"bytes", download.received.size()}, {"size", download.size}}));
   return Value(std::move(all));
 }
 
-Value describe_warnings(const Warnings& warnings) {
+Value describe_invitations(const InvitationInbox& invitations) {
   Value::Array all;
-  for (const auto& [key, message] : warnings.all())
+  for (const auto& [url, invitation] : invitations.all())
+    all.push_back(Value::object(
+        {{"url", url}, {"role", name(invitation.role)}, {"by", identity_of(invitation.by)}}));
+  return Value(std::move(all));
+}
+
+Value describe_warnings(const Parts& peer) {
+  Value::Array all;
+  for (const auto& [id, object] : peer.objects.all())
+    if (object->membership().deleted() && !object->membership().erased())
+      all.push_back(Value::object(
+          {{"kind", "deleted"},
+           {"message", object->url() + " was deleted while this peer had unsent changes; save "
+                                       "them with `syncline export`, and drop the copy with "
+                                       "`syncline delete`"}}));
+  for (const auto& [key, message] : peer.context.warnings.all())
     all.push_back(Value::object({{"kind", key.first}, {"message", message}}));
   return Value(std::move(all));
 }
@@ -70,7 +95,7 @@ Value describe_peer(const Parts& peer) {
   Value::Array forks;
   for (const auto& [url, object] : by_url) {
     const Membership& membership = object->membership();
-    if (membership.deleted() || (object->ready() && !membership.created())) continue;
+    if (membership.erased() || (object->ready() && !membership.created())) continue;
     objects.push_back(describe_object(*object, peer));
     for (const auto& [log, sequence] : membership.forks())
       forks.push_back(Value::object({{"url", url},
@@ -84,8 +109,9 @@ Value describe_peer(const Parts& peer) {
        {"connections", std::move(connections)},
        {"objects", std::move(objects)},
        {"forks", std::move(forks)},
-       {"downloads", describe_downloads(peer.downloads)},
-       {"warnings", describe_warnings(peer.context.warnings)},
+       {"downloads", describe_downloads(peer)},
+       {"invitations", describe_invitations(peer.invitations)},
+       {"warnings", describe_warnings(peer)},
        {"entries_received", peer.objects.received()},
        {"rejected", peer.objects.rejected()}});
 }

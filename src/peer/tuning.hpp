@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 
 #include "base/executor.hpp"
 
@@ -51,6 +52,29 @@ inline constexpr Duration kReloadDelay = std::chrono::seconds(1);
 /// The default for the bytes that a relay stores per owner. Past it, entries are rejected. Entries
 /// that change members or allow pruning may use as much again.
 inline constexpr std::size_t kQuotaBytes = std::size_t{256} << 20;
+
+/// Files leave this part of a quota for edits.
+inline constexpr std::size_t kQuotaShareForEdits = 16;
+/// While a relay is full, an owner looks this long after a change whether a checkpoint frees space.
+inline constexpr Duration kShrinkPause = std::chrono::seconds(1);
+inline constexpr Duration kShrinkPausePerMib = std::chrono::milliseconds(100);
+/// It makes one that frees at least this part of the object, and these bytes.
+inline constexpr std::size_t kShrinkShare = 10;
+inline constexpr std::size_t kShrinkBytes = 1024;
+
+// Files.
+
+/// An entry for a larger file, or with a larger secret, is malformed.
+inline constexpr std::uint64_t kFileBytesMax = std::uint64_t{1} << 40;
+inline constexpr std::size_t kFileSecretBytesMax = 512;
+/// The files that are downloaded at once. Those that clients wait for may double that.
+inline constexpr std::size_t kFileDownloadsMax = 4;
+/// The parts of one download that are requested and not durable yet. They bound its memory.
+inline constexpr std::uint64_t kFilePartsInFlight = 4;
+/// The open requests of one neighbour for parts. Further ones are ignored.
+inline constexpr std::size_t kWantedPartsMax = 256;
+/// The files in one message about changes.
+inline constexpr std::size_t kFileNewsMax = 256;
 
 // Lost edits.
 
@@ -149,8 +173,10 @@ inline constexpr Duration kRelayPatience = std::chrono::seconds(5);
 inline constexpr Duration kJoinTimeout = std::chrono::seconds(10);
 /// The requests to join that a relay passes on at once. Past it: 503 "busy".
 inline constexpr std::size_t kForwardedJoinsMax = 256;
-/// The tickets that an owner remembers. Past it, the oldest becomes invalid.
-inline constexpr std::size_t kTicketsMax = 1000;
+/// The tickets that an owner remembers. Past it, the oldest spent one is forgotten, or else 413.
+inline constexpr std::size_t kTicketsMax = 10'000;
+/// The invitations that no client has answered. Further ones are not announced.
+inline constexpr std::size_t kInvitationsMax = 10'000;
 /// A ticket with more text or addresses is malformed.
 inline constexpr std::size_t kTicketBytesMax = 16'384;
 inline constexpr std::size_t kTicketAddressesMax = 16;

@@ -4,6 +4,7 @@
 // updates of other hosts to Writes::apply_remote().
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <vector>
@@ -17,8 +18,15 @@ namespace syncline::room {
 /// Its methods are called inside a room's turn, and must not call the room.
 class Replicator {
  public:
+  struct FileTotals {
+    std::uint64_t files = 0;
+    std::uint64_t bytes = 0;
+  };
+
   virtual ~Replicator() = default;
   virtual bool replicates(const std::string& url) const = 0;
+  /// The replicator also answers the requests for an object's files.
+  virtual FileTotals file_totals(const std::string& url) const = 0;
   /// Reports the awareness states that local sessions have changed or removed.
   virtual void on_presence(const std::string& url, std::span<const crdt::PresenceState> states) = 0;
   virtual void on_event(const std::string& url, const bus::Event& event) = 0;

@@ -311,12 +311,10 @@ void Syncer::send_request(const bus::Body& body) {
 }
 
 void Syncer::request_file(bus::File request, Requests::Done done) {
-  std::optional<Error> error;
-  if (down_) error = hopeless() != nullptr ? *down_ : offline_for_files(*down_);
-  if (request.url.starts_with("peer://"))
-    error = Error(Code::kMalformed, "unsupported",
-                  request.url + " cannot have files: only a durable object at a hub can");
-  if (error) return later([done = std::move(done), error = *error] { done(error); });
+  if (down_)
+    return later(
+        [done = std::move(done),
+         error = hopeless() != nullptr ? *down_ : offline_for_files(*down_)] { done(error); });
   const std::string url = request.url;
   once_shared(url, [this, request = std::move(request),
                     done = std::move(done)](const Result<void>& shared) {

@@ -10,6 +10,8 @@
 #include "adapters/os/system.hpp"
 #include "adapters/sodium/sodium_crypto.hpp"
 #include "base/log.hpp"
+#include "encoding/base64.hpp"
+#include "encoding/json.hpp"
 #include "peer/peer.hpp"
 #include "ssb/keys.hpp"
 
@@ -73,16 +75,34 @@ std::vector<ssb::Address> parse_addresses(const std::vector<std::string>& texts)
   return addresses;
 }
 
+/// Returns addresses without a key.
+std::vector<ssb::Address> parse_endpoints(const std::vector<std::string>& endpoints) {
+  const std::string no_key = "~shs:" + encoding::to_base64(ssb::PublicKey());
+  std::vector<ssb::Address> addresses;
+  for (const std::string& endpoint : endpoints) {
+    const Result<ssb::Address> address = ssb::parse_address(("net:" + endpoint).append(no_key));
+    if (!address.ok() || endpoint.find_first_of("~;") != std::string::npos)
+      throw Error(Code::kMalformed, "invalid address to announce " +
+                                        encoding::write_json_short(endpoint) +
+                                        ": expected HOST:PORT");
+    addresses.push_back(*address);
+  }
+  return addresses;
+}
+
 peer::Options core_options(const PeerSetup& setup, ssb::Crypto& crypto) {
   const PeerOptions& given = setup.options;
   if (!given.allow.empty() && !given.relay)
     throw Error(Code::kMalformed, "allow lists the owners that a relay serves: also set relay");
+  if (!given.announce.empty() && given.gossip.empty() && !given.lan)
+    throw Error(Code::kMalformed, "announce names where others reach gossip: also set gossip");
   constexpr std::size_t kMibMax = std::numeric_limits<std::size_t>::max() >> 22;
   peer::Options options{
       .network_key = given.network.empty() ? peer::default_network(crypto)
                                            : ssb::parse_network_key(given.network).take_or_throw(),
       .gossip = given.gossip.empty() && given.lan ? "0.0.0.0:0" : given.gossip,
       .hosts = interface_hosts(),
+      .announce = parse_endpoints(given.announce),
       .connect = parse_addresses(given.connect),
       .pubs = parse_addresses(given.pub),
       .store = {.relay = given.relay, .quota_bytes = std::min(given.quota_mib, kMibMax) << 20}};
@@ -92,6 +112,7 @@ peer::Options core_options(const PeerSetup& setup, ssb::Crypto& crypto) {
     options.store.checkpoint_entries = options.store.checkpoint_bytes = ~std::size_t{0};
   if (given.lan) options.lan = adapters::make_udp_broadcast(setup.runtime.executor());
   options.keys = load_or_make_keys(crypto, setup.directory);
+  for (ssb::Address& address : options.announce) address.key = options.keys.public_key;
   return options;
 }
 

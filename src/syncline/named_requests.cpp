@@ -62,6 +62,14 @@ Value result_of(const std::vector<TicketStatus>& tickets) {
                    {"used_by", ticket.used_by}});
   return all;
 }
+Value result_of(const std::map<std::string, PeerRole>& roles) {
+  Value::Object members;
+  for (const auto& [identity, role] : roles) members.emplace_back(identity, result_of(role));
+  return members;
+}
+Value result_of(const FoundedObject& founded) {
+  return {{"url", founded.url}, {"code", founded.code}, {"founder", founded.founder}};
+}
 Value result_of(const PeerStatus& status) {
   Value::Array connections;
   for (const PeerStatus::Connection& one : status.connections)
@@ -69,12 +77,9 @@ Value result_of(const PeerStatus& status) {
         {{"identity", one.identity}, {"endpoint", one.endpoint}, {"kind", one.kind}});
   Value::Array objects;
   for (const PeerStatus::Object& one : status.objects) {
-    Value::Object members;
-    for (const auto& [identity, role] : one.members)
-      members.emplace_back(identity, result_of(role));
     objects.push_back({{"url", one.url},
                        {"role", result_of(one.role)},
-                       {"members", std::move(members)},
+                       {"members", result_of(one.members)},
                        {"unsent", one.unsent},
                        {"rejected_edits", one.rejected_edits}});
   }
@@ -308,6 +313,27 @@ constexpr Request kRequests[] = {
      [](C c) {
        return run(PeerCommands(c.syncer).set_role(c.given.url(), c.given.text("identity"),
                                                   role_of(c.given)));
+     }},
+    {"found", R"({"path": null, "initial": null, "owners": [], "code": null})",
+     [](C c) {
+       return run(PeerCommands(c.syncer).found(
+           c.given.text("path"), initial_of(c.given),
+           {.owners = c.given.texts("owners"), .code = c.given.optional_text("code")}));
+     }},
+    {"recover",
+     R"({"url": null, "code": null, "remove": [], "owners": [], "delete": false, "force": false})",
+     [](C c) {
+       return run(PeerCommands(c.syncer).recover(c.given.url(), c.given.text("code"),
+                                                 {.remove = c.given.texts("remove"),
+                                                  .owners = c.given.texts("owners"),
+                                                  .delete_object = c.given.flag("delete"),
+                                                  .force = c.given.flag("force")}));
+     }},
+    {"shared_url", kUrlOnly,
+     [](C c) { return run(PeerCommands(c.syncer).shared_url(c.given.url())); }},
+    {"drop_copy", R"({"url": null, "force": false})",
+     [](C c) {
+       return run(PeerCommands(c.syncer).drop_copy(c.given.url(), {c.given.flag("force")}));
      }},
     {"ticket", R"({"url": null, "role": "reader", "expires_in": null})", ticket},
     {"tickets", kUrlOnly,

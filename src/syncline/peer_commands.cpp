@@ -25,6 +25,13 @@ T field_or_default(const Value& object, std::string_view name) {
   return value == nullptr || value->is_null() ? T() : value->as<T>();
 }
 
+std::map<std::string, PeerRole> peer_members_from(const Value& listed) {
+  std::map<std::string, PeerRole> members;
+  for (const auto& [identity, role] : listed.members())
+    members.emplace(identity, peer_role_from(role));
+  return members;
+}
+
 PeerStatus peer_status_from(const Value& about) {
   PeerStatus status{.identity = about["identity"].string(),
                     .address = field_or_default<std::string>(about, "address")};
@@ -35,10 +42,9 @@ PeerStatus peer_status_from(const Value& about) {
     PeerStatus::Object object{
         .url = one["url"].string(),
         .role = peer_role_from(one["role"]),
+        .members = peer_members_from(one["members"]),
         .unsent = field_or_default<std::uint64_t>(one, "unsent"),
         .rejected_edits = field_or_default<std::uint64_t>(one, "rejected_edits")};
-    for (const auto& [identity, role] : one["members"].members())
-      object.members.emplace(identity, peer_role_from(role));
     status.objects.push_back(std::move(object));
   }
   for (const Value& one : field_or_default<std::vector<Value>>(about, "downloads"))
@@ -97,6 +103,16 @@ Pending<T> PeerCommands::call(const char* method, Value parameters, Read read) c
   });
 }
 
+Pending<Unit> PeerCommands::call_after_flush(const char* method, const Value& parameters) const {
+  return ask<Unit>(syncer_->impl_->runtime, [&](auto done) {
+    sync::Syncer* const core = syncer_->impl_->syncer.get();
+    core->flush([core, method, parameters, done](const Result<void>& flushed) {
+      if (!flushed.ok()) return done(flushed.error());
+      core->execute(kPeerCommands, method, parameters, reading<Unit>(ignore_answer, done));
+    });
+  });
+}
+
 Pending<PeerStatus> PeerCommands::status() const {
   return call<PeerStatus>("status", {}, peer_status_from);
 }
@@ -107,6 +123,38 @@ Pending<Unit> PeerCommands::set_role(const std::string& url, const std::string& 
       "invite",
       Value::object({{"url", url}, {"identity", identity}, {"role", peer_role_name(role)}}),
       ignore_answer);
+}
+
+Pending<FoundedObject> PeerCommands::found(const std::string& path, Value initial,
+                                           FoundOptions options) const {
+  Value parameters =
+      Value::object({{"path", path}, {"data", std::move(initial)}, {"owners", options.owners}});
+  if (!options.code.empty()) parameters.set("code", std::move(options.code));
+  return call<FoundedObject>("found", std::move(parameters), [](const Value& answer) {
+    return FoundedObject{answer["url"].string(), answer["code"].string(),
+                         answer["founder"].string()};
+  });
+}
+
+Pending<std::map<std::string, PeerRole>> PeerCommands::recover(const std::string& url,
+                                                               const std::string& code,
+                                                               RecoverOptions options) const {
+  return call<std::map<std::string, PeerRole>>("recover",
+                                               Value::object({{"url", url},
+                                                              {"code", code},
+                                                              {"remove", std::move(options.remove)},
+                                                              {"owners", std::move(options.owners)},
+                                                              {"delete", options.delete_object},
+                                                              {"force", options.force}}),
+                                               peer_members_from);
+}
+
+Pending<std::string> PeerCommands::shared_url(const std::string& url) const {
+  return call<std::string>("shared_url", Value::object({{"url", url}}), answer_text);
+}
+
+Pending<Unit> PeerCommands::drop_copy(const std::string& url, DropOptions options) const {
+  return call_after_flush("drop_copy", Value::object({{"url", url}, {"force", options.force}}));
 }
 
 Pending<std::string> PeerCommands::ticket(const std::string& url, TicketOptions options) const {
@@ -129,15 +177,9 @@ Pending<std::string> PeerCommands::join(const std::string& ticket) const {
 
 Pending<Unit> PeerCommands::wait_until_sent(const std::string& url,
                                             std::chrono::milliseconds timeout) const {
-  const Value parameters =
-      Value::object({{"url", url}, {"timeout", std::chrono::duration<double>(timeout).count()}});
-  return ask<Unit>(syncer_->impl_->runtime, [&](auto done) {
-    sync::Syncer* const core = syncer_->impl_->syncer.get();
-    core->flush([core, parameters, done](const Result<void>& flushed) {
-      if (!flushed.ok()) return done(flushed.error());
-      core->execute(kPeerCommands, "wait", parameters, reading<Unit>(ignore_answer, done));
-    });
-  });
+  return call_after_flush(
+      "wait",
+      Value::object({{"url", url}, {"timeout", std::chrono::duration<double>(timeout).count()}}));
 }
 
 Pending<Value> PeerCommands::rejected_edits(const std::string& url) const {

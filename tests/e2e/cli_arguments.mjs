@@ -7,7 +7,7 @@ import test from "node:test";
 import { run, temporaryDirectory } from "./support.mjs";
 
 const COMMANDS = ["hub", "token", "demo", "create", "get", "set", "delete", "watch", "ls", "info", "compact", "log", "revert", "name", "export", "import", "parked", "invite", "kick",
-  "access", "transfer", "accept", "decline", "execute", "event", "policy", "engine", "bench", "peer", "peers", "join", "feed"];
+  "access", "transfer", "accept", "decline", "execute", "event", "policy", "engine", "bench", "peer", "peers", "join", "found", "recover", "drop", "feed"];
 // Nothing listens there: whoever connects gets status 1 instead of 2.
 const nowhere = { SYNCLINE_HUB: "ws://127.0.0.1:1" };
 

@@ -11,6 +11,7 @@
 #include "base/log.hpp"
 #include "crdt/doc.hpp"
 #include "host/loopback_connector.hpp"
+#include "peer/files/file_catalog.hpp"
 #include "peer/network/links.hpp"
 #include "peer/peer.hpp"
 #include "room/write/edits.hpp"
@@ -67,8 +68,12 @@ class SimulatedPeer {
           connector(self.node, host) {
       core.start(host.rooms(), [this, &self](const Result<void>& started) {
         started.or_throw();
-        client.emplace(self.node, self.node, self.node.random(), connector,
-                       sync::Syncer::Options{.link = {.url = "loopback:", .identity = kLocalUser}});
+        client.emplace(
+            self.node, self.node, self.node.random(), connector,
+            sync::Syncer::Options{.link = {.url = "loopback:", .identity = kLocalUser},
+                                  .hooks = {.on_invitation = [this](const bus::Invitation& one) {
+                                    invitations.push_back(one);
+                                  }}});
       });
     }
 
@@ -77,6 +82,7 @@ class SimulatedPeer {
     peer::Peer core;
     host::Host host;
     host::LoopbackConnector connector;
+    std::vector<bus::Invitation> invitations;
     std::optional<sync::Syncer> client;
     /// For the test's use; it ends with the process.
     std::optional<DataObject> copy;
@@ -110,6 +116,7 @@ class SimulatedPeer {
           *this, peer::Options{.keys = keys,
                                .network_key = network_key,
                                .gossip = listens ? address().endpoint() : "",
+                               .announce = announce,
                                .connect = connect,
                                .pubs = pubs,
                                .store = store});
@@ -171,6 +178,49 @@ class SimulatedPeer {
                       }).take_or_throw());
   }
 
+  /// Returns the file's ID.
+  Result<std::string> upload(const std::string& url, const Bytes& content) {
+    const Result<Value> file = request<Value>([&](sync::Syncer& syncer, auto done) {
+      sync::Transfer upload{.url = url, .type = "image/png", .size = content.size()};
+      upload.read = [content, at = std::size_t{0}](std::size_t count) mutable -> Result<Bytes> {
+        const ByteView part = ByteView(content).subspan(at, std::min(count, content.size() - at));
+        at += part.size();
+        return Bytes(part.begin(), part.end());
+      };
+      upload.done = done;
+      syncer.transfers().start(std::move(upload));
+    });
+    return file.ok() ? sync::file_id(*file) : file.error();
+  }
+  Result<Bytes> download(const std::string& url, const std::string& file) {
+    const auto content = std::make_shared<Bytes>();
+    SYNCLINE_TRY(request<Value>([&](sync::Syncer& syncer, auto done) {
+      sync::Transfer download{.url = url, .file = file};
+      download.write = [content](ByteView part) -> Result<void> {
+        content->insert(content->end(), part.begin(), part.end());
+        return {};
+      };
+      download.done = done;
+      syncer.transfers().start(std::move(download));
+    }));
+    return *content;
+  }
+  Result<void> remove_file(const std::string& url, const std::string& file) {
+    return request<void>(
+        [&](sync::Syncer& syncer, auto done) { syncer.transfers().remove(url, file, done); });
+  }
+  /// Null if this peer has no entry for it.
+  const peer::File* file(const std::string& url, const std::string& id) const {
+    return process->core.files().find({peer::object_id(*crypto, url), *peer::parse_file_id(id)});
+  }
+  bool holds(const std::string& url, const std::string& id) const {
+    return file(url, id) != nullptr && file(url, id)->is_held;
+  }
+  /// The parts of files on the disk.
+  std::size_t stored_parts() const {
+    return disk.durable().list("~files/part/**", "", 1000).size();
+  }
+
   /// The object's line in the status.
   Value status_of(const std::string& url) const {
     const Value status = process->core.status();
@@ -213,6 +263,7 @@ class SimulatedPeer {
   ssb::Key network_key{1};
   bool listens = true;
   std::uint16_t port = 8008;
+  std::vector<ssb::Address> announce;
   std::vector<ssb::Address> connect;
   std::vector<ssb::Address> pubs;
   peer::StoreOptions store;

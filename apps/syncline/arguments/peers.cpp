@@ -25,6 +25,8 @@ void add_peer(CommandLine& line) {
                  "Web origin that may connect, in addition to loopback; repeatable");
   sub.add_option("--gossip", to.gossip, "Address for other peers; port 0 picks a free port [none]")
       ->type_name("ADDRESS:PORT");
+  add_repeatable(sub, "--announce", to.announce, "HOST:PORT",
+                 "Where others reach --gossip, as behind a forwarded port; repeatable");
   add_repeatable(sub, "--connect", to.connect, "ADDRESS",
                  "Peer or relay to stay connected to, net:HOST:PORT~shs:KEY; repeatable");
   add_repeatable(sub, "--pub", to.pubs, "ADDRESS",
@@ -79,6 +81,46 @@ void add_join(CommandLine& line) {
   add_caller(sub, to.caller);
 }
 
+void add_found(CommandLine& line) {
+  auto [sub, to] = line.add<Found>(
+      "found", "Create a peer:// object whose founder is a recovery code",
+      R"(  syncline found notes --data '{"title":"Plan"}' --owner hyperty://peer/KEY)"
+      "\n  syncline found photos --code -");
+  sub.add_option("PATH", to.path, "The end of the object's URL")->type_name("")->required();
+  sub.add_option("--data", to.content, "Initial content; - reads standard input [{}]")
+      ->type_name("JSON");
+  add_repeatable(sub, "--owner", to.owners, "IDENTITY", "Owner besides this peer; repeatable");
+  sub.add_option("--code", to.code, "Reuse a recovery code; - reads standard input [a new one]")
+      ->type_name("CODE");
+  add_json(sub, to.json);
+  add_caller(sub, to.caller);
+}
+
+void add_recover(CommandLine& line) {
+  auto [sub, to] = line.add<Recover>(
+      "recover", "Remove a lost device and name owners, with a recovery code",
+      "  syncline recover peer://KEY/notes --remove hyperty://peer/LOST\n"
+      "  syncline recover peer://KEY/notes --owner hyperty://peer/NEW < code.txt");
+  sub.add_option("URL", to.object, "An object that `syncline found` has created")
+      ->type_name("")
+      ->required();
+  sub.add_option("--code", to.code, "The recovery code [read from standard input]")
+      ->type_name("CODE");
+  add_repeatable(sub, "--remove", to.remove, "IDENTITY", "Member to remove; repeatable");
+  add_repeatable(sub, "--owner", to.owners, "IDENTITY", "Peer to name an owner; repeatable");
+  sub.add_flag("--delete", to.deletes, "Delete the object for all members");
+  sub.add_flag("--force", to.force, "Go on although a relay is out of reach");
+  add_caller(sub, to.caller);
+}
+
+void add_drop(CommandLine& line) {
+  auto [sub, to] = line.add<Drop>("drop", "Delete only the local peer's copy of an object",
+                                  "  syncline drop peer://KEY/board");
+  sub.add_option("URL", to.object, "An object of another founder")->type_name("")->required();
+  sub.add_flag("--force", to.force, "Also drop changes that no other peer has");
+  add_caller(sub, to.caller);
+}
+
 void add_feed(CommandLine& line) {
   const std::string publishing = R"(  syncline feed publish '{"type":"post","text":"Hello"}')";
   const std::string reading = "  syncline feed read @KEY.ed25519";
@@ -111,6 +153,9 @@ void add_peer_commands(CommandLine& line) {
   add_peers(line);
   add_tickets(line);
   add_join(line);
+  add_found(line);
+  add_recover(line);
+  add_drop(line);
   add_feed(line);
 }
 

@@ -1,7 +1,8 @@
-// `demo --peers`: three peers in a line. An edit crosses, the line breaks and merges again, and a
-// forged entry is rejected.
+// `demo --peers`: three peers in a line. An edit crosses, the line breaks and merges again, a file
+// crosses, and a forged entry is rejected.
 #include <csignal>
 #include <mutex>
+#include <utility>
 
 #include "base/log.hpp"
 #include "demo/parts.hpp"
@@ -103,7 +104,22 @@ int run_peers_demo() {
   print_copy("Alice", at_alice);
   print_copy("Carol", at_carol);
 
-  print_step("5. A forged entry is rejected: Bob sends Carol one in Alice's name");
+  print_step("5. A file crosses the line: Alice attaches a map, and Carol downloads it");
+  const Value::Binary map(3'000'000, 'm');
+  const Value file = at_alice.upload(map, {.type = "image/png"}).get();
+  print("  Alice uploads " + file.to_json() + "\n");
+  std::uint64_t shown = 0;
+  const auto show = [&shown](const TransferProgress& progress) {
+    const std::uint64_t thirds = progress.bytes * 3 / progress.total;
+    if (std::exchange(shown, thirds) != thirds)
+      print("  Carol has " + std::to_string(progress.bytes) + " of " +
+            std::to_string(progress.total) + " bytes\n");
+  };
+  if (at_carol.download(file, {.on_progress = show}).get() != map)
+    throw Error(Code::kInternal, "the file has changed on its way");
+  print("  Each part was encrypted, and Carol has verified Alice's signature on it.\n");
+
+  print_step("6. A forged entry is rejected: Bob sends Carol one in Alice's name");
   send_forgery(bob, carol, url);
   wait_until("the forgery to be rejected", [&] { return !forgery.line().empty(); });
   print("  Carol logs: " + styled(Style::kYellow, forgery.line()) + "\n");

@@ -49,7 +49,8 @@ PeerOptions peer_options(const Arguments& given) {
           .relay = given.flag("relay"),
           .allow = given.texts("allow"),
           .quota_mib = static_cast<std::size_t>(given.count("quota_mib")),
-          .network = given.optional_text("network")};
+          .network = given.optional_text("network"),
+          .announce = given.texts("announce")};
 }
 
 std::string data_path(const Arguments& given) {

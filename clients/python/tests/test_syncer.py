@@ -280,6 +280,23 @@ def test_peers_share_an_object_through_a_ticket(tmp_path):
         assert syncline.DataObject.from_update(robot.peer.export_copy(url)) == area
 
 
+def test_a_recovery_code_removes_a_device_and_its_file_stays():
+    with (
+        syncline.Syncer(peer=syncline.PeerOptions(gossip="127.0.0.1:0")) as phone,
+        syncline.Syncer(peer=syncline.PeerOptions(connect=[phone.peer.status().address])) as laptop,
+    ):
+        notes = phone.peer.found("notes", {"title": "Plan"}, owners=[laptop.identity])
+        assert notes.code not in repr(notes)
+        photo = laptop.subscribe(notes.url).upload(b"a photo", type="image/png")
+        laptop.peer.wait_until_sent(notes.url)
+        laptop.peer.drop_copy(notes.url)
+        members = phone.peer.recover(notes.url, notes.code, remove=[laptop.identity])
+        assert members == {notes.founder: "owner", phone.identity: "owner"}
+        copy = phone.subscribe(notes.url)
+        assert (copy["title"], copy.download(photo)) == ("Plan", b"a photo")
+        assert phone.peer.shared_url("peer://self/a") == phone.create("peer://self/a").url
+
+
 def test_a_token_or_a_token_function_names_the_identity(tmp_path, url):
     key = base64.urlsafe_b64encode(os.urandom(32)).decode().rstrip("=")
     (keys := tmp_path / "key.json").write_text(json.dumps({"kty": "oct", "k": key}))

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "peer/object/undone_edits.hpp"
+
 namespace syncline::peer {
 namespace {
 
@@ -25,8 +27,18 @@ Sequence confirmed_length(const ReceiptLog::Confirmed& confirmed, const LogId& l
 
 }  // namespace
 
-Receipts::Receipts(Context& context, Objects& objects, Links& links)
-    : context_(context), objects_(objects), links_(links), log_(context) {
+Receipts::Receipts(Context& context, Objects& objects, const Settings& settings, Links& links,
+                   FileCatalog& files)
+    : context_(context),
+      objects_(objects),
+      settings_(settings),
+      links_(links),
+      files_(files),
+      log_(context) {
+  files.observe([this](const FileName& name, FileEvent event) {
+    if (event != FileEvent::kPart && waiters_.contains(name.object))
+      wake(*objects_.find(name.object));
+  });
   objects.observe([this](Object& object, const Change&) { on_changed(object); });
   links.watch({.on_open =
                    [this](const PublicKey& neighbour) {
@@ -47,7 +59,8 @@ Receipts::Receipts(Context& context, Objects& objects, Links& links)
 void Receipts::on_changed(Object& object) {
   if (!object.ready()) return;
   wake(object);
-  if (object.role() >= Role::kWriter) claim_soon(object.id());
+  if (object.role() >= Role::kWriter || settings_.founded.contains(object.url()))
+    claim_soon(object.id());
   for (const auto& [neighbour, claims] : claims_) answer(neighbour, object);
 }
 
@@ -59,7 +72,8 @@ Holding Receipts::unconfirmed(const Object& object) const {
   const ReceiptLog::Confirmed& confirmed = log_.of(object.id());
   Holding holding{object.id()};
   // The entries of a reader or a former member count only because an owner or a writer has them.
-  if (object.role() < Role::kWriter) return holding;
+  const bool acts_as_founder = settings_.founded.contains(object.url());
+  if (object.role() < (acts_as_founder ? Role::kReader : Role::kWriter)) return holding;
   for (const LogId& log : ledger.logs()) {
     const PublicKey* const author = membership.author_of(log);
     if (author != nullptr && *author == context_.self() && membership.stands(log.grant) &&
@@ -68,8 +82,9 @@ Holding Receipts::unconfirmed(const Object& object) const {
   }
   for (const Hash& hash : ledger.controls()) {
     const Entry& entry = *ledger.find(hash);
-    if (entry.as<Checkpoint>() == nullptr && membership.signer_of(entry) == context_.self() &&
-        !confirmed.controls.contains(hash))
+    const std::optional<PublicKey> signer = membership.signer_of(entry);
+    if (entry.as<Checkpoint>() == nullptr && !confirmed.controls.contains(hash) &&
+        (signer == context_.self() || (acts_as_founder && signer == membership.founder())))
       holding.controls.push_back(hash);
   }
   return holding;
@@ -77,10 +92,28 @@ Holding Receipts::unconfirmed(const Object& object) const {
 
 std::uint64_t Receipts::count_unsent(const Object& object) const {
   const Holding holding = unconfirmed(object);
-  std::uint64_t count = holding.controls.size();
+  std::uint64_t count = holding.controls.size() + files_.of(object.id()).unsent.size();
   for (const auto& [log, length] : holding.logs)
     count += length - confirmed_length(log_.of(object.id()), log);
   return count;
+}
+
+std::optional<std::map<LogId, Sequence>> Receipts::sent_if_unsent(const Object& object) const {
+  std::map<LogId, Sequence> sent;
+  for (const Position& last : unconfirmed(object).logs)
+    sent.emplace(last.log, confirmed_length(log_.of(object.id()), last.log));
+  const auto is_added = [&](const FileId& file) {
+    return !files_.find({object.id(), file})->entry.is_drop;
+  };
+  const bool has_unsent = !sent.empty() || count_undone_entries(object, context_.self()) > 0 ||
+                          std::ranges::any_of(files_.of(object.id()).unsent, is_added);
+  return has_unsent ? std::optional(sent) : std::nullopt;
+}
+
+void Receipts::waive(const Object& object) {
+  log_.add(unconfirmed(object));
+  for (const FileId& file : std::set(files_.of(object.id()).unsent))
+    files_.forget({object.id(), file});
 }
 
 void Receipts::claim_soon(const ObjectId& id) {
@@ -127,23 +160,30 @@ void Receipts::confirm(const Holding& holding) {
 void Receipts::when_sent(Object& object, Duration timeout, Done<> done) {
   object.when_stored([this, &object, timeout, done = std::move(done)](const Result<void>& stored) {
     if (!stored.ok()) return done(stored);
-    const auto waiter = waiters_.emplace(object.id(), Waiter{unconfirmed(object), done});
+    const std::set<FileId>& files = files_.of(object.id()).unsent;
+    const auto waiter = waiters_.emplace(
+        object.id(), Waiter{unconfirmed(object), {files.begin(), files.end()}, done});
     waiter->second.timeout = context_.executor.after(timeout, [this, &object, waiter] {
       waiters_.extract(waiter).mapped().done(
           Error(Code::kTimeout, "no other peer has stored all changes of " + object.url() +
                                     " yet, or confirmed it; one must be in reach, have room, and "
-                                    "be newer than version 0.2"));
+                                    "be newer than version 0.2, or 0.5 for files"));
     });
     claim(object, links_.neighbours());
     wake(object);
   });
 }
 
-std::optional<Result<void>> Receipts::outcome(const Object& object, const Holding& entries) const {
+std::optional<Result<void>> Receipts::outcome(const Object& object, Waiter& waiter) const {
   if (object.membership().deleted()) return Error(Code::kGone, object.url() + " was deleted");
   if (object.undone_edits() > 0)
     return Error(Code::kDenied, "rejected",
                  "edits of " + object.url() + " were rejected: `syncline parked URL` shows them");
+  const std::set<FileId>& unsent_files = files_.of(object.id()).unsent;
+  while (!waiter.files.empty() && !unsent_files.contains(waiter.files.back()))
+    waiter.files.pop_back();
+  if (!waiter.files.empty()) return std::nullopt;
+  const Holding& entries = waiter.entries;
   const Holding open = unconfirmed(object);
   const ReceiptLog::Confirmed& confirmed = log_.of(object.id());
   const auto waits_for_log = [&](const Position& at) {
@@ -159,7 +199,7 @@ std::optional<Result<void>> Receipts::outcome(const Object& object, const Holdin
 void Receipts::wake(const Object& object) {
   std::vector<std::pair<Done<>, Result<void>>> finished;
   for (auto [waiter, end] = waiters_.equal_range(object.id()); waiter != end;) {
-    const std::optional<Result<void>> result = outcome(object, waiter->second.entries);
+    const std::optional<Result<void>> result = outcome(object, waiter->second);
     if (result) finished.emplace_back(std::move(waiter->second.done), *result);
     waiter = result ? waiters_.erase(waiter) : std::next(waiter);
   }

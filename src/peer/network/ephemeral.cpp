@@ -7,10 +7,11 @@
 
 namespace syncline::peer {
 
-Ephemeral::Ephemeral(Context& context, Objects& objects, Links& links)
+Ephemeral::Ephemeral(Context& context, Objects& objects, Links& links, const FileCatalog& files)
     : context_(context),
       objects_(objects),
       links_(links),
+      files_(files),
       relays_(context, objects, links, [this](const PublicKey& sender, const Message& message) {
         heard_[sender] = context_.clock.now();
         repeat_later();

@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 
+#include "peer/files/file_catalog.hpp"
 #include "peer/network/sealed_channel.hpp"
 #include "room/replication.hpp"
 
@@ -13,12 +14,16 @@ namespace syncline::peer {
 /// Thread: the context's executor.
 class Ephemeral final : public room::Replicator {
  public:
-  Ephemeral(Context& context, Objects& objects, Links& links);
+  Ephemeral(Context& context, Objects& objects, Links& links, const FileCatalog& files);
 
   /// Asks the connected members for their states, because the object's room starts without any.
   void on_room_opened(const Object& object);
 
   bool replicates(const std::string& url) const override { return url.starts_with(kScheme); }
+  FileTotals file_totals(const std::string& url) const override {
+    const ObjectFiles& files = files_.of(object_id(context_.crypto, url));
+    return {files.count, files.bytes};
+  }
   void on_presence(const std::string& url, std::span<const crdt::PresenceState> states) override;
   void on_event(const std::string& url, const bus::Event& event) override;
 
@@ -44,6 +49,7 @@ class Ephemeral final : public room::Replicator {
   Context& context_;
   Objects& objects_;
   Links& links_;
+  const FileCatalog& files_;
   SealedChannel relays_;
   std::map<ObjectId, States> states_;
   /// When each member's presence last came through a relay.

@@ -34,6 +34,10 @@ void Joiner::redeem(const Ticket& ticket, bool discovers, Done<Route> done) {
       });
 }
 
+bool Joiner::is_joining(const std::string& url) const {
+  return std::ranges::any_of(attempts_, [&](const Attempt& one) { return one.ticket.url == url; });
+}
+
 void Joiner::dial(Attempts::iterator attempt, const ssb::Address& address) {
   ssb::Node& node = *attempt->nodes.emplace_back(std::make_unique<ssb::Node>(
       node_.environment(), ssb::NodeOptions{.keys = context_.crypto.key_pair(attempt->ticket.seed),

@@ -28,6 +28,7 @@ class Joiner {
   /// network. `done` runs in a later turn. Errors: kDenied, kUnavailable, kTimeout, and those of
   /// Object::set_role().
   void redeem(const Ticket& ticket, bool discovers, Done<Route> done);
+  bool is_joining(const std::string& url) const;
 
  private:
   struct Attempt {

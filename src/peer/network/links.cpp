@@ -6,7 +6,7 @@
 namespace syncline::peer {
 namespace {
 
-constexpr int kControlVersion = 2;
+constexpr int kControlVersion = 3;
 
 }  // namespace
 
@@ -15,14 +15,16 @@ Links::Links(Context& context, Objects& objects, const Settings& settings, ssb::
     : context_(context),
       objects_(objects),
       settings_(settings),
+      node_(node),
       trusted_(std::move(trusted)),
       instance_(context.crypto.random<Instance>()) {
   serving_ = node.serve_stream(kControlMethod, ssb::StreamType::kDuplex,
                                [this](ssb::Connection& connection, const Value::Array& arguments,
                                       std::unique_ptr<ssb::Channel> channel) {
                                  if (links_.contains(connection.peer())) return;
-                                 greet(*channel, !arguments.empty() && arguments[0].is_number() &&
-                                                     arguments[0].number() >= kControlVersion);
+                                 const bool has_version =
+                                     !arguments.empty() && arguments[0].is_number();
+                                 greet(*channel, has_version ? arguments[0].number() : 1);
                                  attach(connection.peer(), {std::move(channel)});
                                });
   // A stock Scuttlebutt peer rejects the method, which ends the link but not the connection.
@@ -34,8 +36,9 @@ Links::Links(Context& context, Objects& objects, const Settings& settings, ssb::
   }});
 }
 
-void Links::greet(ssb::Channel& channel, bool current) const {
-  const Hello hello{context_.options.relay, current ? std::optional(instance_) : std::nullopt};
+void Links::greet(ssb::Channel& channel, double version) const {
+  const Hello hello{context_.options.relay, version >= 2 ? std::optional(instance_) : std::nullopt,
+                    version >= 3};
   channel.send({.bytes = encode_message(hello)});
 }
 
@@ -66,7 +69,8 @@ void Links::receive(const PublicKey& neighbour, ByteView bytes) {
     message = Error(Code::kMalformed, "hello must be the first message, and come only once");
   if (!message.ok()) return objects_.report(kControlMethod, neighbour, message.error());
   if (hello != nullptr) link.hello = *hello;
-  if (hello != nullptr && link.dialed) greet(*link.channel, hello->instance.has_value());
+  if (hello != nullptr && link.dialed)
+    greet(*link.channel, 1 + (hello->instance ? 1 : 0) + (hello->carries_files ? 1 : 0));
   for (const LinkEvents& watcher : watchers_) {
     if (hello != nullptr && watcher.on_open) watcher.on_open(neighbour);
     if (hello == nullptr && watcher.on_message) watcher.on_message(neighbour, *message);
@@ -93,6 +97,16 @@ bool Links::is_relay(const PublicKey& neighbour) const {
 std::optional<Instance> Links::instance_of(const PublicKey& neighbour) const {
   const Link* const link = find(neighbour);
   return link != nullptr ? link->hello->instance : std::nullopt;
+}
+
+bool Links::carries_files(const PublicKey& neighbour) const {
+  const Link* const link = find(neighbour);
+  return link != nullptr && link->hello->carries_files;
+}
+
+std::uint64_t Links::bytes_received(const PublicKey& neighbour) const {
+  const ssb::Connection* const connection = node_.find(neighbour);
+  return connection != nullptr ? connection->traffic().bytes_received : 0;
 }
 
 bool Links::congested(const PublicKey& neighbour) const {

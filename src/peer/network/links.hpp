@@ -43,6 +43,10 @@ class Links {
   /// The neighbour's instance; empty if it speaks only version 1 of the stream.
   std::optional<Instance> instance_of(const PublicKey& neighbour) const;
   bool is_current(const PublicKey& neighbour) const { return instance_of(neighbour).has_value(); }
+  /// Whether it speaks version 3.
+  bool carries_files(const PublicKey& neighbour) const;
+  /// The traffic of its current connection.
+  std::uint64_t bytes_received(const PublicKey& neighbour) const;
   bool congested(const PublicKey& neighbour) const;
   /// Does nothing if the link is not open.
   void send(const PublicKey& neighbour, const Message& message);
@@ -64,13 +68,14 @@ class Links {
 
   const Link* find(const PublicKey& neighbour) const;
   void attach(const PublicKey& neighbour, Link link);
-  void greet(ssb::Channel& channel, bool current) const;
+  void greet(ssb::Channel& channel, double version) const;
   void receive(const PublicKey& neighbour, ByteView bytes);
   void close(const PublicKey& neighbour);
 
   Context& context_;
   Objects& objects_;
   const Settings& settings_;
+  ssb::Node& node_;
   const std::set<PublicKey> trusted_;
   const Instance instance_;
   std::map<PublicKey, Link> links_;

@@ -6,12 +6,16 @@
 namespace syncline::peer {
 namespace {
 
+/// The last byte of a hello that has one.
+constexpr std::uint8_t kFilesVersion = 3;
+
 struct MessageWriter {
   encoding::Writer& out;
 
   void operator()(const Hello& hello) const {
     out.u8(hello.relay ? 1 : 0);
     if (hello.instance) out.raw(*hello.instance);
+    if (hello.carries_files) out.u8(kFilesVersion);
   }
   void operator()(const Summary& summary) const { out.raw(summary.digest); }
   void operator()(const List& list) const {
@@ -77,6 +81,34 @@ struct MessageWriter {
     out.var_bytes(sealed.cipher);
   }
   void operator()(const Twin&) const {}
+  void operator()(const FileDigest& digest) const {
+    out.raw(digest.object);
+    out.raw(digest.digest);
+  }
+  void operator()(const FileNews& news) const {
+    out.raw(news.object);
+    out.u8(news.is_complete ? 1 : 0);
+    out.var_uint(news.items.size());
+    for (const auto& [file, state, entry] : news.items) {
+      out.raw(file);
+      out.u8(static_cast<std::uint8_t>((state.is_dropped ? 1 : 0) | (state.is_held ? 2 : 0) |
+                                       (state.is_coming ? 4 : 0) | (state.is_urged ? 8 : 0)));
+      out.var_bytes(entry);
+    }
+  }
+  void operator()(const WantFilePart& want) const {
+    out.raw(want.part.name.object);
+    out.raw(want.part.name.file);
+    out.var_uint(want.part.number);
+  }
+  void operator()(const FilePart& part) const {
+    (*this)(WantFilePart{part.part});
+    out.var_bytes(part.sealed);
+  }
+  void operator()(const Full& full) const {
+    out.raw(full.founder);
+    out.u8(full.is_full ? 1 : 0);
+  }
 };
 
 std::vector<Hash> read_hashes(encoding::Reader& in) {
@@ -101,7 +133,19 @@ std::string read_url(encoding::Reader& in) {
 Hello read_hello(encoding::Reader& in) {
   Hello hello{in.u8() != 0};
   if (!in.at_end()) hello.instance = read_array<Instance>(in);
+  if (!in.at_end()) hello.carries_files = in.u8() >= kFilesVersion;
   return hello;
+}
+
+FileNews::Item read_file_item(encoding::Reader& in) {
+  const auto file = read_array<FileId>(in);
+  const std::uint8_t bits = in.u8();
+  return {
+      file, {(bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0}, read_bytes(in)};
+}
+
+PartName read_part_name(encoding::Reader& in) {
+  return {{read_array<ObjectId>(in), read_array<FileId>(in)}, in.var_uint()};
 }
 
 Buckets read_buckets(encoding::Reader& in) {
@@ -155,6 +199,17 @@ Message read_message(encoding::Reader& in) {
       return Sealed{read_array<ObjectId>(in), in.var_uint(), read_bytes(in)};
     case 18:
       return Twin{};
+    case 19:
+      return FileDigest{read_array<ObjectId>(in), read_array<Digest>(in)};
+    case 20:
+      return FileNews{read_array<ObjectId>(in), in.u8() != 0,
+                      read_list(in, tuning::kItemsMax, read_file_item)};
+    case 21:
+      return WantFilePart{read_part_name(in)};
+    case 22:
+      return FilePart{read_part_name(in), read_bytes(in)};
+    case 23:
+      return Full{read_array<PublicKey>(in), in.u8() != 0};
     default:
       in.fail("unknown type");
       return Hello{};

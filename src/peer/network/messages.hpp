@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "peer/files/file_entry.hpp"
 #include "peer/object/entry.hpp"
 #include "ssb/address.hpp"
 #include "ssb/ebt_format.hpp"
@@ -26,6 +27,8 @@ struct Hello {
   bool relay = false;
   /// Set if both sides speak version 2 of the stream.
   std::optional<Instance> instance = {};
+  /// Set if both speak version 3. REQUIRES: an instance.
+  bool carries_files = false;
 };
 /// The digest of the List that the sender would send. If the receiver's differs, it sends its List.
 struct Summary {
@@ -120,10 +123,52 @@ struct Sealed {
 /// Two running peers have connected to the sender with the receiver's key.
 struct Twin {};
 
+// The following need version 3.
+
+/// What the sender has of a file.
+struct FileState {
+  bool is_dropped = false;
+  bool is_held = false;
+  /// It is downloading the file from a peer that holds it, and passes the parts on.
+  bool is_coming = false;
+  /// It asks the receiver to fetch the file: as its only holder, or because it needs it.
+  bool is_urged = false;
+};
+/// The digest of the sender's complete FileNews. If the receiver's differs, it sends that.
+struct FileDigest {
+  ObjectId object{};
+  Digest digest{};
+};
+struct FileNews {
+  struct Item {
+    FileId file{};
+    FileState state;
+    /// The encoded FileEntry, or empty.
+    Bytes entry = {};
+  };
+  ObjectId object{};
+  /// It lists all files, without their entries. The receiver sends what is absent or different.
+  bool is_complete = false;
+  std::vector<Item> items = {};
+};
+struct WantFilePart {
+  PartName part;
+};
+/// Without bytes, it says that the sender lacks the part.
+struct FilePart {
+  PartName part;
+  Bytes sealed = {};
+};
+/// Whether the sender, a relay, rejects content of this founder's objects.
+struct Full {
+  PublicKey founder{};
+  bool is_full = true;
+};
+
 /// The index of an alternative, plus one, is its type in the format.
-using Message =
-    std::variant<Hello, Summary, List, Ask, Have, Want, Entries, Presence, Event, Buckets, Offer,
-                 WantParts, Part, Claim, Receipt, Contacts, Sealed, Twin>;
+using Message = std::variant<Hello, Summary, List, Ask, Have, Want, Entries, Presence, Event,
+                             Buckets, Offer, WantParts, Part, Claim, Receipt, Contacts, Sealed,
+                             Twin, FileDigest, FileNews, WantFilePart, FilePart, Full>;
 
 Bytes encode_message(const Message& message);
 /// Error: kMalformed, also past tuning::kItemsMax.

@@ -11,7 +11,7 @@
 namespace syncline::peer {
 
 TicketOffice::TicketOffice(Context& context, Objects& objects, Settings& settings, ssb::Node& node)
-    : context_(context), objects_(objects), settings_(settings), node_(node) {
+    : context_(context), objects_(objects), node_(node), log_(context.storage, settings) {
   const auto handler = [this](ssb::Connection& connection, const Value::Array& arguments,
                               const ssb::Reply& reply) { serve(connection, arguments, reply); };
   serving_ = node.serve_call(kJoinMethod, handler);
@@ -21,26 +21,26 @@ TicketOffice::TicketOffice(Context& context, Objects& objects, Settings& setting
 
 // ---- the issuer's commands ----
 
-bool TicketOffice::has_issued(const PublicKey& key) const {
-  return std::ranges::find(settings_.tickets, key, &IssuedTicket::key) != settings_.tickets.end();
-}
+bool TicketOffice::has_issued(const PublicKey& key) const { return log_.find(key) != nullptr; }
 
 void TicketOffice::issue(Ticket ticket, Role role, std::int64_t expires_ms,
                          Done<std::string> done) {
   ticket.seed = context_.crypto.random<ssb::Key>();
-  std::deque<IssuedTicket>& tickets = settings_.tickets;
-  if (tickets.size() >= tuning::kTicketsMax) {
+  if (log_.all().size() >= tuning::kTicketsMax) {
     const auto spent = std::ranges::find_if(
-        tickets, [this](const IssuedTicket& one) { return one.used_by || has_expired(one); });
-    tickets.erase(spent != tickets.end() ? spent : tickets.begin());
+        log_.all(), [this](const IssuedTicket& one) { return one.used_by || has_expired(one); });
+    if (spent == log_.all().end())
+      return done(Error(Code::kTooLarge, "this peer has " + std::to_string(tuning::kTicketsMax) +
+                                             " open tickets, which is the limit: cancel some"));
+    log_.remove(spent->key, [](const Result<void>&) {});
   }
-  tickets.push_back({.key = context_.crypto.key_pair(ticket.seed).public_key,
-                     .url = ticket.url,
-                     .role = role,
-                     .expires_ms = expires_ms});
-  settings_.save([text = encode_ticket(ticket), done = std::move(done)](const Result<void>& saved) {
-    done(saved.ok() ? Result<std::string>(text) : saved.error());
-  });
+  log_.put({.key = context_.crypto.key_pair(ticket.seed).public_key,
+            .url = ticket.url,
+            .role = role,
+            .expires_ms = expires_ms},
+           [text = encode_ticket(ticket), done = std::move(done)](const Result<void>& saved) {
+             done(saved.ok() ? Result<std::string>(text) : saved.error());
+           });
 }
 
 std::optional<PublicKey> TicketOffice::user_of(const IssuedTicket& ticket) const {
@@ -56,7 +56,7 @@ bool TicketOffice::has_expired(const IssuedTicket& ticket) const {
 
 Value TicketOffice::list(const std::string& url) const {
   Value::Array listed;
-  for (const IssuedTicket& ticket : settings_.tickets) {
+  for (const IssuedTicket& ticket : log_.all()) {
     if (!url.empty() && ticket.url != url) continue;
     const std::optional<PublicKey> user = user_of(ticket);
     listed.push_back(Value::object(
@@ -77,14 +77,13 @@ void TicketOffice::cancel(const std::string& name, Done<Value> done) {
   const std::string id =
       whole.ok() ? ticket_id(context_.crypto.key_pair(whole->seed).public_key) : name;
   const auto is_named = [&](const IssuedTicket& ticket) { return ticket_id(ticket.key) == id; };
-  const auto ticket = std::ranges::find_if(settings_.tickets, is_named);
+  const auto ticket = std::ranges::find_if(log_.all(), is_named);
   // The message does not quote the name, which may be most of a secret.
-  if (ticket == settings_.tickets.end())
+  if (ticket == log_.all().end())
     return done(Error(Code::kNotFound, "this peer has no such ticket: see `syncline tickets`"));
   context_.warnings.clear({"ticket", id});
   const std::optional<PublicKey> user = user_of(*ticket);
-  settings_.tickets.erase(ticket);
-  settings_.save([user, done = std::move(done)](const Result<void>& saved) {
+  log_.remove(ticket->key, [user, done = std::move(done)](const Result<void>& saved) {
     done(saved.ok() ? Result<Value>(user ? Value(identity_of(*user)) : Value()) : saved.error());
   });
 }
@@ -134,24 +133,29 @@ void TicketOffice::forward(const PublicKey& issuer, const Value::Array& argument
 
 void TicketOffice::admit(const Request& request, const ssb::Reply& reply) {
   const PublicKey& member = request.member;
-  const auto ticket = std::ranges::find(settings_.tickets, request.ticket, &IssuedTicket::key);
-  Object* const object = ticket == settings_.tickets.end() ? nullptr : objects_.find(ticket->url);
+  const IssuedTicket* const ticket = log_.find(request.ticket);
+  Object* const object = ticket == nullptr ? nullptr : objects_.find(ticket->url);
   const auto deny = [&](const std::string& why) {
     objects_.report(kJoinMethod, member, {Code::kDenied, why});
     reply(Error(Code::kDenied, "ticket", why + ": ask the owner for a new one"));
   };
   if (object == nullptr) return deny("the ticket is unknown or was cancelled");
   const std::optional<PublicKey> user = user_of(*ticket);
-  if (user && (user != member || object->membership().is_former(member)))
+  // A former member that joins again asks on several routes, and stays former until its grant.
+  if (user && (user != member ||
+               (object->membership().is_former(member) && !admitting_.contains(ticket->key))))
     return deny("the ticket has already been used");
   if (!user && has_expired(*ticket)) return deny("the ticket has expired");
   if (!request.is_signed && (ticket->role == Role::kOwner || object->membership().has_co_owners()))
     return reply(Error(Code::kDenied,
                        "the object has co-owners: upgrade this peer, and use the ticket again"));
-  ticket->used_by = member;
+  IssuedTicket used = *ticket;
+  used.used_by = member;
+  admitting_.insert(used.key);
   // The ticket is spent first, so that a crash cannot make it admit two keys.
-  settings_.save([object, request, is_repeated = user.has_value(), role = ticket->role,
+  log_.put(used, [this, object, request, is_repeated = user.has_value(), role = used.role,
                   reply](const Result<void>& saved) {
+    admitting_.erase(admitting_.find(request.ticket));
     // A ticket lowers no role, and a repeated join does not undo a later change of it.
     const Role held = object->membership().role_of(request.member);
     const bool grants = is_repeated ? held == Role::kNone : held != Role::kOwner;
@@ -172,7 +176,7 @@ void TicketOffice::admit(const Request& request, const ssb::Reply& reply) {
 void TicketOffice::look_for_reuse(const Object& object, const Change& change) {
   if (!change.affects_members()) return;
   const Membership& membership = object.membership();
-  for (const IssuedTicket& ticket : settings_.tickets) {
+  for (const IssuedTicket& ticket : log_.all()) {
     if (!ticket.used_by || ticket.url != object.url()) continue;
     const Warnings::Key fault{"ticket", ticket_id(ticket.key)};
     if (membership.users_of(ticket.key).size() < 2 ||

@@ -6,10 +6,12 @@
 #pragma once
 
 #include <list>
+#include <set>
 #include <vector>
 
 #include "peer/network/links.hpp"
 #include "peer/network/ticket.hpp"
+#include "peer/network/ticket_log.hpp"
 
 namespace syncline::peer {
 
@@ -18,9 +20,12 @@ class TicketOffice {
  public:
   TicketOffice(Context& context, Objects& objects, Settings& settings, ssb::Node& node);
 
+  /// REQUIRES: the settings are loaded.
+  void load(Done<> done) { log_.load(std::move(done)); }
+
   bool has_issued(const PublicKey& key) const;
   /// Returns the text of `ticket` with a new seed, once that is durable. `expires_ms` is 0 for
-  /// never. REQUIRES: this peer may grant the role.
+  /// never. REQUIRES: this peer may grant the role. Errors: kTooLarge, and those of the storage.
   void issue(Ticket ticket, Role role, std::int64_t expires_ms, Done<std::string> done);
   /// The tickets for `url`, or for all objects if it is empty, as the command `tickets` returns
   /// them.
@@ -54,8 +59,10 @@ class TicketOffice {
 
   Context& context_;
   Objects& objects_;
-  Settings& settings_;
   ssb::Node& node_;
+  TicketLog log_;
+  /// The tickets that are used, and whose grant is not signed yet.
+  std::multiset<PublicKey> admitting_;
   std::list<Forwarded> forwarded_;
   Handle serving_;
   Handle serving_guests_;

@@ -11,8 +11,18 @@ namespace syncline::peer {
 
 // ---- keys ----
 
+Result<void> check_member_key(const ssb::Crypto& crypto, const PublicKey& member) {
+  if (crypto.to_curve_public(member)) return {};
+  return Error(Code::kMalformed, identity_of(member) + " is not a valid key: check for typos");
+}
+
 void Author::learn_keys(const Entry& entry, Ledger& ledger) {
-  const std::optional<PublicKey> signer = ledger.membership().signer_of(entry);
+  for (const KeyId id : open_keys(entry, ledger.membership())) ledger.add_key(id);
+}
+
+std::vector<KeyId> Author::open_keys(const Entry& entry, const Membership& membership) {
+  std::vector<KeyId> ids;
+  const std::optional<PublicKey> signer = membership.signer_of(entry);
   for (const SealedKey& sealed : entry.keys) {
     if (sealed.member != keys_.public_key || sealed.id == kTicketMark) continue;
     std::optional<Bytes> opened = crypto_.unseal(sealed.box, keys_);
@@ -28,8 +38,9 @@ void Author::learn_keys(const Entry& entry, Ledger& ledger) {
     };
     if (std::ranges::any_of(entry.keys, makes_key))
       std::swap(known->second, object_keys_.lower_bound(sealed.id)->second);
-    ledger.add_key(sealed.id);
+    ids.push_back(sealed.id);
   }
+  return ids;
 }
 
 void Author::forget() {
@@ -168,8 +179,7 @@ Entry Author::renew_key(const Membership& membership) {
 
 Result<Entry> Author::grant(const Membership& membership, const PublicKey& member, Role role,
                             const PublicKey* ticket) {
-  if (!crypto_.to_curve_public(member))
-    return Error(Code::kMalformed, identity_of(member) + " is not a valid key: check for typos");
+  SYNCLINE_TRY(check_member_key(crypto_, member));
   std::vector<SealedKey> keys;
   for (const auto& [id, key] : object_keys_)
     if (membership.is_traced(id) || membership.was_made_to_remove(id, member))

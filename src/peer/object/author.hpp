@@ -10,6 +10,9 @@
 
 namespace syncline::peer {
 
+/// Error: kMalformed if no key can be sealed to `member`.
+Result<void> check_member_key(const ssb::Crypto& crypto, const PublicKey& member);
+
 /// The caller adds each entry that it gets to the ledger, and passes control entries to
 /// learn_keys(), before it asks for the next one.
 class Author {
@@ -21,12 +24,19 @@ class Author {
   Author(const Author&) = delete;
   Author& operator=(const Author&) = delete;
 
-  /// Opens the keys that `entry` seals to this peer, and declares them to `ledger`.
+  const PublicKey& key() const { return keys_.public_key; }
+  const std::string& url() const { return url_; }
+
+  /// Opens the keys that `entry` seals to this author, and returns their ids.
+  std::vector<KeyId> open_keys(const Entry& entry, const Membership& membership);
+  /// The same, and declares them to `ledger`.
   void learn_keys(const Entry& entry, Ledger& ledger);
   /// Drops the keys and the own log, because the ledger is emptied.
   void forget();
   /// The newest key that no removed member has.
   std::optional<KeyId> safe_key(const Membership& membership) const;
+  /// That one, or else the newest. REQUIRES: it has a key.
+  KeyId current_key(const Membership& membership) const;
 
   /// `purpose` is empty for the payloads of entries. REQUIRES: this peer has the key.
   Bytes encrypt(KeyId key, ByteView plain, std::string_view purpose = {}) const;
@@ -78,7 +88,6 @@ class Author {
     std::optional<KeyId> id;
   };
 
-  KeyId current_key(const Membership& membership) const;
   /// Returns false if `member` is not a valid public key.
   bool seal(KeyId id, const ssb::Key& key, const PublicKey& member, std::vector<SealedKey>& out);
   std::vector<SealedKey> seal_new_key(const std::map<PublicKey, Role>& members);

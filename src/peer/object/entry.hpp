@@ -138,6 +138,8 @@ struct Entry : Header {
     return std::get_if<Kind>(&body);
   }
   bool is_control() const { return as<Data>() == nullptr; }
+  /// Whether it is a data entry that only names others.
+  bool is_empty() const { return size - header_bytes == sizeof(ssb::Nonce) + ssb::kMacBytes; }
   bool has_payload() const { return bytes->size() == size; }
   /// REQUIRES: has_payload().
   ByteView payload() const { return ByteView(*bytes).subspan(header_bytes); }

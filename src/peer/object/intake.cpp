@@ -30,7 +30,7 @@ struct Inspection {
   }
 
   void keep(Entry entry) {
-    const bool content = !entry.is_control() || !membership().created();
+    const bool content = (!entry.is_control() && !entry.is_empty()) || !membership().created();
     if (entry.size > (content ? allowance.content : allowance.control)) {
       result.over_quota = true;
       return reject(quota_error(membership().founder()));

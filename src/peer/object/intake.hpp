@@ -18,7 +18,8 @@ namespace syncline::peer {
 struct Allowance {
   /// For data entries and new objects.
   std::size_t content = std::numeric_limits<std::size_t>::max();
-  /// For the other control entries, which may free space or lock a member out.
+  /// For the other control entries and empty data entries, which may free space or lock a member
+  /// out.
   std::size_t control = std::numeric_limits<std::size_t>::max();
 };
 

@@ -32,6 +32,9 @@ void Ledger::add(Entry entry) {
     return;
   }
   data_bytes_ += node.entry.size;
+  // Building on a co-owner's checkpoint releases the reserve.
+  const auto is_control = [this](const Hash& parent) { return controls_.contains(parent); };
+  stale_ = stale_ || (!reserve_.empty() && std::ranges::any_of(data->parents, is_control));
   if (stale_) return;
   Log& log = logs_[data->log];
   log.entries.emplace(data->sequence, &node);
@@ -80,7 +83,7 @@ void Ledger::settle() {
   for (const Hash& hash : std::vector(tips_.begin(), tips_.end())) count(hash);
   for (const Hash& control : controls_) {
     const Entry& entry = *find(control);
-    if (entry.as<Revoke>() != nullptr && !membership_.deleted() && membership_.is_valid(entry))
+    if (entry.as<Revoke>() != nullptr && !membership_.erased() && membership_.is_valid(entry))
       count_heads(*entry.as<Revoke>());
   }
   for (auto& [hash, node] : nodes_)

@@ -36,6 +36,10 @@ class Ledger {
   void add(Entry entry);
   /// Declares that payloads under `key` can be read.
   void add_key(KeyId key);
+  /// See Membership::keep_after_deletion(). REQUIRES: the next entry is the deletion.
+  void keep_after_deletion(std::map<LogId, Sequence> sent) {
+    membership_.keep_after_deletion(std::move(sent));
+  }
   /// Removes a data entry or checkpoint that does not count.
   void drop(const Hash& hash);
   /// Remembers an outdated checkpoint that was not added, so that it is not requested again.

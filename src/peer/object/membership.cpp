@@ -128,6 +128,12 @@ Role Membership::role_of(const PublicKey& key) const {
   return role;
 }
 
+bool Membership::has_been_writer(const PublicKey& key) const {
+  return std::ranges::any_of(items_at(grants_of_, key), [this](const Hash& grant) {
+    return find_grant(grant)->role >= Role::kWriter;
+  });
+}
+
 bool Membership::is_former(const PublicKey& key) const {
   const bool known = grants_of_.contains(key) ||
                      std::ranges::any_of(items_at(revocations_, key), [this](const Revoked& one) {
@@ -228,7 +234,7 @@ const PublicKey* Membership::author_of(const LogId& log) const {
 
 Sequence Membership::limit(const LogId& log) const {
   const PublicKey* const author = author_of(log);
-  if (deleted_ || author == nullptr) return 0;
+  if (erased() || author == nullptr) return 0;
   Sequence last = kUnlimited;
   if (!stands(log.grant)) {
     last = 0;
@@ -237,6 +243,7 @@ Sequence Membership::limit(const LogId& log) const {
           cut != revoked.cut.end() && is_valid(revoked.origin))
         last = std::max(last, cut->second);
   }
+  if (kept_ && kept_->contains(log)) last = std::min(last, kept_->at(log));
   const auto fork = forks_.find(log);
   return fork == forks_.end() ? last : std::min(last, fork->second - 1);
 }
@@ -287,6 +294,13 @@ bool Membership::is_safe(KeyId key) const {
     if (std::ranges::any_of(revocations, is_news)) return false;
   return std::ranges::none_of(sealed.holders,
                               [this](const PublicKey& holder) { return was_removed(holder); });
+}
+
+Value describe_members(const Membership& membership) {
+  Value::Object members;
+  for (const auto& [member, role] : membership.members())
+    members.emplace_back(identity_of(member), name(role));
+  return members;
 }
 
 }  // namespace syncline::peer

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "peer/object/entry.hpp"
+#include "syncline/value.hpp"
 
 namespace syncline::peer {
 
@@ -35,6 +36,11 @@ class Membership {
   const PublicKey& founder() const { return founder_; }
   bool created() const { return grants_of_.contains(founder_); }
   bool deleted() const { return deleted_; }
+  /// Whether the object is deleted, and this peer keeps none of its content.
+  bool erased() const { return deleted_ && !kept_; }
+  /// Makes this peer keep its copy after a deletion. The logs in `sent` then end where it says, so
+  /// their later entries are rejected edits.
+  void keep_after_deletion(std::map<LogId, Sequence> sent) { kept_ = std::move(sent); }
   /// True once the founder has named a co-owner, even if that was undone.
   bool has_co_owners() const { return has_co_owners_; }
 
@@ -51,6 +57,8 @@ class Membership {
 
   /// The highest role among the standing grants of `key`.
   Role role_of(const PublicKey& key) const;
+  /// Whether any grant, standing or not, has let `key` write.
+  bool has_been_writer(const PublicKey& key) const;
   /// True if `key` was granted a role or revoked, and has no role now.
   bool is_former(const PublicKey& key) const;
   /// True if `key` is a former member only because the grant to it is void.
@@ -123,6 +131,7 @@ class Membership {
   PublicKey founder_;
   std::size_t version_ = 0;
   bool deleted_ = false;
+  std::optional<std::map<LogId, Sequence>> kept_;
   bool has_co_owners_ = false;
   std::map<Hash, Granted> grants_;
   std::map<PublicKey, std::vector<Hash>> grants_of_;
@@ -135,5 +144,8 @@ class Membership {
   std::map<LogId, Sequence> forks_;
   std::map<KeyId, Sealed> keys_;
 };
+
+/// The current members' roles by their identities, as commands return them.
+Value describe_members(const Membership& membership);
 
 }  // namespace syncline::peer

@@ -37,10 +37,10 @@ void Object::load(std::function<void()> done) {
 }
 
 void Object::loaded(StoredObject stored) {
-  for (Entry& entry : stored.entries) {
-    author_.learn_keys(entry, ledger_);
-    ledger_.add(std::move(entry));
-  }
+  // What a deletion keeps depends on the other entries.
+  std::ranges::stable_partition(stored.entries,
+                                [](const Entry& entry) { return entry.as<Delete>() == nullptr; });
+  for (Entry& entry : stored.entries) enter(std::move(entry));
   ledger_.settle();
   ledger_.take_applied();
   lost_.note_shown();
@@ -53,9 +53,9 @@ void Object::loaded(StoredObject stored) {
   schedule_commit();
 }
 
-void Object::discard(Done<> done) {
+void Object::discard(room::ReplicaEnd end, Done<> done) {
   loading_ = true;
-  abort({Code::kGone, "this peer's copy of " + url_ + " was deleted"});
+  abort({Code::kGone, "this peer's copy of " + url_ + " was deleted"}, end);
   store_.discard([this, done = std::move(done)](const Result<void>& dropped) {
     load([done, dropped] { done(dropped); });
   });
@@ -68,7 +68,7 @@ void Object::mark_damaged(const Error& error) {
   abort(*damage_);
 }
 
-void Object::abort(const Error& error) {
+void Object::abort(const Error& error, room::ReplicaEnd end) {
   scope_.cancel();
   commit_posted_ = conflict_ = reload_due_ = rewrite_due_ = evicted_ = false;
   payload_waiters_.clear();
@@ -84,7 +84,7 @@ void Object::abort(const Error& error) {
     for (const Done<>& done : batch.waiters) done(error);
     for (const auto& done : batch.reads) done(error);
   }
-  view_.deliver({.end = room::ReplicaEnd::kReload});
+  view_.deliver({.end = end});
   observer_(*this, change);
 }
 
@@ -131,9 +131,18 @@ void Object::add(Entry entry) {
                              " has forked a log at entry " + std::to_string(fork->at.sequence) +
                              ", as a copy of a running machine does; stop the copy");
   if (const Data* data = entry.as<Data>()) look_for_copy(*data);
+  enter(std::move(entry));
+  schedule_commit();
+}
+
+void Object::enter(Entry entry) {
+  if (entry.as<Delete>() != nullptr && !membership().deleted() &&
+      context_.self() != membership().founder()) {
+    ledger_.settle();
+    if (auto sent = context_.sent_if_unsent(*this)) ledger_.keep_after_deletion(*std::move(sent));
+  }
   author_.learn_keys(entry, ledger_);
   ledger_.add(std::move(entry));
-  schedule_commit();
 }
 
 /// A restored peer also receives its own entries, but none that follow what it has written since.
@@ -149,6 +158,25 @@ void Object::add_own(Entry entry) {
   next_.own.insert(entry.hash);
   add(std::move(entry));
   ledger_.settle();
+}
+
+Result<KeyId> Object::key_for_writing() {
+  if (!ready() || !author_.can_write(ledger_))
+    return Error(Code::kDenied, "this peer may no longer write " + url_);
+  if (!author_.safe_key(membership())) add_own(author_.renew_key(membership()));
+  return author_.current_key(membership());
+}
+
+void Object::shrink() {
+  if (!ready() || !author_.can_write(ledger_)) return;
+  // Relays keep what a co-owner's checkpoint replaces until another writer has built on it.
+  const auto is_in_doubt = [this](const Hash& head) {
+    const Issuer* const issuer = ledger_.find(head)->issuer();
+    return issuer != nullptr && issuer->member != context_.self();
+  };
+  if (std::ranges::any_of(ledger_.frontier(), is_in_doubt)) append({});
+  shrink_due_ = true;
+  schedule_commit();
 }
 
 void Object::append(ByteView update) {
@@ -214,18 +242,8 @@ void Object::create(const stored::Head& head) {
 
 Result<void> Object::set_role(const PublicKey& member, Role role, const PublicKey* ticket) {
   if (!ready()) return Error(Code::kUnavailable, "storage", url_ + " cannot be stored; try again");
-  const Role before = membership().role_of(member);
-  SYNCLINE_TRY(check_role_change(url_, membership(), context_.self(), member, role));
-  // Removing a former member again also ends the grants that this peer has not seen.
-  if (before == role && role != Role::kNone && ticket == nullptr) return {};
-  // A former co-owner may have passed the keys on, so its demotion starts with a removal.
-  const bool removes = role == Role::kNone || (before == Role::kOwner && role < before);
-  if (removes) add_own(author_.revoke(ledger_, member, Role::kReader));
-  if (role == Role::kNone) return {};
-  SYNCLINE_TRY_ASSIGN(grant, author_.grant(membership(), member, role, ticket));
-  add_own(std::move(grant));
-  if (role < before && !removes) add_own(author_.revoke(ledger_, member, Role::kWriter));
-  return {};
+  return change_role(author_, ledger_, {member, role, ticket},
+                     [this](Entry entry) { add_own(std::move(entry)); });
 }
 
 Result<void> Object::replace_undone(Bytes update) {
@@ -357,10 +375,13 @@ void Object::maintain_checkpoint() {
                           bytes >= context_.options.checkpoint_bytes) &&
                          bytes >= ledger_.checkpoint_bytes();
   const bool due = (has_grown || ledger_.has_unlinked()) && bytes >= checkpoint_again_at_;
-  if (!due || !need_payloads()) return;
+  if ((!due && !shrink_due_) || !need_payloads()) return;
+  shrink_due_ = false;
   if (!author_.safe_key(membership())) add_own(author_.renew_key(membership()));
   const Bytes state = view_.encode_state(ledger_);
-  const bool forgets = has_grown && !context_.uses_pubs;
+  const std::size_t held = ledger_.data_bytes() + ledger_.checkpoint_bytes();
+  if (!due && state.size() + (held / tuning::kShrinkShare) + tuning::kShrinkBytes > held) return;
+  const bool forgets = (has_grown || !due) && !context_.uses_pubs;
   Entry checkpoint = author_.checkpoint(
       ledger_, state, forgets ? state.size() / tuning::kStateBytesPerFingerprint : ~std::size_t{0});
   // Members prune what a checkpoint covers, so they must be able to decode it.

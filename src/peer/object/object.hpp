@@ -45,8 +45,9 @@ class Object {
 
   /// Reads the entries from the store. If that fails, the object stays damaged().
   void load(std::function<void()> done);
-  /// Drops this peer's copy, and leaves the object without entries.
-  void discard(Done<> done);
+  /// Drops this peer's copy, and leaves the object without entries. `end` is what the local
+  /// subscribers are told.
+  void discard(room::ReplicaEnd end, Done<> done);
 
   const std::string& url() const { return url_; }
   const ObjectId& id() const { return id_; }
@@ -91,6 +92,13 @@ class Object {
   /// it has used, or null. Errors: those of check_role_change(); kMalformed, kUnavailable.
   Result<void> set_role(const PublicKey& member, Role role, const PublicKey* ticket = nullptr);
 
+  /// Adds an entry that was signed on this peer. REQUIRES: ready().
+  void add_own(Entry entry);
+  /// Returns a key that no removed member has, and makes one if needed. Error: kDenied.
+  Result<KeyId> key_for_writing();
+  /// Does what this peer's role allows to free the space of deleted content on relays.
+  void shrink();
+
   /// Drops the own entries that do not count. If `update` is not empty, writes it in their place.
   /// REQUIRES: ready(). Errors: kDenied, kTooLarge.
   Result<void> replace_undone(Bytes update);
@@ -120,7 +128,8 @@ class Object {
 
   bool storage_works() const { return context_.storage.writable().ok(); }
   void add(Entry entry);
-  void add_own(Entry entry);
+  /// Passes an entry to the author and the ledger.
+  void enter(Entry entry);
   /// Adds a data entry. REQUIRES: Author::can_write().
   void append(ByteView update);
   void look_for_copy(const Data& data);
@@ -141,7 +150,7 @@ class Object {
   bool need_payloads();
   void finish_commit();
   /// Answers all callbacks with `error`, and forgets all entries.
-  void abort(const Error& error);
+  void abort(const Error& error, room::ReplicaEnd end = room::ReplicaEnd::kReload);
   void mark_damaged(const Error& error);
   void evict_when_idle();
 
@@ -171,6 +180,8 @@ class Object {
   bool room_is_void_ = false;
   /// The store holds entries that are pruned.
   bool rewrite_due_ = false;
+  /// A checkpoint is due if it frees space.
+  bool shrink_due_ = false;
   /// After a checkpoint that was too large: the data bytes at which to try again.
   std::size_t checkpoint_again_at_ = 0;
 

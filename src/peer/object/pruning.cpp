@@ -122,7 +122,7 @@ bool is_passed(const Data& data, const Coverage& coverage, const Membership& mem
 
 Pruning plan_pruning(const PruningInput& input) {
   Planner planner{input};
-  if (input.membership.deleted()) {
+  if (input.membership.erased()) {
     for (const Entry* entry : input.entries)
       if (!entry->is_control() || entry->as<Checkpoint>() != nullptr)
         planner.result.covered.push_back(entry->hash);

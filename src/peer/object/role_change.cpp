@@ -31,4 +31,22 @@ Result<void> check_role_change(const std::string& url, const Membership& members
   return {};
 }
 
+Result<void> change_role(Author& author, const Ledger& ledger, const RoleChange& change,
+                         FunctionRef<void(Entry)> add) {
+  const auto& [member, role, ticket] = change;
+  const Membership& membership = ledger.membership();
+  const Role before = membership.role_of(member);
+  SYNCLINE_TRY(check_role_change(author.url(), membership, author.key(), member, role));
+  // Removing a former member again also ends the grants that this peer has not seen.
+  if (before == role && role != Role::kNone && ticket == nullptr) return {};
+  // A former co-owner may have passed the keys on, so its demotion starts with a removal.
+  const bool removes = role == Role::kNone || (before == Role::kOwner && role < before);
+  if (removes) add(author.revoke(ledger, member, Role::kReader));
+  if (role == Role::kNone) return {};
+  SYNCLINE_TRY_ASSIGN(grant, author.grant(membership, member, role, ticket));
+  add(std::move(grant));
+  if (role < before && !removes) add(author.revoke(ledger, member, Role::kWriter));
+  return {};
+}
+
 }  // namespace syncline::peer

@@ -3,7 +3,8 @@
 
 #include <string>
 
-#include "peer/object/membership.hpp"
+#include "base/function_ref.hpp"
+#include "peer/object/author.hpp"
 
 namespace syncline::peer {
 
@@ -15,5 +16,18 @@ Result<void> check_may_grant(const std::string& url, const Membership& membershi
 /// check_may_grant(); kConflict "owner", kNotFound, kTooLarge.
 Result<void> check_role_change(const std::string& url, const Membership& membership,
                                const PublicKey& by, const PublicKey& member, Role role);
+
+struct RoleChange {
+  PublicKey member{};
+  /// Role::kNone removes the member.
+  Role role = Role::kNone;
+  /// The key of the ticket that it has used, or null.
+  const PublicKey* ticket = nullptr;
+};
+
+/// Signs the entries of `change`. `add` must pass each one to `ledger` and `author`. Errors: those
+/// of check_role_change(); kMalformed.
+Result<void> change_role(Author& author, const Ledger& ledger, const RoleChange& change,
+                         FunctionRef<void(Entry)> add);
 
 }  // namespace syncline::peer

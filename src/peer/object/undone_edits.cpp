@@ -39,10 +39,8 @@ std::vector<const Entry*> undone_entries(const Ledger& ledger, const PublicKey& 
 }  // namespace
 
 std::size_t count_undone_entries(const Object& object, const PublicKey& self) {
-  constexpr std::size_t kEmptyPayloadBytes = sizeof(ssb::Nonce) + ssb::kMacBytes;
-  return static_cast<std::size_t>(std::ranges::count_if(
-      object.ledger().uncounted(self),
-      [](const Entry* entry) { return entry->size - entry->header_bytes > kEmptyPayloadBytes; }));
+  const std::vector<const Entry*> undone = object.ledger().uncounted(self);
+  return undone.size() - static_cast<std::size_t>(std::ranges::count_if(undone, &Entry::is_empty));
 }
 
 UndoneEdits read_undone_edits(const Object& object, const Context& context) {

@@ -6,7 +6,9 @@
 
 #include "bus/files.hpp"
 #include "room/deletion_request.hpp"
+#include "room/files/file_rules.hpp"
 #include "room/files/space_wait.hpp"
+#include "room/replication.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -16,29 +18,8 @@ namespace file_op = bus::file_op;
 
 std::size_t bytes_in(const bus::File& request) { return request.bytes ? request.bytes->size() : 0; }
 
-/// A media type goes into an HTTP header as it is.
-Result<std::string> media_type(const std::string& type) {
-  if (type.empty()) return std::string("application/octet-stream");
-  const auto is_printable = [](char c) { return c >= ' ' && c <= '~'; };
-  if (type.size() > kMediaTypeBytes || !std::ranges::all_of(type, is_printable) ||
-      type.find('/') == std::string::npos)
-    return Error(Code::kMalformed,
-                 "invalid media type: expected TYPE/SUBTYPE, such as image/jpeg, in at most " +
-                     std::to_string(kMediaTypeBytes) + " ASCII characters");
-  return type;
-}
-
-Value file_reference(const std::string& file, const stored::FileRecord& record) {
-  return Value::object({{"file", file}, {"size", record.size}, {"type", record.type}});
-}
-
-Error no_such_file(const std::string& url) {
-  return {Code::kNotFound, "no_file", url + " has no file with this ID"};
-}
-
-Error interrupted_upload(const std::string& url, const std::string& why) {
-  return {Code::kUnavailable, "upload_interrupted",
-          "the upload to " + url + " was interrupted (" + why + "): upload the file again"};
+Value reference_to(const std::string& file, const stored::FileRecord& record) {
+  return file_reference(file, record.size, record.type);
 }
 
 }  // namespace
@@ -75,10 +56,10 @@ void Files::receive(const bus::Message& message) {
   if (const Result<void> allowed = room_.gate.judge_with_data(message, *room_.state.doc);
       !allowed.ok())
     return room_.refuse(message, allowed.error());
-  if (room_.log.replicated() || !room_.state.head.durable)
-    return room_.refuse(
-        message, Error(Code::kMalformed, "unsupported",
-                       room_.url() + " cannot have files: only a durable object at a hub can"));
+  if (!room_.state.head.durable)
+    return room_.refuse(message,
+                        Error(Code::kMalformed, "unsupported",
+                              room_.url() + " cannot have files: only a durable object can"));
   const std::size_t bytes = bytes_in(std::get<bus::File>(message.body));
   room_.ports.backlog->add(bytes);
   const Call call = ++last_call_;
@@ -102,8 +83,11 @@ void Files::dispatch_when_loaded(Call call) {
 
 void Files::dispatch(Call call) {
   if (auto& description = open_.at(call).description) {
-    description->value.set("files", files_.size());
-    description->value.set("file_bytes", file_bytes_);
+    const Replicator::FileTotals totals = room_.log.replicated()
+                                              ? room_.ports.replicator->file_totals(room_.url())
+                                              : Replicator::FileTotals{files_.size(), file_bytes_};
+    description->value.set("files", totals.files);
+    description->value.set("file_bytes", totals.bytes);
     return reply(call, *std::move(description));
   }
   const bus::File& request = request_of(call);
@@ -115,7 +99,7 @@ void Files::dispatch(Call call) {
   if (found == files_.end()) return reject(call, no_such_file(room_.url()));
   if (request.op == file_op::kRead) return read(call, found->second);
   if (request.op == file_op::kDelete) return remove(call, found->second);
-  reply_value(call, file_reference(found->first, found->second));
+  reply_value(call, reference_to(found->first, found->second));
 }
 
 bool Files::is_deleting() const {
@@ -192,9 +176,6 @@ void Files::begin(Call call) {
       checked.ok() ? begin(call) : reject(call, checked.error());
     });
   if (!fits.ok()) return reject(call, fits.error());
-  if (uploads_.size() >= kUploadsPerObject)
-    return reject(call, {Code::kTooFast, room_.url() + " has " + std::to_string(kUploadsPerObject) +
-                                             " uploads in progress: try again later"});
   std::string file = stored::draw_incarnation(room_.ports.random);
   file += stored::draw_incarnation(room_.ports.random);
   uploads_.emplace(file,
@@ -249,26 +230,12 @@ void Files::store_next(const std::string& file) {
 
 Result<void> Files::check_write(const Upload& upload, const bus::File& request) const {
   const std::uint64_t size = upload.record.size;
-  if (request.op == file_op::kFinish) {
-    if (request.size == size) return {};
-    return Error(Code::kMalformed, "the upload has " + std::to_string(size) + " bytes, not " +
-                                       std::to_string(request.size));
-  }
-  const std::size_t bytes = bytes_in(request);
-  if (request.offset != size || size % bus::kFilePartBytes != 0 || bytes == 0 ||
-      bytes > bus::kFilePartBytes)
-    return Error(Code::kMalformed, "invalid part at offset " + std::to_string(request.offset) +
-                                       ": send the parts in order, each but the last with " +
-                                       std::to_string(bus::kFilePartBytes) + " bytes");
-  return check_space(size + bytes, &upload);
+  SYNCLINE_TRY(check_upload_step(request, size));
+  return request.op == file_op::kFinish ? Result<void>()
+                                        : check_space(size + bytes_in(request), &upload);
 }
 
 Result<void> Files::check_space(std::uint64_t bytes, const Upload* except) const {
-  const FileLimits& limits = room_.ports.files;
-  if (bytes > limits.file_bytes)
-    return Error(Code::kTooLarge, "file_too_large",
-                 "the file exceeds the limit of " + std::to_string(limits.file_bytes) +
-                     " bytes (limits.file_bytes)");
   std::uint64_t total = file_bytes_ + bytes;
   std::uint64_t expected = 0;
   for (const auto& [file, upload] : uploads_) {
@@ -277,15 +244,9 @@ Result<void> Files::check_space(std::uint64_t bytes, const Upload* except) const
     total += size;
     expected += size - upload.record.size;
   }
-  if (total > limits.object_bytes)
-    return Error(Code::kTooLarge, "files_full",
-                 "the files of " + room_.url() + " would exceed the limit of " +
-                     std::to_string(limits.object_bytes) +
-                     " bytes (limits.object_file_bytes): delete unused ones");
-  if (except == nullptr && files_.size() + uploads_.size() >= kFilesPerObject)
-    return Error(Code::kTooLarge, "files_full",
-                 room_.url() + " has " + std::to_string(kFilesPerObject) +
-                     " files, which is the limit: delete unused ones");
+  SYNCLINE_TRY(check_file_bytes(room_.ports.files, room_.url(), bytes, total));
+  if (except == nullptr)
+    SYNCLINE_TRY(check_file_counts(room_.url(), files_.size(), uploads_.size()));
   // Uploads that have begun come first, or all of them could fail halfway.
   return store_.check_space(except == nullptr ? bytes + expected : bytes - except->record.size);
 }
@@ -300,7 +261,7 @@ void Files::stored(const std::string& file, const Result<void>& result) {
   if (request_of(call).op == file_op::kWrite)
     reply(call, bus::Done{.request = request_of(call).request});
   else
-    reply_value(call, file_reference(file, upload.record));
+    reply_value(call, reference_to(file, upload.record));
   if (upload.record.complete) {
     for (const Call late : upload.calls)
       reject(late, interrupted_upload(room_.url(), "it was finished"));
@@ -347,20 +308,14 @@ void Files::end_upload(const std::string& file, const Error& why) {
 
 void Files::read(Call call, const stored::FileRecord& record) {
   const bus::File& request = request_of(call);
-  if (request.offset >= record.size || request.offset % bus::kFilePartBytes != 0)
-    return reject(
-        call, {Code::kMalformed,
-               "invalid offset " + std::to_string(request.offset) + ": expected a multiple of " +
-                   std::to_string(bus::kFilePartBytes) + " below " + std::to_string(record.size)});
+  if (const Result<void> valid = check_read_offset(request.offset, record.size); !valid.ok())
+    return reject(call, valid.error());
   const std::uint64_t expected =
       std::min<std::uint64_t>(record.size - request.offset, bus::kFilePartBytes);
   const auto answer = [this, call, expected](const Result<SharedBytes>& part) {
     if (!files_.contains(request_of(call).file)) return reject(call, no_such_file(room_.url()));
     if (!part.ok()) return reject(call, part.error());
-    if ((*part)->size() != expected)
-      return reject(call, {Code::kInternal, "storage",
-                           "a file of " + room_.url() +
-                               " is damaged: a part is missing; run `syncline check`"});
+    if ((*part)->size() != expected) return reject(call, damaged_file(room_.url()));
     reply(call, bus::FilePart{.request = request_of(call).request, .bytes = *part});
   };
   store_.load_part(request.file, request.offset / bus::kFilePartBytes,
@@ -398,7 +353,7 @@ void Files::list(Call call) {
   Value::Array page;
   for (auto at = files_.upper_bound(request_of(call).file);
        at != files_.end() && page.size() < kListEntries; ++at) {
-    Value& entry = page.emplace_back(file_reference(at->first, at->second));
+    Value& entry = page.emplace_back(reference_to(at->first, at->second));
     entry.set("by", at->second.by);
     entry.set("created_ms", at->second.created_ms);
   }

@@ -52,10 +52,12 @@ void Invitations::session_ended(const bus::Message& farewell) {
 std::vector<bus::Address> Invitations::sessions_of(const std::string& identity,
                                                    const std::string& url) const {
   std::vector<bus::Address> out;
-  const auto found = sessions_.find(identity);
-  if (found == sessions_.end()) return out;
-  for (const auto& [session, token] : found->second)
-    if (access::role_on(token.get(), url) != access::Role::kNone) out.push_back(session);
+  const auto [first, end] = identity == kEverySession
+                                ? std::pair(sessions_.begin(), sessions_.end())
+                                : sessions_.equal_range(identity);
+  for (auto found = first; found != end; ++found)
+    for (const auto& [session, token] : found->second)
+      if (access::role_on(token.get(), url) != access::Role::kNone) out.push_back(session);
   return out;
 }
 
@@ -73,6 +75,7 @@ void Invitations::remove(const std::string& identity, const Notice& notice) {
 std::vector<Notice> Invitations::waiting_for(const std::string& identity,
                                              std::int64_t now_ms) const {
   std::vector<Notice> out;
+  if (identity != kEverySession) out = waiting_for(std::string(kEverySession), now_ms);
   const auto found = waiting_.find(identity);
   if (found == waiting_.end()) return out;
   std::map<std::string_view, std::size_t> told;

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 #include <variant>
@@ -24,6 +25,9 @@ namespace syncline::room {
 
 /// What somebody is asked, or answered, as they are told.
 using Notice = std::variant<bus::Invitation, bus::Offer, bus::Declined>;
+
+/// In place of an identity: a notice for all sessions. On a peer, they all act as that peer.
+inline constexpr std::string_view kEverySession = "*";
 
 /// The notice as a message.
 bus::Body body_of(const Notice& notice);

@@ -75,8 +75,7 @@ Result<std::optional<FileRecord>> FileRecord::decode(ByteView bytes) {
 }
 
 FileKey FileKey::parse(std::string_view key) {
-  key.remove_prefix(storage::is_file_record_key(key) ? storage::kFileRecordPrefix.size()
-                                                     : storage::kFilePartPrefix.size());
+  key.remove_prefix(key.find('/', key.find('/') + 1) + 1);
   const std::string_view incarnation = key.substr(0, key.find('/'));
   key.remove_prefix(std::min(key.size(), incarnation.size() + 1));
   return {std::string(incarnation), std::string(key.substr(0, key.find('/')))};
@@ -202,13 +201,15 @@ void FileStore::append_with_retries(const std::vector<storage::Record>& records,
 
 // An erasure that fails leaves its record, and the next FileSweep repeats it.
 
-void FileStore::erase(const std::string& file, Done<void> marked) const {
+void FileStore::erase(const std::string& file, Done<void> marked,
+                      std::function<void()> ended) const {
   const storage::Record incomplete{.object = key_of(file).record(),
                                    .kind = storage::RecordKind::kHead,
                                    .bytes = FileRecord{.url = object_.url}.encode()};
   append_with_retries({incomplete}, kErasureRetries,
-                      [*this, file, marked = std::move(marked)](const Result<void>& stored) {
-                        if (stored.ok()) erase_content({.files = {file}});
+                      [*this, file, marked = std::move(marked),
+                       ended = std::move(ended)](const Result<void>& stored) {
+                        stored.ok() ? erase_content({.files = {file}, .ended = ended}) : ended();
                         if (marked) marked(stored);
                       });
 }

@@ -81,8 +81,11 @@ class FileStore {
   /// Returns no bytes for a part that does not exist.
   void load_part(const std::string& file, std::uint64_t number, Done<SharedBytes> done) const;
 
-  /// Marks the file as incomplete and calls `marked`, which may be null. Then it frees the space.
-  void erase(const std::string& file, Done<void> marked = nullptr) const;
+  /// Marks the file as incomplete and calls `marked`, which may be null. Then it frees the space,
+  /// and calls `ended` in any case.
+  void erase(
+      const std::string& file, Done<void> marked = nullptr,
+      std::function<void()> ended = [] {}) const;
   /// REQUIRES: this hub owns the object, and the file is not being uploaded.
   void erase_if_incomplete(const std::string& file) const;
   /// Erases all files of a deleted object, one after another. Stops if the object is restored.

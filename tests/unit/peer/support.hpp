@@ -15,6 +15,13 @@ std::string outcome_of(const Result<T>& result) {
   return result.ok() ? "ok" : std::string(result.error().reason());
 }
 
+/// Content that is different in each part, and has a text to search for.
+inline Bytes photo_of(std::size_t size) {
+  std::string text;
+  while (text.size() < size) text += "a secret photo " + std::to_string(text.size());
+  return {text.begin(), text.begin() + static_cast<std::ptrdiff_t>(size)};
+}
+
 /// Alice runs and owns `url`.
 class PeersFixture : public ::testing::Test, public PeerWorld {
  protected:

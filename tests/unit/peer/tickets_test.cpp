@@ -122,5 +122,40 @@ TEST_F(PeerTickets, MembersSyncWithEachOtherWhileTheOwnerIsOff) {
     EXPECT_EQ(peer->get(url).value(), Value::object({{"title", "Plan"}, {"bob", 1}, {"carol", 2}}));
 }
 
+TEST_F(PeerTickets, BehindAForwardedPortJoinUsesTheConnectOrAnnouncedAddress) {
+  alice.announce = {{"inner", 1, alice.keys.public_key}};
+  restart(alice);
+  const Value ticket = ticket_of(alice, "writer");
+  EXPECT_EQ(peer::decode_ticket(ticket["ticket"].string()).value().addresses, alice.announce);
+  EXPECT_FALSE(start("carol", {}).command("join", ticket).ok());
+  EXPECT_EQ(start("bob", {alice.address()}).command("join", ticket).value(), Value(url));
+}
+
+TEST_F(PeerTickets, ARemovedMemberJoinsWithANewTicketOverSeveralRoutes) {
+  SimulatedPeer& bob = start("bob", {use_relay().address(), alice.address()});
+  for (int round = 0; round < 10; ++round) {
+    const Value ticket = ticket_of(alice, "writer");
+    ASSERT_EQ(outcome_of(bob.command("join", ticket)), "ok") << round;
+    bob.set(url, "round", round).or_throw();
+    settle();
+    alice.kick(url, bob).or_throw();
+    settle();
+    EXPECT_EQ(outcome_of(bob.command("join", ticket)), "denied");
+  }
+}
+
+TEST_F(PeerTickets, TicketsCostTheirSizeAndTheOldestStaysValid) {
+  const Value oldest = ticket_of(alice, "writer");
+  for (int n = 0; n < 1200; ++n) ticket_of(alice, "reader");
+  for (int n = 0; n < 1500; ++n) alice.command("cancel", ticket_of(alice, "reader")).value();
+  const storage::Stored stored = *alice.disk.durable().load("peer:tickets");
+  std::size_t bytes = 0;
+  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
+  EXPECT_LT(bytes, 1201 * 300U);
+  restart(alice);
+  EXPECT_EQ(alice.command("tickets", Value::object()).value().items().size(), 1201U);
+  EXPECT_EQ(start("bob", {}).command("join", oldest).value(), Value(url));
+}
+
 }  // namespace
 }  // namespace syncline::test

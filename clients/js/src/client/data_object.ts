@@ -240,7 +240,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
 
   /**
    * Stores a file at the hub, outside the document. Resolves, once it is durable, to the reference that
-   * the program writes into the object. Errors: 403, 413; 503 "offline"; 400 "unsupported" for peer://.
+   * the program writes into the object. Errors: 403, 413; 503 "offline".
    */
   upload(data: Blob | ArrayBuffer | ArrayBufferView, options: UploadOptions = {}): Promise<FileReference> {
     return this.wire.files.upload(this, data as Blob | BufferSource, options);

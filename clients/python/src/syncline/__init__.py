@@ -37,6 +37,7 @@ from ._object import DataObject
 from ._observing import ChangeStream
 from ._peers import (
     AsyncPeerCommands,
+    FoundedObject,
     PeerCommands,
     PeerConnection,
     PeerDownload,
@@ -89,6 +90,7 @@ __all__ = [
     "Edited",
     "Error",
     "Event",
+    "FoundedObject",
     "GoneError",
     "History",
     "InternalError",

@@ -1,7 +1,7 @@
 """The options and commands of a peer, which shares `peer://` objects without a hub."""
 
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, Literal
 
@@ -24,6 +24,7 @@ class PeerOptions:
         allow: If it is not empty, a relay stores only the objects of these identities.
         quota_mib: What a relay stores per owner.
         network: "ssb", or a 32-byte key in base64. None is Syncline's own network.
+        announce: The HOST:PORTs at which others reach `gossip`, as behind a forwarded port.
     """
 
     gossip: str | None = None
@@ -34,6 +35,7 @@ class PeerOptions:
     allow: Sequence[str] = ()
     quota_mib: int = 256
     network: str | None = None
+    announce: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,7 +58,7 @@ class PeerObject:
 
 @dataclass(frozen=True, slots=True)
 class PeerDownload:
-    """A large change of which `bytes` are here."""
+    """A large change or a file, of which `bytes` are here."""
 
     url: str
     bytes: int
@@ -103,6 +105,15 @@ def _ticket_of(given: dict[str, Any]) -> Ticket:
     return Ticket(expires=time_of(expires) if expires else None, used_by=used_by or None, **given)
 
 
+@dataclass(frozen=True, slots=True)
+class FoundedObject:
+    """`code` is the recovery code, which no peer stores. A relay's `allow` names `founder`."""
+
+    url: str
+    code: str = field(repr=False)
+    founder: str
+
+
 class _Commands:
     def __init__(self, perform: Callable[[Request[Any]], Any]) -> None:
         self._perform = perform
@@ -117,6 +128,52 @@ class _Commands:
     ) -> Request[None]:
         """Adds a member or changes its role. The syncer's `kick` removes one."""
         return Request("set_role", timeout, {"url": url, "identity": identity, "role": role})
+
+    @request
+    def found(
+        self,
+        path: str,
+        initial: Mapping[str, Any] | None = None,
+        *,
+        owners: Sequence[str] = (),
+        code: str | None = None,
+        timeout: float | None = None,
+    ) -> Request[FoundedObject]:
+        """Creates an object whose founder is a recovery code: a new one, or `code`."""
+        arguments = {"path": path, "initial": initial, "owners": owners, "code": code}
+        return Request("found", timeout, arguments, lambda given: FoundedObject(**given))
+
+    @request
+    def recover(
+        self,
+        url: str,
+        code: str,
+        *,
+        remove: Sequence[str] = (),
+        owners: Sequence[str] = (),
+        delete: bool = False,
+        force: bool = False,
+        timeout: float | None = None,
+    ) -> Request[dict[str, Role]]:
+        """Syncs the object, acts as its founder, and returns its members.
+
+        A peer that is no member becomes an owner. `delete` deletes the object for all members.
+        `force` goes on although a relay is out of reach.
+        """
+        changes = {"remove": remove, "owners": owners, "delete": delete, "force": force}
+        return Request("recover", timeout, {"url": url, "code": code, **changes})
+
+    @request
+    def shared_url(self, url: str, *, timeout: float | None = None) -> Request[str]:
+        """Returns `url` with this peer's key in place of `self`, for other machines."""
+        return Request("shared_url", timeout, {"url": url})
+
+    @request
+    def drop_copy(
+        self, url: str, *, force: bool = False, timeout: float | None = None
+    ) -> Request[None]:
+        """Deletes only this peer's copy. Without `force`, unsent changes raise ConflictError."""
+        return Request("drop_copy", timeout, {"url": url, "force": force})
 
     @request
     def ticket(

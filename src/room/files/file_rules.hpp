@@ -1,0 +1,30 @@
+// The checks and answers of file requests, which are the same on a hub and on a peer.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "base/result.hpp"
+#include "bus/message.hpp"
+#include "room/tuning.hpp"
+
+namespace syncline::room {
+
+/// Returns the default for an empty type. A media type goes into an HTTP header as it is.
+Result<std::string> media_type(const std::string& type);
+Value file_reference(const std::string& file, std::uint64_t size, const std::string& type);
+
+/// Whether a `write` or `finish` continues an upload that has `size` bytes.
+Result<void> check_upload_step(const bus::File& request, std::uint64_t size);
+/// Whether a file may have `bytes`, when all files of the object have `total` with it.
+Result<void> check_file_bytes(const FileLimits& limits, const std::string& url, std::uint64_t bytes,
+                              std::uint64_t total);
+/// Whether another upload may begin.
+Result<void> check_file_counts(const std::string& url, std::uint64_t files, std::uint64_t uploads);
+Result<void> check_read_offset(std::uint64_t offset, std::uint64_t size);
+
+Error no_such_file(const std::string& url);
+Error damaged_file(const std::string& url);
+Error interrupted_upload(const std::string& url, const std::string& why);
+
+}  // namespace syncline::room
