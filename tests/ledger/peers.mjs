@@ -19,7 +19,7 @@ const { warn } = console;
 console.warn = (line) => line.includes("use an OrderedList") || warn(line);
 
 const failed = [];
-const totals = { edits: 0, saved: 0, resumed: 0 };
+const totals = { edits: 0, saved: 0, resumed: 0, files: 0 };
 
 async function play(seed) {
   const run = new PeerRun(seed);
@@ -32,6 +32,7 @@ async function play(seed) {
     console.log(`  repeat: SYNCLINE_SEED=${seed} node ${process.argv.slice(1).join(" ")}\n`);
   }
   totals.edits += run.ledger.edits.length - 1;
+  totals.files += run.files.all.length;
   totals.saved += run.saved;
   totals.resumed += run.resumed;
 }
@@ -42,5 +43,5 @@ await Promise.all([1, 2].map(async () => {
   while (next < first + count) await play(next++);
 }));
 const passed = `${count - failed.length} of ${count} seeds passed, from ${first}`;
-console.log(`peers: ${passed}; ${totals.edits} edits, ${totals.saved} of them saved before a kill, ${totals.resumed} changes resumed${failed.length > 0 ? `; failed: ${failed.join(" ")}` : ""}`);
+console.log(`peers: ${passed}; ${totals.edits} edits, ${totals.saved} of them saved before a kill, ${totals.resumed} changes resumed, ${totals.files} files${failed.length > 0 ? `; failed: ${failed.join(" ")}` : ""}`);
 process.exit(failed.length > 0 ? 1 : 0);

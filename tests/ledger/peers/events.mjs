@@ -3,10 +3,10 @@ import { unlessRefused } from "./peer.mjs";
 
 const isFounder = (peer) => peer.name === "ann";
 const isRunning = (peer) => peer.isRunning;
-/** Ann is the founder. Bob stays a member, so that a restored founder has someone to ask. */
+/** Ann is the founder, or with a recovery code an owner. Bob stays a member, so that a restored founder has someone to ask. */
 const REMOVABLE = ["cat", "dan"];
 /** Overwritten until an owner writes a checkpoint. A larger one would travel in parts, which stall for 20 s. */
-const PADDING = "x".repeat(128 * 1024);
+export const PADDING = "x".repeat(128 * 1024);
 
 /** With `isUnnoticed`, the member goes offline first, so that it keeps writing. */
 const roleChange = (weight, role, { isUnnoticed = false } = {}) => ({
@@ -24,10 +24,13 @@ const roleChange = (weight, role, { isUnnoticed = false } = {}) => ({
   },
 });
 
-/** Notes that `peer` has lost the edits that it made after `time`. */
-function forgetSince(run, peer, time) {
+/** Notes that `peer` has lost what it did after `time`, and perhaps what it has confirmed for others. */
+export function forgetSince(run, peer, time) {
   peer.wasRestored = true;
-  for (const edit of run.ledger.edits) if (edit.peer === peer && edit.time > time) edit.isForgotten = true;
+  for (const operation of run.operations) {
+    if (operation.peer !== peer) operation.mayLackWitness = true;
+    else if (operation.time > time) operation.isForgotten = true;
+  }
 }
 
 async function loseStore(run, peer) {
@@ -55,7 +58,7 @@ export const EVENTS = {
     for: (peer) => peer.isRunning && peer.wasRevoked,
     async perform(run, peer) {
       await run.rejectedEdits(peer, "drop");
-      for (const edit of run.ledger.edits) if (edit.peer === peer) edit.mayBeDropped = true;
+      for (const operation of run.operations) if (operation.peer === peer) operation.mayBeDropped = true;
     },
   },
 
