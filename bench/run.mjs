@@ -35,6 +35,7 @@ const programs = {
   cluster: { file: 'hub/cluster.sh', args: fewRounds, report: ownReport },
   game: { file: 'game/run.sh', args: () => [], report: ownReport },
   gossip: { file: 'gossip/run.ts' },
+  peer_storage: { file: 'peer_storage/run.ts', args: fewRounds },
   // History costs a few percent, which fewer rounds cannot tell from noise.
   history: { file: 'history/run.ts', args: ({ rounds }) => ['--rounds', 3 * rounds] },
   partial: { file: 'partial/run.ts' },

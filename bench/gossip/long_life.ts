@@ -1,53 +1,16 @@
 // The cost of an object whose one field is overwritten again and again, measured on real processes.
-import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { Agent, type IncomingMessage, request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { kibibytesOf } from "../lib/measure.js";
-import { Process } from "../lib/process.js";
+import { Peer } from "../lib/peer.js";
 
 export interface Cost {
   /** The bytes that a new member receives until it has the object. */
   download: number;
   /** The resident bytes of the writer and of the owner that is online. */
   memory: number[];
-}
-
-interface Status {
-  identity: string;
-  connections: { bytes_received: number }[];
-}
-
-class Peer {
-  private constructor(
-    private readonly syncline: string,
-    private readonly child: Process,
-    readonly endpoint: string,
-  ) {}
-
-  static async start(syncline: string, data: string): Promise<Peer> {
-    const options = ["--listen", "127.0.0.1:0", "--gossip", "127.0.0.1:0", "--data", data];
-    const child = new Process([syncline, "peer", ...options]);
-    return new Peer(syncline, child, await child.address());
-  }
-
-  run(...words: string[]): string {
-    return execFileSync(this.syncline, [...words, "--hub", `ws://${this.endpoint}`], { encoding: "utf8" }).trim();
-  }
-
-  status(): Status {
-    return JSON.parse(this.run("peers", "--json")) as Status;
-  }
-
-  residentBytes(): number {
-    return 1024 * kibibytesOf(this.child.pid, "VmRSS");
-  }
-
-  async stop(): Promise<void> {
-    await this.child.end("SIGTERM");
-  }
 }
 
 /** Returns the cost after each of the ascending `frames`. The founder is off, so a co-owner prunes. */

@@ -1,0 +1,12 @@
+// Measures what files and recovery codes cost peers, and prints a table. docs/internals/benchmarks.md has the method.
+import { parseOptions, SYNCLINE } from "../lib/options.js";
+import { targetTable } from "../lib/table.js";
+import { measureMemory, measureTransfer } from "./files.js";
+import { measureFounders } from "./founders.js";
+
+const given = parseOptions({ rounds: 3, jobs: "transfer,memory,founders", syncline: SYNCLINE });
+const report = targetTable();
+
+if (given.jobs.includes("transfer")) await measureTransfer(given.syncline, given.rounds, report);
+if (given.jobs.includes("memory")) await measureMemory(given.syncline, report);
+if (given.jobs.includes("founders")) await measureFounders(given.syncline, report);
