@@ -264,9 +264,9 @@ void Syncer::Impl::destroy(Impl* impl) {
 void Syncer::Impl::warn_of_dropped_writes() const {
   if (!data_file_.empty() || is_wiped_) return;
   for (const auto& [url, count] : syncer->unacknowledged())
-    log::warning("syncline", url + ": the syncer was destroyed before the hub acknowledged " +
-                                 sync::changes_text(count) +
-                                 ", which may be lost; wait for flush(), or set a data file");
+    log::warn_anyway("syncline", url + ": the syncer was destroyed before the hub acknowledged " +
+                                     sync::changes_text(count) +
+                                     ", which may be lost; wait for flush(), or set a data file");
 }
 
 void Syncer::Impl::warn_of_idle_save() {

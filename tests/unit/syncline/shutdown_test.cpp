@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <cstdlib>
 #include <filesystem>
 #include <future>
 #include <mutex>
@@ -191,6 +192,27 @@ TEST_P(Shutdown, SendsEachWriteOfAnotherThreadThatHasReturned) {
   EXPECT_EQ(stored()["n"], written.load());
 }
 
+void drop_two_writes() {
+  std::optional<HubProcess> hub(HubProcessOptions{.hub = {.listen = "127.0.0.1:0"}});
+  Syncer alice(through(*hub, kAlice));
+  const DataObject board = alice.create(kBoard).get();
+  hub.reset();
+  board["a"] = 1;
+  board["b"] = 2;
+}
+
+[[noreturn]] void drop_two_writes_and_exit() {
+  drop_two_writes();
+  std::_Exit(0);
+}
+
+TEST(ShutdownOffline, PrintsTheWritesThatItDropsWithoutALogSink) {
+  // This style starts a new process, in which no other test has installed a sink.
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  EXPECT_EXIT(drop_two_writes_and_exit(), testing::ExitedWithCode(0),
+              "syncline: .*destroyed before the hub acknowledged 2 local changes");
+}
+
 TEST(ShutdownOffline, LogsTheWritesThatItDrops) {
   std::mutex mutex;
   std::string logged;
@@ -198,14 +220,7 @@ TEST(ShutdownOffline, LogsTheWritesThatItDrops) {
     const std::lock_guard lock(mutex);
     logged += record.message;
   });
-  {
-    std::optional<HubProcess> hub(HubProcessOptions{.hub = {.listen = "127.0.0.1:0"}});
-    Syncer alice(through(*hub, kAlice));
-    const DataObject board = alice.create(kBoard).get();
-    hub.reset();
-    board["a"] = 1;
-    board["b"] = 2;
-  }
+  drop_two_writes();
   set_log_sink({});
   EXPECT_NE(logged.find(std::string(kBoard) + ": the syncer was destroyed before the hub "
                                               "acknowledged 2 local changes"),
