@@ -9,8 +9,8 @@ import { blocksOf, newBrowser, runBlock, SITUATIONS } from "./situations.mjs";
 
 const blocks = (heading, language = "js") => blocksOf("new-version", heading, language);
 const [, CREATE, EDIT, OLD_TAB] = blocks("Version 1");
-const [ADD_MEMBER] = blocks("Add a member", "sh");
-const [MIGRATE] = blocks("Rename or retype a member");
+const [ADD_FIELD] = blocks("Add a field", "sh");
+const [MIGRATE] = blocks("Rename or retype a field");
 const [RECEIVE] = blocks("Receive the offline edits");
 
 const hub = await startHub();
@@ -18,7 +18,7 @@ const owner = syncer(hub, "ann", { appVersion: 2 });
 test.after(() => Promise.all([owner.close(), hub.stop()]));
 
 function addMember(url) {
-  const script = `syncline() { "${resolve(command)}" "$@" --hub ${hub.url}; }\n${ADD_MEMBER.replaceAll("comm://example.org/boards/*", url)}`;
+  const script = `syncline() { "${resolve(command)}" "$@" --hub ${hub.url}; }\n${ADD_FIELD.replaceAll("comm://example.org/boards/*", url)}`;
   return promisify(execFile)("bash", ["-ec", script], { cwd: temporaryDirectory() });
 }
 
