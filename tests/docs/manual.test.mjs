@@ -1,10 +1,13 @@
-// Checks the manual's index, and its table of errors against the source. Run it in the repository's root.
+// Checks the manual's index, the length of its guides, and its table of errors. Run it in the repository's root.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import test from "node:test";
 
 const SOURCES = ["src", "apps", "clients/c", "clients/js/src", "clients/python/native"];
+
+/** The most words that a guide may have, including its code. */
+const GUIDE_WORDS_MAX = 2500;
 
 /** Reasons that the storage, NATS and Scuttlebutt layers use internally. */
 const INTERNAL_REASONS = new Set(["corrupt", "hung_up", "invalid_certificate", "unknown_method"]);
@@ -41,6 +44,14 @@ test("the manual's index links every guide and reference", () => {
   const pages = ["docs/guides", "docs/reference"].flatMap(filesBelow).filter((file) => file.endsWith(".md"));
   const missing = pages.filter((file) => !index.includes(`](${relative("docs", file)})`));
   assert.deepEqual(missing, []);
+});
+
+test(`each guide has at most ${GUIDE_WORDS_MAX} words`, () => {
+  const tooLong = filesBelow("docs/guides")
+    .filter((file) => file.endsWith(".md"))
+    .map((file) => ({ file, words: read(file).match(/\S+/g)?.length ?? 0 }))
+    .filter(({ words }) => words > GUIDE_WORDS_MAX);
+  assert.deepEqual(tooLong, [], "move exceptions to the reference, with an example; do not compress sentences");
 });
 
 test("errors.md lists each reason under its code", () => {
