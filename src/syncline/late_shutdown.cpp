@@ -30,8 +30,8 @@ void wait_at_exit() {
   wait_for_late_shutdowns();
   const std::lock_guard lock(late_shutdowns().mutex);
   if (!late_shutdowns().running.empty())
-    log::warn_anyway("syncline",
-                     "the program exits inside a syncer's callback, so its last writes may be lost");
+    log::warn_anyway(
+        "syncline", "the program exits inside a syncer's callback, so its last writes may be lost");
 }
 
 }  // namespace
