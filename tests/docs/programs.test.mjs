@@ -17,12 +17,14 @@ const TEMPLATES = resolve("tests/docs/programs");
 /** The exit status of tools/nats_server.sh if there is no server. */
 const NO_NATS_SERVER = 77;
 
+const PYTHON_PATH = `PYTHONPATH="${resolve(dirname(command), "python/site")}"`;
+
 /** The file name of a program in each language, the script that runs it, and a function that completes its source. */
 const RUNNERS = {
   cpp: ["main.cpp", "c++ -std=c++20 -fPIC main.cpp $(pkg-config --cflags --libs syncline Qt6Core) -o main\n./main"],
   js: ["main.mjs", "node main.mjs", hoistImports],
-  python: ["main.py", `PYTHONPATH="${resolve(dirname(command), "python/site")}" "${resolve("build/python/bin/python")}" main.py`],
-  sh: ["main.sh", `CHECKOUT="${resolve(".")}" bash main.sh`, (source) => `. "$CHECKOUT/tests/docs/prelude.sh"\n${source}`],
+  python: ["main.py", `${PYTHON_PATH} "${resolve("build/python/bin/python")}" main.py`],
+  sh: ["main.sh", `CHECKOUT="${resolve(".")}" ${PYTHON_PATH} bash main.sh`, (source) => `. "$CHECKOUT/tests/docs/prelude.sh"\n${source}`],
 };
 
 /** Blocks that other tests run, by guide and language. */
