@@ -273,7 +273,8 @@ test("only a lead sets the goal, and an open editor survives the rejection", asy
   await bob.getByRole("alert").getByText("only leads set the goal").waitFor();
   await says(bob, "Goal: Finish by May");
   assert.equal(await hub.json(["get", `comm://example.org/boards/${new URL(bob.url()).hash.slice(1)}`, "/goal", "--identity", "hyperty://example.org/alice"]), "Finish by May");
-  await button(bob, "Dismiss").click();
+  await button(bob, "Discard").click();
+  await bob.getByRole("alert").waitFor({ state: "detached" });
 
   await append(bob, "!");
   await describes(alice, "<p>Use <strong>oak</strong> beams!</p>");
@@ -419,6 +420,22 @@ test("a board that was added offline reaches the others, and a deleted one leave
   await both((page) => lists(page, "Fence 2/5 done"));
   assert.deepEqual(complaints, []);
   assert.doesNotMatch(output, /Traceback|The bot has stopped/);
+});
+
+test("a rejected edit survives a reload, and a sign-out asks before it loses one", async () => {
+  await bob.getByRole("link", { name: "Fence 2/5 done" }).click();
+  await enter(bob, "Set the goal", "Take it easy");
+  await button(bob, "Try again").waitFor();
+  await callSyncer(bob, "save");
+  await bob.reload();
+  await button(bob, "Try again").waitFor();
+  const asked = bob.waitForEvent("dialog").then((dialog) => dialog.dismiss());
+  await button(bob, "Sign out").click();
+  await asked;
+  await button(bob, "Discard").click();
+  await button(bob, "Sign out").click();
+  await says(bob, "You have signed out.");
+  assert.deepEqual(complaints, []);
 });
 
 test("without the Python client, the bot ends with one line that names the remedy", () => {

@@ -40,12 +40,6 @@ export function BoardView({ board, onError }: Props) {
     board.update("/numbers", draw).catch((error: Error) => syncer.state === "connected" && !board.ended && onError(error));
   }, [board, online, canEdit, unnumbered, onError]);
 
-  // The client has already undone an edit that the hub rejects.
-  useEffect(() => board.on("refused", ({ error, edit }) => {
-    onError(new Error(`Your change was undone (${error.rule || error.message}).`));
-    if (edit) syncer.discard(edit);
-  }), [board, onError]);
-
   const renderCard = (id: string) => {
     const card = cardIn(content, id);
     return (

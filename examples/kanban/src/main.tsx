@@ -1,16 +1,18 @@
 // The page: a live list of boards, and the board that the address names.
-import { useList, useObject } from "@syncline/client/react";
-import { StrictMode, useState, useSyncExternalStore } from "react";
+import { useConnectionState, useList, useObject } from "@syncline/client/react";
+import { StrictMode, useEffect, useState, useSyncExternalStore } from "react";
 import { createRoot } from "react-dom/client";
 import { BoardView } from "./board";
-import { BOARDS, createBoard, me, syncer, useOnline } from "./model";
+import { BOARDS, createBoard, me, signOut, syncer, useOnline } from "./model";
 import type { Board } from "./model";
+import { RejectedEdits } from "./rejected";
 import { AddField, Avatar } from "./widgets";
 
 const PROBLEMS: Record<number, string> = {
   403: "You have no access to this board. It opens when its owner shares it with you.",
   410: "This board was deleted.",
 };
+const UPGRADE = "This board needs a newer version of the page. Reload it; your edits are kept.";
 
 function onHashChange(changed: () => void) {
   addEventListener("hashchange", changed);
@@ -21,15 +23,17 @@ function App() {
   const id = useSyncExternalStore(onHashChange, () => location.hash.slice(1));
   const { object, error } = useObject<Board>(syncer, id ? BOARDS + id : null);
   const [failure, setFailure] = useState<Error | null>(null);
+  useEffect(() => syncer.on("storageError", setFailure), []);
   const online = useOnline();
   const waiting = online ? "Loading…" : "This board is not stored in this browser. It opens when the hub is reachable.";
-  const problem = error && (PROBLEMS[error.code] ?? error.message);
+  const problem = error && (error.reason === "upgrade_required" ? UPGRADE : (PROBLEMS[error.code] ?? error.message));
   return (
     <>
       <Sidebar current={id} onError={setFailure} />
       <main>
         {!online && <p className="offline"><b>Offline.</b> Your edits are saved in this browser. Photos and new card numbers need the hub, and the list of boards may be out of date.</p>}
         {failure && <p role="alert">{failure.message} <button onClick={() => setFailure(null)}>Dismiss</button></p>}
+        <RejectedEdits board={object} onError={setFailure} />
         {object && !error
           ? <BoardView key={id} board={object} onError={setFailure} />
           : <p className="empty">{id ? (problem ?? waiting) : "Choose a board, or add one."}</p>}
@@ -50,9 +54,14 @@ function Sidebar({ current, onError }: { current: string; onError: (error: Error
         </a>
       ))}
       <AddField label="Add a board" onEnter={(title) => createBoard(title).then((id) => location.assign(`#${id}`), onError)} />
-      <footer><Avatar name={me} /> {me}</footer>
+      <footer><Avatar name={me} /> {me} <button onClick={() => signOut().catch(onError)}>Sign out</button></footer>
     </nav>
   );
 }
 
-createRoot(document.getElementById("root")!).render(<StrictMode><App /></StrictMode>);
+/** A sign-out closes the syncer in all of the user's tabs. */
+function Session() {
+  return useConnectionState(syncer) === "closed" ? <main><p className="empty">You have signed out.</p></main> : <App />;
+}
+
+createRoot(document.getElementById("root")!).render(<StrictMode><Session /></StrictMode>);

@@ -1,5 +1,5 @@
 // The content of a board, and the page's connection to the hub.
-import { indexedDbStorage, liveText, Syncer, Tree } from "@syncline/client";
+import { indexedDbStorage, liveText, Syncer, SynclineError, Tree } from "@syncline/client";
 import type { FileReference, JsonInput, OrderedEntries, SetElements } from "@syncline/client";
 import { useConnectionState } from "@syncline/client/react";
 import * as Y from "yjs";
@@ -59,7 +59,19 @@ export const syncer = new Syncer({
   identity: identityOf(me),
   storage: indexedDbStorage("kanban"),
   strictLists: true,
+  strictDefaults: true,
+  appVersion: 1,
 });
+
+/** Sends the user's edits, and deletes her boards from this browser. Asks her first if that would lose an edit. */
+export async function signOut(): Promise<void> {
+  try {
+    await syncer.signOut();
+  } catch (error) {
+    if (!(error instanceof SynclineError) || error.code !== 409) throw error;
+    if (confirm("Some of your changes are not saved. Sign out and lose them?")) await syncer.wipe();
+  }
+}
 
 export const useOnline = () => useConnectionState(syncer) === "connected";
 
