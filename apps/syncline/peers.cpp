@@ -12,6 +12,7 @@
 #include "forms.hpp"
 #include "hub/front_door.hpp"
 #include "page_table.hpp"
+#include "peer/names.hpp"
 #include "server/hub_process.hpp"
 #include "ssb/keys.hpp"
 #include "terminal.hpp"
@@ -96,11 +97,13 @@ std::string ticket_text(const Value& ticket) {
 
 std::string recovery_code_of(const std::string& argument) {
   if (argument != "-") return argument;
-  if (adapters::os::is_terminal(0)) tell("Type the recovery code, and press Enter:");
-  std::string line;
-  std::getline(std::cin, line);
-  // An editor may have saved the code with a byte order mark.
-  return line.starts_with("\xEF\xBB\xBF") ? line.substr(3) : line;
+  const bool is_typed = adapters::os::is_terminal(0);
+  if (is_typed) tell("Type the recovery code, and press Enter:");
+  std::string code = is_typed ? "" : server::read_all(std::cin);
+  if (is_typed) std::getline(std::cin, code);
+  // This also leaves the code of a file in UTF-16, or with a byte order mark.
+  std::erase_if(code, [](char c) { return c <= ' ' || c > '~'; });
+  return code;
 }
 
 }  // namespace
@@ -213,7 +216,9 @@ int run(const Recover& arguments) {
   const Value members =
       must_mean([&] { return ask_peer(arguments.caller, "recover", parameters); });
   if (arguments.deletes) return kDone;
-  for (const auto& [member, role] : members.members()) print(member + "  " + role.string() + "\n");
+  const std::string founder = peer::identity_of(peer::owner_of(url).take_or_throw());
+  for (const auto& [member, role] : members.members())
+    print(member + "  " + role.string() + (member == founder ? " (the recovery code)\n" : "\n"));
   note("this takes effect on other peers as it reaches them: see `syncline peers --wait URL`");
   return kDone;
 }

@@ -86,6 +86,8 @@ int run(const Transfer& arguments) {
 int run(const Accept& arguments) {
   const std::string url = object_url(arguments.object);
   ask_hub(arguments.caller, [&](Client& hub) {
+    // A peer has no offers, and shows an object only to its members.
+    if (url.starts_with("peer://")) return void(hub.subscribe(url));
     try {
       hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
         syncer.take_over(url, std::move(done));

@@ -72,7 +72,7 @@ struct RecoverOptions {
 };
 
 struct DropOptions {
-  /// Also drops the changes that no other peer has.
+  /// Also drops what no other peer is known to have.
   bool force = false;
 };
 
@@ -125,16 +125,17 @@ class PeerCommands {
   /// kConflict "exists", kGone.
   Pending<FoundedObject> found(const std::string& path, Value initial = Value::object(),
                                FoundOptions options = FoundOptions()) const;
-  /// Syncs the object, acts as its founder, and returns its members. A peer that is no member
-  /// becomes an owner. Errors: kMalformed or kDenied "recovery_code"; kNotFound; kUnavailable
-  /// "not_synced".
+  /// Syncs the object, acts as its founder, and returns its members. This peer becomes an owner
+  /// if it is no member, or if no other owner remains. Errors: kMalformed or kDenied
+  /// "recovery_code"; kNotFound; kUnavailable "not_synced".
   Pending<std::map<std::string, PeerRole>> recover(const std::string& url, const std::string& code,
                                                    RecoverOptions options = RecoverOptions()) const;
 
   /// Returns `url` with this peer's key in place of `self`, so that it holds on other machines.
   Pending<std::string> shared_url(const std::string& url) const;
   /// Deletes only this peer's copy and files. It stays a member, and its next use of the URL
-  /// fetches the object again. Errors: kConflict "unsent_edits", or "owner" for the founder.
+  /// fetches the object again. Errors: kConflict "unsent_edits", or "owner" for the founder;
+  /// kUnavailable "not_synced" unless the peers in reach have all of it.
   Pending<Unit> drop_copy(const std::string& url, DropOptions options = DropOptions()) const;
 
   /// Returns a ticket that admits one peer. Errors: kDenied, kNotFound; kConflict if no other peer

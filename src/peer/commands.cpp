@@ -266,28 +266,38 @@ Result<void> Commands::drop_copy(const Value& parameters, const Done<Value>& don
                  "this peer has founded " + url + ", so it can only delete it for all members");
   if (peer_.objects.relays(object->membership().founder()))
     return Error(Code::kConflict, "this peer relays " + url + ", and would fetch it again");
-  const auto check = [this, object = object, is_forced = is_forced]() -> Result<void> {
-    if (is_forced || (peer_.receipts.count_unsent(*object) == 0 && object->undone_edits() == 0))
-      return {};
-    return Error(Code::kConflict, "unsent_edits",
-                 object->url() +
-                     " has changes that are only on this peer: wait until they are "
-                     "sent, or use `force` to lose them");
-  };
-  SYNCLINE_TRY(check());
-  const Done<> dropped = [this, id = object->id(), done](const Result<void>& result) {
-    if (result.ok()) peer_.files.forget_all(id);
-    answer_with({}, done)(result);
-  };
-  // The check is repeated, since a client may write until the copy is discarded.
-  peer_.invitations.ignore(url, [object = object, check, dropped](const Result<void>& saved) {
-    if (!saved.ok()) return dropped(saved);
-    object->when_stored([object, check, dropped](const Result<void>& stored) {
-      const Result<void> allowed = stored.ok() ? check() : stored;
-      allowed.ok() ? object->discard(room::ReplicaEnd::kDeleted, dropped) : dropped(allowed);
-    });
+  if (is_forced) {
+    discard_copy(*object, true, answer_with({}, done));
+    return {};
+  }
+  SYNCLINE_TRY(check_all_sent(*object));
+  peer_.copy_check.verify(*object, [this, object = object, done](const Result<void>& verified) {
+    verified.ok() ? discard_copy(*object, false, answer_with({}, done)) : done(verified.error());
   });
   return {};
+}
+
+Result<void> Commands::check_all_sent(const Object& object) const {
+  if (peer_.receipts.count_unsent(object) == 0 && object.undone_edits() == 0) return {};
+  return Error(Code::kConflict, "unsent_edits",
+               object.url() +
+                   " has changes that are only on this peer: wait until they are sent, "
+                   "or use `force` to lose them");
+}
+
+void Commands::discard_copy(Object& object, bool is_forced, const Done<>& done) {
+  const Done<> dropped = [this, &object, done](const Result<void>& result) {
+    if (result.ok()) peer_.files.forget_all(object.id());
+    done(result);
+  };
+  const Done<> discard = [this, &object, is_forced, dropped](const Result<void>& stored) {
+    // A client may have written meanwhile.
+    const Result<void> allowed = stored.ok() && !is_forced ? check_all_sent(object) : stored;
+    allowed.ok() ? object.discard(room::ReplicaEnd::kDeleted, dropped) : dropped(allowed);
+  };
+  peer_.invitations.ignore(object.url(), [&object, discard](const Result<void>& saved) {
+    saved.ok() ? object.when_stored(discard) : discard(saved);
+  });
 }
 
 // ---- this peer's edits ----

@@ -51,6 +51,9 @@ class Commands {
   /// Waits for the relays that are still connecting, so that the ticket names them.
   Result<void> issue_when_connected(const Value& parameters, Duration started,
                                     const Done<Value>& done);
+  /// Error: kConflict "unsent_edits".
+  Result<void> check_all_sent(const Object& object) const;
+  void discard_copy(Object& object, bool is_forced, const Done<>& done);
   void fetch_joined(const std::string& url, const Done<>& done);
   void remember(const Ticket& ticket, const Joiner::Route& route);
   Result<void> join_pub(const std::string& text, const Done<Value>& done);

@@ -104,9 +104,10 @@ Result<bool> Gateway::handle(bus::Message& message) {
   }
   if (auto* subscribe = std::get_if<bus::Subscribe>(&message.body)) subscribe->create_open = false;
   Object* const object = objects_.find(message.to);
-  if (std::holds_alternative<bus::Decline>(message.body) &&
-      invitations_.all().contains(message.to)) {
-    invitations_.ignore(message.to, reply_to(context_, message));
+  if (const auto* decline = std::get_if<bus::Decline>(&message.body);
+      decline != nullptr && invitations_.all().contains(message.to)) {
+    const Done<> done = reply_to(context_, message);
+    decline->what == bus::kInvitation ? invitations_.ignore(message.to, done) : done({});
     return true;
   }
   invitations_.close(message.to);

@@ -5,6 +5,7 @@
 
 #include "peer/fetcher.hpp"
 #include "peer/files/file_fetcher.hpp"
+#include "peer/gossip/copy_check.hpp"
 #include "peer/gossip/downloads.hpp"
 #include "peer/gossip/feed_carrier.hpp"
 #include "peer/network/address_book.hpp"
@@ -37,6 +38,7 @@ struct Parts {
   Recovery& recovery;
   FileCatalog& files;
   FileFetcher& file_fetcher;
+  CopyCheck& copy_check;
   /// The addresses at which other peers can reach this one.
   const std::vector<ssb::Address>& addresses;
 };

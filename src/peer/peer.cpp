@@ -65,6 +65,7 @@ struct Peer::Impl {
   FileFetcher file_fetcher{context, objects, links, files};
   FileGossip file_gossip{context, objects, links, files, file_fetcher};
   PartServer part_server{objects, links, files, file_fetcher};
+  CopyCheck copy_check{context, links, files};
   FullRelays full_relays{context, objects, links};
   Receipts receipts{context, objects, settings, links, files};
   AddressBook address_book{
@@ -91,7 +92,7 @@ struct Peer::Impl {
   const Parts parts{context, objects,      settings,         node,        classic,     links,
                     dialer,  address_book, sets.downloads(), receipts,    own_feed,    carrier,
                     fetcher, tickets,      joiner,           invitations, full_relays, recovery,
-                    files,   file_fetcher, addresses};
+                    files,   file_fetcher, copy_check,       addresses};
   Commands commands{parts};
   Gateway gateway{
       parts, [this](const std::string& method, const Value& parameters, const Done<Value>& done) {

@@ -247,10 +247,10 @@ test("mistakes get one clear line", async (t) => {
   assert.equal(readFileSync(join(data, "secret"), "utf8"), "not a key");
 });
 
-test("the demo shows an edit, a partition, the merge and a forgery", async () => {
+test("the demo shows an edit, a partition, the merge, a file and a forgery", async () => {
   const { status, stdout, stderr } = await run(["demo", "--peers"]);
   assert.equal(status, 0, stderr);
-  assert.match(stdout, /edit crosses[^]*partition[^]*merge[^]*forged entry: it is not signed by[^]*confirmed/);
+  assert.match(stdout, /edit crosses[^]*partition[^]*merge[^]*3000000 of 3000000 bytes[^]*forged entry: it is not signed by[^]*confirmed/);
 });
 
 test("the benchmarks verify their results", async () => {

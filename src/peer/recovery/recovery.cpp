@@ -166,9 +166,8 @@ void Recovery::introduce(Attempts::iterator attempt) {
   const Entries entries{url, pack_entries({&grant.bytes, 1})};
   for (const PublicKey& neighbour : network_.links.neighbours())
     network_.links.send(neighbour, entries);
-  std::vector<ssb::Address> addresses = network_.dialer.addresses();
-  std::erase_if(addresses, [this](const auto& one) { return network_.links.is_open(one.key); });
-  attempt->introduction.emplace(network_.node, attempt->keys, addresses, entries,
+  // An open link may be that of a guest, which ignores the grant. So all addresses are dialed.
+  attempt->introduction.emplace(network_.node, attempt->keys, network_.dialer.addresses(), entries,
                                 [this, attempt] { fetch(attempt); });
 }
 
@@ -225,6 +224,12 @@ Result<void> Recovery::sign(Attempts::iterator attempt) {
     SYNCLINE_TRY(founder.set_role(member, Role::kNone));
   for (const PublicKey& member : attempt->owners)
     SYNCLINE_TRY(founder.set_role(member, Role::kOwner));
+  // Without an owner on some device, nobody could invite a member or prune.
+  const auto is_owner = [&](const auto& one) {
+    return one.first != key && one.second == Role::kOwner;
+  };
+  if (std::ranges::none_of(membership.members(), is_owner))
+    SYNCLINE_TRY(founder.set_role(context_.self(), Role::kOwner));
   if (attempt->deletes) {
     receipts_.waive(*object);
     founder.remove();

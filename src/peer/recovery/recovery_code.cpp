@@ -36,9 +36,7 @@ std::string draw_recovery_code(ssb::Crypto& crypto) {
 
 Result<ssb::KeyPair> keys_of_recovery_code(const ssb::Crypto& crypto, std::string_view code) {
   std::string letters = to_lower(code);
-  std::erase_if(letters, [](char c) {
-    return std::string_view("- \t\r\n").find(c) != std::string_view::npos;
-  });
+  std::erase_if(letters, [](char c) { return (c < 'a' || c > 'z') && (c < '0' || c > '9'); });
   // Base32 has no 0 and no 8, so they are misread letters.
   std::ranges::replace(letters, '0', 'o');
   std::ranges::replace(letters, '8', 'b');

@@ -90,6 +90,21 @@ TEST_F(PeerCopies, ADroppedCopyStaysAwayUntilItIsUsed) {
   EXPECT_EQ(member_at(bob, "title"), Value("Later"));
 }
 
+TEST_F(PeerCopies, TheLastCopyOfAnObjectOrAFileIsNotDroppedUnlessForced) {
+  url = alice.command("found", {{"path", "notes"}}).value()["url"].string();
+  SimulatedPeer& bob = member("bob", "writer", alice);
+  const std::string file = alice.upload(url, photo_of(1000)).value();
+  wait_until_sent(alice).value();
+  bob.command("drop_copy", {{"url", url}}).value();
+  EXPECT_EQ(outcome_of(alice.command("drop_copy", {{"url", url}})), "not_synced");
+  bob.get(url).value();
+  EXPECT_NE(alice.command("drop_copy", {{"url", url}}).error().message().find("all files"),
+            std::string::npos);
+  EXPECT_EQ(alice.download(url, file).value(), photo_of(1000));
+  alice.command("drop_copy", {{"url", url}, {"force", true}}).value();
+  EXPECT_EQ(alice.status_of(url), Value());
+}
+
 TEST_F(PeerCopies, DeletingContentFreesAFullRelayAndItsAuthorIsTold) {
   SimulatedPeer& relay = use_relay({.quota_bytes = kQuota});
   SimulatedPeer& bob = member("bob", "writer", relay);

@@ -84,6 +84,15 @@ TEST_F(PeerRecovery, ANewDeviceGetsAllFromARelayThatAllowsOnlyTheFounder) {
   EXPECT_EQ(relay.warnings(), "");
 }
 
+TEST_F(PeerRecovery, ANewDeviceRecoversFromAMemberWhileItIsStillItsGuest) {
+  SimulatedPeer& fresh = start("fresh", {alice.address()});
+  ASSERT_TRUE(world.run_until(
+      [&] { return fresh.running() && fresh.process->core.links().is_open(alice.keys.public_key); },
+      5s));
+  EXPECT_EQ(outcome_of(recover(fresh, Value::object())), "ok");
+  EXPECT_EQ(member_at(fresh, "title"), Value("Plan"));
+}
+
 TEST_F(PeerRecovery, AWriterThatTheThiefHasRemovedRecovers) {
   SimulatedPeer& phone = member("phone", "writer", relay);
   alice.kick(url, phone).or_throw();
@@ -92,6 +101,12 @@ TEST_F(PeerRecovery, AWriterThatTheThiefHasRemovedRecovers) {
   recover(phone, without_alice).value();
   EXPECT_EQ(member_at(phone, "later"), Value(1));
   EXPECT_EQ(role_at(phone, alice), "none");
+}
+
+TEST_F(PeerRecovery, AReaderThatRemovesTheOnlyOwnerBecomesOne) {
+  SimulatedPeer& phone = member("phone", "reader", relay);
+  EXPECT_EQ(recover(phone, Value::object()).value()[phone.identity()], Value("reader"));
+  EXPECT_EQ(recover(phone, without_alice).value()[phone.identity()], Value("owner"));
 }
 
 TEST_F(PeerRecovery, ARemovalWaitsForTheRelayUnlessItIsForced) {

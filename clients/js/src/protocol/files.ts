@@ -1,6 +1,5 @@
 // The files of objects: uploads and downloads, part by part over the syncer's connection, and links.
 import { encodeUtf8 } from "lib0/string";
-import { isPeerUrl } from "../base/address.js";
 import { invalidOption, refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
 import type { Message, MessageOf } from "./codec.js";
 import type { Connection } from "./connection.js";
@@ -285,12 +284,6 @@ export class Files {
 
   /** Waits for a connection attempt, and for an object that was created offline to reach the hub. */
   private async confirmed(object: FileOwner, stop: AbortSignal): Promise<void> {
-    if (isPeerUrl(object.url))
-      throw new SynclineError(
-        400,
-        "unsupported",
-        `${object.url} cannot have files: only a durable object at a hub can`,
-      );
     const until = performance.now() + this.requests.timeout;
     for (;;) {
       stop.throwIfAborted();

@@ -157,8 +157,8 @@ class _Commands:
     ) -> Request[dict[str, Role]]:
         """Syncs the object, acts as its founder, and returns its members.
 
-        A peer that is no member becomes an owner. `delete` deletes the object for all members.
-        `force` goes on although a relay is out of reach.
+        This peer becomes an owner if it is no member, or if no other owner remains. `delete`
+        deletes the object for all members. `force` goes on although a relay is out of reach.
         """
         changes = {"remove": remove, "owners": owners, "delete": delete, "force": force}
         return Request("recover", timeout, {"url": url, "code": code, **changes})
@@ -172,7 +172,7 @@ class _Commands:
     def drop_copy(
         self, url: str, *, force: bool = False, timeout: float | None = None
     ) -> Request[None]:
-        """Deletes only this peer's copy. Without `force`, unsent changes raise ConflictError."""
+        """Deletes only this peer's copy. Without `force`, peers in reach must have all of it."""
         return Request("drop_copy", timeout, {"url": url, "force": force})
 
     @request
