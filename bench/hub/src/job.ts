@@ -23,6 +23,8 @@ export interface Job {
   rows: Row[];
   /** Runs only if `--jobs` names it. */
   onRequest?: boolean;
+  /** A bare relay can do it too. */
+  needsNoDocument?: boolean;
   /** Returns one figure for each row; null where the server cannot do the work. */
   run(run: Run): Promise<(number | null)[]>;
 }

@@ -11,6 +11,7 @@ export interface Result extends Row {
 const COLOURS: Record<string, string> = {
   syncline: "#0b7285",
   baseline: "#868e96",
+  floor: "#2b8a3e",
   hocuspocus: "#9c36b5",
   "y-sweet": "#c2255c",
   "y-websocket": "#f08c00",

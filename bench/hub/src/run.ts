@@ -1,5 +1,5 @@
-// Compares the hub with Hocuspocus, y-sweet and y-websocket's server under one load generator. The
-// servers take turns, round after round, and a figure is the median of its rounds. Prints a Markdown table,
+// Compares the hub with Hocuspocus, y-sweet, y-websocket's server and a bare relay under one load generator.
+// The servers take turns, round after round, and a figure is the median of its rounds. Prints a Markdown table,
 // and writes it, a chart and all samples to build/bench/hub.{md,svg,json}.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
@@ -103,8 +103,10 @@ const results: Result[] = [];
 for (const name of jobNames) {
   console.error(`bench: ${name}`);
   const samples = jobs[name].rows.map((): Record<string, number[]> => ({}));
+  const able = kinds.filter((kind) => !kind.isBare || jobs[name].needsNoDocument);
+  // The order affects the figures, so it alternates.
   for (let round = 0; round < rounds; ++round)
-    for (const kind of kinds)
+    for (const kind of round % 2 === 0 ? able : [...able].reverse())
       for (const [row, value] of (await runOnce(jobs[name], kind, seconds)).entries())
         if (value !== null) (samples[row][kind.name] ??= []).push(value);
   for (const [row, byServer] of samples.entries()) {

@@ -18,10 +18,15 @@ export interface ServerKind extends Program {
   endpoints: { protocol: Protocol; path(room: string): string }[];
   /** Whether documents survive a restart. */
   stores: boolean;
+  /** It passes updates on without a document, so a new client gets no state. */
+  isBare?: boolean;
 }
 
 /** Where run.sh installs it, if cargo is there. */
 export const Y_SWEET = "build/bench/y-sweet/bin/y-sweet";
+
+/** Where run.sh compiles floor.cpp. */
+const FLOOR = "build/bench/floor";
 
 const script = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
@@ -31,6 +36,16 @@ export function serverKinds(syncline: string): ServerKind[] {
       name: "syncline",
       stores: true,
       command: (folder) => [syncline, "hub", "--listen", "127.0.0.1:0", "--data", folder],
+      endpoints: [
+        { protocol: "hocuspocus", path: () => "/hocuspocus" },
+        { protocol: "y-websocket", path: (room) => `/y/${room}` },
+      ],
+    },
+    {
+      name: "floor",
+      stores: true,
+      isBare: true,
+      command: (folder) => [FLOOR, `${folder}/log.db`],
       endpoints: [
         { protocol: "hocuspocus", path: () => "/hocuspocus" },
         { protocol: "y-websocket", path: (room) => `/y/${room}` },

@@ -113,7 +113,8 @@ async function measure(run: Run, load: Load): Promise<number[]> {
   stopWriters();
 
   while (rooms.some((room) => room.inFlight > 0)) await sleep(10);
-  assert.deepEqual(contentOf(await run.connect(names[0], load.protocol).synced), rooms[0].map.content());
+  if (!server.kind.isBare)
+    assert.deepEqual(contentOf(await run.connect(names[0], load.protocol).synced), rooms[0].map.content());
   return figures;
 }
 
@@ -125,6 +126,7 @@ export function traffic(title: string, load: Load): Job {
       { title: `${title}: 99th percentile`, unit: "ms" },
       { title: `${title}: per message`, unit: "updates" },
     ],
+    needsNoDocument: true,
     run: (run) => measure(run, load),
   };
 }
