@@ -113,6 +113,7 @@ syncline_optimize_sources(warm syncline_content "assign|assignment_records|basel
 syncline_optimize_sources(warm syncline_stored "compaction_history|history/(archive|check|index|settings)|stored_codec")
 syncline_optimize_sources(warm syncline_room
                           "members/(calls|invitations|people)|creation|write/edits|history/(history|query)|room_rights|subdocuments")
+syncline_optimize_sources(hot syncline_adapters_sqlite "names|sqlite_storage|writer")
 syncline_optimize_sources(warm syncline_table "tasks/.*")
 syncline_optimize_sources(warm syncline_sync
                           "closed_copies|queue/kept|pending_creation|recovery/.*|replica_lifecycle|requests|syncer_.*|talks?|flushes")

@@ -83,15 +83,12 @@ void Bus::send(Message message) {
   if (delivering_) return queue_.push_back(std::move(message));
   delivering_ = true;
   deliver(std::move(message));
-  while (!queue_.empty()) {
-    Message next = std::move(queue_.front());
-    queue_.pop_front();
-    deliver(std::move(next));
-  }
+  // Adding to a deque leaves its first element in place.
+  for (; !queue_.empty(); queue_.pop_front()) deliver(std::move(queue_.front()));
   delivering_ = false;
 }
 
-void Bus::deliver(Message message) {
+void Bus::deliver(Message&& message) {
   if (!message.recipients.empty()) return deliver_to_each(std::move(message));
   const RequestId request = monitor_ != nullptr ? request_of(message.body) : 0;
   if (request >= Monitor::kFirstNumber) monitor_->routing(message);
@@ -138,9 +135,13 @@ void Bus::route_recipients(Message& message) {
   message.recipients = std::move(by_shard[shard_]);
 }
 
-void Bus::deliver_to_each(Message message) {
+void Bus::deliver_to_each(Message&& message) {
   if (gateway_ != nullptr) gateway_->take_recipients(message);
   const auto crosses = [this](const Address& address) { return shard_of(address) != shard_; };
+  if (message.recipients.size() == 1 && crosses(message.recipients.front()) && router_) {
+    const std::size_t shard = shard_of(message.recipients.front());
+    return router_(shard, std::move(message));
+  }
   if (shards_ > 1 && std::ranges::any_of(message.recipients, crosses)) route_recipients(message);
   for (const Address& recipient : std::exchange(message.recipients, {})) {
     const auto found = attached_.find(recipient);
@@ -148,7 +149,7 @@ void Bus::deliver_to_each(Message message) {
     message.to = recipient;
     const std::shared_ptr<const Attached> attached = found->second;
     if (!attached->gate->pass(message).ok()) continue;
-    attached->shared ? attached->shared(message) : attached->receiver(message);
+    attached->shared ? attached->shared(message) : attached->receiver(Message(message));
   }
 }
 

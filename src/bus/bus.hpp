@@ -44,7 +44,8 @@ inline std::size_t shard_of_object(const Address& url, std::size_t shards) {
   return std::hash<Address>{}(url) % shards;
 }
 
-using Receiver = std::function<void(Message)>;
+/// A message has about 400 bytes, so each hop passes it by reference.
+using Receiver = std::function<void(Message&&)>;
 /// Takes a message that has several recipients, without copying it.
 using SharedReceiver = std::function<void(const Message&)>;
 
@@ -53,7 +54,7 @@ using SharedReceiver = std::function<void(const Message&)>;
 /// kept and no receiver is entered twice.
 class Bus {
  public:
-  using Router = std::function<void(std::size_t shard, Message)>;
+  using Router = std::function<void(std::size_t shard, Message&&)>;
 
   /// The bus of shard number `shard` of `shards`.
   explicit Bus(std::size_t shard = 0, std::size_t shards = 1) : shard_(shard), shards_(shards) {}
@@ -105,8 +106,8 @@ class Bus {
   void release_object_messages();
 
  private:
-  void deliver(Message message);
-  void deliver_to_each(Message message);
+  void deliver(Message&& message);
+  void deliver_to_each(Message&& message);
   /// Passes `message` on for the recipients of other shards, and removes them from it.
   void route_recipients(Message& message);
 

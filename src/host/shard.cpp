@@ -60,7 +60,7 @@ Shard::Shard(Executor& executor, Host& host, bus::Bus& bus, room::Backlog& backl
       peers_(group_->size()) {
   group_->shards_.at(bus_.shard()) = this;
   bus_.set_router(
-      [this](std::size_t shard, bus::Message message) { forward(shard, std::move(message)); });
+      [this](std::size_t shard, bus::Message&& message) { forward(shard, std::move(message)); });
 }
 
 Shard::~Shard() {
@@ -68,7 +68,7 @@ Shard::~Shard() {
   group_->shards_[bus_.shard()] = nullptr;
 }
 
-void Shard::forward(std::size_t shard, bus::Message message) {
+void Shard::forward(std::size_t shard, bus::Message&& message) {
   Peer& peer = peers_[shard];
   const std::size_t bytes = sizeof(message) + bytes_in(message.body);
   if (bus::is_object(message.to)) {
@@ -78,6 +78,7 @@ void Shard::forward(std::size_t shard, bus::Message message) {
     peer.outbox_load.replies += bytes;
     backlog_.add_output(bytes);
   }
+  if (peer.outbox.empty()) peer.outbox.reserve(peer.last_batch);
   peer.outbox.push_back(std::move(message));
   if (std::exchange(flush_posted_, true)) return;
   // The task runs after the events that are ready now, so their messages share the batch.
@@ -93,6 +94,7 @@ void Shard::flush() {
   for (std::size_t shard = 0; shard < peers_.size(); ++shard) {
     Peer& peer = peers_[shard];
     if (peer.outbox.empty()) continue;
+    peer.last_batch = peer.outbox.size();
     run_on(shard, [from = bus_.shard(), messages = std::exchange(peer.outbox, {}),
                    load = std::exchange(peer.outbox_load, {})](Shard& other) mutable {
       other.receive(from, std::move(messages), load);

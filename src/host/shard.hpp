@@ -75,6 +75,8 @@ class Shard {
   };
   struct Peer {
     std::vector<bus::Message> outbox;
+    /// The messages of the last batch. Room for as many saves moving them as the next one grows.
+    std::size_t last_batch = 0;
     Load outbox_load;
     /// Received from it and not confirmed yet.
     Load unconfirmed;
@@ -86,7 +88,7 @@ class Shard {
     std::function<void()> next;
   };
 
-  void forward(std::size_t shard, bus::Message message);
+  void forward(std::size_t shard, bus::Message&& message);
   void flush();
   void run_on(std::size_t shard, std::function<void(Shard&)> task);
   void receive(std::size_t from, std::vector<bus::Message> messages, Load load);

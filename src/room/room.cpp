@@ -86,7 +86,7 @@ Room::~Room() {
       .release();
 }
 
-void Room::receive(bus::Message message) {
+void Room::receive(bus::Message&& message) {
   const Turn turn(*this);
   if (jobs_.free()) return process(std::move(message), false);
   const std::size_t bytes = payload_bytes(message.body);
@@ -94,7 +94,7 @@ void Room::receive(bus::Message message) {
               bytes);
 }
 
-void Room::process(bus::Message message, bool deferred) {
+void Room::process(bus::Message&& message, bool deferred) {
   if (life_ == Life::kReplaced) return subscribers_.send(std::move(message));
   // It is for the object's next room, once fail() has ended this one.
   if (life_ == Life::kFailed && is_deletion_request(message))

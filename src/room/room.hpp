@@ -44,7 +44,7 @@ class Room final : public std::enable_shared_from_this<Room>,
   const bus::Gate& gate() const { return gate_; }
 
   /// A message that passed the gate.
-  void receive(bus::Message message);
+  void receive(bus::Message&& message);
 
   /// Runs `task` in a turn of this room: now, or after the running job and the messages that wait
   /// for it. The task is dropped if the room is destroyed first.
@@ -113,7 +113,7 @@ class Room final : public std::enable_shared_from_this<Room>,
 
   // Requests and subscriptions (room.cpp).
   /// `deferred`: the message has waited since it passed the gate.
-  void process(bus::Message message, bool deferred);
+  void process(bus::Message&& message, bool deferred);
   /// Handles a sync-api request to a placeholder, which for its sender is no object.
   void answer_as_missing(bus::Message message);
   void dispatch(const bus::Message& message);

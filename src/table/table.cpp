@@ -462,13 +462,15 @@ std::shared_ptr<room::Room> RoomTable::attach(stored::ObjectState state) {
   Loaded& loaded = rooms_[room->url()];
   loaded.room = room;
   if (!room->head().durable) lists_.add_volatile(room->head());
-  loaded.attached = ports_.bus.attach(
-      room->url(), room->gate(), [this, &loaded, weak = std::weak_ptr(room)](bus::Message message) {
-        if (bus::is_for_operators(message.body)) return maintenance_.receive(message);
-        loaded.counted_idle.reset();
-        if (!is_survey(message)) loaded.is_only_listed = false;
-        if (const auto alive = weak.lock()) alive->receive(std::move(message));
-      });
+  loaded.attached =
+      ports_.bus.attach(room->url(), room->gate(),
+                        [this, &loaded, weak = std::weak_ptr(room)](bus::Message&& message) {
+                          if (bus::is_for_operators(message.body))
+                            return maintenance_.receive(message);
+                          loaded.counted_idle.reset();
+                          if (!is_survey(message)) loaded.is_only_listed = false;
+                          if (const auto alive = weak.lock()) alive->receive(std::move(message));
+                        });
   families_.join(*room);
   // They may have heard of rights that could not be stored.
   on_rights(*room);

@@ -243,6 +243,8 @@ void Subscribers::relay(const bus::Address& except, bus::Body body) {
 }
 
 void Subscribers::multicast(std::vector<bus::Address> recipients, bus::Body body) {
+  // The writer's acknowledgement follows.
+  outbox_.reserve(2);
   outbox_.push_back(
       {.from = state_.head.url, .body = std::move(body), .recipients = std::move(recipients)});
 }
