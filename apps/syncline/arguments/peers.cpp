@@ -116,8 +116,8 @@ void add_recover(CommandLine& line) {
 void add_drop(CommandLine& line) {
   auto [sub, to] = line.add<Drop>("drop", "Delete only the local peer's copy of an object",
                                   "  syncline drop peer://KEY/board");
-  sub.add_option("URL", to.object, "An object of another founder")->type_name("")->required();
-  sub.add_flag("--force", to.force, "Also drop changes that no other peer has");
+  sub.add_option("URL", to.object, "The object's peer:// URL")->type_name("")->required();
+  sub.add_flag("--force", to.force, "Drop even the last copy, or unsent changes");
   add_caller(sub, to.caller);
 }
 
