@@ -329,7 +329,12 @@ Result<void> Commands::rejected(const Value& parameters, const Done<Value>& done
     done(Value::array());
     return {};
   }
-  object->with_payloads([this, object, action, done] {
+  object->with_payloads([this, object, action, parameters, done] {
+    // The next commit decides whether these entries are kept or rejected.
+    if (!object->ledger().retracted().empty())
+      return object->when_stored([this, parameters, done](const Result<void>& stored) {
+        stored.ok() ? execute("rejected", parameters, done) : done(stored.error());
+      });
     UndoneEdits edits = read_undone_edits(*object, peer_.context);
     Value changes = Value::array();
     for (const syncline::Change& change : edits.changes)

@@ -100,7 +100,8 @@ class Object {
   void shrink();
 
   /// Drops the own entries that do not count. If `update` is not empty, writes it in their place.
-  /// REQUIRES: ready(). Errors: kDenied, kTooLarge.
+  /// REQUIRES: ready(), and no retracted entry, which the new one would name. Errors: kDenied,
+  /// kTooLarge.
   Result<void> replace_undone(Bytes update);
 
  private:

@@ -17,6 +17,8 @@ const roleChange = (weight, role, { isUnnoticed = false } = {}) => ({
     const member = run.peer(name);
     if (isUnnoticed) run.move(member, member.name);
     member.wasRevoked = true;
+    // A removed member sends nothing, not even what it alone has confirmed for others.
+    if (!role) for (const operation of run.operations) if (operation.peer !== member) operation.mayLackWitness = true;
     member.wasOwner ||= role === "owner";
     const { url } = run;
     const { identity } = member;

@@ -71,7 +71,8 @@ export class Files {
 
   /** Marks the operations of each writer that has nothing unsent. */
   async noteConfirmations() {
-    const open = this.operations.filter(({ peer, isConfirmed, isForgotten }) => peer.isRunning && !isConfirmed && !isForgotten);
+    // What its author has dropped or forgotten does not count as unsent.
+    const open = this.operations.filter(({ peer, isConfirmed, isForgotten, mayBeDropped }) => peer.isRunning && !isConfirmed && !isForgotten && !mayBeDropped);
     for (const peer of new Set(open.map((operation) => operation.peer))) {
       const { role, unsent } = await peer.status(this.#run.url);
       if (["writer", "owner"].includes(role) && unsent === 0) for (const operation of open) operation.isConfirmed ||= operation.peer === peer;

@@ -84,6 +84,28 @@ TEST_F(OwnEdits, ADemotionKeepsThemAsRejectedEditsThatCanBeResumed) {
   EXPECT_EQ(rejected("").value(), Value::array());
 }
 
+TEST_F(OwnEdits, ResumingWhileARevocationArrivesLeavesNoGapInTheLog) {
+  isolate(bob);
+  bob.set(url, "chapter", "a week of work").or_throw();
+  alice.kick(url, bob).or_throw();
+  alice.invite(url, bob, "writer").value();
+  network.heal();
+  // Bob's disk is busy, so the revocation waits for the next commit.
+  const auto is_retracted = [&] { return !bob.object(url)->ledger().retracted().empty(); };
+  for (int n = 0; n < 20'000 && !is_retracted(); ++n) {
+    bob.client().edit(url, {}, {{"set", "/n", n}}, [](const auto&) {});
+    world.run_until(is_retracted, 1ms);
+  }
+  ASSERT_TRUE(is_retracted());
+  rejected("resume").value();
+  bob.set(url, "later", 1).or_throw();
+  settle();
+  EXPECT_EQ(alice.status_of(url)["missing"], Value(0));
+  EXPECT_EQ(member_at(alice, "chapter"), Value("a week of work"));
+  EXPECT_EQ(member_at(alice, "later"), Value(1));
+  EXPECT_EQ(bob.get(url).value(), alice.get(url).value());
+}
+
 TEST_F(OwnEdits, RejectedEditsCanBeDropped) {
   lose_edits("reader");
   EXPECT_EQ(bob.status_of(url)["rejected_edits"], Value(2));
