@@ -62,10 +62,10 @@ Value describe_warnings(const Parts& peer) {
     if (object->membership().deleted() && !object->membership().erased())
       all.push_back(Value::object(
           {{"kind", "deleted"},
-           {"message",
-            object->url() + " was deleted while this peer had unsent changes; save the content "
-                            "with `syncline export` and the files with `syncline download`, and "
-                            "then drop the copy with `syncline delete`"}}));
+           {"message", object->url() +
+                           " was deleted while this peer had unsent changes; save the content "
+                           "with `syncline export` and the files with `syncline download`, and "
+                           "then drop the copy with `syncline delete`"}}));
   for (const auto& [key, message] : peer.context.warnings.all())
     all.push_back(Value::object({{"kind", key.first}, {"message", message}}));
   return Value(std::move(all));
