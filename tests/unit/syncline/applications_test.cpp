@@ -102,10 +102,9 @@ TEST(Files, TheCallsFailWithoutAHub) {
   EXPECT_THROW(board.upload({1}).get(), Error);
 
   Syncer peer({.peer = PeerOptions()});
-  EXPECT_EQ(reason([&] { peer.create("peer://self/board").get().upload({1}).get(); }),
-            "unsupported");
-  EXPECT_EQ(reason([&] { peer.create("peer://self/album").get().file_url("0f").get(); }),
-            "unsupported");
+  const DataObject album = peer.create("peer://self/album").get();
+  const Value photo = album.upload({1}).get();
+  EXPECT_EQ(reason([&] { album.file_url(photo).get(); }), "unsupported");
   EXPECT_EQ(reason([&] { peer.watch_list("**").get(); }), "unsupported");
 }
 
