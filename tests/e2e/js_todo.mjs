@@ -85,6 +85,7 @@ test("todos that two tabs add without a hub survive a reload and reach the hub o
 
   await b.getByLabel("Done: paint").check();
   await says(a, "2 left");
+  await a.waitForTimeout(600); // an edit within 500 ms of adding "paint" would join its undo step
   await a.getByLabel("Remove: nails").click();
   await lists(b, "timber", "paint");
   await a.getByRole("button", { name: "Undo" }).click();
