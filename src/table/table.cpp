@@ -574,7 +574,7 @@ void RoomTable::on_failed(room::Room& room, const Error& error) {
   if (now >= tell_failure_at_ && error.reason() != storage::kClusterFault) {
     tell_failure_at_ = now + kFailureTold;
     log::error("room", room.url() +
-                           ": a write failed, so its unacknowledged changes were rejected: " +
+                           ": a write failed, so its latest changes were not acknowledged: " +
                            error.message());
   }
   detach(room.url());
