@@ -12,6 +12,7 @@ syncline_layer(object SOURCES
   hierarchy.cpp
   initial.cpp
   key_index.cpp
+  list_place.cpp
   live_object.cpp
   live_text.cpp
   live_xml.cpp

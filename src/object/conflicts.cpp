@@ -2,59 +2,57 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <set>
+#include <span>
 #include <string>
 #include <tuple>
 #include <utility>
 
 #include "content/record_match.hpp"
 #include "encoding/utf16.hpp"
+#include "object/list_place.hpp"
 #include "object/record_marks.hpp"
 
 namespace syncline::object {
 namespace {
 
 constexpr const char* kReplaces = "replaces";
-constexpr const char* kListSize = "size";
 
 /// The distance between two indexes.
 std::size_t between(std::size_t a, std::size_t b) { return a > b ? a - b : b - a; }
 
-/// Whether `element` has the JSON `value`. Most other records differ in their first member.
-bool has_json(const crdt::Element& element, const Value& value) {
-  if (content::is_type(element, crdt::TypeKind::kMap) && value.is_object() &&
-      !value.members().empty()) {
-    const auto& [name, first] = value.members().front();
-    const std::optional<crdt::Element> member = crdt::Map(*content::type_in(element)).get(name);
-    if (!member || to_json(*member) != first) return false;
+/// Erases the elements at the ascending `indexes`, a run at a time.
+Result<void> erase_all(std::span<const std::size_t> indexes, const Path& list,
+                       content::Tree& tree) {
+  for (std::size_t end = indexes.size(), first = end; first-- > 0;) {
+    if (first > 0 && indexes[first - 1] + 1 == indexes[first]) continue;
+    SYNCLINE_TRY(tree.erase(list, indexes[first], end - first));
+    end = first;
   }
-  return to_json(element) == value;
+  return {};
 }
 
 /// REQUIRES: `list` is a list.
 Result<void> remake_list(const Change& change, content::Tree& tree, const crdt::Element& list,
                          std::size_t* chosen) {
   const std::size_t size = content::size_of_list(list).value();
-  const Value::Array& removed = change.removed.items();
-  // An equal number in another slot of a position is another coordinate.
-  const bool is_position = old_list_size(change) == size && content::is_tuple(change.inserted) &&
-                           content::is_tuple(to_json(list));
-  const std::optional<std::size_t> at = is_position && change.index + removed.size() <= size
-                                            ? change.index
-                                            : find_run(list, removed, change.index);
-  const std::size_t index = at.value_or(std::min(change.index, size));
-  bool found = at.has_value();
-  if (!found && change.context.find(kReplaces) != nullptr) {
-    // The numbers of a position are overwritten, whatever they are now.
-    found = change.index + removed.size() <= size && content::is_tuple(change.inserted) &&
-            content::is_tuple(to_json(list));
-    if (!found)
+  const std::size_t count = change.removed.items().size();
+  SYNCLINE_TRY_ASSIGN(found, find_removed(change, list));
+  if (found.size() < count && change.context.find(kReplaces) != nullptr) {
+    // The numbers of a position are overwritten, whatever they are now. In a shorter list, the slot
+    // may be gone.
+    if (std::max(change.index + count, old_list_size(change).value_or(0)) > size ||
+        !content::is_tuple(change.inserted) || !content::is_tuple(to_json(list)))
       return Error(Code::kNotFound,
                    "the edit cannot be reapplied: the element that it replaces in " +
                        to_pointer(change.path) + " was changed or removed");
+    found.resize(count);
+    std::iota(found.begin(), found.end(), change.index);
   }
+  const std::size_t index = found.empty() ? std::min(change.index, size) : found.front();
   if (chosen != nullptr) *chosen = index;
-  if (found && !removed.empty()) SYNCLINE_TRY(tree.erase(change.path, index, removed.size()));
+  SYNCLINE_TRY(erase_all(found, change.path, tree));
   const Value* const typed = change.context.find("content");
   for (std::size_t i = 0; i < change.inserted.items().size(); ++i) {
     const Value& value = change.inserted.items()[i];
@@ -87,8 +85,12 @@ Result<void> remake_text(const Change& change, content::Tree& tree, const std::s
   return tree.insert_text(change.path, index, change.inserted.string());
 }
 
-void join_replacements(Changes& edit, bool only_numbers) {
+void join_replacements(Changes& edit, bool only_scalars) {
   const auto size = [](const Value& list) { return list.is_array() ? list.items().size() : 0; };
+  const auto has_scalars = [](const Value& list) {
+    return std::ranges::none_of(
+        list.items(), [](const Value& item) { return item.is_object() || item.is_array(); });
+  };
   // The removals by their index before the edit, which a replacement has after it.
   std::map<std::tuple<std::string, Path, std::size_t>, Change*> removals;
   std::map<std::pair<std::string, Path>, std::size_t> removed;
@@ -99,12 +101,11 @@ void join_replacements(Changes& edit, bool only_numbers) {
       earlier += size(change.removed);
     } else if (const auto old = removals.find({change.root, change.path, change.index});
                old != removals.end() && size(old->second->removed) == size(change.inserted) &&
-               (!only_numbers ||
-                (content::is_tuple(old->second->removed) && content::is_tuple(change.inserted)))) {
+               (!only_scalars ||
+                (has_scalars(old->second->removed) && has_scalars(change.inserted)))) {
       change.removed = std::exchange(old->second->removed, Value::array());
-      if (!only_numbers) set_context(change, kReplaces, true);
-      if (const Value* const old_size = old->second->context.find(kListSize))
-        set_context(change, kListSize, *old_size);
+      if (!only_scalars) set_context(change, kReplaces, true);
+      copy_removal_notes(*old->second, change);
     }
   }
   std::erase_if(edit, [](const Change& change) {
@@ -141,42 +142,9 @@ std::optional<Value> value_at(crdt::SharedType& root, const Path& path) {
   return to_json(found.element);
 }
 
-std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Array& run,
-                                    std::size_t index) {
-  const std::size_t size = content::size_of_list(list).value_or(0);
-  if (run.size() > size) return std::nullopt;
-  const std::size_t last = size - run.size();
-  const auto* const plain = std::get_if<Value>(&list);
-  const auto is_at = [&](std::size_t at) {
-    return at <= last && std::ranges::all_of(run, [&](const Value& value) {
-             return plain != nullptr
-                        ? plain->items()[at++] == value
-                        : has_json(crdt::Array(*content::type_in(list)).get(at++), value);
-           });
-  };
-  index = std::min(index, last);
-  for (std::size_t distance = 0; distance <= std::max(index, last - index); ++distance) {
-    if (distance <= index && is_at(index - distance)) return index - distance;
-    if (distance > 0 && is_at(index + distance)) return index + distance;
-  }
-  return std::nullopt;
-}
-
-void note_list_size(Change& splice, std::size_t size) {
-  if (!std::ranges::all_of(splice.removed.items(), &Value::is_object))
-    set_context(splice, kListSize, size);
-}
-
-std::optional<std::size_t> old_list_size(const Change& splice) {
-  const Value* const size = splice.context.find(kListSize);
-  if (size == nullptr || splice.removed.items().size() != splice.inserted.items().size())
-    return std::nullopt;
-  return size->as<std::size_t>();
-}
-
 void mark_replacements(Changes& edit) { join_replacements(edit, false); }
 
-void join_replaced_numbers(Changes& edit) { join_replacements(edit, true); }
+void join_replaced_scalars(Changes& edit) { join_replacements(edit, true); }
 
 Result<void> remake(const Change& change, content::Tree& tree, std::size_t* index) {
   switch (change.type) {

@@ -23,22 +23,12 @@ std::vector<Path> common_places(const Changes& ours, const Changes& theirs);
 /// What is there; nullopt for nothing. REQUIRES: a map.
 std::optional<Value> value_at(crdt::SharedType& root, const Path& path);
 
-/// Returns where `list` has the elements `run`, nearest to `index`. It reads no farther than that.
-std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Array& run,
-                                    std::size_t index);
-
-/// Notes the length that the list had before the edit. A plain element has no key, so its index
-/// identifies it only in a list of that length.
-void note_list_size(Change& splice, std::size_t size);
-/// Returns that length for a splice that replaces elements one for one.
-std::optional<std::size_t> old_list_size(const Change& splice);
-
 /// Joins each removal of list elements with the insertion in its place. If those elements have
 /// changed, remake() then overwrites the numbers of a position, and otherwise fails with kNotFound.
 /// REQUIRES: `edit` has all its removals before its insertions.
 void mark_replacements(Changes& edit);
-/// Joins only those of numbers, so that remake() keeps them in their slot of a position.
-void join_replaced_numbers(Changes& edit);
+/// Joins only those of scalars, so that remake() puts each in the slot of the one that it replaces.
+void join_replaced_scalars(Changes& edit);
 
 /// Makes a change on a tree that may have moved on since: a splice goes to where what it removed is
 /// now, nearest to where it was, or stays at its index where that is gone. Errors as Tree's: the

@@ -12,7 +12,7 @@
 #include "crdt/inspect.hpp"
 #include "crdt/unchanged.hpp"
 #include "encoding/utf16.hpp"
-#include "object/conflicts.hpp"
+#include "object/list_place.hpp"
 #include "object/record_marks.hpp"
 #include "object/records.hpp"
 #include "object/roots.hpp"
@@ -333,8 +333,7 @@ class Comparison {
         splice.context = Value::object({{"content", std::move(typed)}});
       }
     }
-    for (Change& splice : std::span(changes_).subspan(first))
-      note_list_size(splice, old_elements.size());
+    note_removed(std::span(changes_).subspan(first), from);
     for (const auto& [old_index, index] : common) {
       const crdt::Element& before = old_elements[old_index];
       const crdt::Element& after = elements[index];

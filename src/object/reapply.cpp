@@ -7,6 +7,7 @@
 #include "crdt/relative_position.hpp"
 #include "encoding/utf16.hpp"
 #include "object/conflicts.hpp"
+#include "object/list_place.hpp"
 #include "object/record_marks.hpp"
 #include "object/records.hpp"
 #include "object/roots.hpp"
@@ -248,8 +249,9 @@ Result<void> check_move(const Change& change, const Changes& edit, content::Tree
     return {};
   SYNCLINE_TRY_ASSIGN(place, records.place_of(change, tree));
   SYNCLINE_TRY_ASSIGN(list, tree.require(place.path));
-  if (!content::size_of_list(list.element) || find_run(list.element, removed, change.index))
-    return {};
+  if (!content::size_of_list(list.element)) return {};
+  SYNCLINE_TRY_ASSIGN(found, find_removed(change, list.element));
+  if (found.size() == removed.size()) return {};
   return outdated_move(place.path);
 }
 

@@ -482,7 +482,7 @@ Result<void> Replica::remake(const ParkedEdit& parked) {
   // After a crash it would be parked still, and could be made again.
   edits_.hold_until_stored();
   Changes changes = parked.lost ? still_lost(parked, live_->doc()) : parked.changes;
-  object::join_replaced_numbers(changes);
+  object::join_replaced_scalars(changes);
   SYNCLINE_TRY(remake_changes(*live_, changes));
   edits_.store({Released{parked.id}});
   edits_.hold_until_stored();  // Now also for the release.

@@ -5,20 +5,28 @@
 //   types     the types of those writes in Python
 //   needsIds  it does not hold after a compaction
 //   only      the one language for which it holds
+//   except    the one language for which it does not
 //   recreate  the owner deletes the object and creates it again before `theirs`
 //   later     the owner's edits between the report and resuming
+//   compact   the owner compacts the object after `later`
 //   error     the reason with which resuming fails
 //   deny      a path that the writer may not write until it resumes
 //   forbid    a path that the writer may not write when it resumes; the hub rejects one edit for that
 //   redo      the writer undoes and redoes each of `ours`
 //   whole     `ours` and `theirs` are one transaction each
+import { Chance } from "../property/support.mjs";
+
 const text = (insert) => ({ $type: "text", delta: [{ insert, attributes: { link: "here" } }, { insert: " it" }] });
 const body = { $type: "xml-fragment", children: [{ $type: "xml-element", name: "p", attributes: { level: "1" }, children: [{ $type: "xml-text", text: "draft" }] }] };
 const card = (id) => ({ id, done: false, tags: [`${id}1`, `${id}2`], notes: text("see"), body, steps: [{ id: 1, done: false }], votes: {}, size: { $type: "value", value: { w: 1 } } });
 const node = { position: "a", value: { title: "Intro", notes: text("read") } };
 const column = { id: "week", title: "", cards: [card("k")] };
 const texts = { plain: { $type: "text", text: "check pump" }, rich: { $type: "text", delta: [{ insert: "check", attributes: { link: "here" } }, { insert: " pump" }] } };
-export const INITIAL = { todo: ["a", "b", "c"].map(card), done: [], columns: [column], tree: { n: node }, rows: [{ n: 1 }, { n: 2 }], words: ["x", "y"], at: [0, 0], locked: 0, ...texts };
+// Each of these lists has its element twice: [twin, other, twin, other].
+const TWINS = { numbers: [5, 1, 7], strings: ["tea", "milk", "jam"], points: [{ x: 0 }, { x: 1 }, { x: 2 }] };
+const twins = Object.fromEntries(Object.entries(TWINS).map(([name, [twin, other]]) => [name, [twin, other, twin, other]]));
+const tally = Array.from({ length: 30 }, (_, index) => Number(index % 3 === 0));
+export const INITIAL = { todo: ["a", "b", "c"].map(card), done: [], columns: [column], tree: { n: node }, rows: [{ n: 1 }, { n: 2 }], words: ["x", "y"], at: [0, 0], locked: 0, ...texts, ...twins, tally };
 
 const TICK = ["set", "/todo/0/done", true];
 const TICK_ALL = [2, 1, 0].map((index) => ["set", `/todo/${index}/done`, true]);
@@ -158,6 +166,49 @@ for (const kind of Object.keys(texts)) {
   const denied = { ours: [typing(6, { delete: 1 })], theirs: [], deny: `/${kind}` };
   CASES[`${kind} text: a denied removal follows its letter`] = { ...denied, later: theirs, then: [typing(14, { delete: 1 })] };
   CASES[`${kind} text: a denied removal takes no other letter`] = { ...denied, later: denied.ours };
+}
+
+for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
+  const list = `/${name}`;
+  const remove = (index) => ["remove", `${list}/${index}`];
+  const [replace, push] = [["set", `${list}/2`, fresh], ["push", list, other]];
+  const overwrite = ["set", `${list}/2`, other];
+  const scripts = {
+    "a removal that both have made leaves the equal one": { ours: [remove(2)], later: [remove(2)] },
+    "a removal of a changed one leaves the equal one": { ours: [remove(2)], later: [overwrite] },
+    "a removal finds its own after the equal one has gone": { ours: [remove(2)], later: [remove(0)], then: [remove(1)] },
+    "one edit removes what is left of two": { ours: [remove(1), remove(1)], whole: true, later: [remove(2)], then: [remove(1)] },
+    "a removal fails if a compaction has hidden which one is gone": { ours: [remove(2)], later: [remove(2)], compact: true, error: "ambiguous_key" },
+    "a removal outlasts a compaction": { ours: [remove(2)], later: [push], compact: true, then: [remove(2)] },
+    "a removal finds its own behind an equal one at its index": { ours: [remove(2)], later: [["push", list, twin], remove(0), remove(0)], then: [remove(0)] },
+    "a removal follows a move beside the equal one": { ours: [remove(2)], later: [["move", `${list}/2`, name]], then: [remove(3)] },
+    "two removals take both": { ours: [remove(2), remove(0)], then: [remove(2), remove(0)] },
+    "a removal takes its author's own insertion": { ours: [["push", list, twin], remove(4)] },
+  };
+  if (name !== "points") {
+    scripts["a replacement finds its own behind an equal one at its index"] = { ours: [replace], later: [["push", list, twin], remove(0), remove(0)], then: [["set", `${list}/0`, fresh]] };
+    scripts["a replacement keeps its index after a compaction"] = { ours: [replace], later: [["set", `${list}/0`, other]], compact: true, then: [replace] };
+    const removed = { ours: [replace], later: [remove(2)] };
+    scripts["a replacement of a removed one fails"] = { ...removed, except: "Python", error: "not_found" };
+    scripts["a replacement of a removed one is inserted"] = { ...removed, only: "Python", then: [["set", list, [twin, other, fresh, other]]] };
+  }
+  for (const [title, script] of Object.entries(scripts)) CASES[`equal ${name}: ${title}`] = { theirs: [], deny: list, ...script };
+}
+
+// In a list of zeros and ones, the writer's removals take their own elements and no others, whatever the owner has done.
+for (let seed = 1; seed <= 20; ++seed) {
+  const chance = new Chance(seed);
+  const [seen, now] = [[...tally.keys()], [...tally.keys()]];
+  const remove = (list, index) => (list.splice(index, 1), ["remove", `/tally/${index}`]);
+  const ours = Array.from({ length: 6 }, () => remove(seen, chance.below(6)));
+  const later = Array.from({ length: 6 }, (_, step) => {
+    const index = chance.below(8);
+    if (chance.below(2) === 0) return remove(now, index);
+    now[index] = "new";
+    return ["set", `/tally/${index}`, 2 + step];
+  });
+  const then = now.filter((id) => id !== "new" && !seen.includes(id)).map((id) => remove(now, now.indexOf(id)));
+  CASES[`equal numbers: seed ${seed}`] = { ours, whole: seed % 2 === 0, theirs: [], deny: "/tally", later, then };
 }
 
 // An edit that was undone and redone has one report, which repeats it once.

@@ -88,7 +88,7 @@ const WRITERS = {
   Python: (t, url, file = newFile()) => (name, argument) => python.call(name, file, url, argument),
 };
 
-async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, deny, forbid, records, types, error }) {
+async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, compact, deny, forbid, records, types, error }) {
   const url = unique();
   const create = (at) => owner.create(at, INITIAL, { access: "open" });
   const [first, expected] = await Promise.all([url, unique()].map(create));
@@ -113,6 +113,7 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
     makeEdit(object, later);
     await object.flush();
   }
+  if (compact) await owner.compact(url);
   if (deny) await owner.setAccess(url, "open");
   if (forbid) await owner.setAccess(url, { version: 2, ...denying("hyperty://example.org/writer", "write", forbid) });
   assert.deepEqual(await call("resume"), { errors: error ? [error] : [], kept: error || forbid ? 1 : 0 });
@@ -124,7 +125,7 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
 for (const [name, script] of Object.entries(CASES)) {
   const recoveries = script.recreate ? ["recreation"] : ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])];
   for (const [language, makeWriter] of Object.entries(WRITERS)) {
-    if (script.only && script.only !== language) continue;
+    if ((script.only ?? language) !== language || script.except === language) continue;
     for (const recovery of recoveries) test(`${name}: ${language}, ${recovery}`, (t) => run(t, makeWriter, recovery, script));
   }
 }

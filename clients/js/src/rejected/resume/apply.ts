@@ -1,7 +1,7 @@
 // Repeats a rejected edit on the current document.
 import * as Y from "yjs";
 import { SynclineError } from "../../base/error.js";
-import { isTuple, TUPLE_MAX } from "../../document/content.js";
+import { isTuple } from "../../document/content.js";
 import { newTotalKey } from "../../document/counter_totals.js";
 import { units } from "../../document/difference.js";
 import { fromTyped, isTyped } from "../../document/json.js";
@@ -11,13 +11,11 @@ import { CURRENT, hashOf, valueOf } from "../../document/version.js";
 import type { Type } from "../../document/version.js";
 import { WriteLog } from "../../writing/write_log.js";
 import type { Bound, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
+import { removalSearch } from "./removed_elements.js";
 import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
 
 /** The new IDs of both halves of each move. */
 type Halves = Record<"from" | "to", Map<string, Y.ID>>;
-
-/** Up to this distance, a search reads single elements. Beyond it, one copy of the list is cheaper. */
-const NEARBY_MAX = 64;
 
 const outdatedMove = (): SynclineError =>
   new SynclineError(
@@ -121,11 +119,8 @@ function indexBehind(type: Type, left: StoredId | null, bound: Bound): number | 
 }
 
 /** A splice goes to where its removed elements are now, nearest to where they were. An element that has changed stays. */
-function editList(
-  { index, left, bound, size, removed, inserted }: Splice,
-  target: Target,
-  halves: Halves,
-): void {
+function editList(splice: Splice, target: Target, halves: Halves): void {
+  const { index, left, bound, removed, inserted } = splice;
   const list = target.require() as Y.Array<unknown>;
   const isXml = (list as Type) instanceof Y.XmlFragment;
   let at =
@@ -133,20 +128,10 @@ function editList(
     Math.min(index, list.length);
   const sources = removed.some(({ move }) => move) ? CURRENT.elements(list) : [];
   const replaces = removed.length === inserted.length && !isXml;
-  const { length } = list;
-  // The numbers of a position are overwritten, whatever they are now. In a list of another length, they may have shifted.
-  const isPosition =
-    replaces &&
-    index + removed.length <= list.length &&
-    list.length <= TUPLE_MAX &&
-    [list.toArray(), inserted.map(({ value }) => value)].every(isTuple);
-  for (const { hash, move, moved } of removed) {
-    // The writer's later edits of a copy have gone to its source, which may then equal the copy.
-    const matches = (value: unknown): boolean =>
-      moved ? moved.includes(hashOf(CURRENT.typed(value))) : hashOf(CURRENT.json(value)) === hash;
-    const overwrites = isPosition && !move;
-    let found = overwrites && (size ?? length) === length ? at : nearest(list, at, matches);
-    if (found < 0 && overwrites) found = at;
+  const find = removalSearch(list, splice, target.pointer);
+  for (const element of removed) {
+    const { move } = element;
+    const found = find(element, at);
     if (found < 0 && move) throw outdatedMove();
     if (found < 0 && replaces)
       throw new SynclineError(
@@ -166,21 +151,6 @@ function editList(
     );
   const copies = inserted.some(({ move }) => move) ? CURRENT.elements(list) : [];
   inserted.forEach(({ move }, offset) => move && halves.to.set(move, copies[at + offset]!.id));
-}
-
-/** The index of the match that is nearest to `index`, or -1. */
-function nearest(
-  list: Y.Array<unknown>,
-  index: number,
-  matches: (value: unknown) => boolean,
-): number {
-  let values;
-  for (let distance = 0; distance <= list.length; ++distance) {
-    if (distance > NEARBY_MAX) values ??= list.toArray();
-    for (const at of [index - distance, index + distance])
-      if (at >= 0 && at < list.length && matches(values ? values[at] : list.get(at))) return at;
-  }
-  return -1;
 }
 
 /** Whether `edit` inserts at the end of its text, and does not replace the last characters. */

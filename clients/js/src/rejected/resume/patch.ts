@@ -64,9 +64,20 @@ export interface Splice {
   bound?: Bound;
   /** The list's length after the edit. */
   size?: number;
-  /** `hash` is that of the JSON. `move` is equal in both halves of a move, and `moved` has the hashes of their typed forms. */
-  removed: { hash: string; move?: string | undefined; moved?: string[] }[];
+  removed: Removed[];
   inserted: { value: unknown; move?: string | undefined }[];
+}
+
+/** A list element that a splice removes. Older patches lack `id` and `twins`. */
+export interface Removed {
+  /** That of its JSON. */
+  hash: string;
+  id?: StoredId;
+  /** If it has no key: how many equal elements the list still has after its removal. */
+  twins?: number;
+  /** It is equal in both halves of a move, and `moved` has the hashes of their typed forms. */
+  move?: string | undefined;
+  moved?: string[];
 }
 
 export type TextEdit = { index: number } & (

@@ -20,6 +20,7 @@ import type {
   MemberEdit,
   Patch,
   PatchNode,
+  Removed,
   Splice,
   StoredId,
   TextEdit,
@@ -35,6 +36,8 @@ export interface Surroundings {
   namesakes(root: Type, value: unknown, version: Version): Element[];
   /** The queued moves, by the IDs of their copies. */
   moves: Map<string, Move>;
+  /** The identities of the elements that were counted so far. Reading them for each edit would cost a load each. */
+  texts: Map<unknown, string>;
   isWithdrawn(container: Y.Item): boolean;
 }
 
@@ -50,6 +53,7 @@ export function surroundingsOf(
   return {
     isWithdrawn,
     first,
+    texts: new Map(),
     indexOf,
     namesakes(root, value, version) {
       // Most timelines have one patch, in one record.
@@ -76,7 +80,7 @@ export class PatchBuilder {
   private readonly nodes = new Map<Type, PatchNode>();
   private readonly places = new Map<Type, Set<string | null>>();
   /** The removed elements, by their IDs, and the moves that made the inserted ones. */
-  private readonly removed = new Map<string, Splice["removed"][number]>();
+  private readonly removed = new Map<string, Removed>();
   private readonly moves: Move[] = [];
   private isComplete = true;
 
@@ -258,8 +262,24 @@ export class PatchBuilder {
     return move && idKey(move.from);
   }
 
+  /** Returns a function that counts an element as removed, and returns how many equal ones are left. */
+  private twinCounter(list: Type): (value: unknown) => number {
+    const { texts } = this.surroundings;
+    const counts = new Map<string, number>();
+    const add = (value: unknown, amount: number): number => {
+      const text = texts.get(value) ?? texts.set(value, identityOf(value, this.before)).get(value)!;
+      return counts.set(text, (counts.get(text) ?? 0) + amount).get(text)!;
+    };
+    return (value) => {
+      if (keyMemberOf(value, this.before)) return 0;
+      if (counts.size === 0) for (const each of this.before.elements(list)) add(each.value, 1);
+      return add(value, -1);
+    };
+  }
+
   private splices(list: Type): Splice[] {
     const splices: Splice[] = [];
+    const twinsOf = this.twinCounter(list);
     let [index, left, open]: [number, Y.Item | null, Splice | null] = [0, null, null];
     for (let item = list._start; item; item = item.right) {
       const wasShown = this.before.shows(item);
@@ -282,7 +302,8 @@ export class PatchBuilder {
           ++index;
           open.bound = boundOf(item);
         } else {
-          open.removed.push({ hash: hashOf(this.before.json(value)) });
+          const hash = hashOf(this.before.json(value));
+          open.removed.push({ hash, id: stored(id), twins: twinsOf(value) });
           this.removed.set(idKey(id), open.removed.at(-1)!);
         }
       }

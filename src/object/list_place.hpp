@@ -1,0 +1,34 @@
+// Finds the elements that a rejected splice removes, in a list that may have changed since.
+// clients/js/src/rejected/resume/removed_elements.ts has the same rules.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "base/result.hpp"
+#include "crdt/types.hpp"
+#include "syncline/changes.hpp"
+
+
+namespace syncline::object {
+
+/// Notes in Change::context what tells each removed element from an equal one. `splices` are all
+/// those of one edit of `list`, in order, and `list` is as it was before the edit.
+void note_removed(std::span<Change> splices, crdt::Array list);
+/// Copies those notes, for a splice that takes over the removal of another.
+void copy_removal_notes(const Change& from, Change& to);
+
+/// Returns the list's length before the edit, for a splice that replaces plain elements one for
+/// one. Their index identifies them only in a list of that length.
+std::optional<std::size_t> old_list_size(const Change& splice);
+
+/// Returns where `list` has the elements `run`, nearest to `index`. It reads no farther than that.
+std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Array& run,
+                                    std::size_t index);
+
+/// Returns the ascending indexes of the elements that `splice` removes, without those that were
+/// changed or removed. Fails with `ambiguous_key` if only a guess could tell them from equal ones.
+Result<std::vector<std::size_t>> find_removed(const Change& splice, const crdt::Element& list);
+
+}  // namespace syncline::object
