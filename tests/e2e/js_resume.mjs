@@ -2,6 +2,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { fileStorage } from "@syncline/client/file-storage";
 import { decodeRecord, encodeRecord } from "../../clients/js/dist/base/records.js";
 import { offlineSyncer } from "./js_support.mjs";
@@ -85,3 +88,37 @@ test("two tabs that have queued one edit report it once", async (t) => {
   }
   assert.deepEqual(await bob.read(url, "/done"), [{ id: 1, tags: ["new"] }]);
 });
+
+/** Only the hub knows whether Ann is a member, so she sends her edits. */
+const MEMBERS_WRITE_ROWS = {
+  version: 2,
+  rules: [
+    { effect: "allow", actions: ["read", "subscribe"], who: "*" },
+    { effect: "allow", actions: "write", who: "*", path: "/title" },
+    { effect: "allow", actions: "write", who: "member:editor", path: "/rows" },
+  ],
+};
+
+for (const holdsFirst of [false, true]) {
+  test(`rejections free the documents that they replace${holdsFirst ? ", also if the program holds the first" : ""}`, async (t) => {
+    const url = unique();
+    await bob.create(url, { rows: Array.from({ length: 9 }, (_, n) => ({ n })) }, { access: MEMBERS_WRITE_ROWS });
+    const ann = syncer(hub, "ann");
+    t.after(() => ann.close());
+    const hers = await ann.subscribe(url);
+    hers.on("refused", () => {});
+    const held = holdsFirst ? [hers.doc] : [];
+    const replaced = [];
+    for (let index = 0; index < 5; ++index) {
+      replaced.push(new WeakRef(hers.doc));
+      hers.value.rows.splice(index, 1);
+      await ann.flush();
+    }
+    assert.equal(hers.rejected.length, 5);
+    await setImmediate();
+    setFlagsFromString("--expose-gc");
+    runInNewContext("gc")();
+    // The object still refers to its last transaction, and so to that document.
+    assert.deepEqual(replaced.slice(0, -1).flatMap((each) => each.deref()?.clientID ?? []), held.map(({ clientID }) => clientID));
+  });
+}

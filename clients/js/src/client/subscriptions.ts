@@ -4,6 +4,7 @@ import { closedError, SynclineError } from "../base/error.js";
 import { CREATION, EDIT, OBJECT } from "../base/records.js";
 import { isTransient } from "../protocol/requests.js";
 import { editorDocuments } from "../document/duplicates.js";
+import { firstDocument } from "../document/updates.js";
 import { REJECTED } from "../rejected/rejected.js";
 import { Journal } from "../storage/journal.js";
 import type { RecordChange } from "../storage/storage.js";
@@ -238,17 +239,22 @@ export class Subscriptions {
     return this.all.get(url) ?? Object.assign(this.add(url, AS_STORED), { isBorrowed: true });
   }
 
-  private add(url: string, intent: Intent, doc = new Y.Doc()): Subscription {
+  private add(url: string, intent: Intent, doc = firstDocument()): Subscription {
     const { store, wire } = this;
     const journal = store && !intent.patient ? new Journal(store, url, wire.rejected) : null;
     const subscription = new Subscription(this.session, intent, (owner) => {
       const object = new DataObject(wire, url, doc, journal, owner);
-      object.on("ended", () => this.all.get(url)?.object === object && this.all.delete(url));
+      this.forgetAtEnd(url, object);
       return object;
     });
     this.all.set(url, subscription);
     this.session.shown.add(subscription.object);
     return subscription;
+  }
+
+  /** A listener that `add` makes would keep the first document alive. */
+  private forgetAtEnd(url: string, object: DataObject): void {
+    object.on("ended", () => this.all.get(url)?.object === object && this.all.delete(url));
   }
 }
 

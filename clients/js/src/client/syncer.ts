@@ -27,6 +27,7 @@ import type { CreateOptions, Initial } from "../document/creation.js";
 import { duplicateOf } from "../document/duplicates.js";
 import { baseOf, stateOf } from "../document/incarnation.js";
 import { fill, withTypedForms } from "../document/json.js";
+import { firstDocument } from "../document/updates.js";
 import { RejectedEdits } from "../rejected/rejected.js";
 import type { RejectedEdit } from "../rejected/rejected.js";
 import { requireNoLoss } from "../storage/losses.js";
@@ -233,7 +234,7 @@ export class Syncer extends Emitter<SyncerEvents> {
    */
   async create<T extends object = Content>(url: string, initial?: Initial<T> | Y.Doc, options: CreateOptions = {}): Promise<DataObject<T>> {
     url = objectUrl(url);
-    const doc = !(initial instanceof Y.Doc) ? new Y.Doc() : this.subscriptions.isInUse(initial) ? duplicateOf(initial) : initial;
+    const doc = !(initial instanceof Y.Doc) ? firstDocument() : this.subscriptions.isInUse(initial) ? duplicateOf(initial) : initial;
     if (initial !== undefined && !(initial instanceof Y.Doc)) doc.transact(() => withTypedForms(this.wire.typedForms, () => fill(doc.getMap("data"), initial as object)));
     const creation = creationOf(stateOf(doc), options, false);
     this.wire.trace?.({ from: "hyperty", to: "object", message: "new", url, by: this.identity });

@@ -24,6 +24,11 @@ export function itemAt(doc: Y.Doc, id: Y.ID): Y.Item | null {
   return struct instanceof Y.Item ? struct : null;
 }
 
+const collectsAll = (): boolean => true;
+
+/** An object's first document. Its successors take over its `gcFilter`, and Yjs's default one would keep it alive. */
+export const firstDocument = (): Y.Doc => new Y.Doc({ gcFilter: collectsAll });
+
 /** A new document with these updates. */
 export function documentOf(updates: Uint8Array[]): Y.Doc {
   const doc = new Y.Doc();

@@ -81,7 +81,7 @@ type Extent = "scalar" | "value" | "several";
 
 /** The property of a shared type that holds its node. A WeakMap would be much slower to fill and to collect. */
 const NODE = Symbol("view");
-type Bound = { [NODE]?: ViewNode };
+type Bound = { [NODE]?: ViewNode | undefined };
 
 /** The node that was last bound to `type`. */
 export function nodeFor(type: object): ViewNode | undefined {
@@ -612,6 +612,8 @@ function unitsOf(transaction: Y.Transaction): Units[] {
 }
 
 function bind(node: ViewNode, type: Container): void {
+  // Otherwise a replaced document would keep later ones alive, through the nodes that were removed from those.
+  if (node.type) (node.type as Bound)[NODE] = undefined;
   node.type = node.lastType = type;
   (type as Bound)[NODE] = node;
 }
