@@ -19,9 +19,10 @@ using Indexes = std::vector<std::size_t>;
 
 /// The list's length before the edit.
 constexpr const char* kListSize = "size";
-/// The client and the clock of each removed element, in one flat list.
+/// For each removed element, the client and the clock of its ID, in one flat list.
 constexpr const char* kIds = "ids";
-/// How many other elements were equal to the first removed one, if that has no key.
+/// Likewise, how many equal elements are before and behind it at its removal. It is left out if
+/// there are none. Records with a key have none.
 constexpr const char* kTwins = "twins";
 
 /// Whether `element` has the JSON `value`. Most other records differ in their first member.
@@ -42,45 +43,155 @@ bool has_json_at(const crdt::Element& list, std::size_t index, const Value& valu
                           : has_json(crdt::Array(*content::type_in(list)).get(index), value);
 }
 
-/// Whether more than `count` elements of `list` are equal to `value`.
-bool has_more_than(std::size_t count, const crdt::Element& list, const Value& value) {
-  const std::size_t size = content::size_of_list(list).value_or(0);
-  for (std::size_t at = 0; at < size; ++at)
-    if (has_json_at(list, at, value) && count-- == 0) return true;
-  return false;
+/// The `index`th pair of a flat list in the context of `splice`.
+std::optional<std::pair<std::uint64_t, std::uint64_t>> noted_pair(const Change& splice,
+                                                                  const char* name,
+                                                                  std::size_t index) {
+  const Value* const pairs = splice.context.find(name);
+  if (pairs == nullptr || pairs->items().size() != 2 * splice.removed.items().size())
+    return std::nullopt;
+  return std::pair((*pairs)[2 * index].as<std::uint64_t>(),
+                   (*pairs)[2 * index + 1].as<std::uint64_t>());
 }
 
-/// What the IDs of a splice's elements show.
-struct Traced {
-  /// The elements that are still there, unchanged.
-  Indexes found;
-  /// The list has or had the first element. It does not after a compaction, or in a copy.
+/// What the ID of a removed element shows.
+struct Trace {
+  /// The list has or had the ID. It does not after a compaction, or if it is a copy.
   bool is_known = false;
+  /// Where the element still is.
+  std::optional<std::size_t> index;
 };
 
-Traced trace(const Change& splice, const crdt::Element& list) {
-  const Value::Array& removed = splice.removed.items();
-  const Value* const noted = splice.context.find(kIds);
+std::vector<Trace> trace(const Change& splice, const crdt::Element& list) {
+  std::vector<Trace> traces(splice.removed.items().size());
   crdt::SharedType* const type = content::type_in(list);
-  if (type == nullptr || noted == nullptr || noted->items().size() != 2 * removed.size()) return {};
+  if (type == nullptr || !noted_pair(splice, kIds, 0)) return traces;
   const auto is_in_list = [&](const crdt::UnitView& unit) {
     return type->parent() != nullptr ? unit.parent.holder == type->id() : !unit.parent.holder;
   };
   const std::vector<crdt::ID> ids = content::element_ids(*type);
-  Traced traced;
   auto next = ids.begin();
-  for (std::size_t i = 0; i < removed.size(); ++i) {
-    const crdt::ID id{(*noted)[2 * i].as<crdt::ClientId>(), (*noted)[2 * i + 1].as<crdt::Clock>()};
+  for (std::size_t i = 0; i < traces.size(); ++i) {
+    const auto [client, clock] = *noted_pair(splice, kIds, i);
+    const crdt::ID id{client, clock};
     const std::optional<crdt::UnitView> unit = crdt::unit_at(type->doc(), id);
-    if (!unit || unit->is_gc() || !is_in_list(*unit)) continue;
-    traced.is_known = traced.is_known || i == 0;
-    const auto at = unit->deleted ? ids.end() : std::find(next, ids.end(), id);
-    if (at == ids.end()) continue;
-    next = at + 1;
-    const auto index = static_cast<std::size_t>(at - ids.begin());
-    if (has_json_at(list, index, removed[i])) traced.found.push_back(index);
+    traces[i].is_known = unit && !unit->is_gc() && is_in_list(*unit);
+    if (!traces[i].is_known || unit->deleted) continue;
+    if (const auto at = std::find(next, ids.end(), id); at != ids.end()) {
+      traces[i].index = at - ids.begin();
+      next = at;
+    }
   }
-  return traced;
+  return traces;
+}
+
+/// Finds the elements of one splice in their order.
+class RemovalSearch {
+ public:
+  RemovalSearch(const Change& splice, const crdt::Element& list)
+      : splice_(splice),
+        list_(list),
+        is_taken_(content::size_of_list(list).value_or(0)),
+        has_old_size_(old_list_size(splice) == is_taken_.size()),
+        near_(splice.index) {}
+
+  Result<Indexes> run() && {
+    const Value::Array& removed = splice_.removed.items();
+    const std::vector<Trace> traces = trace(splice_, list_);
+    // An equal number in another slot of a position is another coordinate.
+    const bool is_position = has_old_size_ && near_ + removed.size() <= is_taken_.size() &&
+                             content::is_tuple(splice_.inserted) &&
+                             content::is_tuple(to_json(list_));
+    const auto is_traced = [](const Trace& each) { return each.index.has_value(); };
+    if (is_position && !std::ranges::all_of(traces, is_traced)) return run_at(near_);
+    if (splice_.context.find(kTwins) == nullptr && std::ranges::none_of(traces, is_traced))
+      if (const auto first = find_run(list_, removed, near_)) return run_at(*first);
+
+    Indexes found;
+    for (std::size_t i = 0; i < removed.size(); ++i) {
+      SYNCLINE_TRY_ASSIGN(at, find(i, traces[i]));
+      if (!at || is_taken_[*at]) continue;
+      is_taken_[*at] = true;
+      found.push_back(*at);
+      near_ = *at + 1;
+    }
+    std::ranges::sort(found);
+    return found;
+  }
+
+ private:
+  using Place = std::optional<std::size_t>;
+
+  Indexes run_at(std::size_t first) const {
+    Indexes run(splice_.removed.items().size());
+    std::iota(run.begin(), run.end(), first);
+    return run;
+  }
+
+  Result<Place> find(std::size_t i, const Trace& traced) const {
+    const Value& value = splice_.removed.items()[i];
+    if (traced.index) return has_json_at(list_, *traced.index, value) ? traced.index : Place();
+    Indexes equal;
+    for (std::size_t at = 0; at < is_taken_.size(); ++at)
+      if (!is_taken_[at] && has_json_at(list_, at, value)) equal.push_back(at);
+    if (equal.empty()) return Place();
+
+    const auto [before, behind] = noted_pair(splice_, kTwins, i).value_or(std::pair(0, 0));
+    const auto distance = [&](std::size_t at) { return std::max(at, near_) - std::min(at, near_); };
+    if (before + behind == 0) return Place(std::ranges::min(equal, {}, distance));
+    const bool has_surplus = before < equal.size() && behind < equal.size() - before;
+    if (traced.is_known) {
+      if (!has_surplus) return Place();
+    } else if (has_surplus) {
+      if (equal.size() == before + 1 + behind || equal[before] == near_)
+        return Place(equal[before]);
+    } else if (has_old_size_ && std::ranges::binary_search(equal, near_)) {
+      return Place(near_);
+    }
+    return Error(Code::kConflict, "ambiguous_key",
+                 "the edit cannot be reapplied: it is unclear which of the equal elements of " +
+                     to_pointer(splice_.path) + " it removes");
+  }
+
+  const Change& splice_;
+  const crdt::Element& list_;
+  /// Which elements of the list were found so far.
+  std::vector<bool> is_taken_;
+  bool has_old_size_;
+  /// Where the next element is if the list has not changed.
+  std::size_t near_;
+};
+
+/// REQUIRES: as note_removed(), whose list has the `elements`.
+void note_twins(std::span<Change> splices, std::span<const crdt::Element> elements) {
+  struct Twins {
+    std::size_t before = 0;
+    std::size_t behind = 0;
+  };
+  std::unordered_map<std::string, Twins> by_value;
+  std::vector<Twins*> twins;
+  for (const crdt::Element& element : elements)
+    ++twins.emplace_back(&by_value[identity_of(element)])->behind;
+  std::size_t old_index = 0;
+  std::size_t index = 0;
+  for (Change& splice : splices) {
+    for (; index < splice.index; ++index, ++old_index) {
+      ++twins[old_index]->before;
+      --twins[old_index]->behind;
+    }
+    Value::Array noted;
+    bool has_any = false;
+    for (const Value& removed : splice.removed.items()) {
+      --twins[old_index]->behind;
+      const Twins own = key_member_of(removed) ? Twins() : *twins[old_index];
+      ++old_index;
+      noted.insert(noted.end(), {Value(own.before), Value(own.behind)});
+      has_any = has_any || own.before + own.behind > 0;
+    }
+    if (has_any) set_context(splice, kTwins, std::move(noted));
+    for (const Value& inserted : splice.inserted.items()) ++by_value[identity_of(inserted)].before;
+    index += splice.inserted.items().size();
+  }
 }
 
 }  // namespace
@@ -88,33 +199,24 @@ Traced trace(const Change& splice, const crdt::Element& list) {
 void note_removed(std::span<Change> splices, crdt::Array list) {
   const auto removes = [](const Change& splice) { return !splice.removed.items().empty(); };
   if (std::ranges::none_of(splices, removes)) return;
-  const std::vector<crdt::Element> elements = list.elements();
   const std::vector<crdt::ID> ids = content::element_ids(list.type());
-  if (ids.size() != elements.size()) return;  // A list with text, as Yjs 14 makes them.
-  // How often the list still has each value. Removing records with keys does not need it.
-  std::unordered_map<std::string, std::size_t> counts;
-  const auto count_of = [&](const crdt::Element& element) -> std::size_t& {
-    if (counts.empty())
-      for (const crdt::Element& each : elements) ++counts[identity_of(each)];
-    return counts[identity_of(element)];
-  };
+  if (ids.size() != list.size()) return;  // A list with text, as Yjs 14 makes them.
   std::size_t inserted = 0;
   std::size_t removed = 0;
+  bool removes_keyless = false;
   for (Change& splice : splices) {
     Value::Array noted;
-    const std::size_t first = splice.index + removed - inserted;
-    for (std::size_t at = first; at < first + splice.removed.items().size(); ++at) {
-      noted.emplace_back(ids[at].client);
-      noted.emplace_back(ids[at].clock);
-      const std::size_t twins = key_member_of(elements[at]) ? 0 : --count_of(elements[at]);
-      if (at == first && twins > 0) set_context(splice, kTwins, twins);
+    for (const Value& value : splice.removed.items()) {
+      const crdt::ID id = ids[splice.index + removed++ - inserted];
+      noted.insert(noted.end(), {Value(id.client), Value(id.clock)});
+      removes_keyless = removes_keyless || !key_member_of(value);
     }
     if (removes(splice)) set_context(splice, kIds, std::move(noted));
     if (!std::ranges::all_of(splice.removed.items(), &Value::is_object))
-      set_context(splice, kListSize, elements.size());
+      set_context(splice, kListSize, ids.size());
     inserted += splice.inserted.items().size();
-    removed += splice.removed.items().size();
   }
+  if (removes_keyless) note_twins(splices, list.elements());
 }
 
 void copy_removal_notes(const Change& from, Change& to) {
@@ -148,34 +250,8 @@ std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Arra
 }
 
 Result<Indexes> find_removed(const Change& splice, const crdt::Element& list) try {
-  const Value::Array& removed = splice.removed.items();
-  if (removed.empty()) return Indexes();
-  Traced traced = trace(splice, list);
-  if (traced.found.size() == removed.size()) return std::move(traced.found);
-  const auto run_at = [&](std::size_t first) {
-    Indexes run(removed.size());
-    std::iota(run.begin(), run.end(), first);
-    return run;
-  };
-  const std::size_t size = content::size_of_list(list).value_or(0);
-  const bool has_old_size = old_list_size(splice) == size;
-  // An equal number in another slot of a position is another coordinate.
-  if (has_old_size && splice.index + removed.size() <= size && content::is_tuple(splice.inserted) &&
-      content::is_tuple(to_json(list)))
-    return run_at(splice.index);
-  if (!traced.found.empty()) return std::move(traced.found);
-
-  const std::optional<std::size_t> nearest = find_run(list, removed, splice.index);
-  if (!nearest) return Indexes();
-  const Value* const twins = splice.context.find(kTwins);
-  if (twins == nullptr || has_more_than(twins->as<std::size_t>(), list, removed.front()))
-    return run_at(*nearest);
-  // One of the equal elements is gone.
-  if (traced.is_known) return Indexes();
-  if (has_old_size && nearest == splice.index) return run_at(*nearest);
-  return Error(Code::kConflict, "ambiguous_key",
-               "the edit cannot be reapplied: " + to_pointer(splice.path) +
-                   " has equal elements, and one of them was changed or removed");
+  if (splice.removed.items().empty()) return Indexes();
+  return RemovalSearch(splice, list).run();
 } catch (const Error& error) {  // The notes come from a data file.
   return error;
 }

@@ -10,7 +10,6 @@
 #include "crdt/types.hpp"
 #include "syncline/changes.hpp"
 
-
 namespace syncline::object {
 
 /// Notes in Change::context what tells each removed element from an equal one. `splices` are all

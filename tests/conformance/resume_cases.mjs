@@ -116,6 +116,13 @@ export const CASES = {
   "a denied record keeps its kinds": { ours: [["push", "/todo", card("d")]], theirs: [], deny: "/todo", then: [["push", "/todo", card("d")]] },
   "a denied position overwrites a newer one": { ours: [["set", "/at", [1, 2]]], theirs: [["set", "/at", [3, 4]]], deny: "/at", then: [["set", "/at", [1, 2]]] },
   "a denied number keeps its slot beside an equal one": { ours: [["set", "/at/1", 7]], theirs: [], later: [["set", "/at/1", 20]], deny: "/at", then: [["set", "/at/1", 7]] },
+  "a denied removal follows the move of a unique value": { ours: [["remove", "/words/0"]], theirs: [], later: [["move", "/words/0", "words"]], deny: "/words", then: [["remove", "/words/1"]] },
+  "a denied removal leaves a new record that equals the one before its change": {
+    ours: [["remove", "/rows/0"]], theirs: [], later: [["set", "/rows/0/n", 3], ["push", "/rows", { n: 1 }]], deny: "/rows",
+  },
+  "a denied edit removes what a compaction has left of two": {
+    ours: [REMOVE, REMOVE], whole: true, theirs: [], later: [REMOVE], compact: true, deny: "/todo", then: [REMOVE],
+  },
   "a denied new text does not replace a newer one": {
     ours: [["set", "/todo/0/summary", text("new")]], theirs: [], later: [["set", "/todo/0/summary", text("newer")]], deny: "/todo", error: "text_changed",
   },
@@ -181,7 +188,9 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
     "a removal fails if a compaction has hidden which one is gone": { ours: [remove(2)], later: [remove(2)], compact: true, error: "ambiguous_key" },
     "a removal outlasts a compaction": { ours: [remove(2)], later: [push], compact: true, then: [remove(2)] },
     "a removal finds its own behind an equal one at its index": { ours: [remove(2)], later: [["push", list, twin], remove(0), remove(0)], then: [remove(0)] },
-    "a removal follows a move beside the equal one": { ours: [remove(2)], later: [["move", `${list}/2`, name]], then: [remove(3)] },
+    "a removal fails after a move beside the equal one": { ours: [remove(2)], later: [["move", `${list}/2`, name]], error: "ambiguous_key" },
+    "a removal counts the equal ones after a compaction": { ours: [remove(2)], later: [remove(1)], compact: true, then: [remove(1)] },
+    "a removal fails after a compaction if an equal one is new and the list has shifted": { ours: [remove(2)], later: [["push", list, twin], remove(1)], compact: true, error: "ambiguous_key" },
     "two removals take both": { ours: [remove(2), remove(0)], then: [remove(2), remove(0)] },
     "a removal takes its author's own insertion": { ours: [["push", list, twin], remove(4)] },
   };

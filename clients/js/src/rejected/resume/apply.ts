@@ -32,7 +32,8 @@ export function applyPatch(patch: Patch, doc: Y.Doc): void {
     const target = new Target(doc, node, parent);
     if (node.isWithdrawn && target.isMissing) return;
     for (const edit of node.members ?? []) editMember(edit, target);
-    for (const splice of node.splices ?? []) editList(splice, target, halves);
+    const hashes = new Map<unknown, string>();
+    for (const splice of node.splices ?? []) editList(splice, target, halves, hashes);
     for (const edit of node.text ?? []) editText(edit, node.text!, target);
     for (const lookup of node.removals ?? []) {
       if (!lookup) throw ambiguous(`an element of ${target.pointer}`);
@@ -119,7 +120,12 @@ function indexBehind(type: Type, left: StoredId | null, bound: Bound): number | 
 }
 
 /** A splice goes to where its removed elements are now, nearest to where they were. An element that has changed stays. */
-function editList(splice: Splice, target: Target, halves: Halves): void {
+function editList(
+  splice: Splice,
+  target: Target,
+  halves: Halves,
+  hashes: Map<unknown, string>,
+): void {
   const { index, left, bound, removed, inserted } = splice;
   const list = target.require() as Y.Array<unknown>;
   const isXml = (list as Type) instanceof Y.XmlFragment;
@@ -128,7 +134,7 @@ function editList(splice: Splice, target: Target, halves: Halves): void {
     Math.min(index, list.length);
   const sources = removed.some(({ move }) => move) ? CURRENT.elements(list) : [];
   const replaces = removed.length === inserted.length && !isXml;
-  const find = removalSearch(list, splice, target.pointer);
+  const find = removalSearch(list, splice, target.pointer, hashes);
   for (const element of removed) {
     const { move } = element;
     const found = find(element, at);

@@ -73,8 +73,8 @@ export interface Removed {
   /** That of its JSON. */
   hash: string;
   id?: StoredId;
-  /** If it has no key: how many equal elements the list still has after its removal. */
-  twins?: number;
+  /** If it has no key, and equal elements stay in the list at its removal: how many. */
+  twins?: [before: number, behind: number];
   /** It is equal in both halves of a move, and `moved` has the hashes of their typed forms. */
   move?: string | undefined;
   moved?: string[];

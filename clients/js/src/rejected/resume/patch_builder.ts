@@ -262,24 +262,39 @@ export class PatchBuilder {
     return move && idKey(move.from);
   }
 
-  /** Returns a function that counts an element as removed, and returns how many equal ones are left. */
-  private twinCounter(list: Type): (value: unknown) => number {
-    const { texts } = this.surroundings;
-    const counts = new Map<string, number>();
-    const add = (value: unknown, amount: number): number => {
-      const text = texts.get(value) ?? texts.set(value, identityOf(value, this.before)).get(value)!;
-      return counts.set(text, (counts.get(text) ?? 0) + amount).get(text)!;
-    };
-    return (value) => {
-      if (keyMemberOf(value, this.before)) return 0;
-      if (counts.size === 0) for (const each of this.before.elements(list)) add(each.value, 1);
-      return add(value, -1);
-    };
+  /** Adds the twins to the elements that the edit removes from `list`. */
+  private countTwins(list: Type): void {
+    const {
+      before,
+      after,
+      surroundings: { texts },
+    } = this;
+    const textFor = (value: unknown, version: Version): string =>
+      texts.get(value) ?? texts.set(value, identityOf(value, version)).get(value)!;
+    const counts = new Map<string, [before: number, behind: number]>();
+    const countsOf = (text: string): [number, number] =>
+      counts.get(text) ?? counts.set(text, [0, 0]).get(text)!;
+    for (const { value } of before.elements(list)) ++countsOf(textFor(value, before))[1];
+    for (let item = list._start; item; item = item.right) {
+      const [wasShown, isShown, { client, clock }] = [
+        before.shows(item),
+        after.shows(item),
+        item.id,
+      ];
+      if (!wasShown && !isShown) continue;
+      item.content.getContent().forEach((value, at) => {
+        const twins = countsOf(textFor(value, wasShown ? before : after));
+        if (wasShown) --twins[1];
+        if (isShown) ++twins[0];
+        else if (twins[0] + twins[1] > 0 && !keyMemberOf(value, before))
+          this.removed.get(idKey(Y.createID(client, clock + at)))!.twins = [...twins];
+      });
+    }
   }
 
   private splices(list: Type): Splice[] {
     const splices: Splice[] = [];
-    const twinsOf = this.twinCounter(list);
+    let removesKeyless = false;
     let [index, left, open]: [number, Y.Item | null, Splice | null] = [0, null, null];
     for (let item = list._start; item; item = item.right) {
       const wasShown = this.before.shows(item);
@@ -302,12 +317,13 @@ export class PatchBuilder {
           ++index;
           open.bound = boundOf(item);
         } else {
-          const hash = hashOf(this.before.json(value));
-          open.removed.push({ hash, id: stored(id), twins: twinsOf(value) });
+          open.removed.push({ hash: hashOf(this.before.json(value)), id: stored(id) });
+          removesKeyless ||= !keyMemberOf(value, this.before);
           this.removed.set(idKey(id), open.removed.at(-1)!);
         }
       }
     }
+    if (removesKeyless) this.countTwins(list);
     for (const splice of splices) splice.size = index;
     return splices;
   }

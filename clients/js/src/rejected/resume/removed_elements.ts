@@ -15,12 +15,13 @@ const NEARBY_MAX = 64;
 /**
  * Returns a search for the elements of `splice`. The caller deletes each one that is found before it looks for the next.
  * The search returns an index, or -1 for an element that was changed or removed. It throws 409 if only a guess could
- * tell the element from an equal one.
+ * tell the element from an equal one. The splices of one list share the cache `hashes`.
  */
 export function removalSearch(
   list: Y.Array<unknown>,
   { index, size, removed, inserted }: Splice,
   pointer: string,
+  hashes: Map<unknown, string>,
 ): (element: Removed, near: number) => number {
   const { length } = list;
   const replaces = removed.length === inserted.length && list instanceof Y.Array;
@@ -31,50 +32,51 @@ export function removalSearch(
     Math.max(index + removed.length, size ?? 0) <= length &&
     length <= TUPLE_MAX &&
     [list.toArray(), inserted.map(({ value }) => value)].every(isTuple);
-  /** For each value, how many more elements have it than the edit expects to leave. */
-  const surplus = new Map<string, number>();
+  const hashFor = (value: unknown): string =>
+    hashes.get(value) ?? hashes.set(value, hashOf(CURRENT.json(value))).get(value)!;
 
   return ({ hash, id, twins, move, moved }, near) => {
     // The writer's later edits of a copy have gone to its source, which may then equal the copy.
     const matches = (value: unknown): boolean =>
-      moved ? moved.includes(hashOf(CURRENT.typed(value))) : hashOf(CURRENT.json(value)) === hash;
+      moved ? moved.includes(hashOf(CURRENT.typed(value))) : hashFor(value) === hash;
     const item = id && itemAt(list.doc!, Y.createID(...id));
     // It is unknown after a compaction, and in a copy of the list.
     const isKnown = item?.parent === list;
     if (isKnown && !item.deleted) {
       const own = new Paths(list.doc!).indexOf(Y.createID(...id!));
-      if (matches(list.get(own))) return own;
+      return matches(list.get(own)) ? own : -1;
     }
-    const overwrites = isPosition && !move;
-    if (overwrites && hasOldSize) return near;
-    const found = nearest(list, near, matches);
-    if (found >= 0 && twins) {
-      const more = surplus.get(hash) ?? list.toArray().filter(matches).length - twins;
-      const isThere = more > 0 || (!isKnown && hasOldSize && found === near);
-      surplus.set(hash, more + Number(!isThere));
-      if (isThere) return found;
-      if (!isKnown)
-        throw new SynclineError(
-          409,
-          "ambiguous_key",
-          `${CANNOT} ${pointer} has equal elements, and one of them was changed or removed`,
-        );
-    } else if (found >= 0) return found;
-    return overwrites ? near : -1;
+    const missing = isPosition && !move ? near : -1;
+    if (missing >= 0 && hasOldSize) return near;
+    if (!twins) return nearest(list, near, matches) ?? missing;
+
+    const equal: number[] = [];
+    list.forEach((value, at) => matches(value) && equal.push(at));
+    const [before, behind] = twins;
+    const surplus = equal.length - before - behind;
+    if (equal.length === 0 || (isKnown && surplus <= 0)) return missing;
+    if (!isKnown && surplus === 1) return equal[before]!;
+    if (!isKnown && (surplus > 1 ? equal[before] === near : hasOldSize && equal.includes(near)))
+      return near;
+    throw new SynclineError(
+      409,
+      "ambiguous_key",
+      `${CANNOT} it is unclear which of the equal elements of ${pointer} it removes`,
+    );
   };
 }
 
-/** The index of the match that is nearest to `index`, or -1. */
+/** The index of the match that is nearest to `index`. */
 function nearest(
   list: Y.Array<unknown>,
   index: number,
   matches: (value: unknown) => boolean,
-): number {
+): number | undefined {
   let values;
   for (let distance = 0; distance <= list.length; ++distance) {
     if (distance > NEARBY_MAX) values ??= list.toArray();
     for (const at of [index - distance, index + distance])
       if (at >= 0 && at < list.length && matches(values ? values[at] : list.get(at))) return at;
   }
-  return -1;
+  return undefined;
 }
