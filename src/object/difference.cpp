@@ -238,12 +238,13 @@ class Comparison {
     path_.push_back(std::move(step));
     types(*type_in(from), *type_in(to));
     if (marker_ && changes_.size() > first)
-      add_context(std::span(changes_).subspan(first), *type_in(from));
+      add_context(std::span(changes_).subspan(first), *type_in(from), *type_in(to));
     path_.pop_back();
   }
 
-  /// Notes what it takes to repeat `changes` in a copy of `type`, which is at `path_`.
-  void add_context(std::span<Change> changes, SharedType& type) {
+  /// Notes what it takes to repeat `changes` in a copy of `type`, which is at `path_`. They turn it
+  /// into `edited`.
+  void add_context(std::span<Change> changes, SharedType& type, SharedType& edited) {
     const TypeKind holder = type.parent()->kind();
     if (is_xml(holder)) return;
     const bool is_gone = is_gone_ && is_gone_(type.id());
@@ -255,7 +256,9 @@ class Comparison {
       set_context(changes.front(), "base",
                   Value::object({{"up", changes.front().path.size() - path_.size()},
                                  {"content", content::to_typed(&type)}}));
-    if (holder == TypeKind::kArray || type.kind() == TypeKind::kMap) {
+    if (holder == TypeKind::kArray) {
+      marker_->mark(changes, type, path_.size(), is_gone, crdt::Array(*edited.parent()).size());
+    } else if (type.kind() == TypeKind::kMap) {
       marker_->mark(changes, type, path_.size(), is_gone);
     } else if (is_gone && (path_.size() == 1 || !is_gone_(type.parent()->id()))) {
       RecordMarker::mark_removed_member(changes, type, path_.size());

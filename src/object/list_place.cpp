@@ -19,11 +19,13 @@ using Indexes = std::vector<std::size_t>;
 
 /// The list's length before the edit.
 constexpr const char* kListSize = "size";
-/// For each removed element, the client and the clock of its ID, in one flat list.
+/// The client and the clock of each removed element, in one flat list.
 constexpr const char* kIds = "ids";
-/// Likewise, how many equal elements are before and behind it at its removal. It is left out if
-/// there are none. Records with a key have none.
+/// For each removed element without a key, how many equal ones the list still has after its
+/// removal. It is left out if there are none.
 constexpr const char* kTwins = "twins";
+/// With those: the list's length just before this splice.
+constexpr const char* kSizeAtSplice = "size_at_splice";
 
 /// Whether `element` has the JSON `value`. Most other records differ in their first member.
 bool has_json(const crdt::Element& element, const Value& value) {
@@ -43,15 +45,11 @@ bool has_json_at(const crdt::Element& list, std::size_t index, const Value& valu
                           : has_json(crdt::Array(*content::type_in(list)).get(index), value);
 }
 
-/// The `index`th pair of a flat list in the context of `splice`.
-std::optional<std::pair<std::uint64_t, std::uint64_t>> noted_pair(const Change& splice,
-                                                                  const char* name,
-                                                                  std::size_t index) {
-  const Value* const pairs = splice.context.find(name);
-  if (pairs == nullptr || pairs->items().size() != 2 * splice.removed.items().size())
-    return std::nullopt;
-  return std::pair((*pairs)[2 * index].as<std::uint64_t>(),
-                   (*pairs)[2 * index + 1].as<std::uint64_t>());
+/// Returns a list in the context of `splice`, if it has `each` numbers per removed element.
+const Value* noted_list(const Change& splice, const char* name, std::size_t each) {
+  const Value* const list = splice.context.find(name);
+  return list != nullptr && list->items().size() == each * splice.removed.items().size() ? list
+                                                                                         : nullptr;
 }
 
 /// What the ID of a removed element shows.
@@ -65,22 +63,21 @@ struct Trace {
 std::vector<Trace> trace(const Change& splice, const crdt::Element& list) {
   std::vector<Trace> traces(splice.removed.items().size());
   crdt::SharedType* const type = content::type_in(list);
-  if (type == nullptr || !noted_pair(splice, kIds, 0)) return traces;
+  const Value* const noted = noted_list(splice, kIds, 2);
+  if (type == nullptr || noted == nullptr) return traces;
   const auto is_in_list = [&](const crdt::UnitView& unit) {
     return type->parent() != nullptr ? unit.parent.holder == type->id() : !unit.parent.holder;
   };
-  const std::vector<crdt::ID> ids = content::element_ids(*type);
-  auto next = ids.begin();
+  std::vector<crdt::ID> ids;
+  std::ptrdiff_t index = 0;
   for (std::size_t i = 0; i < traces.size(); ++i) {
-    const auto [client, clock] = *noted_pair(splice, kIds, i);
-    const crdt::ID id{client, clock};
+    const crdt::ID id{(*noted)[2 * i].as<crdt::ClientId>(), (*noted)[2 * i + 1].as<crdt::Clock>()};
     const std::optional<crdt::UnitView> unit = crdt::unit_at(type->doc(), id);
     traces[i].is_known = unit && !unit->is_gc() && is_in_list(*unit);
     if (!traces[i].is_known || unit->deleted) continue;
-    if (const auto at = std::find(next, ids.end(), id); at != ids.end()) {
-      traces[i].index = at - ids.begin();
-      next = at;
-    }
+    if (ids.empty()) ids = content::element_ids(*type);
+    if (const auto at = std::find(ids.begin() + index, ids.end(), id); at != ids.end())
+      traces[i].index = index = at - ids.begin();
   }
   return traces;
 }
@@ -91,6 +88,7 @@ class RemovalSearch {
   RemovalSearch(const Change& splice, const crdt::Element& list)
       : splice_(splice),
         list_(list),
+        twins_(noted_list(splice, kTwins, 1)),
         is_taken_(content::size_of_list(list).value_or(0)),
         has_old_size_(old_list_size(splice) == is_taken_.size()),
         near_(splice.index) {}
@@ -104,7 +102,7 @@ class RemovalSearch {
                              content::is_tuple(to_json(list_));
     const auto is_traced = [](const Trace& each) { return each.index.has_value(); };
     if (is_position && !std::ranges::all_of(traces, is_traced)) return run_at(near_);
-    if (splice_.context.find(kTwins) == nullptr && std::ranges::none_of(traces, is_traced))
+    if (twins_ == nullptr && std::ranges::none_of(traces, is_traced))
       if (const auto first = find_run(list_, removed, near_)) return run_at(*first);
 
     Indexes found;
@@ -128,26 +126,27 @@ class RemovalSearch {
     return run;
   }
 
+  /// Whether the list has the length at which the splice's indexes were right.
+  bool keeps_indexes() const {
+    const Value* const size = splice_.context.find(kSizeAtSplice);
+    return has_old_size_ || (size != nullptr && *size == Value(is_taken_.size()));
+  }
+
   Result<Place> find(std::size_t i, const Trace& traced) const {
     const Value& value = splice_.removed.items()[i];
     if (traced.index) return has_json_at(list_, *traced.index, value) ? traced.index : Place();
+    const auto is_equal = [&](std::size_t at) {
+      return at < is_taken_.size() && !is_taken_[at] && has_json_at(list_, at, value);
+    };
+    const std::size_t twins = twins_ != nullptr ? (*twins_)[i].as<std::size_t>() : 0;
+    if ((twins == 0 || (!traced.is_known && keeps_indexes())) && is_equal(near_))
+      return Place(near_);
     Indexes equal;
     for (std::size_t at = 0; at < is_taken_.size(); ++at)
-      if (!is_taken_[at] && has_json_at(list_, at, value)) equal.push_back(at);
-    if (equal.empty()) return Place();
-
-    const auto [before, behind] = noted_pair(splice_, kTwins, i).value_or(std::pair(0, 0));
+      if (is_equal(at)) equal.push_back(at);
+    if (equal.size() <= (traced.is_known ? twins : 0)) return Place();
     const auto distance = [&](std::size_t at) { return std::max(at, near_) - std::min(at, near_); };
-    if (before + behind == 0) return Place(std::ranges::min(equal, {}, distance));
-    const bool has_surplus = before < equal.size() && behind < equal.size() - before;
-    if (traced.is_known) {
-      if (!has_surplus) return Place();
-    } else if (has_surplus) {
-      if (equal.size() == before + 1 + behind || equal[before] == near_)
-        return Place(equal[before]);
-    } else if (has_old_size_ && std::ranges::binary_search(equal, near_)) {
-      return Place(near_);
-    }
+    if (twins == 0) return Place(std::ranges::min(equal, {}, distance));
     return Error(Code::kConflict, "ambiguous_key",
                  "the edit cannot be reapplied: it is unclear which of the equal elements of " +
                      to_pointer(splice_.path) + " it removes");
@@ -155,44 +154,13 @@ class RemovalSearch {
 
   const Change& splice_;
   const crdt::Element& list_;
+  const Value* twins_;
   /// Which elements of the list were found so far.
   std::vector<bool> is_taken_;
   bool has_old_size_;
   /// Where the next element is if the list has not changed.
   std::size_t near_;
 };
-
-/// REQUIRES: as note_removed(), whose list has the `elements`.
-void note_twins(std::span<Change> splices, std::span<const crdt::Element> elements) {
-  struct Twins {
-    std::size_t before = 0;
-    std::size_t behind = 0;
-  };
-  std::unordered_map<std::string, Twins> by_value;
-  std::vector<Twins*> twins;
-  for (const crdt::Element& element : elements)
-    ++twins.emplace_back(&by_value[identity_of(element)])->behind;
-  std::size_t old_index = 0;
-  std::size_t index = 0;
-  for (Change& splice : splices) {
-    for (; index < splice.index; ++index, ++old_index) {
-      ++twins[old_index]->before;
-      --twins[old_index]->behind;
-    }
-    Value::Array noted;
-    bool has_any = false;
-    for (const Value& removed : splice.removed.items()) {
-      --twins[old_index]->behind;
-      const Twins own = key_member_of(removed) ? Twins() : *twins[old_index];
-      ++old_index;
-      noted.insert(noted.end(), {Value(own.before), Value(own.behind)});
-      has_any = has_any || own.before + own.behind > 0;
-    }
-    if (has_any) set_context(splice, kTwins, std::move(noted));
-    for (const Value& inserted : splice.inserted.items()) ++by_value[identity_of(inserted)].before;
-    index += splice.inserted.items().size();
-  }
-}
 
 }  // namespace
 
@@ -201,22 +169,34 @@ void note_removed(std::span<Change> splices, crdt::Array list) {
   if (std::ranges::none_of(splices, removes)) return;
   const std::vector<crdt::ID> ids = content::element_ids(list.type());
   if (ids.size() != list.size()) return;  // A list with text, as Yjs 14 makes them.
-  std::size_t inserted = 0;
-  std::size_t removed = 0;
-  bool removes_keyless = false;
+  // How often the list still has each value. Removing records with keys does not need it.
+  std::unordered_map<std::string, std::size_t> counts;
+  const auto twins_of = [&](const Value& removed) -> std::size_t {
+    if (key_member_of(removed)) return 0;
+    if (counts.empty())
+      for (const crdt::Element& element : list.elements()) ++counts[identity_of(element)];
+    std::size_t& count = counts[identity_of(removed)];
+    return count > 0 ? --count : 0;
+  };
+  std::size_t size = ids.size();
   for (Change& splice : splices) {
     Value::Array noted;
-    for (const Value& value : splice.removed.items()) {
-      const crdt::ID id = ids[splice.index + removed++ - inserted];
+    Value::Array twins;
+    std::size_t old_index = splice.index + ids.size() - size;
+    for (const Value& removed : splice.removed.items()) {
+      const crdt::ID id = ids[old_index++];
       noted.insert(noted.end(), {Value(id.client), Value(id.clock)});
-      removes_keyless = removes_keyless || !key_member_of(value);
+      twins.emplace_back(twins_of(removed));
     }
     if (removes(splice)) set_context(splice, kIds, std::move(noted));
+    if (std::ranges::any_of(twins, [](const Value& count) { return count != 0; })) {
+      set_context(splice, kTwins, std::move(twins));
+      set_context(splice, kSizeAtSplice, size);
+    }
     if (!std::ranges::all_of(splice.removed.items(), &Value::is_object))
       set_context(splice, kListSize, ids.size());
-    inserted += splice.inserted.items().size();
+    size = size + splice.inserted.items().size() - splice.removed.items().size();
   }
-  if (removes_keyless) note_twins(splices, list.elements());
 }
 
 void copy_removal_notes(const Change& from, Change& to) {

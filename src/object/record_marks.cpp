@@ -23,12 +23,14 @@ void prepend_mark(Change& change, const Value& mark) {
 }  // namespace
 
 void RecordMarker::mark(std::span<Change> changes, crdt::SharedType& record, std::size_t depth,
-                        bool is_gone) {
+                        bool is_gone, std::optional<std::size_t> list_size) {
   const bool is_element = record.parent()->kind() == crdt::TypeKind::kArray;
   if (changes.empty() || (!is_element && !is_gone)) return;
   Value mark = mark_at(record.id(), depth);
   if (is_element) mark.set("outline", outline_of(&record));
   if (is_element && key_member_of(&record)) identify(mark, &record, record.parent());
+  if (is_element && mark.find("identity") == nullptr && has_alike(record))
+    mark.set("list_size", list_size.value_or(crdt::Array(*record.parent()).size()));
   if (is_gone) mark.set("gone", true);
   for (Change& change : changes.subspan(1)) prepend_mark(change, mark);
   // An element without a key may only have moved, so putting it back could double it.
@@ -68,6 +70,14 @@ void RecordMarker::identify(Value& mark, const crdt::Element& element,
   mark.set("identity", identity);
   mark.set("names", member_names_of(element));
   mark.set("others", namesakes.size() - 1);
+}
+
+bool RecordMarker::has_alike(crdt::SharedType& element) {
+  auto& counts = outlines_[element.parent()];
+  if (counts.empty())
+    for (const crdt::Element& each : crdt::Array(*element.parent()).elements())
+      ++counts[identity_of(outline_of(each))];
+  return counts[identity_of(outline_of(&element))] > 1;
 }
 
 void RecordMarker::add_content(Value& mark, crdt::SharedType& record) {

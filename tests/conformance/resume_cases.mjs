@@ -123,6 +123,16 @@ export const CASES = {
   "a denied edit removes what a compaction has left of two": {
     ours: [REMOVE, REMOVE], whole: true, theirs: [], later: [REMOVE], compact: true, deny: "/todo", then: [REMOVE],
   },
+  "a write does not go to an equal record after a compaction": {
+    ours: [["set", "/points/2/y", 1]], theirs: [], later: [["remove", "/points/2"]], compact: true, deny: "/points", error: "not_found",
+  },
+  "an overtaken write does not go to an equal record": { ours: [["set", "/points/2/y", 1]], theirs: [["remove", "/points/2"]], error: "not_found" },
+  "a write finds one of equal records in an unshifted list": {
+    ours: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]], theirs: [], compact: true, deny: "/points", then: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]],
+  },
+  "a write follows a unique record after a compaction": {
+    ours: [["set", "/rows/1/y", 1]], theirs: [], later: [["remove", "/rows/0"]], compact: true, deny: "/rows", then: [["set", "/rows/0/y", 1]],
+  },
   "a denied new text does not replace a newer one": {
     ours: [["set", "/todo/0/summary", text("new")]], theirs: [], later: [["set", "/todo/0/summary", text("newer")]], deny: "/todo", error: "text_changed",
   },
@@ -186,11 +196,11 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
     "a removal finds its own after the equal one has gone": { ours: [remove(2)], later: [remove(0)], then: [remove(1)] },
     "one edit removes what is left of two": { ours: [remove(1), remove(1)], whole: true, later: [remove(2)], then: [remove(1)] },
     "a removal fails if a compaction has hidden which one is gone": { ours: [remove(2)], later: [remove(2)], compact: true, error: "ambiguous_key" },
-    "a removal outlasts a compaction": { ours: [remove(2)], later: [push], compact: true, then: [remove(2)] },
+    "a removal fails if a compaction has hidden a shift": { ours: [remove(2)], later: [["push", list, twin], ["push", list, twin], push, remove(0), remove(0)], compact: true, error: "ambiguous_key" },
+    "two removals outlast a compaction": { ours: [remove(0), remove(1)], compact: true, then: [remove(0), remove(1)] },
+    "a removal outlasts a compaction": { ours: [remove(2)], compact: true, then: [remove(2)] },
     "a removal finds its own behind an equal one at its index": { ours: [remove(2)], later: [["push", list, twin], remove(0), remove(0)], then: [remove(0)] },
     "a removal fails after a move beside the equal one": { ours: [remove(2)], later: [["move", `${list}/2`, name]], error: "ambiguous_key" },
-    "a removal counts the equal ones after a compaction": { ours: [remove(2)], later: [remove(1)], compact: true, then: [remove(1)] },
-    "a removal fails after a compaction if an equal one is new and the list has shifted": { ours: [remove(2)], later: [["push", list, twin], remove(1)], compact: true, error: "ambiguous_key" },
     "two removals take both": { ours: [remove(2), remove(0)], then: [remove(2), remove(0)] },
     "a removal takes its author's own insertion": { ours: [["push", list, twin], remove(4)] },
   };

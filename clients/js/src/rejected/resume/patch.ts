@@ -30,6 +30,8 @@ export interface PatchNode {
   id?: StoredId;
   lookup?: Lookup | undefined;
   outline?: string;
+  /** If another element has that outline: the length of their list, after its splices. */
+  listSize?: number;
   /** It was moved or removed before the edit reached the hub. */
   isGone?: boolean;
   /** The edit's author has since removed it, or moved it with its changes. If it is missing, those are left out. */
@@ -64,6 +66,8 @@ export interface Splice {
   bound?: Bound;
   /** The list's length after the edit. */
   size?: number;
+  /** Its length just before this splice. */
+  oldSize?: number;
   removed: Removed[];
   inserted: { value: unknown; move?: string | undefined }[];
 }
@@ -73,8 +77,8 @@ export interface Removed {
   /** That of its JSON. */
   hash: string;
   id?: StoredId;
-  /** If it has no key, and equal elements stay in the list at its removal: how many. */
-  twins?: [before: number, behind: number];
+  /** If it has no key: how many equal elements the list still has after its removal. */
+  twins?: number;
   /** It is equal in both halves of a move, and `moved` has the hashes of their typed forms. */
   move?: string | undefined;
   moved?: string[];

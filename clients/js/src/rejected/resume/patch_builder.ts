@@ -34,6 +34,8 @@ export interface Surroundings {
   indexOf(root: Type): ElementIndex;
   /** Those of them that have the identity of `value` in `version`. */
   namesakes(root: Type, value: unknown, version: Version): Element[];
+  /** Whether another element of the list of `element` had `outline` before the first edit. */
+  hasAlike(element: Type, outline: string): boolean;
   /** The queued moves, by the IDs of their copies. */
   moves: Map<string, Move>;
   /** The identities of the elements that were counted so far. Reading them for each edit would cost a load each. */
@@ -50,6 +52,8 @@ export function surroundingsOf(
   const indexOf = (root: Type): ElementIndex =>
     indexes.get(root) ?? indexes.set(root, new ElementIndex(root, first)).get(root)!;
   let searches = 0;
+  /** For each list: the only element with an outline, or null if there are several. */
+  const outlines = new Map<Type, Map<string, Type | null>>();
   return {
     isWithdrawn,
     first,
@@ -61,6 +65,19 @@ export function surroundingsOf(
       return key
         ? recordsWithKey(root, first, key)
         : indexOf(root).find(identityOf(value, version));
+    },
+    hasAlike(element, outline) {
+      const list = element.parent!;
+      let owners = outlines.get(list);
+      if (!owners) {
+        outlines.set(list, (owners = new Map()));
+        for (const { value } of first.elements(list)) {
+          if (!(value instanceof Y.AbstractType)) continue;
+          const own = first.outline(value);
+          owners.set(own, owners.has(own) ? null : value);
+        }
+      }
+      return owners.has(outline) && owners.get(outline) !== element;
     },
     moves: new Map(moves.map((move) => [idKey(move.to), move])),
   };
@@ -79,6 +96,7 @@ export class PatchBuilder {
   private readonly roots: PatchNode[] = [];
   private readonly nodes = new Map<Type, PatchNode>();
   private readonly places = new Map<Type, Set<string | null>>();
+  private readonly sizes = new Map<Type, number>();
   /** The removed elements, by their IDs, and the moves that made the inserted ones. */
   private readonly removed = new Map<string, Removed>();
   private readonly moves: Move[] = [];
@@ -177,6 +195,8 @@ export class PatchBuilder {
       node.id = stored(id);
       node.lookup = keyMemberOf(type, before) && this.lookupOf(type, type.parent!);
       if (!node.lookup) node.outline = before.outline(type);
+      if (node.outline && this.surroundings.hasAlike(type, node.outline))
+        node.listSize = this.sizeOf(type.parent!);
     }
     if (this.isGone(type)) node.isGone = true;
     else if (this.surroundings.isWithdrawn(item)) node.isWithdrawn = true;
@@ -192,6 +212,11 @@ export class PatchBuilder {
       ([identity, [first]]) => keyMemberOf(first!.value, before) && all.find(identity).length === 1,
     );
     node.restore = { content: before.typed(type), holds: unique.map(([identity]) => identity) };
+  }
+
+  private sizeOf(list: Type): number {
+    const { sizes, after } = this;
+    return sizes.get(list) ?? sizes.set(list, after.elements(list).length).get(list)!;
   }
 
   private indexOf(element: Type): number {
@@ -262,39 +287,24 @@ export class PatchBuilder {
     return move && idKey(move.from);
   }
 
-  /** Adds the twins to the elements that the edit removes from `list`. */
-  private countTwins(list: Type): void {
-    const {
-      before,
-      after,
-      surroundings: { texts },
-    } = this;
-    const textFor = (value: unknown, version: Version): string =>
-      texts.get(value) ?? texts.set(value, identityOf(value, version)).get(value)!;
-    const counts = new Map<string, [before: number, behind: number]>();
-    const countsOf = (text: string): [number, number] =>
-      counts.get(text) ?? counts.set(text, [0, 0]).get(text)!;
-    for (const { value } of before.elements(list)) ++countsOf(textFor(value, before))[1];
-    for (let item = list._start; item; item = item.right) {
-      const [wasShown, isShown, { client, clock }] = [
-        before.shows(item),
-        after.shows(item),
-        item.id,
-      ];
-      if (!wasShown && !isShown) continue;
-      item.content.getContent().forEach((value, at) => {
-        const twins = countsOf(textFor(value, wasShown ? before : after));
-        if (wasShown) --twins[1];
-        if (isShown) ++twins[0];
-        else if (twins[0] + twins[1] > 0 && !keyMemberOf(value, before))
-          this.removed.get(idKey(Y.createID(client, clock + at)))!.twins = [...twins];
-      });
-    }
+  /** Returns a function that counts an element as removed, and returns how many equal ones are left. */
+  private twinCounter(list: Type): (value: unknown) => number {
+    const { texts } = this.surroundings;
+    const counts = new Map<string, number>();
+    const add = (value: unknown, amount: number): number => {
+      const text = texts.get(value) ?? texts.set(value, identityOf(value, this.before)).get(value)!;
+      return counts.set(text, (counts.get(text) ?? 0) + amount).get(text)!;
+    };
+    return (value) => {
+      if (keyMemberOf(value, this.before)) return 0;
+      if (counts.size === 0) for (const each of this.before.elements(list)) add(each.value, 1);
+      return add(value, -1);
+    };
   }
 
   private splices(list: Type): Splice[] {
     const splices: Splice[] = [];
-    let removesKeyless = false;
+    const twinsOf = this.twinCounter(list);
     let [index, left, open]: [number, Y.Item | null, Splice | null] = [0, null, null];
     for (let item = list._start; item; item = item.right) {
       const wasShown = this.before.shows(item);
@@ -317,14 +327,17 @@ export class PatchBuilder {
           ++index;
           open.bound = boundOf(item);
         } else {
-          open.removed.push({ hash: hashOf(this.before.json(value)), id: stored(id) });
-          removesKeyless ||= !keyMemberOf(value, this.before);
+          const hash = hashOf(this.before.json(value));
+          open.removed.push({ hash, id: stored(id), twins: twinsOf(value) });
           this.removed.set(idKey(id), open.removed.at(-1)!);
         }
       }
     }
-    if (removesKeyless) this.countTwins(list);
-    for (const splice of splices) splice.size = index;
+    let oldSize = index;
+    for (const splice of [...splices].reverse()) {
+      oldSize += splice.removed.length - splice.inserted.length;
+      Object.assign(splice, { size: index, oldSize });
+    }
     return splices;
   }
 

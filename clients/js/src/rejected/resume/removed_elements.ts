@@ -19,13 +19,12 @@ const NEARBY_MAX = 64;
  */
 export function removalSearch(
   list: Y.Array<unknown>,
-  { index, size, removed, inserted }: Splice,
+  { index, size, oldSize, removed, inserted }: Splice,
   pointer: string,
   hashes: Map<unknown, string>,
 ): (element: Removed, near: number) => number {
   const { length } = list;
   const replaces = removed.length === inserted.length && list instanceof Y.Array;
-  const hasOldSize = replaces && (size ?? length) === length;
   // The numbers of a position are overwritten, whatever they are now. In a shorter list, the slot may be gone.
   const isPosition =
     replaces &&
@@ -47,17 +46,11 @@ export function removalSearch(
       return matches(list.get(own)) ? own : -1;
     }
     const missing = isPosition && !move ? near : -1;
-    if (missing >= 0 && hasOldSize) return near;
-    if (!twins) return nearest(list, near, matches) ?? missing;
-
-    const equal: number[] = [];
-    list.forEach((value, at) => matches(value) && equal.push(at));
-    const [before, behind] = twins;
-    const surplus = equal.length - before - behind;
-    if (equal.length === 0 || (isKnown && surplus <= 0)) return missing;
-    if (!isKnown && surplus === 1) return equal[before]!;
-    if (!isKnown && (surplus > 1 ? equal[before] === near : hasOldSize && equal.includes(near)))
-      return near;
+    if (missing >= 0 && (size ?? length) === length) return near;
+    const found = nearest(list, near, matches);
+    if (found === undefined) return missing;
+    if (!twins || (!isKnown && found === near && length === oldSize)) return found;
+    if (isKnown && list.toArray().filter(matches).length <= twins) return missing;
     throw new SynclineError(
       409,
       "ambiguous_key",

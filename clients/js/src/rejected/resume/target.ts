@@ -117,7 +117,7 @@ export class Target {
   }
 
   private findInList(list: Type | null, index: number): unknown {
-    const { id, lookup, outline } = this.node;
+    const { id, lookup, outline, listSize } = this.node;
     const item = itemAt(this.doc, Y.createID(...id!));
     if (item?.parent === list && !item.deleted) return valueOf(item);
     if (lookup) return this.parent!.findElement(lookup)?.value;
@@ -127,6 +127,8 @@ export class Target {
       value instanceof Y.AbstractType && CURRENT.outline(value) === outline;
     const values = (): unknown[] => CURRENT.elements(list).map(({ value }) => value);
     const there = list instanceof Y.Array ? list.get(index) : values()[index];
+    // Only its index tells it from another element with that outline.
+    if (listSize) return listSize === list._length && isAlike(there) ? there : undefined;
     const alike = isAlike(there) ? [there] : values().filter(isAlike);
     return alike.length === 1 ? alike[0] : undefined;
   }
