@@ -6,7 +6,6 @@
 #include <unordered_map>
 
 #include "content/record_match.hpp"
-#include "content/tree.hpp"
 #include "content/writer.hpp"
 #include "crdt/inspect.hpp"
 #include "object/element_index.hpp"
@@ -26,6 +25,39 @@ constexpr const char* kIds = "ids";
 constexpr const char* kTwins = "twins";
 /// With those: the list's length just before this splice.
 constexpr const char* kSizeAtSplice = "size_at_splice";
+/// For each list that note_layout() was called for: `up`, `client`, `clock` and `hash`.
+constexpr const char* kLayouts = "layouts";
+
+Error unclear(const Path& list) {
+  return {Code::kConflict, "ambiguous_key",
+          "the edit cannot be reapplied: it is unclear which of the equal elements of " +
+              to_pointer(list) + " it changes"};
+}
+
+/// The FNV-1a hash of the elements' identities. It is stored, so it must not depend on the
+/// platform.
+std::string layout_of(crdt::Array list) {
+  std::uint64_t hash = 0xcbf29ce484222325;
+  for (const crdt::Element& element : list.elements())
+    for (const char byte : identity_of(element) + ",")
+      hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
+  return std::to_string(hash);
+}
+
+/// Whether `list` has `id`, or has deleted it. It does not after a compaction, or if it is a copy.
+bool knows(crdt::SharedType& list, crdt::ID id) {
+  const std::optional<crdt::UnitView> unit = crdt::unit_at(list.doc(), id);
+  return unit && !unit->is_gc() &&
+         (list.parent() != nullptr ? unit->parent.holder == list.id() : !unit->parent.holder);
+}
+
+/// Whether `splice` replaces numbers of a position, which are overwritten whatever they are now.
+bool is_in_position(const Change& splice, const crdt::Element& list) {
+  const std::optional<std::size_t> size = old_list_size(splice);
+  return size && size == content::size_of_list(list) &&
+         splice.index + splice.removed.items().size() <= *size &&
+         content::is_tuple(splice.inserted) && content::is_tuple(to_json(list));
+}
 
 /// Whether `element` has the JSON `value`. Most other records differ in their first member.
 bool has_json(const crdt::Element& element, const Value& value) {
@@ -54,7 +86,6 @@ const Value* noted_list(const Change& splice, const char* name, std::size_t each
 
 /// What the ID of a removed element shows.
 struct Trace {
-  /// The list has or had the ID. It does not after a compaction, or if it is a copy.
   bool is_known = false;
   /// Where the element still is.
   std::optional<std::size_t> index;
@@ -65,16 +96,12 @@ std::vector<Trace> trace(const Change& splice, const crdt::Element& list) {
   crdt::SharedType* const type = content::type_in(list);
   const Value* const noted = noted_list(splice, kIds, 2);
   if (type == nullptr || noted == nullptr) return traces;
-  const auto is_in_list = [&](const crdt::UnitView& unit) {
-    return type->parent() != nullptr ? unit.parent.holder == type->id() : !unit.parent.holder;
-  };
   std::vector<crdt::ID> ids;
   std::ptrdiff_t index = 0;
   for (std::size_t i = 0; i < traces.size(); ++i) {
     const crdt::ID id{(*noted)[2 * i].as<crdt::ClientId>(), (*noted)[2 * i + 1].as<crdt::Clock>()};
-    const std::optional<crdt::UnitView> unit = crdt::unit_at(type->doc(), id);
-    traces[i].is_known = unit && !unit->is_gc() && is_in_list(*unit);
-    if (!traces[i].is_known || unit->deleted) continue;
+    traces[i].is_known = knows(*type, id);
+    if (!traces[i].is_known || crdt::unit_at(type->doc(), id)->deleted) continue;
     if (ids.empty()) ids = content::element_ids(*type);
     if (const auto at = std::find(ids.begin() + index, ids.end(), id); at != ids.end())
       traces[i].index = index = at - ids.begin();
@@ -96,12 +123,9 @@ class RemovalSearch {
   Result<Indexes> run() && {
     const Value::Array& removed = splice_.removed.items();
     const std::vector<Trace> traces = trace(splice_, list_);
-    // An equal number in another slot of a position is another coordinate.
-    const bool is_position = has_old_size_ && near_ + removed.size() <= is_taken_.size() &&
-                             content::is_tuple(splice_.inserted) &&
-                             content::is_tuple(to_json(list_));
     const auto is_traced = [](const Trace& each) { return each.index.has_value(); };
-    if (is_position && !std::ranges::all_of(traces, is_traced)) return run_at(near_);
+    if (is_in_position(splice_, list_) && !std::ranges::all_of(traces, is_traced))
+      return run_at(near_);
     if (twins_ == nullptr && std::ranges::none_of(traces, is_traced))
       if (const auto first = find_run(list_, removed, near_)) return run_at(*first);
 
@@ -147,9 +171,7 @@ class RemovalSearch {
     if (equal.size() <= (traced.is_known ? twins : 0)) return Place();
     const auto distance = [&](std::size_t at) { return std::max(at, near_) - std::min(at, near_); };
     if (twins == 0) return Place(std::ranges::min(equal, {}, distance));
-    return Error(Code::kConflict, "ambiguous_key",
-                 "the edit cannot be reapplied: it is unclear which of the equal elements of " +
-                     to_pointer(splice_.path) + " it removes");
+    return unclear(splice_.path);
   }
 
   const Change& splice_;
@@ -164,11 +186,11 @@ class RemovalSearch {
 
 }  // namespace
 
-void note_removed(std::span<Change> splices, crdt::Array list) {
+std::optional<crdt::ID> note_removed(std::span<Change> splices, crdt::Array list) {
   const auto removes = [](const Change& splice) { return !splice.removed.items().empty(); };
-  if (std::ranges::none_of(splices, removes)) return;
+  if (std::ranges::none_of(splices, removes)) return std::nullopt;
   const std::vector<crdt::ID> ids = content::element_ids(list.type());
-  if (ids.size() != list.size()) return;  // A list with text, as Yjs 14 makes them.
+  if (ids.size() != list.size()) return std::nullopt;  // A list with text, as Yjs 14 makes them.
   // How often the list still has each value. Removing records with keys does not need it.
   std::unordered_map<std::string, std::size_t> counts;
   const auto twins_of = [&](const Value& removed) -> std::size_t {
@@ -178,6 +200,7 @@ void note_removed(std::span<Change> splices, crdt::Array list) {
     std::size_t& count = counts[identity_of(removed)];
     return count > 0 ? --count : 0;
   };
+  std::optional<crdt::ID> first_twin;
   std::size_t size = ids.size();
   for (Change& splice : splices) {
     Value::Array noted;
@@ -186,7 +209,7 @@ void note_removed(std::span<Change> splices, crdt::Array list) {
     for (const Value& removed : splice.removed.items()) {
       const crdt::ID id = ids[old_index++];
       noted.insert(noted.end(), {Value(id.client), Value(id.clock)});
-      twins.emplace_back(twins_of(removed));
+      if (twins.emplace_back(twins_of(removed)) != 0 && !first_twin) first_twin = id;
     }
     if (removes(splice)) set_context(splice, kIds, std::move(noted));
     if (std::ranges::any_of(twins, [](const Value& count) { return count != 0; })) {
@@ -197,10 +220,40 @@ void note_removed(std::span<Change> splices, crdt::Array list) {
       set_context(splice, kListSize, ids.size());
     size = size + splice.inserted.items().size() - splice.removed.items().size();
   }
+  return first_twin;
+}
+
+void note_layout(Change& first, crdt::Array list, std::size_t depth, crdt::ID twin) {
+  const Value* const inner = first.context.find(kLayouts);
+  Value::Array layouts = inner != nullptr ? inner->items() : Value::Array();
+  layouts.push_back(Value::object({{"up", first.path.size() - depth},
+                                   {"client", twin.client},
+                                   {"clock", twin.clock},
+                                   {"hash", layout_of(list)}}));
+  set_context(first, kLayouts, std::move(layouts));
+}
+
+Result<void> check_layouts(const Change& change, const content::Tree& tree) try {
+  const Value* const layouts = change.context.find(kLayouts);
+  if (layouts == nullptr) return {};
+  for (const Value& layout : layouts->items()) {
+    // A record on the path may have moved, so this counts from its end.
+    Path path = change.path;
+    path.resize(path.size() - std::min(path.size(), layout["up"].as<std::size_t>()));
+    const content::Found found = tree.find(path);
+    crdt::SharedType* const list = found.found() ? found.type(crdt::TypeKind::kArray) : nullptr;
+    if (list == nullptr || is_in_position(change, found.element) ||
+        knows(*list, {layout["client"].as<crdt::ClientId>(), layout["clock"].as<crdt::Clock>()}))
+      continue;
+    if (layout["hash"] != layout_of(crdt::Array(*list))) return unclear(path);
+  }
+  return {};
+} catch (const Error& error) {  // The notes come from a data file.
+  return error;
 }
 
 void copy_removal_notes(const Change& from, Change& to) {
-  for (const char* const name : {kListSize, kIds, kTwins})
+  for (const char* const name : {kListSize, kIds, kTwins, kLayouts})
     if (const Value* const note = from.context.find(name)) set_context(to, name, *note);
 }
 

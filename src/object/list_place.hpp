@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "content/tree.hpp"
 #include "crdt/types.hpp"
 #include "syncline/changes.hpp"
 
@@ -14,7 +15,14 @@ namespace syncline::object {
 
 /// Notes in Change::context what tells each removed element from an equal one. `splices` are all
 /// those of one edit of `list`, in order, and `list` is as it was before the edit.
-void note_removed(std::span<Change> splices, crdt::Array list);
+/// Returns the ID of the first removed element that has an equal one.
+std::optional<crdt::ID> note_removed(std::span<Change> splices, crdt::Array list);
+/// Notes how `list`, whose path has `depth` steps, was before an edit that changes its element
+/// `twin`, which has an equal one. `first` is the edit's first change in the list.
+void note_layout(Change& first, crdt::Array list, std::size_t depth, crdt::ID twin);
+/// Without its ID, only the index tells an element from an equal one. So this fails with
+/// `ambiguous_key` if a list on the path of `change` lacks the noted ID, and is not as it was.
+Result<void> check_layouts(const Change& change, const content::Tree& tree);
 /// Copies those notes, for a splice that takes over the removal of another.
 void copy_removal_notes(const Change& from, Change& to);
 

@@ -97,6 +97,10 @@ std::span<const Value> marks_of(const Change& change) {
                                                : std::span<const Value>();
 }
 
+bool is_in_alike_record(const Change& change) {
+  return !marks_of(change).empty() && marks_of(change).front().find("list_size") != nullptr;
+}
+
 Value outline_of(const crdt::Element& element) {
   if (!content::is_type(element, crdt::TypeKind::kMap)) return to_json(element);
   const crdt::Map map(*content::type_in(element));

@@ -55,6 +55,8 @@ class RecordMarker {
 
 /// Returns the marks of a change, outermost first.
 std::span<const Value> marks_of(const Change& change);
+/// Whether the outermost record that is marked so far has no key, and another has its outline.
+bool is_in_alike_record(const Change& change);
 /// Returns what recognises an element without a key: a map's scalars and texts, or else its JSON.
 Value outline_of(const crdt::Element& element);
 /// Returns what makes a new value take the kinds of a `typed` form, and not those of its siblings.

@@ -9,7 +9,7 @@
 //   recreate  the owner deletes the object and creates it again before `theirs`
 //   later     the owner's edits between the report and resuming
 //   compact   the owner compacts the object after `later`
-//   error     the reason with which resuming fails
+//   error     the reason with which resuming fails, or a list of those that it may give
 //   deny      a path that the writer may not write until it resumes
 //   forbid    a path that the writer may not write when it resumes; the hub rejects one edit for that
 //   redo      the writer undoes and redoes each of `ours`
@@ -124,9 +124,16 @@ export const CASES = {
     ours: [REMOVE, REMOVE], whole: true, theirs: [], later: [REMOVE], compact: true, deny: "/todo", then: [REMOVE],
   },
   "a write does not go to an equal record after a compaction": {
-    ours: [["set", "/points/2/y", 1]], theirs: [], later: [["remove", "/points/2"]], compact: true, deny: "/points", error: "not_found",
+    ours: [["set", "/points/2/y", 1]], theirs: [], later: [["remove", "/points/2"]], compact: true, deny: "/points", error: ["not_found", "ambiguous_key"],
   },
-  "an overtaken write does not go to an equal record": { ours: [["set", "/points/2/y", 1]], theirs: [["remove", "/points/2"]], error: "not_found" },
+  "a write does not go to an equal record that has taken its index": {
+    ours: [["set", "/points/0/y", 1]], theirs: [], later: [["remove", "/points/0"], ["remove", "/points/0"], ["push", "/points", { x: 8 }], ["push", "/points", { x: 9 }]],
+    compact: true, deny: "/points", error: "ambiguous_key",
+  },
+  "writes in equal records build on each other after a compaction": {
+    ours: [0, 1, 2].map((index) => ["set", `/points/${index}/y`, 1]), theirs: [], compact: true, deny: "/points", then: [0, 1, 2].map((index) => ["set", `/points/${index}/y`, 1]),
+  },
+  "an overtaken write does not go to an equal record": { ours: [["set", "/points/2/y", 1]], theirs: [["remove", "/points/2"]], error: ["not_found", "ambiguous_key"] },
   "a write finds one of equal records in an unshifted list": {
     ours: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]], theirs: [], compact: true, deny: "/points", then: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]],
   },
@@ -197,6 +204,9 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
     "one edit removes what is left of two": { ours: [remove(1), remove(1)], whole: true, later: [remove(2)], then: [remove(1)] },
     "a removal fails if a compaction has hidden which one is gone": { ours: [remove(2)], later: [remove(2)], compact: true, error: "ambiguous_key" },
     "a removal fails if a compaction has hidden a shift": { ours: [remove(2)], later: [["push", list, twin], ["push", list, twin], push, remove(0), remove(0)], compact: true, error: "ambiguous_key" },
+    "a removal fails if a compaction has hidden that the equal one has taken its index": {
+      ours: [remove(0)], later: [remove(0), remove(0), push, push], compact: true, error: "ambiguous_key",
+    },
     "two removals outlast a compaction": { ours: [remove(0), remove(1)], compact: true, then: [remove(0), remove(1)] },
     "a removal outlasts a compaction": { ours: [remove(2)], compact: true, then: [remove(2)] },
     "a removal finds its own behind an equal one at its index": { ours: [remove(2)], later: [["push", list, twin], remove(0), remove(0)], then: [remove(0)] },
@@ -206,7 +216,7 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
   };
   if (name !== "points") {
     scripts["a replacement finds its own behind an equal one at its index"] = { ours: [replace], later: [["push", list, twin], remove(0), remove(0)], then: [["set", `${list}/0`, fresh]] };
-    scripts["a replacement keeps its index after a compaction"] = { ours: [replace], later: [["set", `${list}/0`, other]], compact: true, then: [replace] };
+    scripts["a replacement keeps its index after a compaction"] = { ours: [replace], later: name === "numbers" ? [["set", `${list}/0`, other]] : [], compact: true, then: [replace] };
     const removed = { ours: [replace], later: [remove(2)] };
     scripts["a replacement of a removed one fails"] = { ...removed, except: "Python", error: "not_found" };
     scripts["a replacement of a removed one is inserted"] = { ...removed, only: "Python", then: [["set", list, [twin, other, fresh, other]]] };

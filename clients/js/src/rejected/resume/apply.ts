@@ -11,7 +11,7 @@ import { CURRENT, hashOf, valueOf } from "../../document/version.js";
 import type { Type } from "../../document/version.js";
 import { WriteLog } from "../../writing/write_log.js";
 import type { Bound, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
-import { removalSearch } from "./removed_elements.js";
+import { checkLayout, removalSearch } from "./removed_elements.js";
 import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
 
 /** The new IDs of both halves of each move. */
@@ -31,6 +31,7 @@ export function applyPatch(patch: Patch, doc: Y.Doc): void {
   const visit = (node: PatchNode, parent?: Target): void => {
     const target = new Target(doc, node, parent);
     if (node.isWithdrawn && target.isMissing) return;
+    if (node.layout && !target.isMissing) checkLayout(node, target.require(), target.pointer);
     for (const edit of node.members ?? []) editMember(edit, target);
     const hashes = new Map<unknown, string>();
     for (const splice of node.splices ?? []) editList(splice, target, halves, hashes);

@@ -41,6 +41,9 @@ export interface PatchNode {
   /** Of a text or XML inside a record: the hash of its content without the edit. */
   base?: string;
 
+  /** Of a list in which the edit changes one of several equal elements: that one's ID, and the hash of all identities without the edit. */
+  layout?: [twin: StoredId, hash: string];
+
   members?: MemberEdit[];
   splices?: Splice[];
   text?: TextEdit[];

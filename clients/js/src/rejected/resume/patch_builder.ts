@@ -146,6 +146,8 @@ export class PatchBuilder {
         isOvertaken &&
         !(source && (this.isGone(source.parent as Type) || this.isChangedEarlier(source)));
     }
+    // The next edit finds these changed.
+    for (const type of this.nodes.keys()) this.surroundings.texts.delete(type);
     for (const { children } of this.nodes.values())
       children.sort((a, b) => (a.step < b.step ? -1 : 1));
     if (isOutdated) return { roots: [], isOutdated };
@@ -195,8 +197,10 @@ export class PatchBuilder {
       node.id = stored(id);
       node.lookup = keyMemberOf(type, before) && this.lookupOf(type, type.parent!);
       if (!node.lookup) node.outline = before.outline(type);
-      if (node.outline && this.surroundings.hasAlike(type, node.outline))
+      if (node.outline && this.surroundings.hasAlike(type, node.outline)) {
         node.listSize = this.sizeOf(type.parent!);
+        this.noteLayout(type.parent!, id);
+      }
     }
     if (this.isGone(type)) node.isGone = true;
     else if (this.surroundings.isWithdrawn(item)) node.isWithdrawn = true;
@@ -212,6 +216,23 @@ export class PatchBuilder {
       ([identity, [first]]) => keyMemberOf(first!.value, before) && all.find(identity).length === 1,
     );
     node.restore = { content: before.typed(type), holds: unique.map(([identity]) => identity) };
+  }
+
+  private textOf(value: unknown): string {
+    const { texts } = this.surroundings;
+    return texts.get(value) ?? texts.set(value, identityOf(value, this.before)).get(value)!;
+  }
+
+  private noteLayout(list: Type, twin: Y.ID): void {
+    this.nodeOf(list).layout ??= [
+      stored(twin),
+      hashOf(
+        this.before
+          .elements(list)
+          .map(({ value }) => this.textOf(value))
+          .join(),
+      ),
+    ];
   }
 
   private sizeOf(list: Type): number {
@@ -289,10 +310,9 @@ export class PatchBuilder {
 
   /** Returns a function that counts an element as removed, and returns how many equal ones are left. */
   private twinCounter(list: Type): (value: unknown) => number {
-    const { texts } = this.surroundings;
     const counts = new Map<string, number>();
     const add = (value: unknown, amount: number): number => {
-      const text = texts.get(value) ?? texts.set(value, identityOf(value, this.before)).get(value)!;
+      const text = this.textOf(value);
       return counts.set(text, (counts.get(text) ?? 0) + amount).get(text)!;
     };
     return (value) => {
@@ -327,8 +347,9 @@ export class PatchBuilder {
           ++index;
           open.bound = boundOf(item);
         } else {
-          const hash = hashOf(this.before.json(value));
-          open.removed.push({ hash, id: stored(id), twins: twinsOf(value) });
+          const twins = twinsOf(value);
+          if (twins > 0) this.noteLayout(list, id);
+          open.removed.push({ hash: hashOf(this.before.json(value)), id: stored(id), twins });
           this.removed.set(idKey(id), open.removed.at(-1)!);
         }
       }

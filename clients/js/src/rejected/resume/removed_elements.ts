@@ -3,10 +3,12 @@
 import * as Y from "yjs";
 import { SynclineError } from "../../base/error.js";
 import { isTuple, TUPLE_MAX } from "../../document/content.js";
+import { identityOf } from "../../document/element_index.js";
 import { Paths } from "../../document/paths.js";
 import { itemAt } from "../../document/updates.js";
 import { CURRENT, hashOf } from "../../document/version.js";
-import type { Removed, Splice } from "./patch.js";
+import type { Type } from "../../document/version.js";
+import type { PatchNode, Removed, Splice } from "./patch.js";
 import { CANNOT } from "./target.js";
 
 /** Up to this distance, a search reads single elements. Beyond it, one copy of the list is cheaper. */
@@ -51,13 +53,30 @@ export function removalSearch(
     if (found === undefined) return missing;
     if (!twins || (!isKnown && found === near && length === oldSize)) return found;
     if (isKnown && list.toArray().filter(matches).length <= twins) return missing;
-    throw new SynclineError(
-      409,
-      "ambiguous_key",
-      `${CANNOT} it is unclear which of the equal elements of ${pointer} it removes`,
-    );
+    throw unclear(pointer);
   };
 }
+
+/** Without its ID, only the index tells an element from an equal one. So the list must be as it was, or else this throws 409. */
+export function checkLayout({ layout, splices }: PatchNode, list: Type, pointer: string): void {
+  if (!layout || itemAt(list.doc!, Y.createID(...layout[0]))?.parent === list) return;
+  const values = CURRENT.elements(list).map(({ value }) => value);
+  // The numbers of a position are overwritten, whatever they are now.
+  if (
+    isTuple(values) &&
+    splices?.every(({ removed, inserted }) => removed.length === inserted.length)
+  )
+    return;
+  if (hashOf(values.map((value) => identityOf(value, CURRENT)).join()) !== layout[1])
+    throw unclear(pointer);
+}
+
+const unclear = (pointer: string): SynclineError =>
+  new SynclineError(
+    409,
+    "ambiguous_key",
+    `${CANNOT} it is unclear which of the equal elements of ${pointer} it changes`,
+  );
 
 /** The index of the match that is nearest to `index`. */
 function nearest(
