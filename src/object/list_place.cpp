@@ -6,6 +6,7 @@
 #include <unordered_map>
 
 #include "content/record_match.hpp"
+#include "content/tuning.hpp"
 #include "content/writer.hpp"
 #include "crdt/inspect.hpp"
 #include "object/element_index.hpp"
@@ -25,6 +26,8 @@ constexpr const char* kIds = "ids";
 constexpr const char* kTwins = "twins";
 /// With those: the list's length just before this splice.
 constexpr const char* kSizeAtSplice = "size_at_splice";
+/// For a removal from a list of up to 16 numbers: the clients and clocks of all its elements.
+constexpr const char* kSeen = "seen";
 /// For each list that note_layout() was called for: `up`, `client`, `clock` and `hash`.
 constexpr const char* kLayouts = "layouts";
 
@@ -51,12 +54,35 @@ bool knows(crdt::SharedType& list, crdt::ID id) {
          (list.parent() != nullptr ? unit->parent.holder == list.id() : !unit->parent.holder);
 }
 
+crdt::ID id_in(const Value& ids, std::size_t index) {
+  return {ids[2 * index].as<crdt::ClientId>(), ids[2 * index + 1].as<crdt::Clock>()};
+}
+
+Value::Array flattened(std::span<const crdt::ID> ids) {
+  Value::Array numbers;
+  for (const crdt::ID id : ids) numbers.insert(numbers.end(), {Value(id.client), Value(id.clock)});
+  return numbers;
+}
+
+/// Whether a slot that `splice` replaces has a number that its author saw in another slot.
+bool has_shifted(const Change& splice, const crdt::Element& list) {
+  const Value* const seen = splice.context.find(kSeen);
+  if (seen == nullptr || content::type_in(list) == nullptr) return false;
+  const std::vector<crdt::ID> ids = content::element_ids(*content::type_in(list));
+  const std::size_t end = std::min(ids.size(), splice.index + splice.removed.items().size());
+  for (std::size_t slot = splice.index; slot < end; ++slot)
+    for (std::size_t old = 0; old < seen->items().size() / 2; ++old)
+      if (old != slot && id_in(*seen, old) == ids[slot]) return true;
+  return false;
+}
+
 /// Whether `splice` replaces numbers of a position, which are overwritten whatever they are now.
 bool is_in_position(const Change& splice, const crdt::Element& list) {
   const std::optional<std::size_t> size = old_list_size(splice);
   return size && size == content::size_of_list(list) &&
          splice.index + splice.removed.items().size() <= *size &&
-         content::is_tuple(splice.inserted) && content::is_tuple(to_json(list));
+         content::is_tuple(splice.inserted) && content::is_tuple(to_json(list)) &&
+         !has_shifted(splice, list);
 }
 
 /// Whether `element` has the JSON `value`. Most other records differ in their first member.
@@ -99,7 +125,7 @@ std::vector<Trace> trace(const Change& splice, const crdt::Element& list) {
   std::vector<crdt::ID> ids;
   std::ptrdiff_t index = 0;
   for (std::size_t i = 0; i < traces.size(); ++i) {
-    const crdt::ID id{(*noted)[2 * i].as<crdt::ClientId>(), (*noted)[2 * i + 1].as<crdt::Clock>()};
+    const crdt::ID id = id_in(*noted, i);
     traces[i].is_known = knows(*type, id);
     if (!traces[i].is_known || crdt::unit_at(type->doc(), id)->deleted) continue;
     if (ids.empty()) ids = content::element_ids(*type);
@@ -203,15 +229,15 @@ std::optional<crdt::ID> note_removed(std::span<Change> splices, crdt::Array list
   std::optional<crdt::ID> first_twin;
   std::size_t size = ids.size();
   for (Change& splice : splices) {
-    Value::Array noted;
+    const auto own =
+        std::span(ids).subspan(splice.index + ids.size() - size, splice.removed.items().size());
     Value::Array twins;
-    std::size_t old_index = splice.index + ids.size() - size;
-    for (const Value& removed : splice.removed.items()) {
-      const crdt::ID id = ids[old_index++];
-      noted.insert(noted.end(), {Value(id.client), Value(id.clock)});
-      if (twins.emplace_back(twins_of(removed)) != 0 && !first_twin) first_twin = id;
-    }
-    if (removes(splice)) set_context(splice, kIds, std::move(noted));
+    for (std::size_t i = 0; i < own.size(); ++i)
+      if (twins.emplace_back(twins_of(splice.removed[i])) != 0 && !first_twin) first_twin = own[i];
+    if (removes(splice)) set_context(splice, kIds, flattened(own));
+    if (removes(splice) && ids.size() <= content::tuning::kTupleSizeMax &&
+        content::is_tuple(splice.removed))
+      set_context(splice, kSeen, flattened(ids));
     if (std::ranges::any_of(twins, [](const Value& count) { return count != 0; })) {
       set_context(splice, kTwins, std::move(twins));
       set_context(splice, kSizeAtSplice, size);
@@ -253,7 +279,7 @@ Result<void> check_layouts(const Change& change, const content::Tree& tree) try 
 }
 
 void copy_removal_notes(const Change& from, Change& to) {
-  for (const char* const name : {kListSize, kIds, kTwins, kLayouts})
+  for (const char* const name : {kListSize, kIds, kTwins, kSeen, kLayouts})
     if (const Value* const note = from.context.find(name)) set_context(to, name, *note);
 }
 

@@ -217,6 +217,9 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
   if (name !== "points") {
     scripts["a replacement finds its own behind an equal one at its index"] = { ours: [replace], later: [["push", list, twin], remove(0), remove(0)], then: [["set", `${list}/0`, fresh]] };
     scripts["a replacement keeps its index after a compaction"] = { ours: [replace], later: name === "numbers" ? [["set", `${list}/0`, other]] : [], compact: true, then: [replace] };
+    const slid = { ours: [replace], later: [remove(2), push] };
+    scripts["a replacement does not take the neighbour that has its index"] = { ...slid, except: "Python", error: "not_found" };
+    scripts["a replacement goes before the neighbour that has its index"] = { ...slid, only: "Python", then: [["set", list, [twin, other, fresh, other, other]]] };
     const removed = { ours: [replace], later: [remove(2)] };
     scripts["a replacement of a removed one fails"] = { ...removed, except: "Python", error: "not_found" };
     scripts["a replacement of a removed one is inserted"] = { ...removed, only: "Python", then: [["set", list, [twin, other, fresh, other]]] };

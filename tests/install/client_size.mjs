@@ -6,7 +6,7 @@ import { build } from "esbuild";
 import { repository } from "./support.mjs";
 
 /** Slightly above the figure in docs/reference/performance.md. Change both together. */
-const GZIPPED_BYTES_MAX = 145_500;
+const GZIPPED_BYTES_MAX = 146_000;
 
 const PROGRAM = `
   import { Syncer } from "@syncline/client";

@@ -71,6 +71,8 @@ export interface Splice {
   size?: number;
   /** Its length just before this splice. */
   oldSize?: number;
+  /** In a short list: the IDs of all its elements after the edit, as by `idKey`. */
+  seen?: string[] | undefined;
   removed: Removed[];
   inserted: { value: unknown; move?: string | undefined }[];
 }

@@ -1,5 +1,6 @@
 // Makes the patch of a rejected edit, from the versions before and after it.
 import * as Y from "yjs";
+import { TUPLE_MAX } from "../../document/content.js";
 import type { Members } from "../../document/content.js";
 import { isTotal } from "../../document/counter_totals.js";
 import {
@@ -354,10 +355,14 @@ export class PatchBuilder {
         }
       }
     }
+    const seen =
+      index <= TUPLE_MAX && splices.some(({ removed }) => removed.length > 0)
+        ? this.after.elements(list).map(({ id }) => idKey(id))
+        : undefined;
     let oldSize = index;
     for (const splice of [...splices].reverse()) {
       oldSize += splice.removed.length - splice.inserted.length;
-      Object.assign(splice, { size: index, oldSize });
+      Object.assign(splice, { size: index, oldSize, seen });
     }
     return splices;
   }

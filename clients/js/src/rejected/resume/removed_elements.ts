@@ -4,6 +4,7 @@ import * as Y from "yjs";
 import { SynclineError } from "../../base/error.js";
 import { isTuple, TUPLE_MAX } from "../../document/content.js";
 import { identityOf } from "../../document/element_index.js";
+import { idKey } from "../../document/insertions.js";
 import { Paths } from "../../document/paths.js";
 import { itemAt } from "../../document/updates.js";
 import { CURRENT, hashOf } from "../../document/version.js";
@@ -21,18 +22,21 @@ const NEARBY_MAX = 64;
  */
 export function removalSearch(
   list: Y.Array<unknown>,
-  { index, size, oldSize, removed, inserted }: Splice,
+  { index, size, oldSize, seen, removed, inserted }: Splice,
   pointer: string,
   hashes: Map<unknown, string>,
 ): (element: Removed, near: number) => number {
   const { length } = list;
   const replaces = removed.length === inserted.length && list instanceof Y.Array;
-  // The numbers of a position are overwritten, whatever they are now. In a shorter list, the slot may be gone.
+  // The numbers of a position are overwritten, whatever they are now, unless the slot is gone or a neighbour has moved into it.
   const isPosition =
     replaces &&
     Math.max(index + removed.length, size ?? 0) <= length &&
     length <= TUPLE_MAX &&
-    [list.toArray(), inserted.map(({ value }) => value)].every(isTuple);
+    [list.toArray(), inserted.map(({ value }) => value)].every(isTuple) &&
+    !CURRENT.elements(list)
+      .slice(index, index + removed.length)
+      .some(({ id }) => seen?.includes(idKey(id)));
   const hashFor = (value: unknown): string =>
     hashes.get(value) ?? hashes.set(value, hashOf(CURRENT.json(value))).get(value)!;
 
