@@ -94,19 +94,28 @@ void join_replacements(Changes& edit, bool only_scalars) {
   // The removals by their index before the edit, which a replacement has after it.
   std::map<std::tuple<std::string, Path, std::size_t>, Change*> removals;
   std::map<std::pair<std::string, Path>, std::size_t> removed;
+  std::map<std::pair<std::string, Path>, std::size_t> inserted;
   for (Change& change : edit) {
     if (size(change.removed) > 0) {
       std::size_t& earlier = removed[{change.root, change.path}];
       removals[{change.root, change.path, change.index + earlier}] = &change;
       earlier += size(change.removed);
-    } else if (const auto old = removals.find({change.root, change.path, change.index});
-               old != removals.end() && size(old->second->removed) == size(change.inserted) &&
-               (!only_scalars ||
-                (has_scalars(old->second->removed) && has_scalars(change.inserted)))) {
-      change.removed = std::exchange(old->second->removed, Value::array());
-      if (!only_scalars) set_context(change, kReplaces, true);
-      copy_removal_notes(*old->second, change);
+      continue;
     }
+    std::size_t& earlier = inserted[{change.root, change.path}];
+    const std::size_t among_kept = change.index - earlier;
+    earlier += size(change.inserted);
+    const auto found = removals.find({change.root, change.path, change.index});
+    if (found == removals.end()) continue;
+    Change& old = *found->second;
+    if (size(old.removed) != size(change.inserted)) continue;
+    // If the edit has shifted the list, an equal index can be another place.
+    if (only_scalars &&
+        (old.index != among_kept || !has_scalars(old.removed) || !has_scalars(change.inserted)))
+      continue;
+    change.removed = std::exchange(old.removed, Value::array());
+    if (!only_scalars) set_context(change, kReplaces, true);
+    copy_removal_notes(old, change);
   }
   std::erase_if(edit, [](const Change& change) {
     return change.removed == Value::array() && change.inserted == Value::array();

@@ -140,6 +140,9 @@ export const CASES = {
   "a write follows a unique record after a compaction": {
     ours: [["set", "/rows/1/y", 1]], theirs: [], later: [["remove", "/rows/0"]], compact: true, deny: "/rows", then: [["set", "/rows/0/y", 1]],
   },
+  "a denied insertion does not take the place of a removal with its index": {
+    ours: [["remove", "/strings/0"], ["remove", "/strings/1"], ["push", "/strings", "jam"]], whole: true, theirs: [], deny: "/strings", then: [["set", "/strings", ["milk", "milk", "jam"]]],
+  },
   "a denied new text does not replace a newer one": {
     ours: [["set", "/todo/0/summary", text("new")]], theirs: [], later: [["set", "/todo/0/summary", text("newer")]], deny: "/todo", error: "text_changed",
   },
