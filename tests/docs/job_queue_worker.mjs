@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { WebSocket, WebSocketServer } from "ws";
+import { freePort } from "../e2e/free_ports.mjs";
 import { command } from "../e2e/support.mjs";
 import { eventually } from "./reader.mjs";
 
@@ -27,7 +28,7 @@ class Relay {
   held = [];
   /** The number of answers that it has lost. */
   lost = 0;
-  port = 0;
+  port;
   #hubUrl;
   #hold;
   #lose;
@@ -39,10 +40,10 @@ class Relay {
   }
 
   async open() {
+    this.port ??= await freePort();
     this.#server = new WebSocketServer({ host: "127.0.0.1", port: this.port });
     this.#server.on("connection", (worker) => this.#serve(worker));
     await once(this.#server, "listening");
-    this.port = this.#server.address().port;
   }
 
   close() {

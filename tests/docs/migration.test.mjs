@@ -5,9 +5,10 @@ import { createHash, randomBytes, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import test from "node:test";
 import { launchChromium } from "../e2e/browser.mjs";
+import { freePorts } from "../e2e/free_ports.mjs";
 import { makeCertificate, startProvider } from "../e2e/identity_provider.mjs";
 import { DEADLINE } from "../e2e/support.mjs";
-import { eventually, freePorts, Reader } from "./reader.mjs";
+import { eventually, Reader } from "./reader.mjs";
 import { readSteps } from "./steps.mjs";
 
 const DATABASE = new URL("../e2e/fixtures/hocuspocus.sqlite", import.meta.url).pathname;

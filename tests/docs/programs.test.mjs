@@ -5,10 +5,10 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import test from "node:test";
+import { freePorts } from "../e2e/free_ports.mjs";
 import { install } from "../e2e/installed.mjs";
 import { command, startHub } from "../e2e/support.mjs";
 import { fill, hoistImports } from "./programs.mjs";
-import { freePorts } from "./reader.mjs";
 import { Shell, write } from "./shell.mjs";
 import { readSteps } from "./steps.mjs";
 

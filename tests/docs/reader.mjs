@@ -1,7 +1,7 @@
 // Performs the steps of a Markdown page as a reader would (README.md in this folder).
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { connect, createServer } from "node:net";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { launchChromium } from "../e2e/browser.mjs";
@@ -16,14 +16,6 @@ find_package(Syncline REQUIRED)
 add_executable(main main.cpp)
 target_link_libraries(main PRIVATE syncline::syncline)
 `;
-
-export async function freePorts(count) {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const ports = servers.map((server) => server.address().port);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return ports;
-}
 
 async function listens(host, port) {
   const socket = connect(port, host);

@@ -4,10 +4,11 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer as httpServer } from "node:http";
-import { connect, createServer } from "node:net";
+import { connect } from "node:net";
 import { join } from "node:path";
 import test from "node:test";
 import { createServer as tlsServer } from "node:tls";
+import { freePort } from "./free_ports.mjs";
 import { asking, run, startHub, temporaryDirectory, unique, when } from "./support.mjs";
 
 const directory = temporaryDirectory();
@@ -41,9 +42,7 @@ function startMock() {
 
 async function startTinyproxy() {
   const program = execFileSync("tools/debian_server.sh", ["tinyproxy", "tinyproxy-bin"], { encoding: "utf8" }).trim();
-  const placeholder = createServer();
-  const port = await portOf(placeholder);
-  await once(placeholder.close(), "close");
+  const port = await freePort();
   const config = join(directory, "tinyproxy.conf");
   writeFileSync(config, `Listen 127.0.0.1\nPort ${port}\nBasicAuth ann top-secret\nLogLevel Info\n`);
   const child = spawn(program, ["-d", "-c", config], { stdio: ["ignore", "pipe", "inherit"] });

@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { createServer } from "node:net";
 import { resolve } from "node:path";
 import process from "node:process";
 import test from "node:test";
@@ -11,13 +10,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { isDeepStrictEqual } from "node:util";
 import { launchChromium } from "./browser.mjs";
+import { freePort } from "./free_ports.mjs";
 import { asking, command, DEADLINE, temporaryDirectory, when, within } from "./support.mjs";
 
-// Vite takes 0 for its default port. If this one is gone again, it takes the next.
-const probe = createServer().listen(0, "127.0.0.1");
-await once(probe, "listening");
-const { port } = probe.address();
-await once(probe.close(), "close");
+// Vite takes 0 for its default port.
+const port = await freePort();
 
 const options = ["--syncline", resolve(command), "--python", process.argv[3] ?? "python3", "--listen", "127.0.0.1:0", "--port", `${port}`, "--data", temporaryDirectory()];
 const root = fileURLToPath(new URL("../..", import.meta.url));

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import test from "node:test";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { freePort } from "./free_ports.mjs";
 import { until, yWebsocket } from "./providers.mjs";
 import { asking, run, startHub, temporaryDirectory } from "./support.mjs";
 
@@ -17,14 +17,6 @@ const ROOMS = [
   "plan", "Plan", "Meeting notes", "café", "日本語", "😀", ".env", "project/.env", ".config/a", "project", "project/", "a//b",
   "50% done", "100%25", "a+b&c=d", "notebook:/dir/a.ipynb", "quote\"s<>|*", "v1.yjs", "._x", "長".repeat(60),
 ];
-
-async function freePort() {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address();
-  await once(server.close(), "close");
-  return port;
-}
 
 /** Writes each room's name into it, through the old server. */
 async function fillOldServer(t, folder) {

@@ -6,6 +6,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import { freePort } from "./free_ports.mjs";
 import { until } from "./providers.mjs";
 import { Running, temporaryDirectory, within } from "./support.mjs";
 
@@ -113,8 +114,8 @@ export async function startNats(places = [0, 1, 2].map(() => ({ host: loopbackHo
 export const urlsOf = (all, first = 0) => all.map((_, i) => all[(first + i) % all.length].url).join(",");
 
 /** Starts a hub of a cluster, and resolves once it listens. */
-export async function startMember(urls, { host = "127.0.0.1", port = 0, threads = 2, more = [], through, executable } = {}) {
-  const args = ["hub", "--listen", `${host}:${port}`, "--threads", String(threads), "--cluster", urls, ...more];
+export async function startMember(urls, { host = "127.0.0.1", port, threads = 2, more = [], through, executable } = {}) {
+  const args = ["hub", "--listen", `${host}:${port ?? (await freePort())}`, "--threads", String(threads), "--cluster", urls, ...more];
   const hub = new Running(args, {}, undefined, through, executable);
   const [, address] = await hub.until(({ stderr }) => /listening on (\S+)/.exec(stderr), "its address");
   hub.url = `ws://${address}`;

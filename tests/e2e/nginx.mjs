@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import { Readable } from "node:stream";
@@ -15,6 +14,7 @@ import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { freePort } from "./free_ports.mjs";
 import { run, startHub, temporaryDirectory, when, within } from "./support.mjs";
 
 const directory = temporaryDirectory();
@@ -25,14 +25,6 @@ const issued = await run(["token", "--auth", key, "--identity", identity, "--gra
 assert.equal(issued.status, 0, issued.stderr);
 const token = issued.stdout;
 const hub = await startHub({ more: ["--auth", key] });
-
-async function freePort() {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address();
-  await once(server.close(), "close");
-  return port;
-}
 
 const host = `127.0.0.1:${await freePort()}`;
 const temporaryPaths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];

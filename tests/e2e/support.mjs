@@ -9,6 +9,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { WebSocket } from "ws";
 import { Syncer } from "@syncline/client";
+import { freePort } from "./free_ports.mjs";
 import { startWatchdog } from "./watchdog.mjs";
 
 /** Milliseconds; generous, since a test that passes never waits for it. */
@@ -155,9 +156,9 @@ export async function run(args, env = {}, input = undefined, executable = comman
   return { status, stdout: running.lines.join("\n"), stderr: running.stderr };
 }
 
-/** A hub (or the demo) on a free port, or the given one. */
-export async function startHub({ data = temporaryDirectory(), port = 0, mode = "hub", more = [], through = [], executable } = {}) {
-  const args = [mode, "--listen", `127.0.0.1:${port}`, "--data", data, ...more];
+/** A hub (or the demo) on the given port, or on one that stays reserved for its restart. */
+export async function startHub({ data = temporaryDirectory(), port, mode = "hub", more = [], through = [], executable } = {}) {
+  const args = [mode, "--listen", `127.0.0.1:${port ?? (await freePort())}`, "--data", data, ...more];
   const hub = new Running(args, {}, undefined, through, executable);
   // The hub says so in its log, the demo in its introduction.
   const address = mode === "demo" ? /http:\/\/127\.0\.0\.1:(\d+)\// : /listening on 127\.0\.0\.1:(\d+)/;

@@ -8,6 +8,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import { WebSocket } from "ws";
+import { freePort } from "./free_ports.mjs";
 import { until } from "./providers.mjs";
 import { DEADLINE, temporaryDirectory, within } from "./support.mjs";
 
@@ -87,9 +88,7 @@ export async function launchFirefox(t) {
 /** WebKitGTK has no headless mode, so it gets an X server. */
 export async function launchWebKit(t) {
   const [, display] = await start(t, "Xvfb", ["-displayfd", "1", "-nolisten", "tcp"], { ready: /^(\d+)\n/m });
-  const probe = await listen();
-  const { port } = probe.address();
-  await once(probe.close(), "close");
+  const port = await freePort();
   await start(t, "WebKitWebDriver", ["--host=127.0.0.1", `--port=${port}`], { env: { DISPLAY: `:${display}`, NO_AT_BRIDGE: "1", WEBKIT_DISABLE_COMPOSITING_MODE: "1" } });
   await until(() => fetch(`http://127.0.0.1:${port}/status`).then(({ ok }) => ok, () => false), "WebKitWebDriver");
   async function send(path, body) {

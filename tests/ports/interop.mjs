@@ -33,7 +33,7 @@ async function ok(side, hub, args, input) {
 const get = async (side, hub, url) => JSON.parse(await ok(side, hub, ["get", url]));
 
 async function start(t, side, options) {
-  const hub = await startHub({ through: side.through, ...options });
+  const hub = await startHub({ port: 0, through: side.through, ...options });
   t.after(() => hub.stop("SIGKILL"));
   return hub;
 }

@@ -1,12 +1,12 @@
 // Starts stock Scuttlebutt peers from npm inside the calling process.
 import { mkdtempSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
+import { freePort } from "../e2e/free_ports.mjs";
 
 export const require = createRequire(import.meta.url);
 export const pull = require("pull-stream");
@@ -33,14 +33,6 @@ export async function until(what, condition) {
 
 /** Reads a pull-stream source to its end. */
 export const collect = promisify((source, done) => pull(source, pull.collect(done)));
-
-async function freePort() {
-  const server = createServer();
-  await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
 
 /** Stands in for ssb-friends and its scheduler: replicates the feeds that this peer follows. */
 const friends = {

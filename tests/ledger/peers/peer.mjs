@@ -52,7 +52,7 @@ export class Peer {
 
   async start() {
     if (this.isRunning) return;
-    this.#process = await startHub({ mode: "peer", data: this.data, more: ["--gossip", "127.0.0.1:0", ...this.options] });
+    this.#process = await startHub({ mode: "peer", data: this.data, port: 0, more: ["--gossip", "127.0.0.1:0", ...this.options] });
     [, this.identity] = /identity (hyperty:\S+)/.exec(this.#process.stderr);
     this.gossipPort = Number(/gossip on net:\S+:(\d+)~/.exec(this.#process.stderr)[1]);
     this.#gate ??= await new Gate(() => this.#process?.port).listen();

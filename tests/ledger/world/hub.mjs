@@ -30,7 +30,7 @@ export class Hub {
     const config = join(this.#folder, "hub.json");
     writeFileSync(config, JSON.stringify({ history: ["**"], groups: { writers: ["hyperty://example.org/*"] } }));
     // With one thread, a reply leaves after the effects of everything that the hub read before.
-    this.#process = await startHub({ data: this.#data, more: ["--config", config, "--threads", "1"] });
+    this.#process = await startHub({ data: this.#data, port: 0, more: ["--config", config, "--threads", "1"] });
     return this;
   }
 
