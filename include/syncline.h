@@ -101,8 +101,8 @@ SYNCLINE_API int syncline_set_log_sink(const syncline_callback* callback, char**
 ///
 /// Options, as SyncerOptions in syncline/syncer.hpp describes them:
 /// - strings: identity, hub, token, data, listen, proxy;
-/// - booleans: poll, compression, typed_forms, strict_lists, strict_defaults, merge_when_slow,
-///   load_on_demand;
+/// - booleans: poll, compression, typed_forms, strict_lists, strict_defaults, strict_resume,
+///   merge_when_slow, load_on_demand;
 /// - numbers: app_version, save_interval;
 /// - headers, an object of strings; data_key, 64 hexadecimal digits;
 /// - peer, an object with the members of PeerOptions in syncline/peer.hpp.

@@ -38,6 +38,7 @@ SyncerOptions syncer_options(Options given) {
   given.read("typed_forms", options.typed_forms);
   given.read("strict_lists", options.strict_lists);
   given.read("strict_defaults", options.strict_defaults);
+  given.read("strict_resume", options.strict_resume);
   given.read("merge_when_slow", options.merge_when_slow);
   given.read("app_version", options.app_version);
   given.read("save_interval", options.save_interval);

@@ -156,6 +156,8 @@ Result<void> RecordFinder::remove(const Change& change, content::Tree& tree) try
   const Result<Path> path = follow(below(change.path, change.index), marks, tree, Missing::kFail);
   if (is_missing(path)) return {};
   if (!path.ok()) return path.error();
+  if (options_.is_strict && marks.back().find("key") == nullptr)
+    return ambiguous_key(change.removed.to_json());
   return tree.remove(*path);
 } catch (const Error& error) {
   return error;

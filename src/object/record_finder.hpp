@@ -25,6 +25,8 @@ class RecordFinder {
     bool is_partial = false;
     /// The edit was made on another object, whose strings may differ.
     bool is_other_object = false;
+    /// An element without a key is never removed just because it has the right value.
+    bool is_strict = false;
   };
 
   /// `edit` and `keys` must outlive this. `keys` is the index of the document to edit.

@@ -42,6 +42,7 @@ struct ReplicaOptions {
   content::TypedForms typed_forms = content::TypedForms::kKinds;
   bool has_strict_lists = false;
   bool has_strict_defaults = false;
+  bool has_strict_resume = false;
   bool merges_when_slow = false;
   /// False if journals are only in memory.
   bool has_data_file = false;

@@ -68,7 +68,7 @@ bool lacks_place(const Error& error) {
 
 /// Makes all of the changes by value, as one edit, or none of them. With `placeless`, they were
 /// made on another object, and those that have no place in this one go there instead.
-Result<void> remake_changes(object::LiveObject& live, const Changes& changes,
+Result<void> remake_changes(object::LiveObject& live, const Changes& changes, bool is_strict,
                             Changes* placeless = nullptr) try {
   Changes left;
   live.transact_or_roll_back([&] {
@@ -77,7 +77,8 @@ Result<void> remake_changes(object::LiveObject& live, const Changes& changes,
     object::RecordFinder records(
         changes, live.keys(),
         {.is_partial = access::view_of_copy(live.doc().state_vector()) != access::kWholeView,
-         .is_other_object = placeless != nullptr});
+         .is_other_object = placeless != nullptr,
+         .is_strict = is_strict});
     for (const Change& change : changes)
       live.write(change.root, object::root_kind_for(change), [&](content::Tree& tree) {
         Result<void> made = object::check_move(change, changes, tree, records);
@@ -433,8 +434,8 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
     for (auto& [why, decision] : decisions) {
       if (decision.remake.empty()) continue;
       if (is_other_object) object::mark_replacements(decision.remake);
-      const Result<void> made =
-          remake_changes(*live_, decision.remake, is_other_object ? &decision.report : nullptr);
+      const Result<void> made = remake_changes(*live_, decision.remake, /*is_strict=*/false,
+                                               is_other_object ? &decision.report : nullptr);
       if (made.ok()) continue;
       std::ranges::move(decision.remake, std::back_inserter(decision.report));
       if (is_other_object) why = made.error();
@@ -483,7 +484,7 @@ Result<void> Replica::remake(const ParkedEdit& parked) {
   edits_.hold_until_stored();
   Changes changes = parked.lost ? still_lost(parked, live_->doc()) : parked.changes;
   object::join_replaced_scalars(changes);
-  SYNCLINE_TRY(remake_changes(*live_, changes));
+  SYNCLINE_TRY(remake_changes(*live_, changes, context_->options().has_strict_resume));
   edits_.store({Released{parked.id}});
   edits_.hold_until_stored();  // Now also for the release.
   return {};

@@ -75,6 +75,7 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
           .typed_forms = static_cast<content::TypedForms>(options_.typed_forms),
           .has_strict_lists = options_.strict_lists,
           .has_strict_defaults = options_.strict_defaults,
+          .has_strict_resume = options_.strict_resume,
           .merges_when_slow = options_.merge_when_slow,
           .has_data_file = options_.storage != nullptr && !options_.is_storage_volatile,
           .app_version = options_.link.app_version,

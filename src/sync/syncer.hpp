@@ -105,6 +105,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     bool strict_lists = false;
     /// Whether a merged creation yields to what its rival has deleted.
     bool strict_defaults = false;
+    /// Whether resume() fails instead of taking an equal list element for its own.
+    bool strict_resume = false;
     /// Whether `storage` is lost when the program ends.
     bool is_storage_volatile = false;
     /// Whether updates wait behind one that is unacknowledged for tuning::kSlowAck, and are merged.

@@ -229,6 +229,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .typed_forms = options.typed_forms,
           .strict_lists = options.strict_lists,
           .strict_defaults = options.strict_defaults,
+          .strict_resume = options.strict_resume,
           .is_storage_volatile = options.data.empty(),
           .merge_when_slow = options.merge_when_slow,
           .load_on_demand = options.load_on_demand,

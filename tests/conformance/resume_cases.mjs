@@ -14,6 +14,7 @@
 //   forbid    a path that the writer may not write when it resumes; the hub rejects one edit for that
 //   redo      the writer undoes and redoes each of `ours`
 //   whole     `ours` and `theirs` are one transaction each
+//   strict    what differs with the option strictResume
 import { Chance } from "../property/support.mjs";
 
 const text = (insert) => ({ $type: "text", delta: [{ insert, attributes: { link: "here" } }, { insert: " it" }] });
@@ -28,6 +29,7 @@ const twins = Object.fromEntries(Object.entries(TWINS).map(([name, [twin, other]
 const tally = Array.from({ length: 30 }, (_, index) => Number(index % 3 === 0));
 export const INITIAL = { todo: ["a", "b", "c"].map(card), done: [], columns: [column], tree: { n: node }, rows: [{ n: 1 }, { n: 2 }], words: ["x", "y"], at: [0, 0], locked: 0, ...texts, ...twins, tally };
 
+const UNCLEAR = { error: "ambiguous_key", then: [] };
 const TICK = ["set", "/todo/0/done", true];
 const TICK_ALL = [2, 1, 0].map((index) => ["set", `/todo/${index}/done`, true]);
 const MOVE = ["move", "/todo/0", "done"];
@@ -80,6 +82,7 @@ export const CASES = {
   "a removal follows its record": { ours: [TICK, ["remove", "/todo/0"]], theirs: [MOVE, ["set", "/done/0/by", "owner"]], records: [["a"]], then: [["remove", "/done/0"]] },
   "a removal follows an unchanged value": {
     ours: [["remove", "/words/0"], ["remove", "/rows/0"]], theirs: [["move", "/words/0", "words"], ["move", "/rows/0", "done"]], then: [["remove", "/words/1"], ["remove", "/done/0"]],
+    strict: { ...UNCLEAR, whole: true },
   },
   "two removals of a record give no report": { ours: [["remove", "/todo/0"]], theirs: [["remove", "/todo/0"], ["push", "/done", { id: "a" }]], records: [] },
   "a move is overtaken by a removal in its record": { ours: [MOVE], theirs: [["remove", "/todo/0/tags/0"]], error: "moved_meanwhile" },
@@ -116,7 +119,14 @@ export const CASES = {
   "a denied record keeps its kinds": { ours: [["push", "/todo", card("d")]], theirs: [], deny: "/todo", then: [["push", "/todo", card("d")]] },
   "a denied position overwrites a newer one": { ours: [["set", "/at", [1, 2]]], theirs: [["set", "/at", [3, 4]]], deny: "/at", then: [["set", "/at", [1, 2]]] },
   "a denied number keeps its slot beside an equal one": { ours: [["set", "/at/1", 7]], theirs: [], later: [["set", "/at/1", 20]], deny: "/at", then: [["set", "/at/1", 7]] },
-  "a denied removal follows the move of a unique value": { ours: [["remove", "/words/0"]], theirs: [], later: [["move", "/words/0", "words"]], deny: "/words", then: [["remove", "/words/1"]] },
+  "a denied removal follows the move of a unique value": {
+    ours: [["remove", "/words/0"]], theirs: [], later: [["move", "/words/0", "words"]], deny: "/words", then: [["remove", "/words/1"]], strict: UNCLEAR,
+  },
+  "a denied position overwrites a shifted number after a compaction": {
+    ours: [["set", "/numbers/0", 7]], theirs: [], later: [["remove", "/numbers/0"], ["push", "/numbers", 9]], compact: true, deny: "/numbers", then: [["set", "/numbers/0", 7]], strict: UNCLEAR,
+  },
+  "a denied position outlasts a compaction": { ours: [["set", "/at", [1, 2]]], theirs: [], compact: true, deny: "/at", then: [["set", "/at", [1, 2]]], strict: {} },
+  "a denied removal follows a key after a compaction": { ours: [REMOVE], theirs: [], later: [TO_END], compact: true, deny: "/todo", then: [["remove", "/todo/2"]], strict: {} },
   "a denied removal leaves a new record that equals the one before its change": {
     ours: [["remove", "/rows/0"]], theirs: [], later: [["set", "/rows/0/n", 3], ["push", "/rows", { n: 1 }]], deny: "/rows",
   },
@@ -219,7 +229,7 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
   };
   if (name !== "points") {
     scripts["a replacement finds its own behind an equal one at its index"] = { ours: [replace], later: [["push", list, twin], remove(0), remove(0)], then: [["set", `${list}/0`, fresh]] };
-    scripts["a replacement keeps its index after a compaction"] = { ours: [replace], later: name === "numbers" ? [["set", `${list}/0`, other]] : [], compact: true, then: [replace] };
+    scripts["a replacement keeps its index after a compaction"] = { ours: [replace], later: name === "numbers" ? [["set", `${list}/0`, other]] : [], compact: true, then: [replace], strict: name === "numbers" ? UNCLEAR : {} };
     const slid = { ours: [replace], later: [remove(2), push] };
     scripts["a replacement does not take the neighbour that has its index"] = { ...slid, except: "Python", error: "not_found" };
     scripts["a replacement goes before the neighbour that has its index"] = { ...slid, only: "Python", then: [["set", list, [twin, other, fresh, other, other]]] };
@@ -228,6 +238,25 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
     scripts["a replacement of a removed one is inserted"] = { ...removed, only: "Python", then: [["set", list, [twin, other, fresh, other]]] };
   }
   for (const [title, script] of Object.entries(scripts)) CASES[`equal ${name}: ${title}`] = { theirs: [], deny: list, ...script };
+}
+
+// By default, a new element that equals a unique one counts as its moved copy.
+for (const name of ["words", "rows"]) {
+  const [list, [first, second]] = [`/${name}`, INITIAL[name]];
+  const remove = (index) => ["remove", `${list}/${index}`];
+  const again = [remove(0), ["push", list, first]];
+  const scripts = {
+    "a removal meets a new equal one": { later: again, then: [remove(1)], strict: UNCLEAR },
+    "a removal meets a new equal one after a compaction": { later: again, compact: true, then: [remove(1)], strict: UNCLEAR },
+    "a removal meets a new equal one at its index": { ours: [remove(1)], later: [remove(1), ["push", list, second]], then: [remove(1)], strict: UNCLEAR },
+    "an offline removal meets a new equal one": { deny: undefined, theirs: again, then: [remove(1)], strict: UNCLEAR },
+    "a removal leaves a new equal one beside its own": { later: [["push", list, first]], then: [remove(0)] },
+    "a removal follows a shift": { ours: [remove(1)], later: [remove(0)], then: [remove(0)] },
+    "a removal that both have made succeeds": { later: [remove(0)] },
+    "two removals outlast a compaction": { ours: [remove(1), remove(0)], compact: true, then: [remove(1), remove(0)] },
+    "one edit of both outlasts a compaction": { ours: [remove(0), remove(0)], whole: true, compact: true, then: [remove(0), remove(0)] },
+  };
+  for (const [title, script] of Object.entries(scripts)) CASES[`unique ${name}: ${title}`] = { ours: [remove(0)], theirs: [], deny: list, strict: {}, ...script };
 }
 
 // In a list of zeros and ones, the writer's removals take their own elements and no others, whatever the owner has done.

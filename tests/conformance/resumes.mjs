@@ -43,7 +43,7 @@ function exactly(value, key) {
 }
 
 /** With a `file`, each call starts a new syncer. */
-function javaScriptWriter(t, url, file) {
+function javaScriptWriter(t, url, strictResume, file) {
   let writer;
   t.after(() => writer.close());
   const calls = {
@@ -68,7 +68,7 @@ function javaScriptWriter(t, url, file) {
   };
   return async (name, argument) => {
     const isFirst = !writer;
-    if (file || isFirst) writer = offlineSyncer(hub, "writer", file && fileStorage(file));
+    if (file || isFirst) writer = offlineSyncer(hub, "writer", file && fileStorage(file), { strictResume });
     if (isFirst) await writer.goOnline();
     const object = await writer.subscribe(url);
     object.on("refused", () => {});
@@ -83,16 +83,16 @@ function javaScriptWriter(t, url, file) {
 
 const newFile = () => join(temporaryDirectory(), "client.db");
 const WRITERS = {
-  JavaScript: (t, url) => javaScriptWriter(t, url),
-  "JavaScript with restarts": (t, url) => javaScriptWriter(t, url, newFile()),
-  Python: (t, url, file = newFile()) => (name, argument) => python.call(name, file, url, argument),
+  JavaScript: javaScriptWriter,
+  "JavaScript with restarts": (t, url, isStrict) => javaScriptWriter(t, url, isStrict, newFile()),
+  Python: (t, url, isStrict, file = newFile()) => (name, argument) => python.call(name, file, url, argument, { strict_resume: isStrict }),
 };
 
-async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, compact, deny, forbid, records, types, error }) {
+async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, compact, deny, forbid, records, types, error, isStrict = false }) {
   const url = unique();
   const create = (at) => owner.create(at, INITIAL, { access: "open" });
   const [first, expected] = await Promise.all([url, unique()].map(create));
-  const call = makeWriter(t, url);
+  const call = makeWriter(t, url, isStrict);
   // Two creations of one member make the writer rebuild its document.
   const rival = recovery === "rebuild" ? [["set", "/new", {}]] : [];
   await call("sync");
@@ -129,5 +129,9 @@ for (const [name, script] of Object.entries(CASES)) {
   for (const [language, makeWriter] of Object.entries(WRITERS)) {
     if ((script.only ?? language) !== language || script.except === language) continue;
     for (const recovery of recoveries) test(`${name}: ${language}, ${recovery}`, (t) => run(t, makeWriter, recovery, script));
+    const strictScript = { ...script, ...script.strict, isStrict: true };
+    for (const recovery of script.strict ? recoveries : recoveries.slice(-1)) {
+      test(`${name}: ${language}, ${recovery}, strict`, (t) => run(t, makeWriter, recovery, strictScript));
+    }
   }
 }

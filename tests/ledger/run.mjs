@@ -93,7 +93,7 @@ export class Run {
     if (features.includes("object restores")) this.restores = new Restores(this);
     await this.restores?.backUp();
     for (const [name, kind] of Object.entries(writers)) {
-      const writer = Object.assign(this.#newWriter(name, kind), { strictLists: this.ledger.isStrict, strictDefaults: features.includes("defaults"), isDevice: features.includes("device options"), loadsOnDemand: features.includes("closed copies") });
+      const writer = Object.assign(this.#newWriter(name, kind), { strictLists: this.ledger.isStrict, strictDefaults: features.includes("defaults"), strictResume: this.ledger.isStrict, isDevice: features.includes("device options"), loadsOnDemand: features.includes("closed copies") });
       this.writers.push(writer);
       if (!writer.link) continue;
       await this.open(writer, { online: true });

@@ -148,7 +148,8 @@ syncline::SyncerOptions options_of(const Value& request) {
                                   .strict_lists = request["strict_lists"] == true,
                                   .strict_defaults = request["strict_defaults"] == true,
                                   .app_version = request["app_version"].as<std::uint64_t>(),
-                                  .load_on_demand = request["load_on_demand"] == true};
+                                  .load_on_demand = request["load_on_demand"] == true,
+                                  .strict_resume = request["strict_resume"] == true};
   if (request["is_device"] == true) {
     if (!options.data.empty()) options.data_key.assign(32, 7);
     options.merge_when_slow = true;

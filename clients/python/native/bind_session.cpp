@@ -97,7 +97,8 @@ void start(Session& session, const nb::kwargs& keywords) {
                         .data_key = data_key(given, "data_key"),
                         .merge_when_slow = given.flag("merge_when_slow"),
                         .save_interval = given.duration("save_interval"),
-                        .load_on_demand = given.flag("load_on_demand")};
+                        .load_on_demand = given.flag("load_on_demand"),
+                        .strict_resume = given.flag("strict_resume")};
   if (given.has("data")) options.data = data_path(given);
   const std::vector<std::string> headers = given.texts("headers");
   for (std::size_t at = 0; at + 1 < headers.size(); at += 2)

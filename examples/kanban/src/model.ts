@@ -60,6 +60,7 @@ export const syncer = new Syncer({
   storage: indexedDbStorage("kanban"),
   strictLists: true,
   strictDefaults: true,
+  strictResume: true,
   appVersion: 1,
 });
 

@@ -42,7 +42,7 @@ export class JavaScriptWriter {
     const WebSocket = socketClass(this.link, () => storage.isAlive);
     this.#window = new EventTarget();
     globalThis.addEventListener = this.#window.addEventListener.bind(this.#window);
-    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity, strictLists: this.strictLists, strictDefaults: this.strictDefaults, appVersion: this.appVersion });
+    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity, strictLists: this.strictLists, strictDefaults: this.strictDefaults, strictResume: this.strictResume, appVersion: this.appVersion });
     this.#flush = null;
     this.#endReason = "";
     this.object = await this.#syncer.subscribe(this.hub.room, { only: this.only });

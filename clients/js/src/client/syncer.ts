@@ -71,6 +71,8 @@ export interface SyncerOptions {
   strictLists?: boolean;
   /** If true, a default that arrives second omits and reports its content where the first one's has been deleted. */
   strictDefaults?: boolean;
+  /** If true, `resume` fails with 409 "ambiguous_key" where it would remove or replace a list element that only its value identifies. */
+  strictResume?: boolean;
   /** This program's version, 0 by default. An object with a higher `minAppVersion` ends with 403 "upgrade_required". */
   appVersion?: number;
   /** Receives every step of every change, for charts and debugging. */
@@ -168,7 +170,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   constructor(options: SyncerOptions) {
     super();
     const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, appVersion = 0, ...others } = options ?? {};
-    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], strictLists = false, strictDefaults = false, ...rest } = others;
+    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], strictLists = false, strictDefaults = false, strictResume = false, ...rest } = others;
     refuseUnknown(rest);
     if (!Array.isArray(formerUrls)) throw invalidOption("formerUrls", "an array of hub URLs");
     checkInteger("appVersion", appVersion);
@@ -190,7 +192,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
     const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
     this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
-    this.wire = this.makeWire(trace, { typedForms, strictLists, strictDefaults });
+    this.wire = this.makeWire(trace, { typedForms, strictLists, strictDefaults, strictResume });
     const session = { requests: this.requests, shown: this.shown, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
     this.store?.watch((records) => this.subscriptions.storageChanged(records));
@@ -290,7 +292,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     return this.wire.rejected.resume(edit, (patch) => {
       const object = this.subscriptions.get(edit.url)?.object;
       if (!object?.replica.lineage.confirmed && !object?.replica.lineage.creation) throw new SynclineError(404, "not_found", `${edit.url} is not open, so the edit cannot be reapplied`);
-      object.transact(() => applyPatch(patch, object.doc));
+      object.transact(() => applyPatch(patch, object.doc, this.wire.strictResume));
     });
   }
 
@@ -635,7 +637,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     });
   }
 
-  private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "strictLists" | "strictDefaults">): Wire {
+  private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "strictLists" | "strictDefaults" | "strictResume">): Wire {
     const { link, requests } = this;
     const identity = (): string => this.identityNow;
     return {

@@ -14,6 +14,7 @@ export interface Wire {
   /** Whether reordering a plain list throws. */
   readonly strictLists: boolean;
   readonly strictDefaults: boolean;
+  readonly strictResume: boolean;
   readonly identity: string;
   readonly link: Pick<Connection, "state" | "messageBytesMax" | "privileged">;
   /** The receiver of each channel's messages. Replicas add and remove themselves. */

@@ -79,6 +79,7 @@ class Connection(ABC):
         typed_forms: bool = True,
         strict_lists: bool = False,
         strict_defaults: bool = False,
+        strict_resume: bool = False,
         app_version: int = 0,
         proxy: str | None = None,
         headers: Mapping[str, str] | None = None,
@@ -110,6 +111,8 @@ class Connection(ABC):
                 nothing. Use an OrderedList or a Tree.
             strict_defaults: If True, a default that arrives second omits and reports its content
                 where the first one's has been deleted.
+            strict_resume: If True, `resume` raises ConflictError "ambiguous_key" where it would
+                remove or replace a list element that only its value identifies.
             app_version: The version of this program. An object with a higher minimum ends, or
                 fails to open, with DeniedError "upgrade_required".
             proxy: An HTTP proxy, `http://user:password@host:port`, or "env" for the environment's.
@@ -165,6 +168,7 @@ class Connection(ABC):
             "typed_forms": typed_forms,
             "strict_lists": strict_lists,
             "strict_defaults": strict_defaults,
+            "strict_resume": strict_resume,
             "app_version": app_version,
             "proxy": proxy,
             "headers": _flattened(headers or {}),

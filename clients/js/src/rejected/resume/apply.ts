@@ -10,8 +10,9 @@ import { itemAt, structsIn } from "../../document/updates.js";
 import { CURRENT, hashOf, valueOf } from "../../document/version.js";
 import type { Type } from "../../document/version.js";
 import { WriteLog } from "../../writing/write_log.js";
+import { isKeyed } from "./keyed_records.js";
 import type { Bound, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
-import { checkLayout, removalSearch } from "./removed_elements.js";
+import { checkLayout, removalSearch, unclear } from "./removed_elements.js";
 import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
 
 /** The new IDs of both halves of each move. */
@@ -24,21 +25,23 @@ const outdatedMove = (): SynclineError =>
     `${CANNOT} an element that it moves has since been changed, moved or removed`,
   );
 
-/** Must run in a transaction that a SynclineError takes back. */
-export function applyPatch(patch: Patch, doc: Y.Doc): void {
+/** Must run in a transaction that a SynclineError takes back. `isStrict` is the option `strictResume`. */
+export function applyPatch(patch: Patch, doc: Y.Doc, isStrict: boolean): void {
   if (patch.isOutdated) throw outdatedMove();
   const halves: Halves = { from: new Map(), to: new Map() };
   const visit = (node: PatchNode, parent?: Target): void => {
     const target = new Target(doc, node, parent);
     if (node.isWithdrawn && target.isMissing) return;
-    if (node.layout && !target.isMissing) checkLayout(node, target.require(), target.pointer);
+    if (node.layout && !target.isMissing)
+      checkLayout(node, target.require(), target.pointer, isStrict);
     for (const edit of node.members ?? []) editMember(edit, target);
     const hashes = new Map<unknown, string>();
-    for (const splice of node.splices ?? []) editList(splice, target, halves, hashes);
+    for (const splice of node.splices ?? []) editList(splice, target, halves, hashes, isStrict);
     for (const edit of node.text ?? []) editText(edit, node.text!, target);
     for (const lookup of node.removals ?? []) {
       if (!lookup) throw ambiguous(`an element of ${target.pointer}`);
       const element = target.findElement(lookup);
+      if (element && isStrict && !isKeyed(lookup.identity)) throw unclear(target.pointer);
       if (element) (element.list as Y.Array<unknown>).delete(new Paths(doc).indexOf(element.id));
     }
     for (const child of node.children) visit(child, target);
@@ -126,6 +129,7 @@ function editList(
   target: Target,
   halves: Halves,
   hashes: Map<unknown, string>,
+  isStrict: boolean,
 ): void {
   const { index, left, bound, removed, inserted } = splice;
   const list = target.require() as Y.Array<unknown>;
@@ -135,7 +139,7 @@ function editList(
     Math.min(index, list.length);
   const sources = removed.some(({ move }) => move) ? CURRENT.elements(list) : [];
   const replaces = removed.length === inserted.length && !isXml;
-  const find = removalSearch(list, splice, target.pointer, hashes);
+  const find = removalSearch(list, splice, target.pointer, hashes, isStrict);
   for (const element of removed) {
     const { move } = element;
     const found = find(element, at);

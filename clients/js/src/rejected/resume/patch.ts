@@ -41,8 +41,11 @@ export interface PatchNode {
   /** Of a text or XML inside a record: the hash of its content without the edit. */
   base?: string;
 
-  /** Of a list in which the edit changes one of several equal elements: that one's ID, and the hash of all identities without the edit. */
-  layout?: [twin: StoredId, hash: string];
+  /**
+   * Of a list in which the edit changes one of several equal elements, or else removes one without a key: that one's ID,
+   * and the hash of all identities without the edit.
+   */
+  layout?: [witness: StoredId, hash: string, hasTwin: boolean];
 
   members?: MemberEdit[];
   splices?: Splice[];
@@ -83,7 +86,7 @@ export interface Removed {
   hash: string;
   id?: StoredId;
   /** If it has no key: how many equal elements the list still has after its removal. */
-  twins?: number;
+  twins?: number | undefined;
   /** It is equal in both halves of a move, and `moved` has the hashes of their typed forms. */
   move?: string | undefined;
   moved?: string[];

@@ -19,12 +19,14 @@ const NEARBY_MAX = 64;
  * Returns a search for the elements of `splice`. The caller deletes each one that is found before it looks for the next.
  * The search returns an index, or -1 for an element that was changed or removed. It throws 409 if only a guess could
  * tell the element from an equal one. The splices of one list share the cache `hashes`.
+ * `isStrict`: each element without a key is searched for as if it had twins.
  */
 export function removalSearch(
   list: Y.Array<unknown>,
   { index, size, oldSize, seen, removed, inserted }: Splice,
   pointer: string,
   hashes: Map<unknown, string>,
+  isStrict: boolean,
 ): (element: Removed, near: number) => number {
   const { length } = list;
   const replaces = removed.length === inserted.length && list instanceof Y.Array;
@@ -55,18 +57,30 @@ export function removalSearch(
     if (missing >= 0 && (size ?? length) === length) return near;
     const found = nearest(list, near, matches);
     if (found === undefined) return missing;
-    if (!twins || (!isKnown && found === near && length === oldSize)) return found;
+    if (twins === undefined || (twins === 0 && !isStrict)) return found;
+    if (!isKnown && found === near && length === oldSize) return found;
     if (isKnown && list.toArray().filter(matches).length <= twins) return missing;
     throw unclear(pointer);
   };
 }
 
 /** Without its ID, only the index tells an element from an equal one. So the list must be as it was, or else this throws 409. */
-export function checkLayout({ layout, splices }: PatchNode, list: Type, pointer: string): void {
-  if (!layout || itemAt(list.doc!, Y.createID(...layout[0]))?.parent === list) return;
+export function checkLayout(
+  { layout, splices }: PatchNode,
+  list: Type,
+  pointer: string,
+  isStrict: boolean,
+): void {
+  if (
+    !layout ||
+    !(isStrict || layout[2]) ||
+    itemAt(list.doc!, Y.createID(...layout[0]))?.parent === list
+  )
+    return;
   const values = CURRENT.elements(list).map(({ value }) => value);
   // The numbers of a position are overwritten, whatever they are now.
   if (
+    !isStrict &&
     isTuple(values) &&
     splices?.every(({ removed, inserted }) => removed.length === inserted.length)
   )
@@ -75,11 +89,11 @@ export function checkLayout({ layout, splices }: PatchNode, list: Type, pointer:
     throw unclear(pointer);
 }
 
-const unclear = (pointer: string): SynclineError =>
+export const unclear = (pointer: string): SynclineError =>
   new SynclineError(
     409,
     "ambiguous_key",
-    `${CANNOT} it is unclear which of the equal elements of ${pointer} it changes`,
+    `${CANNOT} it is unclear which element of ${pointer} it changes`,
   );
 
 /** The index of the match that is nearest to `index`. */
