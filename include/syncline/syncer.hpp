@@ -120,8 +120,9 @@ struct SyncerOptions {
   /// If true, the copies in `data` stay closed until subscribe() or open() asks for them, except
   /// those with unsent edits. A closed copy takes no memory and gets no updates.
   bool load_on_demand = false;
-  /// If true, resume() fails with kConflict "ambiguous_key" where it would remove or replace a list
-  /// element that only its value identifies (docs/reference/merging.md#strict-resume).
+  /// If true, resume() fails with kConflict "ambiguous_key" where it would change another
+  /// user's list element that only its value or index identifies
+  /// (docs/reference/merging.md#strict-resume).
   bool strict_resume = false;
 };
 

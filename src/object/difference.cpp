@@ -336,18 +336,17 @@ class Comparison {
         splice.context = Value::object({{"content", std::move(typed)}});
       }
     }
-    std::optional<Witness> witness = note_removed(std::span(changes_).subspan(first), from);
+    std::optional<crdt::ID> twin = note_removed(std::span(changes_).subspan(first), from);
     for (const auto& [old_index, index] : common) {
       const crdt::Element& before = old_elements[old_index];
       const crdt::Element& after = elements[index];
       const std::size_t count = changes_.size();
       if (is_compared(before, after) && (to_json(before) != to_json(after) || holds_text(after)))
         descend(index, before, after);
-      if (!(witness && witness->has_twin) && changes_.size() > count &&
-          is_in_alike_record(changes_.back()))
-        witness = {type_in(before)->id()};
+      if (!twin && changes_.size() > count && is_in_alike_record(changes_.back()))
+        twin = type_in(before)->id();
     }
-    if (witness) note_layout(changes_[first], from, path_.size(), *witness);
+    if (twin) note_layout(changes_[first], from, path_.size(), *twin);
   }
 
   /// Matches XML children by their IDs, so that an edit inside a paragraph is not a new paragraph.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 #include <string>
 #include <unordered_map>
 
@@ -24,11 +25,11 @@ constexpr const char* kIds = "ids";
 /// For each removed element without a key, how many equal ones the list still has after its
 /// removal. It is left out if there are none.
 constexpr const char* kTwins = "twins";
-/// The list's length just before this splice.
+/// With those: the list's length just before this splice.
 constexpr const char* kSizeAtSplice = "size_at_splice";
 /// For a removal from a list of up to 16 numbers: the clients and clocks of all its elements.
 constexpr const char* kSeen = "seen";
-/// For each list that note_layout() was called for: `up`, `client`, `clock`, `hash` and `twin`.
+/// For each list that note_layout() was called for: `up`, `client`, `clock` and `hash`.
 constexpr const char* kLayouts = "layouts";
 
 Error unclear(const Path& list) {
@@ -138,11 +139,9 @@ std::vector<Trace> trace(const Change& splice, const crdt::Element& list) {
 /// Finds the elements of one splice in their order.
 class RemovalSearch {
  public:
-  /// `is_strict`: each element without a key is searched for as if it had twins.
-  RemovalSearch(const Change& splice, const crdt::Element& list, bool is_strict)
+  RemovalSearch(const Change& splice, const crdt::Element& list)
       : splice_(splice),
         list_(list),
-        is_strict_(is_strict),
         twins_(noted_list(splice, kTwins, 1)),
         is_taken_(content::size_of_list(list).value_or(0)),
         has_old_size_(old_list_size(splice) == is_taken_.size()),
@@ -154,7 +153,7 @@ class RemovalSearch {
     const auto is_traced = [](const Trace& each) { return each.index.has_value(); };
     if (is_in_position(splice_, list_) && !std::ranges::all_of(traces, is_traced))
       return run_at(near_);
-    if (twins_ == nullptr && !is_strict_ && std::ranges::none_of(traces, is_traced))
+    if (twins_ == nullptr && std::ranges::none_of(traces, is_traced))
       if (const auto first = find_run(list_, removed, near_)) return run_at(*first);
 
     Indexes found;
@@ -191,21 +190,19 @@ class RemovalSearch {
       return at < is_taken_.size() && !is_taken_[at] && has_json_at(list_, at, value);
     };
     const std::size_t twins = twins_ != nullptr ? (*twins_)[i].as<std::size_t>() : 0;
-    const bool is_unique = twins == 0 && (!is_strict_ || key_member_of(value));
-    if ((is_unique || (!traced.is_known && keeps_indexes())) && is_equal(near_))
+    if ((twins == 0 || (!traced.is_known && keeps_indexes())) && is_equal(near_))
       return Place(near_);
     Indexes equal;
     for (std::size_t at = 0; at < is_taken_.size(); ++at)
       if (is_equal(at)) equal.push_back(at);
     if (equal.size() <= (traced.is_known ? twins : 0)) return Place();
     const auto distance = [&](std::size_t at) { return std::max(at, near_) - std::min(at, near_); };
-    if (is_unique) return Place(std::ranges::min(equal, {}, distance));
+    if (twins == 0) return Place(std::ranges::min(equal, {}, distance));
     return unclear(splice_.path);
   }
 
   const Change& splice_;
   const crdt::Element& list_;
-  bool is_strict_;
   const Value* twins_;
   /// Which elements of the list were found so far.
   std::vector<bool> is_taken_;
@@ -216,7 +213,7 @@ class RemovalSearch {
 
 }  // namespace
 
-std::optional<Witness> note_removed(std::span<Change> splices, crdt::Array list) {
+std::optional<crdt::ID> note_removed(std::span<Change> splices, crdt::Array list) {
   const auto removes = [](const Change& splice) { return !splice.removed.items().empty(); };
   if (std::ranges::none_of(splices, removes)) return std::nullopt;
   const std::vector<crdt::ID> ids = content::element_ids(list.type());
@@ -224,60 +221,55 @@ std::optional<Witness> note_removed(std::span<Change> splices, crdt::Array list)
   // How often the list still has each value. Removing records with keys does not need it.
   std::unordered_map<std::string, std::size_t> counts;
   const auto twins_of = [&](const Value& removed) -> std::size_t {
+    if (key_member_of(removed)) return 0;
     if (counts.empty())
       for (const crdt::Element& element : list.elements()) ++counts[identity_of(element)];
     std::size_t& count = counts[identity_of(removed)];
     return count > 0 ? --count : 0;
   };
-  std::optional<Witness> witness;
+  std::optional<crdt::ID> first_twin;
   std::size_t size = ids.size();
   for (Change& splice : splices) {
     const auto own =
         std::span(ids).subspan(splice.index + ids.size() - size, splice.removed.items().size());
-    Value::Array twins(own.size(), 0);
-    for (std::size_t i = 0; i < own.size(); ++i) {
-      if (key_member_of(splice.removed[i])) continue;
-      twins[i] = twins_of(splice.removed[i]);
-      if (!witness || (!witness->has_twin && twins[i] != 0)) witness = {own[i], twins[i] != 0};
-    }
-    if (removes(splice)) {
-      set_context(splice, kIds, flattened(own));
-      set_context(splice, kSizeAtSplice, size);
-    }
+    Value::Array twins;
+    for (std::size_t i = 0; i < own.size(); ++i)
+      if (twins.emplace_back(twins_of(splice.removed[i])) != 0 && !first_twin) first_twin = own[i];
+    if (removes(splice)) set_context(splice, kIds, flattened(own));
     if (removes(splice) && ids.size() <= content::tuning::kTupleSizeMax &&
         content::is_tuple(splice.removed))
       set_context(splice, kSeen, flattened(ids));
-    if (std::ranges::any_of(twins, [](const Value& count) { return count != 0; }))
+    if (std::ranges::any_of(twins, [](const Value& count) { return count != 0; })) {
       set_context(splice, kTwins, std::move(twins));
+      set_context(splice, kSizeAtSplice, size);
+    }
     if (!std::ranges::all_of(splice.removed.items(), &Value::is_object))
       set_context(splice, kListSize, ids.size());
     size = size + splice.inserted.items().size() - splice.removed.items().size();
   }
-  return witness;
+  return first_twin;
 }
 
-void note_layout(Change& first, crdt::Array list, std::size_t depth, Witness witness) {
+void note_layout(Change& first, crdt::Array list, std::size_t depth, crdt::ID twin) {
   const Value* const inner = first.context.find(kLayouts);
   Value::Array layouts = inner != nullptr ? inner->items() : Value::Array();
   layouts.push_back(Value::object({{"up", first.path.size() - depth},
-                                   {"client", witness.id.client},
-                                   {"clock", witness.id.clock},
-                                   {"twin", witness.has_twin},
+                                   {"client", twin.client},
+                                   {"clock", twin.clock},
                                    {"hash", layout_of(list)}}));
   set_context(first, kLayouts, std::move(layouts));
 }
 
-Result<void> check_layouts(const Change& change, const content::Tree& tree, bool is_strict) try {
+Result<void> check_layouts(const Change& change, const content::Tree& tree) try {
   const Value* const layouts = change.context.find(kLayouts);
   if (layouts == nullptr) return {};
   for (const Value& layout : layouts->items()) {
-    if (!is_strict && layout["twin"] == false) continue;
     // A record on the path may have moved, so this counts from its end.
     Path path = change.path;
     path.resize(path.size() - std::min(path.size(), layout["up"].as<std::size_t>()));
     const content::Found found = tree.find(path);
     crdt::SharedType* const list = found.found() ? found.type(crdt::TypeKind::kArray) : nullptr;
-    if (list == nullptr || (!is_strict && is_in_position(change, found.element)) ||
+    if (list == nullptr || is_in_position(change, found.element) ||
         knows(*list, {layout["client"].as<crdt::ClientId>(), layout["clock"].as<crdt::Clock>()}))
       continue;
     if (layout["hash"] != layout_of(crdt::Array(*list))) return unclear(path);
@@ -288,13 +280,27 @@ Result<void> check_layouts(const Change& change, const content::Tree& tree, bool
 }
 
 Result<void> check_removed_strictly(const Change& change, const content::Tree& tree) try {
-  if (change.context.find(kIds) == nullptr || change.removed.items().empty()) return {};
+  if (change.rich || !change.removed.is_array() || change.removed.items().empty()) return {};
   const content::Found list = tree.find(change.path);
   if (!list.found() || !content::size_of_list(list.element)) return {};
-  SYNCLINE_TRY(RemovalSearch(change, list.element, /*is_strict=*/true).run());
+  SYNCLINE_TRY_ASSIGN(found, find_removed(change, list.element));
+  if (found.size() < change.removed.items().size() && !change.inserted.items().empty())
+    return unclear(change.path);
+  // The elements of a plain list have no IDs.
+  if (list.type() == nullptr && !found.empty()) return unclear(change.path);
+  std::set<std::optional<std::size_t>> traced;
+  for (const Trace& each : trace(change, list.element)) traced.insert(each.index);
+  for (const std::size_t index : found)
+    if (!traced.contains(index) && !key_member_of(crdt::Array(*list.type()).get(index)))
+      SYNCLINE_TRY(check_own(*list.type(), index));
   return {};
 } catch (const Error& error) {  // The notes come from a data file.
   return error;
+}
+
+Result<void> check_own(crdt::SharedType& list, std::size_t index) {
+  if (content::element_id(list, index).client == list.doc().client()) return {};
+  return unclear(list.path());
 }
 
 void copy_removal_notes(const Change& from, Change& to) {
@@ -329,7 +335,7 @@ std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Arra
 
 Result<Indexes> find_removed(const Change& splice, const crdt::Element& list) try {
   if (splice.removed.items().empty()) return Indexes();
-  return RemovalSearch(splice, list, /*is_strict=*/false).run();
+  return RemovalSearch(splice, list).run();
 } catch (const Error& error) {  // The notes come from a data file.
   return error;
 }

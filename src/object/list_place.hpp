@@ -13,27 +13,23 @@
 
 namespace syncline::object {
 
-/// The element of a list whose ID shows whether the list's layout must be checked.
-struct Witness {
-  crdt::ID id;
-  /// If false, only a strict resume checks the layout.
-  bool has_twin = true;
-};
-
 /// Notes in Change::context what tells each removed element from an equal one. `splices` are all
 /// those of one edit of `list`, in order, and `list` is as it was before the edit.
-/// Returns the first removed element that has an equal one, or else the first without a key.
-std::optional<Witness> note_removed(std::span<Change> splices, crdt::Array list);
-/// Notes how `list`, whose path has `depth` steps, was before an edit that changes `witness`.
-/// `first` is the edit's first change in the list.
-void note_layout(Change& first, crdt::Array list, std::size_t depth, Witness witness);
+/// Returns the ID of the first removed element that has an equal one.
+std::optional<crdt::ID> note_removed(std::span<Change> splices, crdt::Array list);
+/// Notes how `list`, whose path has `depth` steps, was before an edit that changes its element
+/// `twin`, which has an equal one. `first` is the edit's first change in the list.
+void note_layout(Change& first, crdt::Array list, std::size_t depth, crdt::ID twin);
 /// Without its ID, only the index tells an element from an equal one. So this fails with
 /// `ambiguous_key` if a list on the path of `change` lacks the noted ID, and is not as it was.
-Result<void> check_layouts(const Change& change, const content::Tree& tree, bool is_strict);
-/// Fails with `ambiguous_key` if find_removed() would rely on an element being the only one with
-/// its value. Another client may have removed that element, and inserted an equal one.
+Result<void> check_layouts(const Change& change, const content::Tree& tree);
+/// For `strict_resume`: fails with `ambiguous_key` if `change` would remove an element without a
+/// key that is neither the noted one nor this document's own, or if it replaces one that is gone.
 Result<void> check_removed_strictly(const Change& change, const content::Tree& tree);
-/// Copies those notes, for a splice that takes over the removal of another.
+/// For `strict_resume`: fails with `ambiguous_key` unless this document has inserted the element at
+/// `index`, which only its value or its place has identified.
+Result<void> check_own(crdt::SharedType& list, std::size_t index);
+/// Copies the notes of a removal, for a splice that takes over the removal of another.
 void copy_removal_notes(const Change& from, Change& to);
 
 /// Returns the list's length before the edit, for a splice that replaces plain elements one for

@@ -207,9 +207,9 @@ Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& re
     SYNCLINE_TRY(check_string(moved, tree));
     SYNCLINE_TRY(check_removed(moved, tree));
   } else {
-    SYNCLINE_TRY(check_layouts(moved, tree, records.options().is_strict));
-    if (records.options().is_strict) SYNCLINE_TRY(check_removed_strictly(moved, tree));
+    SYNCLINE_TRY(check_layouts(moved, tree));
   }
+  if (records.options().is_strict) SYNCLINE_TRY(check_removed_strictly(moved, tree));
   if (const Value* const typed = change.context.find("content");
       typed != nullptr && change.type == Change::Type::kAdd)
     SYNCLINE_TRY(check_added(moved.path, *typed, tree));

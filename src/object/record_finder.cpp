@@ -5,6 +5,7 @@
 
 #include "content/record_match.hpp"
 #include "crdt/inspect.hpp"
+#include "object/list_place.hpp"
 #include "object/record_marks.hpp"
 #include "object/records.hpp"
 
@@ -77,7 +78,7 @@ std::optional<std::size_t> find_by_outline(crdt::SharedType& list, const Value& 
 
 /// `holder` is the current path of the record's map or list, unless that is missing.
 Result<Path> find_marked(const Value& mark, const Path& recorded, const Result<Path>& holder,
-                         const content::Tree& tree, KeyIndex& keys) {
+                         const content::Tree& tree, KeyIndex& keys, bool is_strict) {
   const auto* const index = std::get_if<std::size_t>(&recorded.back());
   if (index == nullptr) {
     if (!holder.ok()) return holder;
@@ -96,6 +97,7 @@ Result<Path> find_marked(const Value& mark, const Path& recorded, const Result<P
     return find_by_identity(mark, list, recorded, tree.root(), keys);
   const auto now = list != nullptr ? find_by_outline(*list, mark, *index) : std::nullopt;
   if (!now) return record_removed(recorded, mark);
+  if (is_strict) SYNCLINE_TRY(check_own(*list, *now));
   return below(*holder, *now);
 }
 
@@ -184,7 +186,7 @@ Result<Path> RecordFinder::locate(const Path& recorded, Marks marks, content::Tr
   Result<Path> holder = follow(Path(recorded.begin(), recorded.end() - 1),
                                marks.first(marks.size() - 1), tree, missing);
   if (!holder.ok() && !is_missing(holder)) return holder;
-  Result<Path> path = find_marked(marks.back(), recorded, holder, tree, keys_);
+  Result<Path> path = find_marked(marks.back(), recorded, holder, tree, keys_, options_.is_strict);
   const bool restores = is_missing(path) && holder.ok() && missing == Missing::kRestore;
   if (const Value* const mark = restores ? mark_with_content(id, edit_) : nullptr) {
     // It may have moved to a list that a partial copy lacks.

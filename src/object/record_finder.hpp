@@ -25,7 +25,7 @@ class RecordFinder {
     bool is_partial = false;
     /// The edit was made on another object, whose strings may differ.
     bool is_other_object = false;
-    /// An element without a key is never removed just because it has the right value.
+    /// Another client's element without a key is never identified by its value or place.
     bool is_strict = false;
   };
 

@@ -14,7 +14,7 @@
 //   forbid    a path that the writer may not write when it resumes; the hub rejects one edit for that
 //   redo      the writer undoes and redoes each of `ours`
 //   whole     `ours` and `theirs` are one transaction each
-//   strict    what differs with the option strictResume
+//   strict    what differs with the option strictResume; false if several reports would fail
 import { Chance } from "../property/support.mjs";
 
 const text = (insert) => ({ $type: "text", delta: [{ insert, attributes: { link: "here" } }, { insert: " it" }] });
@@ -29,7 +29,7 @@ const twins = Object.fromEntries(Object.entries(TWINS).map(([name, [twin, other]
 const tally = Array.from({ length: 30 }, (_, index) => Number(index % 3 === 0));
 export const INITIAL = { todo: ["a", "b", "c"].map(card), done: [], columns: [column], tree: { n: node }, rows: [{ n: 1 }, { n: 2 }], words: ["x", "y"], at: [0, 0], locked: 0, ...texts, ...twins, tally };
 
-const UNCLEAR = { error: "ambiguous_key", then: [] };
+const UNCLEAR = { error: "ambiguous_key", then: [], whole: true };
 const TICK = ["set", "/todo/0/done", true];
 const TICK_ALL = [2, 1, 0].map((index) => ["set", `/todo/${index}/done`, true]);
 const MOVE = ["move", "/todo/0", "done"];
@@ -56,7 +56,7 @@ const workIn = (at) => [
 
 export const CASES = {
   "a write follows its record in its list": { ours: [TICK], theirs: [["move", "/todo/0", "todo"]], records: [["a", "done"]], types: ["update"], then: [["set", "/todo/2/done", true]] },
-  "all kinds of work follow a record to another list": { ours: workIn("/todo/0"), theirs: [MOVE, ["set", "/done/0/by", "owner"]], then: workIn("/done/0") },
+  "all kinds of work follow a record to another list": { ours: workIn("/todo/0"), theirs: [MOVE, ["set", "/done/0/by", "owner"]], then: workIn("/done/0"), strict: UNCLEAR },
   "a format follows its record": { ours: [["type", "/todo/0/notes", BOLD]], theirs: [MOVE], records: [["a", "notes"]], then: [["type", "/done/0/notes", BOLD]] },
   "a record is removed from a moved one": { ours: [["set", "/todo/0/steps/0/done", true], ["remove", "/todo/0/steps/0"]], theirs: [MOVE], then: [["remove", "/done/0/steps/0"]] },
   "an edit may change the key": { ours: [["set", "/todo/0/id", "z"], ["push", "/todo/0/tags", "t"]], theirs: [MOVE], then: [["set", "/done/0/id", "z"], ["push", "/done/0/tags", "t"]] },
@@ -82,7 +82,7 @@ export const CASES = {
   "a removal follows its record": { ours: [TICK, ["remove", "/todo/0"]], theirs: [MOVE, ["set", "/done/0/by", "owner"]], records: [["a"]], then: [["remove", "/done/0"]] },
   "a removal follows an unchanged value": {
     ours: [["remove", "/words/0"], ["remove", "/rows/0"]], theirs: [["move", "/words/0", "words"], ["move", "/rows/0", "done"]], then: [["remove", "/words/1"], ["remove", "/done/0"]],
-    strict: { ...UNCLEAR, whole: true },
+    strict: UNCLEAR,
   },
   "two removals of a record give no report": { ours: [["remove", "/todo/0"]], theirs: [["remove", "/todo/0"], ["push", "/done", { id: "a" }]], records: [] },
   "a move is overtaken by a removal in its record": { ours: [MOVE], theirs: [["remove", "/todo/0/tags/0"]], error: "moved_meanwhile" },
@@ -101,9 +101,10 @@ export const CASES = {
   "removed records come back in their order": {
     ours: TICK_ALL, theirs: [["remove", "/todo"]], then: [["set", "/todo", INITIAL.todo], ...TICK_ALL],
   },
-  "work before an overtaken move follows its record": { ours: [...workIn("/todo/0"), MOVE], theirs: [TO_END], error: "moved_meanwhile", then: workIn("/todo/2") },
-  "work after an overtaken move follows its record": { ours: [MOVE, ...workIn("/done/0")], theirs: [TO_END], error: "moved_meanwhile", then: workIn("/todo/2") },
+  "work before an overtaken move follows its record": { ours: [...workIn("/todo/0"), MOVE], theirs: [TO_END], error: "moved_meanwhile", then: workIn("/todo/2"), strict: false },
+  "work after an overtaken move follows its record": { ours: [MOVE, ...workIn("/done/0")], theirs: [TO_END], error: "moved_meanwhile", then: workIn("/todo/2"), strict: false },
   "work around an overtaken move keeps its order": {
+    strict: false,
     ours: [...workIn("/todo/0"), MOVE, ["set", "/done/0/done", "later"], ["type", "/done/0/notes", TYPING]], theirs: [TO_END], error: "moved_meanwhile",
     then: [...workIn("/todo/2"), ["set", "/todo/2/done", "later"], ["type", "/todo/2/notes", TYPING]],
   },
@@ -118,7 +119,7 @@ export const CASES = {
   },
   "a denied record keeps its kinds": { ours: [["push", "/todo", card("d")]], theirs: [], deny: "/todo", then: [["push", "/todo", card("d")]] },
   "a denied position overwrites a newer one": { ours: [["set", "/at", [1, 2]]], theirs: [["set", "/at", [3, 4]]], deny: "/at", then: [["set", "/at", [1, 2]]] },
-  "a denied number keeps its slot beside an equal one": { ours: [["set", "/at/1", 7]], theirs: [], later: [["set", "/at/1", 20]], deny: "/at", then: [["set", "/at/1", 7]] },
+  "a denied number keeps its slot beside an equal one": { ours: [["set", "/at/1", 7]], theirs: [], later: [["set", "/at/1", 20]], deny: "/at", then: [["set", "/at/1", 7]], strict: UNCLEAR },
   "a denied removal follows the move of a unique value": {
     ours: [["remove", "/words/0"]], theirs: [], later: [["move", "/words/0", "words"]], deny: "/words", then: [["remove", "/words/1"]], strict: UNCLEAR,
   },
@@ -126,6 +127,13 @@ export const CASES = {
     ours: [["set", "/numbers/0", 7]], theirs: [], later: [["remove", "/numbers/0"], ["push", "/numbers", 9]], compact: true, deny: "/numbers", then: [["set", "/numbers/0", 7]], strict: UNCLEAR,
   },
   "a denied position outlasts a compaction": { ours: [["set", "/at", [1, 2]]], theirs: [], compact: true, deny: "/at", then: [["set", "/at", [1, 2]]], strict: {} },
+  "a denied number overwrites its author's earlier one": { ours: [["set", "/at/1", 7], ["set", "/at/1", 8]], theirs: [], deny: "/at", then: [["set", "/at/1", 8]], strict: {} },
+  "a denied write goes to its author's own record": {
+    ours: [["push", "/rows", { n: 3 }], ["set", "/rows/2/y", 1]], theirs: [], compact: true, deny: "/rows", then: [["push", "/rows", { n: 3, y: 1 }]], strict: {},
+  },
+  "a denied write meets a new equal record after a compaction": {
+    ours: [["set", "/rows/1/y", 1]], theirs: [], later: [["remove", "/rows/1"], ["push", "/rows", { n: 2 }]], compact: true, deny: "/rows", then: [["set", "/rows/1/y", 1]], strict: UNCLEAR,
+  },
   "a denied removal follows a key after a compaction": { ours: [REMOVE], theirs: [], later: [TO_END], compact: true, deny: "/todo", then: [["remove", "/todo/2"]], strict: {} },
   "a denied removal leaves a new record that equals the one before its change": {
     ours: [["remove", "/rows/0"]], theirs: [], later: [["set", "/rows/0/n", 3], ["push", "/rows", { n: 1 }]], deny: "/rows",
@@ -141,13 +149,16 @@ export const CASES = {
     compact: true, deny: "/points", error: "ambiguous_key",
   },
   "writes in equal records build on each other after a compaction": {
+    strict: UNCLEAR,
     ours: [0, 1, 2].map((index) => ["set", `/points/${index}/y`, 1]), theirs: [], compact: true, deny: "/points", then: [0, 1, 2].map((index) => ["set", `/points/${index}/y`, 1]),
   },
   "an overtaken write does not go to an equal record": { ours: [["set", "/points/2/y", 1]], theirs: [["remove", "/points/2"]], error: ["not_found", "ambiguous_key"] },
   "a write finds one of equal records in an unshifted list": {
+    strict: UNCLEAR,
     ours: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]], theirs: [], compact: true, deny: "/points", then: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]],
   },
   "a write follows a unique record after a compaction": {
+    strict: UNCLEAR,
     ours: [["set", "/rows/1/y", 1]], theirs: [], later: [["remove", "/rows/0"]], compact: true, deny: "/rows", then: [["set", "/rows/0/y", 1]],
   },
   "a denied insertion does not take the place of a removal with its index": {
@@ -220,8 +231,8 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
     "a removal fails if a compaction has hidden that the equal one has taken its index": {
       ours: [remove(0)], later: [remove(0), remove(0), push, push], compact: true, error: "ambiguous_key",
     },
-    "two removals outlast a compaction": { ours: [remove(0), remove(1)], compact: true, then: [remove(0), remove(1)] },
-    "a removal outlasts a compaction": { ours: [remove(2)], compact: true, then: [remove(2)] },
+    "two removals outlast a compaction": { ours: [remove(0), remove(1)], compact: true, then: [remove(0), remove(1)], strict: UNCLEAR },
+    "a removal outlasts a compaction": { ours: [remove(2)], compact: true, then: [remove(2)], strict: UNCLEAR },
     "a removal finds its own behind an equal one at its index": { ours: [remove(2)], later: [["push", list, twin], remove(0), remove(0)], then: [remove(0)] },
     "a removal fails after a move beside the equal one": { ours: [remove(2)], later: [["move", `${list}/2`, name]], error: "ambiguous_key" },
     "two removals take both": { ours: [remove(2), remove(0)], then: [remove(2), remove(0)] },
@@ -229,13 +240,13 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
   };
   if (name !== "points") {
     scripts["a replacement finds its own behind an equal one at its index"] = { ours: [replace], later: [["push", list, twin], remove(0), remove(0)], then: [["set", `${list}/0`, fresh]] };
-    scripts["a replacement keeps its index after a compaction"] = { ours: [replace], later: name === "numbers" ? [["set", `${list}/0`, other]] : [], compact: true, then: [replace], strict: name === "numbers" ? UNCLEAR : {} };
+    scripts["a replacement keeps its index after a compaction"] = { ours: [replace], later: name === "numbers" ? [["set", `${list}/0`, other]] : [], compact: true, then: [replace], strict: UNCLEAR };
     const slid = { ours: [replace], later: [remove(2), push] };
     scripts["a replacement does not take the neighbour that has its index"] = { ...slid, except: "Python", error: "not_found" };
-    scripts["a replacement goes before the neighbour that has its index"] = { ...slid, only: "Python", then: [["set", list, [twin, other, fresh, other, other]]] };
+    scripts["a replacement goes before the neighbour that has its index"] = { ...slid, only: "Python", then: [["set", list, [twin, other, fresh, other, other]]], strict: UNCLEAR };
     const removed = { ours: [replace], later: [remove(2)] };
     scripts["a replacement of a removed one fails"] = { ...removed, except: "Python", error: "not_found" };
-    scripts["a replacement of a removed one is inserted"] = { ...removed, only: "Python", then: [["set", list, [twin, other, fresh, other]]] };
+    scripts["a replacement of a removed one is inserted"] = { ...removed, only: "Python", then: [["set", list, [twin, other, fresh, other]]], strict: UNCLEAR };
   }
   for (const [title, script] of Object.entries(scripts)) CASES[`equal ${name}: ${title}`] = { theirs: [], deny: list, ...script };
 }
@@ -253,8 +264,9 @@ for (const name of ["words", "rows"]) {
     "a removal leaves a new equal one beside its own": { later: [["push", list, first]], then: [remove(0)] },
     "a removal follows a shift": { ours: [remove(1)], later: [remove(0)], then: [remove(0)] },
     "a removal that both have made succeeds": { later: [remove(0)] },
-    "two removals outlast a compaction": { ours: [remove(1), remove(0)], compact: true, then: [remove(1), remove(0)] },
-    "one edit of both outlasts a compaction": { ours: [remove(0), remove(0)], whole: true, compact: true, then: [remove(0), remove(0)] },
+    "a removal meets a list that only looks unchanged": { ours: [remove(1)], later: [remove(1), ["push", list, second]], compact: true, then: [remove(1)], strict: UNCLEAR },
+    "a removal takes its author's own insertion after a compaction": { ours: [["push", list, "own"], remove(2)], compact: true },
+    "a redone removal is made once": { redo: true, then: [remove(0)] },
   };
   for (const [title, script] of Object.entries(scripts)) CASES[`unique ${name}: ${title}`] = { ours: [remove(0)], theirs: [], deny: list, strict: {}, ...script };
 }

@@ -129,6 +129,7 @@ for (const [name, script] of Object.entries(CASES)) {
   for (const [language, makeWriter] of Object.entries(WRITERS)) {
     if ((script.only ?? language) !== language || script.except === language) continue;
     for (const recovery of recoveries) test(`${name}: ${language}, ${recovery}`, (t) => run(t, makeWriter, recovery, script));
+    if (script.strict === false) continue;
     const strictScript = { ...script, ...script.strict, isStrict: true };
     for (const recovery of script.strict ? recoveries : recoveries.slice(-1)) {
       test(`${name}: ${language}, ${recovery}, strict`, (t) => run(t, makeWriter, recovery, strictScript));

@@ -71,7 +71,7 @@ export interface SyncerOptions {
   strictLists?: boolean;
   /** If true, a default that arrives second omits and reports its content where the first one's has been deleted. */
   strictDefaults?: boolean;
-  /** If true, `resume` fails with 409 "ambiguous_key" where it would remove or replace a list element that only its value identifies. */
+  /** If true, `resume` fails with 409 "ambiguous_key" where it would change another user's list element that only its value or index identifies. */
   strictResume?: boolean;
   /** This program's version, 0 by default. An object with a higher `minAppVersion` ends with 403 "upgrade_required". */
   appVersion?: number;

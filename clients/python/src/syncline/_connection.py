@@ -112,7 +112,7 @@ class Connection(ABC):
             strict_defaults: If True, a default that arrives second omits and reports its content
                 where the first one's has been deleted.
             strict_resume: If True, `resume` raises ConflictError "ambiguous_key" where it would
-                remove or replace a list element that only its value identifies.
+                change another user's list element that only its value or index identifies.
             app_version: The version of this program. An object with a higher minimum ends, or
                 fails to open, with DeniedError "upgrade_required".
             proxy: An HTTP proxy, `http://user:password@host:port`, or "env" for the environment's.

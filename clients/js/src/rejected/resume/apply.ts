@@ -12,8 +12,8 @@ import type { Type } from "../../document/version.js";
 import { WriteLog } from "../../writing/write_log.js";
 import { isKeyed } from "./keyed_records.js";
 import type { Bound, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
-import { checkLayout, removalSearch, unclear } from "./removed_elements.js";
-import { ambiguous, CANNOT, Target, textChanged } from "./target.js";
+import { checkLayout, removalSearch } from "./removed_elements.js";
+import { ambiguous, CANNOT, Target, textChanged, unclear } from "./target.js";
 
 /** The new IDs of both halves of each move. */
 type Halves = Record<"from" | "to", Map<string, Y.ID>>;
@@ -30,13 +30,12 @@ export function applyPatch(patch: Patch, doc: Y.Doc, isStrict: boolean): void {
   if (patch.isOutdated) throw outdatedMove();
   const halves: Halves = { from: new Map(), to: new Map() };
   const visit = (node: PatchNode, parent?: Target): void => {
-    const target = new Target(doc, node, parent);
+    const target = new Target(doc, node, isStrict, parent);
     if (node.isWithdrawn && target.isMissing) return;
-    if (node.layout && !target.isMissing)
-      checkLayout(node, target.require(), target.pointer, isStrict);
+    if (node.layout && !target.isMissing) checkLayout(node, target.require(), target.pointer);
     for (const edit of node.members ?? []) editMember(edit, target);
     const hashes = new Map<unknown, string>();
-    for (const splice of node.splices ?? []) editList(splice, target, halves, hashes, isStrict);
+    for (const splice of node.splices ?? []) editList(splice, target, halves, hashes);
     for (const edit of node.text ?? []) editText(edit, node.text!, target);
     for (const lookup of node.removals ?? []) {
       if (!lookup) throw ambiguous(`an element of ${target.pointer}`);
@@ -129,7 +128,6 @@ function editList(
   target: Target,
   halves: Halves,
   hashes: Map<unknown, string>,
-  isStrict: boolean,
 ): void {
   const { index, left, bound, removed, inserted } = splice;
   const list = target.require() as Y.Array<unknown>;
@@ -139,7 +137,7 @@ function editList(
     Math.min(index, list.length);
   const sources = removed.some(({ move }) => move) ? CURRENT.elements(list) : [];
   const replaces = removed.length === inserted.length && !isXml;
-  const find = removalSearch(list, splice, target.pointer, hashes, isStrict);
+  const find = removalSearch(list, splice, target.pointer, hashes, target.isStrict);
   for (const element of removed) {
     const { move } = element;
     const found = find(element, at);

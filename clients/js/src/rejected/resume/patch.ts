@@ -41,11 +41,8 @@ export interface PatchNode {
   /** Of a text or XML inside a record: the hash of its content without the edit. */
   base?: string;
 
-  /**
-   * Of a list in which the edit changes one of several equal elements, or else removes one without a key: that one's ID,
-   * and the hash of all identities without the edit.
-   */
-  layout?: [witness: StoredId, hash: string, hasTwin: boolean];
+  /** Of a list in which the edit changes one of several equal elements: that one's ID, and the hash of all identities without the edit. */
+  layout?: [twin: StoredId, hash: string];
 
   members?: MemberEdit[];
   splices?: Splice[];
@@ -86,7 +83,7 @@ export interface Removed {
   hash: string;
   id?: StoredId;
   /** If it has no key: how many equal elements the list still has after its removal. */
-  twins?: number | undefined;
+  twins?: number;
   /** It is equal in both halves of a move, and `moved` has the hashes of their typed forms. */
   move?: string | undefined;
   moved?: string[];

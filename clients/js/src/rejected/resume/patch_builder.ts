@@ -200,7 +200,7 @@ export class PatchBuilder {
       if (!node.lookup) node.outline = before.outline(type);
       if (node.outline && this.surroundings.hasAlike(type, node.outline)) {
         node.listSize = this.sizeOf(type.parent!);
-        this.noteLayout(type.parent!, id, true);
+        this.noteLayout(type.parent!, id);
       }
     }
     if (this.isGone(type)) node.isGone = true;
@@ -224,18 +224,15 @@ export class PatchBuilder {
     return texts.get(value) ?? texts.set(value, identityOf(value, this.before)).get(value)!;
   }
 
-  private noteLayout(list: Type, witness: Y.ID, hasTwin: boolean): void {
-    const node = this.nodeOf(list);
-    if (node.layout && (node.layout[2] || !hasTwin)) return;
-    node.layout = [
-      stored(witness),
+  private noteLayout(list: Type, twin: Y.ID): void {
+    this.nodeOf(list).layout ??= [
+      stored(twin),
       hashOf(
         this.before
           .elements(list)
           .map(({ value }) => this.textOf(value))
           .join(),
       ),
-      hasTwin,
     ];
   }
 
@@ -312,15 +309,15 @@ export class PatchBuilder {
     return move && idKey(move.from);
   }
 
-  /** Returns a function that counts an element as removed, and returns how many equal ones are left, unless it has a key. */
-  private twinCounter(list: Type): (value: unknown) => number | undefined {
+  /** Returns a function that counts an element as removed, and returns how many equal ones are left. */
+  private twinCounter(list: Type): (value: unknown) => number {
     const counts = new Map<string, number>();
     const add = (value: unknown, amount: number): number => {
       const text = this.textOf(value);
       return counts.set(text, (counts.get(text) ?? 0) + amount).get(text)!;
     };
     return (value) => {
-      if (keyMemberOf(value, this.before)) return undefined;
+      if (keyMemberOf(value, this.before)) return 0;
       if (counts.size === 0) for (const each of this.before.elements(list)) add(each.value, 1);
       return add(value, -1);
     };
@@ -352,7 +349,7 @@ export class PatchBuilder {
           open.bound = boundOf(item);
         } else {
           const twins = twinsOf(value);
-          if (twins !== undefined) this.noteLayout(list, id, twins > 0);
+          if (twins > 0) this.noteLayout(list, id);
           open.removed.push({ hash: hashOf(this.before.json(value)), id: stored(id), twins });
           this.removed.set(idKey(id), open.removed.at(-1)!);
         }

@@ -1,16 +1,15 @@
 // Finds the elements that a rejected splice removes, in a list that may have changed since.
 // src/object/list_place.cpp has the same rules.
 import * as Y from "yjs";
-import { SynclineError } from "../../base/error.js";
 import { isTuple, TUPLE_MAX } from "../../document/content.js";
-import { identityOf } from "../../document/element_index.js";
+import { identityOf, keyMemberOf } from "../../document/element_index.js";
 import { idKey } from "../../document/insertions.js";
 import { Paths } from "../../document/paths.js";
 import { itemAt } from "../../document/updates.js";
 import { CURRENT, hashOf } from "../../document/version.js";
 import type { Type } from "../../document/version.js";
 import type { PatchNode, Removed, Splice } from "./patch.js";
-import { CANNOT } from "./target.js";
+import { unclear } from "./target.js";
 
 /** Up to this distance, a search reads single elements. Beyond it, one copy of the list is cheaper. */
 const NEARBY_MAX = 64;
@@ -19,7 +18,7 @@ const NEARBY_MAX = 64;
  * Returns a search for the elements of `splice`. The caller deletes each one that is found before it looks for the next.
  * The search returns an index, or -1 for an element that was changed or removed. It throws 409 if only a guess could
  * tell the element from an equal one. The splices of one list share the cache `hashes`.
- * `isStrict`: each element without a key is searched for as if it had twins.
+ * With `isStrict`, it also throws if it finds another client's element without a key by anything but its ID.
  */
 export function removalSearch(
   list: Y.Array<unknown>,
@@ -41,6 +40,11 @@ export function removalSearch(
       .some(({ id }) => seen?.includes(idKey(id)));
   const hashFor = (value: unknown): string =>
     hashes.get(value) ?? hashes.set(value, hashOf(CURRENT.json(value))).get(value)!;
+  const guess = (at: number): number => {
+    if (isStrict && at >= 0 && !keyMemberOf(list.get(at), CURRENT) && !isOwn(list, at))
+      throw unclear(pointer);
+    return at;
+  };
 
   return ({ hash, id, twins, move, moved }, near) => {
     // The writer's later edits of a copy have gone to its source, which may then equal the copy.
@@ -54,33 +58,21 @@ export function removalSearch(
       return matches(list.get(own)) ? own : -1;
     }
     const missing = isPosition && !move ? near : -1;
-    if (missing >= 0 && (size ?? length) === length) return near;
+    if (missing >= 0 && (size ?? length) === length) return guess(near);
     const found = nearest(list, near, matches);
-    if (found === undefined) return missing;
-    if (twins === undefined || (twins === 0 && !isStrict)) return found;
-    if (!isKnown && found === near && length === oldSize) return found;
-    if (isKnown && list.toArray().filter(matches).length <= twins) return missing;
+    if (found === undefined) return guess(missing);
+    if (!twins || (!isKnown && found === near && length === oldSize)) return guess(found);
+    if (isKnown && list.toArray().filter(matches).length <= twins) return guess(missing);
     throw unclear(pointer);
   };
 }
 
 /** Without its ID, only the index tells an element from an equal one. So the list must be as it was, or else this throws 409. */
-export function checkLayout(
-  { layout, splices }: PatchNode,
-  list: Type,
-  pointer: string,
-  isStrict: boolean,
-): void {
-  if (
-    !layout ||
-    !(isStrict || layout[2]) ||
-    itemAt(list.doc!, Y.createID(...layout[0]))?.parent === list
-  )
-    return;
+export function checkLayout({ layout, splices }: PatchNode, list: Type, pointer: string): void {
+  if (!layout || itemAt(list.doc!, Y.createID(...layout[0]))?.parent === list) return;
   const values = CURRENT.elements(list).map(({ value }) => value);
   // The numbers of a position are overwritten, whatever they are now.
   if (
-    !isStrict &&
     isTuple(values) &&
     splices?.every(({ removed, inserted }) => removed.length === inserted.length)
   )
@@ -89,12 +81,12 @@ export function checkLayout(
     throw unclear(pointer);
 }
 
-export const unclear = (pointer: string): SynclineError =>
-  new SynclineError(
-    409,
-    "ambiguous_key",
-    `${CANNOT} it is unclear which element of ${pointer} it changes`,
-  );
+/** Whether this document has inserted the element at `index`. */
+function isOwn(list: Type, index: number): boolean {
+  let item = list._start!;
+  while (item.deleted || !item.countable || (index -= item.length) >= 0) item = item.right!;
+  return item.id.client === list.doc!.clientID;
+}
 
 /** The index of the match that is nearest to `index`. */
 function nearest(

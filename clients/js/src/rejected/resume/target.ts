@@ -18,6 +18,12 @@ export const textChanged = (at: string): SynclineError =>
   new SynclineError(409, "text_changed", `${CANNOT} the text at ${at} has changed`);
 export const ambiguous = (what: string): SynclineError =>
   new SynclineError(409, "ambiguous_key", `${CANNOT} ${what} does not identify one record`);
+export const unclear = (list: string): SynclineError =>
+  new SynclineError(
+    409,
+    "ambiguous_key",
+    `${CANNOT} it is unclear which element of ${list} it changes`,
+  );
 
 /** Whether a missing node may be put into `holder`: a removed record, or with `mayCreate` a new list. It must displace nothing. */
 function mayPut({ step, kind, restore }: PatchNode, holder: Type, mayCreate: boolean): boolean {
@@ -39,6 +45,7 @@ export class Target {
   constructor(
     private readonly doc: Y.Doc,
     private readonly node: PatchNode,
+    readonly isStrict: boolean,
     private readonly parent?: Target,
   ) {
     const { step, kind, id, isGone } = node;
@@ -128,8 +135,11 @@ export class Target {
     const values = (): unknown[] => CURRENT.elements(list).map(({ value }) => value);
     const there = list instanceof Y.Array ? list.get(index) : values()[index];
     // Only its index tells it from another element with that outline.
-    if (listSize) return listSize === list._length && isAlike(there) ? there : undefined;
+    if (listSize && (listSize !== list._length || !isAlike(there))) return undefined;
     const alike = isAlike(there) ? [there] : values().filter(isAlike);
-    return alike.length === 1 ? alike[0] : undefined;
+    if (alike.length !== 1) return undefined;
+    if (this.isStrict && (alike[0] as Type)._item!.id.client !== this.doc.clientID)
+      throw unclear(this.parent!.pointer);
+    return alike[0];
   }
 }
