@@ -1,12 +1,10 @@
 // Starts `syncline peer` processes for the end-to-end scripts.
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { freePort } from "./free_ports.mjs";
 import { asking, DEADLINE, run, startHub } from "./support.mjs";
 
 /** Starts a peer that test `t` stops at its end. `gossip: null` leaves that option out. */
-export async function startPeer(t, { more = [], gossip, ...rest } = {}) {
-  if (gossip === undefined) gossip = `127.0.0.1:${await freePort()}`;
+export async function startPeer(t, { more = [], gossip = "127.0.0.1:0", ...rest } = {}) {
   const peer = await startHub({ mode: "peer", more: [...(gossip ? ["--gossip", gossip] : []), ...more], ...rest });
   t.after(() => peer.stop());
   peer.identity = /identity (hyperty:\S+)/.exec(peer.stderr)[1];

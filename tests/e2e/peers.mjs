@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { freePort } from "./free_ports.mjs";
 import { eventually, reaches, startPeer } from "./peer_support.mjs";
 import { asking, holds, run, startHub, syncer, temporaryDirectory, within } from "./support.mjs";
 
@@ -15,7 +16,7 @@ const PLAN = ["--data", '{"title":"Plan"}'];
 
 /** Alice owns the object, and Bob has connected to her and may write. */
 async function pair(t) {
-  const alice = await startPeer(t);
+  const alice = await startPeer(t, { gossip: `127.0.0.1:${await freePort()}` });
   const bob = await startPeer(t, { more: ["--connect", alice.address] });
   const url = await alice.ok(["create", "peer://self/board", ...PLAN]);
   await alice.ok(["invite", url, bob.identity, "--role", "writer"]);
@@ -189,7 +190,7 @@ test("a ticket admits one peer", async (t) => {
 });
 
 test("commands list tickets, wait for receipts, and keep what a kick undoes", async (t) => {
-  const alice = await startPeer(t);
+  const alice = await startPeer(t, { gossip: `127.0.0.1:${await freePort()}` });
   const bob = await startPeer(t, { gossip: null });
   const url = await alice.ok(["create", "peer://self/board", ...PLAN]);
   const spare = await alice.ok(["invite", url, "--ticket", "--expires", "1h"]);
