@@ -24,6 +24,9 @@ TEST(Copy, EqualsTheLoadedStateAndFollowsLaterUpdates) {
     Chance chance(seed);
     auto source = std::make_unique<Replica>(1, !chance.one_in(3));
     Replica other(2, true);
+    // A copy keeps a lone half of a surrogate pair. Encoding makes it U+FFFD, which splits
+    // differently.
+    source->writes_halves = false;
     std::optional<UndoManager> history;
     if (chance.one_in(2)) history.emplace(source->doc, UndoOptions{.now_ms = [] { return 1; }});
     const auto send = [](const Doc& from, Doc& to) {

@@ -48,13 +48,14 @@ inline Input some_input(Chance& chance) {
   }
 }
 
-inline void edit_text(Text text, Chance& chance) {
+inline void edit_text(Text text, Chance& chance, bool with_halves) {
+  const std::size_t words = std::size(kWords) - (with_halves ? 0 : 2);
   const Value bold = Value::object({{"b", chance.one_in(2) ? Value(true) : Value()}});
   switch (chance.pick(8)) {
     case 0:
     case 1:
     case 2:
-      return text.insert(chance.pick(text.size() + 1), kWords[chance.pick(std::size(kWords))]);
+      return text.insert(chance.pick(text.size() + 1), kWords[chance.pick(words)]);
     case 3:
       // Where somebody goes on typing.
       return text.insert(text.size(), "and on");
@@ -99,7 +100,7 @@ struct Replica {
         const auto element = map.get(key);
         if (!element || !std::holds_alternative<SharedType*>(*element)) return;
         SharedType& type = *std::get<SharedType*>(*element);
-        if (type.kind() == TypeKind::kText) edit_text(Text(type), chance);
+        if (type.kind() == TypeKind::kText) edit_text(Text(type), chance, writes_halves);
         if (type.kind() == TypeKind::kMap) Map(type).set(key, some_input(chance));
         return;
       }
@@ -107,11 +108,13 @@ struct Replica {
         EXPECT_TRUE(xml.push({NewType{.kind = TypeKind::kXmlElement, .name = "p"}}).ok());
         return;
       default:
-        edit_text(Text(open(doc, "t", TypeKind::kText)), chance);
+        edit_text(Text(open(doc, "t", TypeKind::kText)), chance, writes_halves);
     }
   }
 
   Doc doc;
+  /// Whether it inserts lone halves of surrogate pairs.
+  bool writes_halves = true;
 };
 
 }  // namespace syncline::crdt
