@@ -238,13 +238,12 @@ class Comparison {
     path_.push_back(std::move(step));
     types(*type_in(from), *type_in(to));
     if (marker_ && changes_.size() > first)
-      add_context(std::span(changes_).subspan(first), *type_in(from), *type_in(to));
+      add_context(std::span(changes_).subspan(first), *type_in(from));
     path_.pop_back();
   }
 
-  /// Notes what it takes to repeat `changes` in a copy of `type`, which is at `path_`. They turn it
-  /// into `edited`.
-  void add_context(std::span<Change> changes, SharedType& type, SharedType& edited) {
+  /// Notes what it takes to repeat `changes` in a copy of `type`, which is at `path_`.
+  void add_context(std::span<Change> changes, SharedType& type) {
     const TypeKind holder = type.parent()->kind();
     if (is_xml(holder)) return;
     const bool is_gone = is_gone_ && is_gone_(type.id());
@@ -256,9 +255,7 @@ class Comparison {
       set_context(changes.front(), "base",
                   Value::object({{"up", changes.front().path.size() - path_.size()},
                                  {"content", content::to_typed(&type)}}));
-    if (holder == TypeKind::kArray) {
-      marker_->mark(changes, type, path_.size(), is_gone, crdt::Array(*edited.parent()).size());
-    } else if (type.kind() == TypeKind::kMap) {
+    if (holder == TypeKind::kArray || type.kind() == TypeKind::kMap) {
       marker_->mark(changes, type, path_.size(), is_gone);
     } else if (is_gone && (path_.size() == 1 || !is_gone_(type.parent()->id()))) {
       RecordMarker::mark_removed_member(changes, type, path_.size());
@@ -336,17 +333,13 @@ class Comparison {
         splice.context = Value::object({{"content", std::move(typed)}});
       }
     }
-    std::optional<crdt::ID> twin = note_removed(std::span(changes_).subspan(first), from);
+    note_removed(std::span(changes_).subspan(first), from);
     for (const auto& [old_index, index] : common) {
       const crdt::Element& before = old_elements[old_index];
       const crdt::Element& after = elements[index];
-      const std::size_t count = changes_.size();
       if (is_compared(before, after) && (to_json(before) != to_json(after) || holds_text(after)))
         descend(index, before, after);
-      if (!twin && changes_.size() > count && is_in_alike_record(changes_.back()))
-        twin = type_in(before)->id();
     }
-    if (twin) note_layout(changes_[first], from, path_.size(), *twin);
   }
 
   /// Matches XML children by their IDs, so that an edit inside a paragraph is not a new paragraph.

@@ -25,27 +25,13 @@ constexpr const char* kIds = "ids";
 /// For each removed element without a key, how many equal ones the list still has after its
 /// removal. It is left out if there are none.
 constexpr const char* kTwins = "twins";
-/// With those: the list's length just before this splice.
-constexpr const char* kSizeAtSplice = "size_at_splice";
 /// For a removal from a list of up to 16 numbers: the clients and clocks of all its elements.
 constexpr const char* kSeen = "seen";
-/// For each list that note_layout() was called for: `up`, `client`, `clock` and `hash`.
-constexpr const char* kLayouts = "layouts";
 
 Error unclear(const Path& list) {
   return {Code::kConflict, "ambiguous_key",
           "the edit cannot be reapplied: it is unclear which element of " + to_pointer(list) +
               " it changes"};
-}
-
-/// The FNV-1a hash of the elements' identities. It is stored, so it must not depend on the
-/// platform.
-std::string layout_of(crdt::Array list) {
-  std::uint64_t hash = 0xcbf29ce484222325;
-  for (const crdt::Element& element : list.elements())
-    for (const char byte : identity_of(element) + ",")
-      hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
-  return std::to_string(hash);
 }
 
 /// Whether `list` has `id`, or has deleted it. It does not after a compaction, or if it is a copy.
@@ -144,10 +130,9 @@ class RemovalSearch {
         list_(list),
         twins_(noted_list(splice, kTwins, 1)),
         is_taken_(content::size_of_list(list).value_or(0)),
-        has_old_size_(old_list_size(splice) == is_taken_.size()),
         near_(splice.index) {}
 
-  Result<Indexes> run() && {
+  Indexes run() && {
     const Value::Array& removed = splice_.removed.items();
     const std::vector<Trace> traces = trace(splice_, list_);
     const auto is_traced = [](const Trace& each) { return each.index.has_value(); };
@@ -158,7 +143,7 @@ class RemovalSearch {
 
     Indexes found;
     for (std::size_t i = 0; i < removed.size(); ++i) {
-      SYNCLINE_TRY_ASSIGN(at, find(i, traces[i]));
+      const Place at = find(i, traces[i]);
       if (!at || is_taken_[*at]) continue;
       is_taken_[*at] = true;
       found.push_back(*at);
@@ -177,28 +162,20 @@ class RemovalSearch {
     return run;
   }
 
-  /// Whether the list has the length at which the splice's indexes were right.
-  bool keeps_indexes() const {
-    const Value* const size = splice_.context.find(kSizeAtSplice);
-    return has_old_size_ || (size != nullptr && *size == Value(is_taken_.size()));
-  }
-
-  Result<Place> find(std::size_t i, const Trace& traced) const {
+  Place find(std::size_t i, const Trace& traced) const {
     const Value& value = splice_.removed.items()[i];
     if (traced.index) return has_json_at(list_, *traced.index, value) ? traced.index : Place();
     const auto is_equal = [&](std::size_t at) {
       return at < is_taken_.size() && !is_taken_[at] && has_json_at(list_, at, value);
     };
     const std::size_t twins = twins_ != nullptr ? (*twins_)[i].as<std::size_t>() : 0;
-    if ((twins == 0 || (!traced.is_known && keeps_indexes())) && is_equal(near_))
-      return Place(near_);
+    if ((twins == 0 || !traced.is_known) && is_equal(near_)) return Place(near_);
     Indexes equal;
     for (std::size_t at = 0; at < is_taken_.size(); ++at)
       if (is_equal(at)) equal.push_back(at);
     if (equal.size() <= (traced.is_known ? twins : 0)) return Place();
     const auto distance = [&](std::size_t at) { return std::max(at, near_) - std::min(at, near_); };
-    if (twins == 0) return Place(std::ranges::min(equal, {}, distance));
-    return unclear(splice_.path);
+    return std::ranges::min(equal, {}, distance);
   }
 
   const Change& splice_;
@@ -206,18 +183,17 @@ class RemovalSearch {
   const Value* twins_;
   /// Which elements of the list were found so far.
   std::vector<bool> is_taken_;
-  bool has_old_size_;
   /// Where the next element is if the list has not changed.
   std::size_t near_;
 };
 
 }  // namespace
 
-std::optional<crdt::ID> note_removed(std::span<Change> splices, crdt::Array list) {
+void note_removed(std::span<Change> splices, crdt::Array list) {
   const auto removes = [](const Change& splice) { return !splice.removed.items().empty(); };
-  if (std::ranges::none_of(splices, removes)) return std::nullopt;
+  if (std::ranges::none_of(splices, removes)) return;
   const std::vector<crdt::ID> ids = content::element_ids(list.type());
-  if (ids.size() != list.size()) return std::nullopt;  // A list with text, as Yjs 14 makes them.
+  if (ids.size() != list.size()) return;  // A list with text, as Yjs 14 makes them.
   // How often the list still has each value. Removing records with keys does not need it.
   std::unordered_map<std::string, std::size_t> counts;
   const auto twins_of = [&](const Value& removed) -> std::size_t {
@@ -227,56 +203,22 @@ std::optional<crdt::ID> note_removed(std::span<Change> splices, crdt::Array list
     std::size_t& count = counts[identity_of(removed)];
     return count > 0 ? --count : 0;
   };
-  std::optional<crdt::ID> first_twin;
   std::size_t size = ids.size();
   for (Change& splice : splices) {
     const auto own =
         std::span(ids).subspan(splice.index + ids.size() - size, splice.removed.items().size());
     Value::Array twins;
-    for (std::size_t i = 0; i < own.size(); ++i)
-      if (twins.emplace_back(twins_of(splice.removed[i])) != 0 && !first_twin) first_twin = own[i];
+    for (const Value& removed : splice.removed.items()) twins.emplace_back(twins_of(removed));
     if (removes(splice)) set_context(splice, kIds, flattened(own));
     if (removes(splice) && ids.size() <= content::tuning::kTupleSizeMax &&
         content::is_tuple(splice.removed))
       set_context(splice, kSeen, flattened(ids));
-    if (std::ranges::any_of(twins, [](const Value& count) { return count != 0; })) {
+    if (std::ranges::any_of(twins, [](const Value& count) { return count != 0; }))
       set_context(splice, kTwins, std::move(twins));
-      set_context(splice, kSizeAtSplice, size);
-    }
     if (!std::ranges::all_of(splice.removed.items(), &Value::is_object))
       set_context(splice, kListSize, ids.size());
     size = size + splice.inserted.items().size() - splice.removed.items().size();
   }
-  return first_twin;
-}
-
-void note_layout(Change& first, crdt::Array list, std::size_t depth, crdt::ID twin) {
-  const Value* const inner = first.context.find(kLayouts);
-  Value::Array layouts = inner != nullptr ? inner->items() : Value::Array();
-  layouts.push_back(Value::object({{"up", first.path.size() - depth},
-                                   {"client", twin.client},
-                                   {"clock", twin.clock},
-                                   {"hash", layout_of(list)}}));
-  set_context(first, kLayouts, std::move(layouts));
-}
-
-Result<void> check_layouts(const Change& change, const content::Tree& tree) try {
-  const Value* const layouts = change.context.find(kLayouts);
-  if (layouts == nullptr) return {};
-  for (const Value& layout : layouts->items()) {
-    // A record on the path may have moved, so this counts from its end.
-    Path path = change.path;
-    path.resize(path.size() - std::min(path.size(), layout["up"].as<std::size_t>()));
-    const content::Found found = tree.find(path);
-    crdt::SharedType* const list = found.found() ? found.type(crdt::TypeKind::kArray) : nullptr;
-    if (list == nullptr || is_in_position(change, found.element) ||
-        knows(*list, {layout["client"].as<crdt::ClientId>(), layout["clock"].as<crdt::Clock>()}))
-      continue;
-    if (layout["hash"] != layout_of(crdt::Array(*list))) return unclear(path);
-  }
-  return {};
-} catch (const Error& error) {  // The notes come from a data file.
-  return error;
 }
 
 Result<void> check_removed_strictly(const Change& change, const content::Tree& tree) try {
@@ -304,7 +246,7 @@ Result<void> check_own(crdt::SharedType& list, std::size_t index) {
 }
 
 void copy_removal_notes(const Change& from, Change& to) {
-  for (const char* const name : {kListSize, kIds, kTwins, kSeen, kLayouts})
+  for (const char* const name : {kListSize, kIds, kTwins, kSeen})
     if (const Value* const note = from.context.find(name)) set_context(to, name, *note);
 }
 

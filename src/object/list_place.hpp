@@ -15,14 +15,7 @@ namespace syncline::object {
 
 /// Notes in Change::context what tells each removed element from an equal one. `splices` are all
 /// those of one edit of `list`, in order, and `list` is as it was before the edit.
-/// Returns the ID of the first removed element that has an equal one.
-std::optional<crdt::ID> note_removed(std::span<Change> splices, crdt::Array list);
-/// Notes how `list`, whose path has `depth` steps, was before an edit that changes its element
-/// `twin`, which has an equal one. `first` is the edit's first change in the list.
-void note_layout(Change& first, crdt::Array list, std::size_t depth, crdt::ID twin);
-/// Without its ID, only the index tells an element from an equal one. So this fails with
-/// `ambiguous_key` if a list on the path of `change` lacks the noted ID, and is not as it was.
-Result<void> check_layouts(const Change& change, const content::Tree& tree);
+void note_removed(std::span<Change> splices, crdt::Array list);
 /// For `strict_resume`: fails with `ambiguous_key` if `change` would remove an element without a
 /// key that is neither the noted one nor this document's own, or if it replaces one that is gone.
 Result<void> check_removed_strictly(const Change& change, const content::Tree& tree);
@@ -41,7 +34,7 @@ std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Arra
                                     std::size_t index);
 
 /// Returns the ascending indexes of the elements that `splice` removes, without those that were
-/// changed or removed. Fails with `ambiguous_key` if only a guess could tell them from equal ones.
+/// changed or removed. Where an ID does not decide, it takes the nearest equal element.
 Result<std::vector<std::size_t>> find_removed(const Change& splice, const crdt::Element& list);
 
 }  // namespace syncline::object

@@ -206,8 +206,6 @@ Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& re
   if (records.options().is_other_object) {
     SYNCLINE_TRY(check_string(moved, tree));
     SYNCLINE_TRY(check_removed(moved, tree));
-  } else {
-    SYNCLINE_TRY(check_layouts(moved, tree));
   }
   if (records.options().is_strict) SYNCLINE_TRY(check_removed_strictly(moved, tree));
   if (const Value* const typed = change.context.find("content");

@@ -64,11 +64,7 @@ std::optional<std::size_t> find_by_outline(crdt::SharedType& list, const Value& 
     return std::nullopt;
   const crdt::Array elements(list);
   const Value& was = mark["outline"];
-  // Only its index tells it from another element with that outline.
-  const Value* const size = mark.find("list_size");
-  if (size != nullptr && *size != Value(elements.size())) return std::nullopt;
   if (recorded < elements.size() && outline_of(elements.get(recorded)) == was) return recorded;
-  if (size != nullptr) return std::nullopt;
   std::vector<Value> outlines;
   for (const crdt::Element& element : elements.elements()) outlines.push_back(outline_of(element));
   const content::Pairing pairing =

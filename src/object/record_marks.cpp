@@ -23,14 +23,12 @@ void prepend_mark(Change& change, const Value& mark) {
 }  // namespace
 
 void RecordMarker::mark(std::span<Change> changes, crdt::SharedType& record, std::size_t depth,
-                        bool is_gone, std::optional<std::size_t> list_size) {
+                        bool is_gone) {
   const bool is_element = record.parent()->kind() == crdt::TypeKind::kArray;
   if (changes.empty() || (!is_element && !is_gone)) return;
   Value mark = mark_at(record.id(), depth);
   if (is_element) mark.set("outline", outline_of(&record));
   if (is_element && key_member_of(&record)) identify(mark, &record, record.parent());
-  if (is_element && mark.find("identity") == nullptr && has_alike(record))
-    mark.set("list_size", list_size.value_or(crdt::Array(*record.parent()).size()));
   if (is_gone) mark.set("gone", true);
   for (Change& change : changes.subspan(1)) prepend_mark(change, mark);
   // An element without a key may only have moved, so putting it back could double it.
@@ -72,14 +70,6 @@ void RecordMarker::identify(Value& mark, const crdt::Element& element,
   mark.set("others", namesakes.size() - 1);
 }
 
-bool RecordMarker::has_alike(crdt::SharedType& element) {
-  auto& counts = outlines_[element.parent()];
-  if (counts.empty())
-    for (const crdt::Element& each : crdt::Array(*element.parent()).elements())
-      ++counts[identity_of(outline_of(each))];
-  return counts[identity_of(outline_of(&element))] > 1;
-}
-
 void RecordMarker::add_content(Value& mark, crdt::SharedType& record) {
   const ElementIndex inner(record);
   Value::Array holds;
@@ -95,10 +85,6 @@ std::span<const Value> marks_of(const Change& change) {
   const Value* const marks = change.context.find(kRecords);
   return marks != nullptr && marks->is_array() ? std::span(marks->items())
                                                : std::span<const Value>();
-}
-
-bool is_in_alike_record(const Change& change) {
-  return !marks_of(change).empty() && marks_of(change).front().find("list_size") != nullptr;
 }
 
 Value outline_of(const crdt::Element& element) {

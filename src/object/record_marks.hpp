@@ -4,7 +4,6 @@
 //   depth             the length of the record's path
 //   client, clock     its ID
 //   outline           of a list element: outline_of() it
-//   list_size         if it has no key and another element has that outline: their list's length
 //   key               the value of its key member
 //   identity, names   as in element_index.hpp, unless its list has that identity twice
 //   others            how many elements of other lists have that identity
@@ -13,11 +12,7 @@
 //   holds             with those: the identities of the records in it that were unique
 #pragma once
 
-#include <map>
-#include <optional>
 #include <span>
-#include <string>
-#include <unordered_map>
 
 #include "content/tree.hpp"
 #include "object/element_index.hpp"
@@ -30,9 +25,8 @@ class RecordMarker {
   explicit RecordMarker(crdt::SharedType& root) : root_(root) {}
 
   /// Marks `changes` as being inside `record`, whose path has `depth` steps. Call it for inner
-  /// records first. `list_size` is the length of its list when `changes` are made, if that differs.
-  void mark(std::span<Change> changes, crdt::SharedType& record, std::size_t depth, bool is_gone,
-            std::optional<std::size_t> list_size = {});
+  /// records first.
+  void mark(std::span<Change> changes, crdt::SharedType& record, std::size_t depth, bool is_gone);
   /// Marks the `changes` in a removed list or text that is a map's member, except those in a record
   /// that has such a mark itself. RecordFinder does not put the member back for them.
   static void mark_removed_member(std::span<Change> changes, const crdt::SharedType& member,
@@ -44,19 +38,14 @@ class RecordMarker {
 
  private:
   void identify(Value& mark, const crdt::Element& element, const crdt::SharedType* list);
-  bool has_alike(crdt::SharedType& element);
   void add_content(Value& mark, crdt::SharedType& record);
 
   crdt::SharedType& root_;
   std::optional<ElementIndex> index_;
-  /// How many elements of each list have each outline.
-  std::map<const crdt::SharedType*, std::unordered_map<std::string, std::size_t>> outlines_;
 };
 
 /// Returns the marks of a change, outermost first.
 std::span<const Value> marks_of(const Change& change);
-/// Whether the outermost record that is marked so far has no key, and another has its outline.
-bool is_in_alike_record(const Change& change);
 /// Returns what recognises an element without a key: a map's scalars and texts, or else its JSON.
 Value outline_of(const crdt::Element& element);
 /// Returns what makes a new value take the kinds of a `typed` form, and not those of its siblings.

@@ -9,7 +9,7 @@
 //   recreate  the owner deletes the object and creates it again before `theirs`
 //   later     the owner's edits between the report and resuming
 //   compact   the owner compacts the object after `later`
-//   error     the reason with which resuming fails, or a list of those that it may give
+//   error     the reason with which resuming fails
 //   deny      a path that the writer may not write until it resumes
 //   forbid    a path that the writer may not write when it resumes; the hub rejects one edit for that
 //   redo      the writer undoes and redoes each of `ours`
@@ -141,18 +141,21 @@ export const CASES = {
   "a denied edit removes what a compaction has left of two": {
     ours: [REMOVE, REMOVE], whole: true, theirs: [], later: [REMOVE], compact: true, deny: "/todo", then: [REMOVE],
   },
-  "a write does not go to an equal record after a compaction": {
-    ours: [["set", "/points/2/y", 1]], theirs: [], later: [["remove", "/points/2"]], compact: true, deny: "/points", error: ["not_found", "ambiguous_key"],
+  "a write meets an equal record after a compaction": {
+    ours: [["set", "/points/2/y", 1]], theirs: [], later: [["remove", "/points/2"]], compact: true, deny: "/points", then: [["set", "/points/0/y", 1]], strict: UNCLEAR,
+  },
+  "a write in one of equal records outlasts an append and a compaction": {
+    ours: [["set", "/points/2/y", 1]], theirs: [], later: [["push", "/points", { x: 9 }]], compact: true, deny: "/points", then: [["set", "/points/2/y", 1]], strict: UNCLEAR,
   },
   "a write does not go to an equal record that has taken its index": {
     ours: [["set", "/points/0/y", 1]], theirs: [], later: [["remove", "/points/0"], ["remove", "/points/0"], ["push", "/points", { x: 8 }], ["push", "/points", { x: 9 }]],
-    compact: true, deny: "/points", error: "ambiguous_key",
+    compact: true, deny: "/points", then: [["set", "/points/0/y", 1]], strict: UNCLEAR,
   },
   "writes in equal records build on each other after a compaction": {
     strict: UNCLEAR,
     ours: [0, 1, 2].map((index) => ["set", `/points/${index}/y`, 1]), theirs: [], compact: true, deny: "/points", then: [0, 1, 2].map((index) => ["set", `/points/${index}/y`, 1]),
   },
-  "an overtaken write does not go to an equal record": { ours: [["set", "/points/2/y", 1]], theirs: [["remove", "/points/2"]], error: ["not_found", "ambiguous_key"] },
+  "an overtaken write does not go to an equal record": { ours: [["set", "/points/2/y", 1]], theirs: [["remove", "/points/2"]], needsIds: true, error: "not_found" },
   "a write finds one of equal records in an unshifted list": {
     strict: UNCLEAR,
     ours: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]], theirs: [], compact: true, deny: "/points", then: [["push", "/points", { x: 9 }], ["set", "/points/2/y", 1]],
@@ -226,15 +229,16 @@ for (const [name, [twin, other, fresh]] of Object.entries(TWINS)) {
     "a removal of a changed one leaves the equal one": { ours: [remove(2)], later: [overwrite] },
     "a removal finds its own after the equal one has gone": { ours: [remove(2)], later: [remove(0)], then: [remove(1)] },
     "one edit removes what is left of two": { ours: [remove(1), remove(1)], whole: true, later: [remove(2)], then: [remove(1)] },
-    "a removal fails if a compaction has hidden which one is gone": { ours: [remove(2)], later: [remove(2)], compact: true, error: "ambiguous_key" },
-    "a removal fails if a compaction has hidden a shift": { ours: [remove(2)], later: [["push", list, twin], ["push", list, twin], push, remove(0), remove(0)], compact: true, error: "ambiguous_key" },
-    "a removal fails if a compaction has hidden that the equal one has taken its index": {
-      ours: [remove(0)], later: [remove(0), remove(0), push, push], compact: true, error: "ambiguous_key",
+    "a compaction has hidden which one is gone": { ours: [remove(2)], later: [remove(2)], compact: true, then: [remove(0)], strict: UNCLEAR },
+    "a compaction has hidden a shift": { ours: [remove(2)], later: [["push", list, twin], ["push", list, twin], push, remove(0), remove(0)], compact: true, then: [remove(2)], strict: UNCLEAR },
+    "a compaction has hidden that the equal one has taken its index": {
+      ours: [remove(0)], later: [remove(0), remove(0), push, push], compact: true, then: [remove(0)], strict: UNCLEAR,
     },
     "two removals outlast a compaction": { ours: [remove(0), remove(1)], compact: true, then: [remove(0), remove(1)], strict: UNCLEAR },
     "a removal outlasts a compaction": { ours: [remove(2)], compact: true, then: [remove(2)], strict: UNCLEAR },
     "a removal finds its own behind an equal one at its index": { ours: [remove(2)], later: [["push", list, twin], remove(0), remove(0)], then: [remove(0)] },
-    "a removal fails after a move beside the equal one": { ours: [remove(2)], later: [["move", `${list}/2`, name]], error: "ambiguous_key" },
+    "a removal follows a move beside the equal one": { ours: [remove(2)], later: [["move", `${list}/2`, name]], then: [remove(3)], strict: UNCLEAR },
+    "a removal outlasts an append and a compaction": { ours: [remove(2)], later: [push], compact: true, then: [remove(2)], strict: UNCLEAR },
     "two removals take both": { ours: [remove(2), remove(0)], then: [remove(2), remove(0)] },
     "a removal takes its author's own insertion": { ours: [["push", list, twin], remove(4)] },
   };

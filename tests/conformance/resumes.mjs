@@ -117,8 +117,7 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
   if (deny) await owner.setAccess(url, "open");
   if (forbid) await owner.setAccess(url, { version: 2, ...denying("hyperty://example.org/writer", "write", forbid) });
   const outcome = await call("resume");
-  const reason = Array.isArray(error) ? (error.find((each) => each === outcome.errors[0]) ?? error[0]) : error;
-  assert.deepEqual(outcome, { errors: reason ? [reason] : [], kept: error || forbid ? 1 : 0 });
+  assert.deepEqual(outcome, { errors: error ? [error] : [], kept: error || forbid ? 1 : 0 });
   await owner.ping();
   for (const operation of [...rival, ...theirs, ...later, ...then]) makeEdit(expected, [operation]);
   assert.deepEqual(exactly(object.data), exactly(expected.data));

@@ -12,7 +12,7 @@ import type { Type } from "../../document/version.js";
 import { WriteLog } from "../../writing/write_log.js";
 import { isKeyed } from "./keyed_records.js";
 import type { Bound, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
-import { checkLayout, removalSearch } from "./removed_elements.js";
+import { removalSearch } from "./removed_elements.js";
 import { ambiguous, CANNOT, Target, textChanged, unclear } from "./target.js";
 
 /** The new IDs of both halves of each move. */
@@ -32,7 +32,6 @@ export function applyPatch(patch: Patch, doc: Y.Doc, isStrict: boolean): void {
   const visit = (node: PatchNode, parent?: Target): void => {
     const target = new Target(doc, node, isStrict, parent);
     if (node.isWithdrawn && target.isMissing) return;
-    if (node.layout && !target.isMissing) checkLayout(node, target.require(), target.pointer);
     for (const edit of node.members ?? []) editMember(edit, target);
     const hashes = new Map<unknown, string>();
     for (const splice of node.splices ?? []) editList(splice, target, halves, hashes);

@@ -30,8 +30,6 @@ export interface PatchNode {
   id?: StoredId;
   lookup?: Lookup | undefined;
   outline?: string;
-  /** If another element has that outline: the length of their list, after its splices. */
-  listSize?: number;
   /** It was moved or removed before the edit reached the hub. */
   isGone?: boolean;
   /** The edit's author has since removed it, or moved it with its changes. If it is missing, those are left out. */
@@ -40,9 +38,6 @@ export interface PatchNode {
   restore?: { content: unknown; holds: string[] };
   /** Of a text or XML inside a record: the hash of its content without the edit. */
   base?: string;
-
-  /** Of a list in which the edit changes one of several equal elements: that one's ID, and the hash of all identities without the edit. */
-  layout?: [twin: StoredId, hash: string];
 
   members?: MemberEdit[];
   splices?: Splice[];
@@ -69,8 +64,6 @@ export interface Splice {
   bound?: Bound;
   /** The list's length after the edit. */
   size?: number;
-  /** Its length just before this splice. */
-  oldSize?: number;
   /** In a short list: the IDs of all its elements after the edit, as by `idKey`. */
   seen?: string[] | undefined;
   removed: Removed[];

@@ -35,8 +35,6 @@ export interface Surroundings {
   indexOf(root: Type): ElementIndex;
   /** Those of them that have the identity of `value` in `version`. */
   namesakes(root: Type, value: unknown, version: Version): Element[];
-  /** Whether another element of the list of `element` had `outline` before the first edit. */
-  hasAlike(element: Type, outline: string): boolean;
   /** The queued moves, by the IDs of their copies. */
   moves: Map<string, Move>;
   /** The identities of the elements that were counted so far. Reading them for each edit would cost a load each. */
@@ -53,8 +51,6 @@ export function surroundingsOf(
   const indexOf = (root: Type): ElementIndex =>
     indexes.get(root) ?? indexes.set(root, new ElementIndex(root, first)).get(root)!;
   let searches = 0;
-  /** For each list: the only element with an outline, or null if there are several. */
-  const outlines = new Map<Type, Map<string, Type | null>>();
   return {
     isWithdrawn,
     first,
@@ -66,19 +62,6 @@ export function surroundingsOf(
       return key
         ? recordsWithKey(root, first, key)
         : indexOf(root).find(identityOf(value, version));
-    },
-    hasAlike(element, outline) {
-      const list = element.parent!;
-      let owners = outlines.get(list);
-      if (!owners) {
-        outlines.set(list, (owners = new Map()));
-        for (const { value } of first.elements(list)) {
-          if (!(value instanceof Y.AbstractType)) continue;
-          const own = first.outline(value);
-          owners.set(own, owners.has(own) ? null : value);
-        }
-      }
-      return owners.has(outline) && owners.get(outline) !== element;
     },
     moves: new Map(moves.map((move) => [idKey(move.to), move])),
   };
@@ -97,7 +80,6 @@ export class PatchBuilder {
   private readonly roots: PatchNode[] = [];
   private readonly nodes = new Map<Type, PatchNode>();
   private readonly places = new Map<Type, Set<string | null>>();
-  private readonly sizes = new Map<Type, number>();
   /** The removed elements, by their IDs, and the moves that made the inserted ones. */
   private readonly removed = new Map<string, Removed>();
   private readonly moves: Move[] = [];
@@ -198,10 +180,6 @@ export class PatchBuilder {
       node.id = stored(id);
       node.lookup = keyMemberOf(type, before) && this.lookupOf(type, type.parent!);
       if (!node.lookup) node.outline = before.outline(type);
-      if (node.outline && this.surroundings.hasAlike(type, node.outline)) {
-        node.listSize = this.sizeOf(type.parent!);
-        this.noteLayout(type.parent!, id);
-      }
     }
     if (this.isGone(type)) node.isGone = true;
     else if (this.surroundings.isWithdrawn(item)) node.isWithdrawn = true;
@@ -222,23 +200,6 @@ export class PatchBuilder {
   private textOf(value: unknown): string {
     const { texts } = this.surroundings;
     return texts.get(value) ?? texts.set(value, identityOf(value, this.before)).get(value)!;
-  }
-
-  private noteLayout(list: Type, twin: Y.ID): void {
-    this.nodeOf(list).layout ??= [
-      stored(twin),
-      hashOf(
-        this.before
-          .elements(list)
-          .map(({ value }) => this.textOf(value))
-          .join(),
-      ),
-    ];
-  }
-
-  private sizeOf(list: Type): number {
-    const { sizes, after } = this;
-    return sizes.get(list) ?? sizes.set(list, after.elements(list).length).get(list)!;
   }
 
   private indexOf(element: Type): number {
@@ -349,7 +310,6 @@ export class PatchBuilder {
           open.bound = boundOf(item);
         } else {
           const twins = twinsOf(value);
-          if (twins > 0) this.noteLayout(list, id);
           open.removed.push({ hash: hashOf(this.before.json(value)), id: stored(id), twins });
           this.removed.set(idKey(id), open.removed.at(-1)!);
         }
@@ -359,11 +319,7 @@ export class PatchBuilder {
       index <= TUPLE_MAX && splices.some(({ removed }) => removed.length > 0)
         ? this.after.elements(list).map(({ id }) => idKey(id))
         : undefined;
-    let oldSize = index;
-    for (const splice of [...splices].reverse()) {
-      oldSize += splice.removed.length - splice.inserted.length;
-      Object.assign(splice, { size: index, oldSize, seen });
-    }
+    for (const splice of splices) Object.assign(splice, { size: index, seen });
     return splices;
   }
 

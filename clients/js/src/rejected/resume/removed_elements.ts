@@ -2,13 +2,13 @@
 // src/object/list_place.cpp has the same rules.
 import * as Y from "yjs";
 import { isTuple, TUPLE_MAX } from "../../document/content.js";
-import { identityOf, keyMemberOf } from "../../document/element_index.js";
+import { keyMemberOf } from "../../document/element_index.js";
 import { idKey } from "../../document/insertions.js";
 import { Paths } from "../../document/paths.js";
 import { itemAt } from "../../document/updates.js";
 import { CURRENT, hashOf } from "../../document/version.js";
 import type { Type } from "../../document/version.js";
-import type { PatchNode, Removed, Splice } from "./patch.js";
+import type { Removed, Splice } from "./patch.js";
 import { unclear } from "./target.js";
 
 /** Up to this distance, a search reads single elements. Beyond it, one copy of the list is cheaper. */
@@ -16,13 +16,13 @@ const NEARBY_MAX = 64;
 
 /**
  * Returns a search for the elements of `splice`. The caller deletes each one that is found before it looks for the next.
- * The search returns an index, or -1 for an element that was changed or removed. It throws 409 if only a guess could
- * tell the element from an equal one. The splices of one list share the cache `hashes`.
- * With `isStrict`, it also throws if it finds another client's element without a key by anything but its ID.
+ * The search returns an index, or -1 for an element that was changed or removed. Where its ID does not decide, it takes
+ * the nearest equal element. The splices of one list share the cache `hashes`.
+ * With `isStrict`, it throws 409 if it finds another client's element without a key by anything but its ID.
  */
 export function removalSearch(
   list: Y.Array<unknown>,
-  { index, size, oldSize, seen, removed, inserted }: Splice,
+  { index, size, seen, removed, inserted }: Splice,
   pointer: string,
   hashes: Map<unknown, string>,
   isStrict: boolean,
@@ -61,24 +61,9 @@ export function removalSearch(
     if (missing >= 0 && (size ?? length) === length) return guess(near);
     const found = nearest(list, near, matches);
     if (found === undefined) return guess(missing);
-    if (!twins || (!isKnown && found === near && length === oldSize)) return guess(found);
-    if (isKnown && list.toArray().filter(matches).length <= twins) return guess(missing);
-    throw unclear(pointer);
+    const isGone = isKnown && twins && list.toArray().filter(matches).length <= twins;
+    return guess(isGone ? missing : found);
   };
-}
-
-/** Without its ID, only the index tells an element from an equal one. So the list must be as it was, or else this throws 409. */
-export function checkLayout({ layout, splices }: PatchNode, list: Type, pointer: string): void {
-  if (!layout || itemAt(list.doc!, Y.createID(...layout[0]))?.parent === list) return;
-  const values = CURRENT.elements(list).map(({ value }) => value);
-  // The numbers of a position are overwritten, whatever they are now.
-  if (
-    isTuple(values) &&
-    splices?.every(({ removed, inserted }) => removed.length === inserted.length)
-  )
-    return;
-  if (hashOf(values.map((value) => identityOf(value, CURRENT)).join()) !== layout[1])
-    throw unclear(pointer);
 }
 
 /** Whether this document has inserted the element at `index`. */

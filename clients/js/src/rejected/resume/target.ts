@@ -124,7 +124,7 @@ export class Target {
   }
 
   private findInList(list: Type | null, index: number): unknown {
-    const { id, lookup, outline, listSize } = this.node;
+    const { id, lookup, outline } = this.node;
     const item = itemAt(this.doc, Y.createID(...id!));
     if (item?.parent === list && !item.deleted) return valueOf(item);
     if (lookup) return this.parent!.findElement(lookup)?.value;
@@ -134,8 +134,6 @@ export class Target {
       value instanceof Y.AbstractType && CURRENT.outline(value) === outline;
     const values = (): unknown[] => CURRENT.elements(list).map(({ value }) => value);
     const there = list instanceof Y.Array ? list.get(index) : values()[index];
-    // Only its index tells it from another element with that outline.
-    if (listSize && (listSize !== list._length || !isAlike(there))) return undefined;
     const alike = isAlike(there) ? [there] : values().filter(isAlike);
     if (alike.length !== 1) return undefined;
     if (this.isStrict && (alike[0] as Type)._item!.id.client !== this.doc.clientID)
