@@ -22,6 +22,9 @@ echo "check: layers"
 cmake -P tests/tidy/check_layers.cmake
 (cd clients/js && ../../node_modules/.bin/depcruise --config layers.config.js src)
 
+echo "check: each changed source compiles alone"
+tools/compile_alone.sh
+
 echo "check: the code for Windows and macOS"
 tools/ports/check.sh
 

@@ -12,6 +12,7 @@
 #include "crdt/redo.hpp"
 #include "crdt/update.hpp"
 #include "object/client_id.hpp"
+#include "object/conflicts.hpp"
 #include "object/reapply.hpp"
 #include "object/record_marks.hpp"
 #include "sync/replica.hpp"
