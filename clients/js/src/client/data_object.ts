@@ -21,9 +21,12 @@ import { openTransaction, unfinishedTransactions } from "../document/transaction
 import { Draft } from "../writing/draft.js";
 import { LocalUpdates } from "../writing/local_updates.js";
 import { isUndoManager, restoredBy } from "../writing/restorations.js";
+import { Rollback } from "../writing/rollback.js";
 import { WITHOUT_UNDO } from "../writing/without_undo.js";
 import { WriteLog } from "../writing/write_log.js";
 import { Swaps } from "../view/assign/swaps.js";
+import { nodeOf } from "../view/node.js";
+import { Observer } from "../view/observe/delivery.js";
 import { ViewTree } from "../view/tree.js";
 import type { DataObjectEvents } from "../rejected/events.js";
 import type { RejectedEdit } from "../rejected/rejected.js";
@@ -117,7 +120,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
         mayLackPartOf: (map, key) => this.replica.rights.mayLackPartOf(map, key, this.replica.selection.held),
       }),
       typedForms: this.wire.typedForms,
-      strictLists: this.wire.strictLists,
+      strictLists: this.wire.settings.strictLists,
       hasHub: !isPeerUrl(this.url),
       reporting: () => this.reporting,
       requireWriter: () => this.requireWriter(),
@@ -204,7 +207,8 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
    * Makes the writes of `body`, through `data` or `value`, as one edit: one message, one `changed`,
    * and accepted or rejected as a whole. Throws 403 if the rules are known to forbid any
    * of them. Then none is made, and the shared types that `body` inserted are empty. The same holds
-   * if the SynclineError of an invalid write ends `body`. Other exceptions keep the earlier writes.
+   * if the SynclineError of an invalid write ends `body`. Under edition 1 it holds for any exception, also for one
+   * that leaves a nested call; without an edition, other exceptions keep the earlier writes.
    */
   transact<R>(body: (data: Y.Map<any>) => R, options?: TransactOptions): R {
     this.requireWriter();
@@ -215,18 +219,20 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.updates.seal();
     // Inside another transaction or its observers, the hub receives more at once than `body` writes.
     const alone = unfinishedTransactions(this.document).length === 0;
-    return this.document.transact((transaction) => {
+    const { rollsBack } = this.wire.settings;
+    const attempt = (transaction: Y.Transaction): R => {
       let result: R;
       try {
         result = body(this.data);
       } catch (error) {
-        if (alone && transaction.local && error instanceof SynclineError) this.takeBack(transaction);
+        if (!rollsBack && alone && transaction.local && error instanceof SynclineError) this.takeBack(transaction);
         throw error;
       }
       this.tree?.settle();
       if (alone && transaction.local) this.check(transaction);
       return result;
-    }, origin);
+    };
+    return this.document.transact(rollsBack ? (transaction) => this.rollBackIfThrown(transaction, outer !== null, alone, attempt) : attempt, origin);
   }
 
   /**
@@ -360,8 +366,20 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   private check(transaction: Y.Transaction, mayThrow?: (draft: Draft) => boolean): void {
     const denial = !this.replica.rebuilding && this.replica.rights.veto(transaction, mayThrow);
     if (!denial) return;
-    this.tree?.takenBack(transaction);
+    this.tree?.takenBack();
     throw denial;
+  }
+
+  private rollBackIfThrown<R>(transaction: Y.Transaction, isPart: boolean, alone: boolean, attempt: (transaction: Y.Transaction) => R): R {
+    const start = Observer.enqueued;
+    return Rollback.run(transaction, isPart, () => attempt(transaction), (takeBack) => {
+      const { tree } = this;
+      tree?.settle();
+      takeBack();
+      tree?.takenBack();
+      // Otherwise some of the records may be those of writes that stay.
+      if (tree && alone) Observer.retract(start, ({ object }) => nodeOf(object)?.tree === tree);
+    });
   }
 
   private takeBack(transaction: Y.Transaction): void {
@@ -369,7 +387,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     const draft = new Draft(transaction);
     if (!draft.reversible) return;
     draft.takeBack();
-    this.tree?.takenBack(transaction);
+    this.tree?.takenBack();
   }
 
   private received(message: Message): void {

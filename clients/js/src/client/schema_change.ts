@@ -41,7 +41,7 @@ export async function changeSchema(
   if (typeof dryRun !== "boolean") throw invalidOption("dryRun", "true or false");
   if (!Array.isArray(operations)) throw invalidOption("operations", "an array");
   const ops = operations.map(checked).map(complete);
-  if (wire.strictLists) checkStrictLists(ops);
+  if (wire.settings.strictLists) checkStrictLists(ops);
   // The writes of this turn were made for the old schema.
   object?.seal();
   const feature = "schema changes";

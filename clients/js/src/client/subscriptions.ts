@@ -89,7 +89,11 @@ export class Subscriptions {
   async flush(): Promise<void> {
     const stored = this.store && this.flushStored(this.store);
     stored?.catch(() => {});
-    await Promise.all(this.objects.map((object) => object.flush()));
+    const flush = (object: DataObject): Promise<void> =>
+      object.flush().catch((error: SynclineError) => {
+        if (!object.ended || !object.replica.rejectsEditsAt(error)) throw error;
+      });
+    await Promise.all(this.objects.map(flush));
     await stored;
   }
 

@@ -41,6 +41,7 @@ import { isConditional, mayWrite, sendEdit } from "../replica/edit.js";
 import type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from "../replica/edit.js";
 import type { Wire } from "../replica/wire.js";
 import type { Content, DataObject } from "./data_object.js";
+import { settingsOf } from "./edition.js";
 import { uploadAll } from "./final_upload.js";
 import { LiveLists } from "./live_list.js";
 import type { LiveList, WatchListOptions } from "./live_list.js";
@@ -51,6 +52,8 @@ import type { Shown } from "./subscription.js";
 import { Subscriptions } from "./subscriptions.js";
 
 export interface SyncerOptions {
+  /** Pass 1 in new programs: the `strict` options are then on, and an exception undoes its transaction. docs/reference/editions.md has the list. */
+  edition?: number;
   /** This client's identity, `hyperty://DOMAIN/NAME`. It may be left out if the token names it. */
   identity?: string;
   /** The hub: `ws://HOST:PORT`, or the whole URL of its `/sync` endpoint. */
@@ -170,7 +173,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   constructor(options: SyncerOptions) {
     super();
     const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, appVersion = 0, ...others } = options ?? {};
-    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], strictLists = false, strictDefaults = false, strictResume = false, ...rest } = others;
+    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], edition = 0, strictLists, strictDefaults, strictResume, ...rest } = others;
+    const settings = settingsOf(edition, { strictLists, strictDefaults, strictResume });
     refuseUnknown(rest);
     if (!Array.isArray(formerUrls)) throw invalidOption("formerUrls", "an array of hub URLs");
     checkInteger("appVersion", appVersion);
@@ -192,7 +196,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
     const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
     this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
-    this.wire = this.makeWire(trace, { typedForms, strictLists, strictDefaults, strictResume });
+    this.wire = this.makeWire(trace, { typedForms, settings });
     const session = { requests: this.requests, shown: this.shown, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
     this.store?.watch((records) => this.subscriptions.storageChanged(records));
@@ -292,7 +296,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     return this.wire.rejected.resume(edit, (patch) => {
       const object = this.subscriptions.get(edit.url)?.object;
       if (!object?.replica.lineage.confirmed && !object?.replica.lineage.creation) throw new SynclineError(404, "not_found", `${edit.url} is not open, so the edit cannot be reapplied`);
-      object.transact(() => applyPatch(patch, object.doc, this.wire.strictResume));
+      object.transact(() => applyPatch(patch, object.doc, this.wire.settings.strictResume));
     });
   }
 
@@ -500,7 +504,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   edit(url: string, ops: PlainEditOp[], options?: ReadOptions): Promise<EditResult & void>;
   edit<Void = unknown>(url: string, ops: EditOp[], options?: ReadOptions): EditPromise<ConditionalEditResult & Void>;
   async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult | ConditionalEditResult> {
-    const check = this.wire.strictLists ? checkStrictLists : undefined;
+    const check = this.wire.settings.strictLists ? checkStrictLists : undefined;
     const { results, warnings, seq } = await sendEdit(this.requests, url, placeOf(options), ops, this.wire.typedForms, check);
     for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);
     if (!isConditional(ops)) return { warnings };
@@ -518,7 +522,8 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /**
    * Resolves when the hub has acknowledged or rejected every edit of this user so far, including the stored ones of
-   * closed objects and other tabs. Rejects if an open copy ends, or if stored edits cannot be sent.
+   * closed objects and other tabs. Rejects if an open copy ends, or if stored edits cannot be sent. Under edition 1, a
+   * denial or deletion that turns an object's edits into rejected ones is no failure.
    */
   async flush(): Promise<void> {
     if (this.store) await this.resumed;
@@ -637,7 +642,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     });
   }
 
-  private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "strictLists" | "strictDefaults" | "strictResume">): Wire {
+  private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "settings">): Wire {
     const { link, requests } = this;
     const identity = (): string => this.identityNow;
     return {

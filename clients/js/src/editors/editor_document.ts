@@ -7,6 +7,7 @@ import { editorDocuments } from "../document/duplicates.js";
 import { Remote } from "../document/remote.js";
 import { isolateListeners } from "../document/transactions.js";
 import { deletionsFrom } from "../document/updates.js";
+import { Rollback } from "../writing/rollback.js";
 import { WriteLog } from "../writing/write_log.js";
 import type { DataObject } from "../client/data_object.js";
 import { carryKeptContent } from "../undo/kept_content.js";
@@ -55,6 +56,7 @@ export class EditorDocument {
     this.awareness = this.presence as unknown as Awareness;
     Y.applyUpdate(doc, Y.encodeStateAsUpdate(object.doc));
     this.connect();
+    Rollback.protect(object.doc, () => () => this.follow((id) => id, true));
     // By the time of the cleanup, Yjs has collected the deleted content.
     doc.on("afterTransaction", (transaction) => this.inspect(transaction));
     doc.on("afterTransactionCleanup", (transaction) => {

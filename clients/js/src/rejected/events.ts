@@ -16,10 +16,15 @@ export interface Refusal {
   doc: Y.Doc;
 }
 
+/** The value of the event `rejected`. */
+export type Rejection = Refusal;
+
 export type DataObjectEvents = {
   /** Something changed, here or elsewhere. */
   changed: Change[];
-  /** A local write was refused. After `rebuilt`, where the document had to be replaced. Without a listener, it is logged as a warning. */
+  /** A local write was rejected. After `rebuilt`, where the document had to be replaced. Without a listener, it is logged as a warning. */
+  rejected: Rejection;
+  /** The older name of `rejected`. */
   refused: Refusal;
   /** `doc`, `data` and `awareness` are new ones; those from before are dead. */
   rebuilt: Y.Doc;

@@ -122,7 +122,7 @@ export class Replica {
       () => this.recovery.history(),
       (writes) => reported.admit(writes, this.lineage.incarnation),
     );
-    const policy = { rules: this.rights.foresight, strictDefaults: wire.strictDefaults };
+    const policy = { rules: this.rights.foresight, strictDefaults: wire.settings.strictDefaults };
     this.recovery = new Recovery(this.outbox, policy, this.notices, (item, edit) =>
       this.sender.post(item, edit),
     );
@@ -256,8 +256,10 @@ export class Replica {
     this.channel.cancelRetry();
     // Any other denial may pass, so the stored copy outlives it.
     const isFinal = error.code === 410 || error.reason === "kicked";
-    if (isFinal || (!this.journal && (error.code === 403 || error.code === 404)))
+    const isRejection = this.rejectsEditsAt(error);
+    if (isFinal || isRejection || (!this.journal && (error.code === 403 || error.code === 404)))
       this.notices.add(error, [], this.recovery.abandon(this.doc));
+    if (isRejection) this.journal?.forgetEdits();
     if (isFinal) this.journal?.erase();
     else if (error.reason === "denied" && this.lineage.confirmed)
       this.journal?.described(
@@ -265,6 +267,12 @@ export class Replica {
         this.lineage.incarnation,
       );
     this.reportRefusals(({ edit }) => edit !== null);
+  }
+
+  /** Whether `rejectsDeniedEdits` applies to a copy that ends with `error`. An upgraded program continues with its edits. */
+  rejectsEditsAt({ code, reason }: SynclineError): boolean {
+    const isShutOut = code === 410 || (code === 403 && reason !== "upgrade_required");
+    return isShutOut && this.wire.settings.rejectsDeniedEdits;
   }
 
   /** Gives up an object that the hub will not create. `keep`: the program may have written to it. */
@@ -708,7 +716,9 @@ export class Replica {
   private reportRefusals(filter: (notice: Notice) => boolean = () => true): void {
     for (const notice of this.notices.take().filter(filter)) {
       this.trace("object", "hyperty", `refused: ${notice.error.reason}`);
-      if (!this.host.emit("refused", { ...notice, doc: this.doc })) this.notices.warn(notice);
+      const event = { ...notice, doc: this.doc };
+      const heard = [this.host.emit("rejected", event), this.host.emit("refused", event)];
+      if (!heard.includes(true)) this.notices.warn(notice);
     }
   }
 

@@ -7,14 +7,23 @@ import type { RightsQueries } from "../protocol/members.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
 import type { ConditionalEditResult } from "./edit.js";
 
-/** @shortKeys */
-export interface Wire {
-  /** Whether typed forms in assigned values name kinds. */
-  readonly typedForms: boolean;
+/** The behaviour that the syncer's edition and options select. */
+export interface Settings {
   /** Whether reordering a plain list throws. */
   readonly strictLists: boolean;
   readonly strictDefaults: boolean;
   readonly strictResume: boolean;
+  /** Whether any exception undoes its transaction. */
+  readonly rollsBack: boolean;
+  /** Whether the stored edits of an object that the user may no longer open become rejected edits. */
+  readonly rejectsDeniedEdits: boolean;
+}
+
+/** @shortKeys */
+export interface Wire {
+  /** Whether typed forms in assigned values name kinds. */
+  readonly typedForms: boolean;
+  readonly settings: Settings;
   readonly identity: string;
   readonly link: Pick<Connection, "state" | "messageBytesMax" | "privileged">;
   /** The receiver of each channel's messages. Replicas add and remove themselves. */

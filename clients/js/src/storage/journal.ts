@@ -258,6 +258,11 @@ export class Journal {
     for (const key of keys) if (this.edits.delete(key)) this.delete(key);
   }
 
+  /** Deletes the records of all queued edits. */
+  forgetEdits(): void {
+    this.forget([...this.edits.keys()]);
+  }
+
   /** Keeps what later edits of a stale tab may need: the edits whose creations a rebuild has merged or whose amounts it has rejected, and its crossings. */
   keepPast(merged: Queued[], crossings: Crossing[]): void {
     for (const item of merged.slice(-PAST_MAX))
@@ -321,7 +326,7 @@ export class Journal {
   /** Deletes the copy. Rejected edits, merged edits, crossings and reported units stay. */
   clear(): void {
     for (const key of [OBJECT, CREATION, LOST, REBUILT, MAPS]) this.delete(key);
-    this.forget([...this.edits.keys()]);
+    this.forgetEdits();
     this.base.clear();
   }
 

@@ -19,6 +19,7 @@ import {
 import type { Deletions, Units } from "../document/updates.js";
 import { isolate, replaceElement } from "../writing/list_edits.js";
 import { noteRestored } from "../writing/restorations.js";
+import { Rollback } from "../writing/rollback.js";
 import { isSharedRecord, spareSharedRecords } from "../writing/shared_records.js";
 import { WITHOUT_UNDO } from "../writing/without_undo.js";
 import { WriteLog } from "../writing/write_log.js";
@@ -139,6 +140,13 @@ export class SharedUndoManager extends Y.UndoManager {
   /** Yjs pops steps, inside its transaction, until one changes something. */
   private amending(state: "undoing" | "redoing", body: () => void): Step | null {
     const stack = state === "undoing" ? this.undoStack : this.redoStack;
+    Rollback.protect(this.doc, () => {
+      const saved = stack.map((step) => [step, { ...step }] as const);
+      return () => {
+        saved.forEach(([step, fields], at) => (stack[at] = Object.assign(step, fields)));
+        this.emit("stack-cleared", [{ undoStackCleared: false, redoStackCleared: false }]);
+      };
+    });
     stack.pop = () => {
       this.amend(stack.at(-1)!);
       return Array.prototype.pop.call(stack);

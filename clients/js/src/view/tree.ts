@@ -109,7 +109,7 @@ export class ViewTree {
   plan: Plan | null = null;
   /** Whether the changes that are being brought in are another client's. */
   remote = false;
-  /** Set from the first write of this view inside another transaction, until that ends. */
+  /** Set from the first time that this view shows a part of another open transaction, until that ends. */
   formerViews: FormerViews | null = null;
 
   /** The values that the current write inserts. */
@@ -318,13 +318,15 @@ export class ViewTree {
     )
       return;
     this.previewed = transactions[0]!;
+    if (open) this.formerViews ??= new FormerViews();
     for (const transaction of transactions) if (transaction !== this.own) this.refresh(transaction);
   }
 
   /** Shows the document as it is after the open transaction was taken back. */
-  takenBack(transaction: Y.Transaction): void {
-    if (transaction !== this.previewed) return;
+  takenBack(): void {
+    if (unfinishedTransactions(this.doc)[0] !== this.previewed) return;
     const { formerViews } = this;
+    this.caughtUp = null;
     this.reload(this.doc);
     formerViews?.restore(this.root);
   }

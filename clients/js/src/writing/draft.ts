@@ -2,6 +2,7 @@
 // ends Yjs has told nobody, and has neither merged nor collected anything
 // (docs/internals/decisions/0019-javascript-checks-whole-transactions.md).
 import * as Y from "yjs";
+import { idKey } from "../document/insertions.js";
 import { cutsCharacter } from "../document/sequences.js";
 import { clientsOf } from "../document/single_writes.js";
 import { WriteLog } from "./write_log.js";
@@ -14,7 +15,11 @@ export class Draft {
   /** Of what was there before. */
   readonly deleted = new Set<Y.Item>();
 
-  constructor(private readonly transaction: Y.Transaction) {
+  /** `clocks`: the state vector from which on its items count. */
+  constructor(
+    private readonly transaction: Y.Transaction,
+    private readonly clocks = transaction.beforeState,
+  ) {
     for (const [, structs, first] of this.grown()) {
       for (const struct of structs.slice(first)) if (struct instanceof Y.Item) this.made.add(struct);
     }
@@ -41,10 +46,12 @@ export class Draft {
       structs.length = first;
       if (first === 0) store.clients.delete(client);
     }
-    WriteLog.of(transaction.doc).marks.rolledBack();
-    WriteLog.of(transaction.doc).moves.rolledBack();
+    const { marks, moves, replacements } = WriteLog.of(transaction.doc);
+    marks.rolledBack();
+    moves.rolledBack();
     // These ids will be used again, so nothing may name them: no type that the caller still holds, nothing that was undone.
-    for (const { content } of this.made) {
+    for (const { id, content } of this.made) {
+      replacements?.delete(idKey(id));
       if (content instanceof Y.ContentType) Object.assign(content.type, content.type._copy());
       if (content instanceof Y.ContentDoc) content.doc._item = null;
     }
@@ -61,10 +68,10 @@ export class Draft {
 
   /** The clients that it made something under, their structs, and the index of the first new one. */
   private *grown(): Iterable<[number, (Y.Item | Y.GC)[], number]> {
-    const { doc, beforeState } = this.transaction;
+    const { doc } = this.transaction;
     for (const client of clientsOf(this.transaction)) {
       const structs = doc.store.clients.get(client)!;
-      const before = beforeState.get(client) ?? 0;
+      const before = this.clocks.get(client) ?? 0;
       if (Y.getState(doc.store, client) > before) yield [client, structs, Y.findIndexSS(structs, before)];
     }
   }
