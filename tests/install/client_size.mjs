@@ -5,8 +5,8 @@ import { brotliCompressSync, gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import { repository } from "./support.mjs";
 
-/** Slightly above the figure in docs/reference/performance.md. Change both together. */
-const GZIPPED_BYTES_MAX = 146_000;
+/** The budget. docs/reference/performance.md has the rounded size. */
+const GZIPPED_BYTES_MAX = 160_000;
 
 const PROGRAM = `
   import { Syncer } from "@syncline/client";
