@@ -1,6 +1,6 @@
 // The users of an object: Bob creates it and makes the remote edits. Ann is measured, with Syncline or plain Yjs.
 import { indexedDbStorage, Syncer } from "@syncline/client";
-import type { CreateOptions, DataObject, WebSocketConstructor } from "@syncline/client";
+import type { CreateOptions, DataObject, SyncerOptions, WebSocketConstructor } from "@syncline/client";
 import { IndexeddbPersistence } from "y-indexeddb";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
@@ -45,8 +45,8 @@ export function onClose(close: () => unknown): () => Promise<void> {
   return closer;
 }
 
-export function connect(hub: string, link: Link, database?: string, identity = ANN): Syncer {
-  return new Syncer({ url: hub, identity, WebSocket: link.Socket as WebSocketConstructor, timeout: 300_000, storage: database ? indexedDbStorage(database) : undefined });
+export function connect(hub: string, link: Link, database?: string, identity = ANN, options: Partial<SyncerOptions> = {}): Syncer {
+  return new Syncer({ ...options, url: hub, identity, WebSocket: link.Socket as WebSocketConstructor, timeout: 300_000, storage: database ? indexedDbStorage(database) : undefined });
 }
 
 export class Author {
@@ -116,9 +116,9 @@ function arrival(key: string, from: Y.Map<unknown>, to: Y.Map<unknown>): Promise
   });
 }
 
-export async function openSyncline({ hub, name, sizes }: Author, database?: string): Promise<SynclineClient> {
+export async function openSyncline({ hub, name, sizes }: Author, database?: string, options?: Partial<SyncerOptions>): Promise<SynclineClient> {
   const link = new Link();
-  const syncer = connect(hub, link, database);
+  const syncer = connect(hub, link, database, ANN, options);
   const object = await syncer.subscribe<Board>(name);
   return {
     link,
