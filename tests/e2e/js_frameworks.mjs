@@ -1,7 +1,7 @@
 // @syncline/client/vue and /svelte in Chromium, as development builds: the guide's components, and those in frameworks/.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { extname, join } from "node:path";
+import { basename, extname, join } from "node:path";
 import process from "node:process";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { compile } from "svelte/compiler";
 import { build, preview } from "vite";
 import { compileScript, parse } from "vue/compiler-sfc";
-import { Tree } from "@syncline/client";
+import { OrderedList, Tree } from "@syncline/client";
 import { launchChromium } from "./browser.mjs";
 import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
 
@@ -19,10 +19,12 @@ const COMPILERS = {
   ".vue": (source, id) => compileScript(parse(source).descriptor, { id, inlineTemplate: true }).content,
   ".svelte": (source, filename) => compile(source, { filename, dev: true }).js.code,
 };
+/** The place of each of the guide's components among the blocks of its language. */
+const GUIDE_BLOCKS = { "Guide.svelte": 1, "Guide.vue": 1, "GuideCards.vue": 2 };
 const components = {
   name: "components",
-  resolveId: (name) => (name.startsWith("./Guide.") ? join(root, name) : null),
-  load: (id) => (id.startsWith(join(root, "Guide.")) ? guide.split(`\`\`\`${extname(id).slice(1)}\n`)[1].split("```")[0] : null),
+  resolveId: (name) => (name.startsWith("./Guide") ? join(root, name) : null),
+  load: (id) => (id.startsWith(join(root, "Guide")) ? guide.split(`\`\`\`${extname(id).slice(1)}\n`)[GUIDE_BLOCKS[basename(id)]].split("```")[0] : null),
   transform: (source, id) => COMPILERS[extname(id)]?.(source, id),
 };
 
@@ -31,7 +33,7 @@ const config = {
   root,
   logLevel: "error",
   plugins: [components],
-  define: { __VUE_OPTIONS_API__: false, __VUE_PROD_DEVTOOLS__: false, __VUE_PROD_HYDRATION_MISMATCH_DETAILS__: false },
+  define: { __VUE_OPTIONS_API__: true, __VUE_PROD_DEVTOOLS__: false, __VUE_PROD_HYDRATION_MISMATCH_DETAILS__: false },
   build: { outDir: temporaryDirectory(), emptyOutDir: true, minify: false },
   preview: { host: "127.0.0.1", port: 0 },
 };
@@ -235,3 +237,40 @@ for (const framework of ["vue", "svelte"]) {
       await eventually(async () => (await bob.describe(theirs.url)).subscribers === 1 && names() === "Bob", "the page's leaving");
     }));
 }
+
+test("vue: the guide's vuedraggable moves the cards of an OrderedList, where a plain list throws", async () => {
+  const theirs = await bob.create("cards", { cards: {}, tags: ["oak", "ash"] }, { access: "open" });
+  const cards = new OrderedList(theirs.value.cards);
+  const [saw] = ["Saw", "Sand", "Paint"].map((title) => cards.push({ title }));
+  const titles = () => cards.values().map(({ title }) => title).join();
+  await withPage("vue", "Drag", async (page) => {
+    const shows = (expected) => eventually(async () => (await page.locator("li").allTextContents()).join() === expected && titles() === expected, expected);
+    /** Drops `text` once Sortable has put it in the place of `target`, and `meanwhile` has ended. */
+    const drag = async (text, target, meanwhile) => {
+      const [dragged, other] = [text, target].map((each) => page.getByText(each, { exact: true }));
+      const { x, y, height } = await other.boundingBox();
+      await dragged.hover();
+      await page.mouse.down();
+      let step = 0;
+      await eventually(async () => {
+        await page.mouse.move(x + 10 + (++step % 5), y + height / 2);
+        return (await dragged.boundingBox()).y === y;
+      }, "the gap for the dragged element");
+      await meanwhile?.();
+      await page.mouse.up();
+    };
+    await shows("Saw,Sand,Paint");
+    await drag("Saw", "Paint", () => {
+      cards.at(saw).title = "Cut";
+      return page.getByText("Cut").waitFor();
+    });
+    await shows("Sand,Paint,Cut");
+    await drag("Paint", "Sand");
+    await shows("Paint,Sand,Cut");
+    cards.move(saw, 0);
+    await shows("Cut,Paint,Sand");
+
+    await drag("ash", "oak");
+    await page.getByText("strict_lists").waitFor();
+  });
+});

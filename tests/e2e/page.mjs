@@ -188,7 +188,7 @@ test("writing the machine's object is refused, said, and undone", async () => {
   await a.getByRole("button", { name: "Try to write it" }).click();
   const verdict = a.locator("#machine .verdict.refused");
   await verdict.waitFor();
-  assert.match(await verdict.textContent(), /Refused: 403/);
+  assert.match(await verdict.textContent(), /Rejected: 403/);
   assert.doesNotMatch(await a.locator("#machine .tree").textContent(), /graffiti/);
   assert.doesNotMatch(await b.locator("#machine .tree").textContent(), /graffiti/);
   const got = await run(["get", "comm://local/machine", "/graffiti"], demo.env);

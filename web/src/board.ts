@@ -54,7 +54,7 @@ export class Board {
     object.on("pending", () => this.showPending());
     object.on("synced", () => this.showPending());
     object.on("rebuilt", () => this.bind());
-    object.on("refused", ({ error }) => this.facts.replaceChildren(`Undone: ${error.message}.`));
+    object.on("rejected", ({ error }) => this.facts.replaceChildren(`Undone: ${error.message}.`));
     this.showAccess();
     this.bind();
   }

@@ -81,10 +81,10 @@ export class Machine {
       " alone; this is a live copy.",
     );
     Object.observe(object.value, () => this.show(), { deep: true });
-    object.on("refused", ({ error, paths }) => {
+    object.on("rejected", ({ error, paths }) => {
       this.verdict.classList.add("refused");
       this.verdict.replaceChildren(
-        h("strong", {}, `Refused: ${error.code} ${error.reason}`),
+        h("strong", {}, `Rejected: ${error.code} ${error.reason}`),
         h("span", {}, error.message),
         h(
           "small",

@@ -1,6 +1,10 @@
 // The option `edition`, and the rollback of a transaction that it turns on.
 import assert from "node:assert/strict";
-import { mock } from "node:test";
+import test, { mock } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import { createElement } from "react";
+import { act, create } from "react-test-renderer";
+import { computed } from "vue";
 import * as Y from "yjs";
 import {
   Counter,
@@ -12,6 +16,9 @@ import {
   UndoHistory,
 } from "../dist/index.js";
 import "../dist/object-observe.js";
+import * as react from "../dist/react.js";
+import { offlineOptions } from "../dist/testing.js";
+import * as vue from "../dist/vue.js";
 import { ALICE, BOARD, BOB, scenario } from "./scenario.mjs";
 
 const FAILURE = new Error("no stock");
@@ -264,3 +271,36 @@ scenario(
     warn.mock.restore();
   },
 );
+
+test("a provider passes the edition on, and the hooks show no write that was rolled back", async () => {
+  globalThis.IS_REACT_ACT_ENVIRONMENT = true;
+  const hooks = {};
+  function Paid() {
+    const syncer = (hooks.syncer = react.useSyncer());
+    const { object } = react.useObject(syncer, BOARD, { initial: { order: { paid: 0 } } });
+    Object.assign(hooks, { object, write: react.useWrite(object?.value) });
+    return String(react.useValue(object?.value.order)?.paid);
+  }
+  let root;
+  const page = createElement(
+    react.SyncerProvider,
+    offlineOptions({ edition: 1 }),
+    createElement(Paid),
+  );
+  await act(async () => void (root = create(page)));
+  while (!hooks.object) await act(() => setImmediate());
+  const reactive = vue.reactiveView(hooks.object.value);
+  const paid = computed(() => reactive.order?.paid);
+  const pay = (board) => {
+    board.order.paid = 5;
+    assert.equal(paid.value, 5);
+    delete board.order;
+    throw FAILURE;
+  };
+  await act(async () => assert.throws(() => hooks.write(pay), isFailure));
+  assert.deepEqual([root.toJSON(), paid.value], ["0", 0]);
+  await act(async () => hooks.write((board) => void (board.order.paid = 6)));
+  assert.deepEqual([root.toJSON(), paid.value], ["6", 6]);
+  await act(async () => root.unmount());
+  await hooks.syncer.close();
+});

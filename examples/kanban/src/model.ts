@@ -58,9 +58,7 @@ export const syncer = new Syncer({
   url: import.meta.env.VITE_HUB ?? "ws://127.0.0.1:4455",
   identity: identityOf(me),
   storage: indexedDbStorage("kanban"),
-  strictLists: true,
-  strictDefaults: true,
-  strictResume: true,
+  edition: 1,
   appVersion: 1,
 });
 

@@ -15,7 +15,7 @@ export function RejectedEdits({ board, onError }: Props) {
   const load = useCallback(() => void syncer.rejected().then(setEdits, onError), [onError]);
   useEffect(() => {
     load(); // those from before a reload
-    return board?.on("refused", load);
+    return board?.on("rejected", load);
   }, [board, load]);
 
   const discard = (edit: RejectedEdit) => {

@@ -20,7 +20,7 @@ function App() {
 
 createRoot(document.getElementById("root")!).render(
   <StrictMode>
-    <SyncerProvider url={hub} identity="hyperty://example.org/alice" strictLists>
+    <SyncerProvider url={hub} identity="hyperty://example.org/alice" edition={1}>
       <App />
     </SyncerProvider>
   </StrictMode>,

@@ -42,7 +42,7 @@ export class LiveContent {
   /** Runs `write` as one transaction. Resolves once it is stored; throws the reason if it is rejected. */
   async edit(write: (doc: Y.Doc) => void): Promise<void> {
     let rejection: SynclineError | undefined;
-    const off = this.object.on("refused", ({ error }) => (rejection = error));
+    const off = this.object.on("rejected", ({ error }) => (rejection = error));
     try {
       this.unconfirmed = null;
       this.object.transact(() => write(this.doc));
