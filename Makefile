@@ -49,11 +49,11 @@ test-all test-rest: setup-test-all build/web/index.html
 test-all test-rest: PROGRAMS := all
 test-rest: SELECTION := -LE $(BASIC_LABELS) -FA ^client_
 test test-all sanitize: export PATTERN := $(value ARGS)
-# The same sources meet the same seeds on every machine, however fast it is. New commits meet new ones.
+# Every commit meets the same seeds on every machine, however fast it is. `make soak` draws new ones.
 ifeq ($(SYNCLINE_PROPERTY_SECONDS)$(SYNCLINE_SIM_SECONDS),)
 test test-all test-rest sanitize: export SYNCLINE_SEEDS ?= 30
 endif
-test test-all test-rest sanitize: export SYNCLINE_FIRST_SEED ?= $(shell echo $$((16#$$(git rev-parse HEAD: 2>/dev/null | grep -oE '^[0-9a-f]{7}' || echo 1))))
+test test-all test-rest sanitize: export SYNCLINE_FIRST_SEED ?= 1
 test test-all test-rest:
 	@cmake --preset test >/dev/null
 ifeq ($(value ARGS),)
@@ -75,7 +75,7 @@ endif
 	@$(SELECT) build/dev "$${PATTERN:---compiled}"
 	@$(STAGE) "tests with sanitizers" tools/run_tests.sh build/dev/selected -j $(JOBS)
 
-## check: format, layers, lint, types, and a compile check for Windows and macOS
+## check: format, layers, lint, types, and compile checks (each changed source alone; Windows and macOS)
 check: setup-check
 	@$(STAGE) "check" tools/check.sh
 

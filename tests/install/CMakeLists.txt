@@ -9,6 +9,8 @@ syncline_install_test(client_loading TIMEOUT 600)
 syncline_install_test(client_size TIMEOUT 300)
 syncline_install_test(configure TIMEOUT 300)
 syncline_install_test(docs TIMEOUT 300)
+# It compiles the whole library again.
+syncline_install_test(git TIMEOUT 2400)
 syncline_install_test(packages TIMEOUT 900)
 syncline_install_test(symbols TIMEOUT 300)
-# git.mjs compiles the whole library again, and client_jest.mjs and oldest_yjs.mjs download packages, so `make soak` runs them.
+# client_jest.mjs and oldest_yjs.mjs download packages, so `make soak` runs them.

@@ -5,7 +5,8 @@ import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { pathToFileURL } from "node:url";
-import { temporaryDirectory } from "../e2e/support.mjs";
+import { startBrowser } from "../e2e/client_page.mjs";
+import { Running, startHub, temporaryDirectory, within } from "../e2e/support.mjs";
 import { isPublic, symbols } from "./public_api.mjs";
 import { buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
 
@@ -58,6 +59,26 @@ test("FetchContent builds only the library, and the program runs the demo's flow
 
   output("cmake", ["--install", build, "--prefix", prefix]);
   assert.ok(!existsSync(prefix), "a subproject installs files without SYNCLINE_INSTALL");
+});
+
+test("a program that FetchContent has built shares an object with a browser", async (t) => {
+  const browser = await startBrowser();
+  t.after(() => browser.stop());
+  const hub = await startHub({ more: ["--origin", browser.origin] });
+  t.after(() => hub.stop());
+  const program = new Running([hub.url], {}, undefined, [], join(build, "share"));
+  await program.until(({ lines }) => lines.includes("created"), "the creation");
+
+  const page = await browser.tab();
+  const seen = page.evaluate(async (url) => {
+    const syncer = new globalThis.syncline.Syncer({ url, identity: "hyperty://example.org/bob" });
+    const board = await syncer.subscribe("comm://example.org/board");
+    board.value.question = "Ready?";
+    await new Promise((resolve) => board.on("changed", () => board.value.answer && resolve()));
+    return board.toJSON();
+  }, hub.url);
+  assert.deepEqual(await within(seen, "the answer"), { title: "Plan", question: "Ready?", answer: "Ready? Yes." });
+  assert.equal((await program.exited).status, 0, program.stderr);
 });
 
 test("the shared library exports the public API and nothing else", () => {

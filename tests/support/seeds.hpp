@@ -14,8 +14,7 @@
 namespace syncline::test {
 
 /// The seed that `variable` names in the environment; else the one where all randomized tests of a
-/// run begin (SYNCLINE_FIRST_SEED: CI takes the commit's, so that a commit passes or fails again);
-/// else a new one.
+/// run begin (SYNCLINE_FIRST_SEED: `make test` sets it to 1); else a new one.
 inline std::uint64_t seed_from(const char* variable) {
   for (const char* name : {variable, "SYNCLINE_FIRST_SEED"}) {
     if (const char* given = std::getenv(name)) return std::strtoull(given, nullptr, 10);

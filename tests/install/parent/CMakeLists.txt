@@ -20,3 +20,5 @@ endif()
 
 add_executable(hello ${HELLO})
 target_link_libraries(hello PRIVATE syncline::syncline)
+add_executable(share share.cpp)
+target_link_libraries(share PRIVATE syncline::syncline)

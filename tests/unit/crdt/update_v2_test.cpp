@@ -7,6 +7,7 @@
 #include "crdt/doc.hpp"
 #include "crdt/update_codec.hpp"
 #include "support/document_check.hpp"
+#include "support/seeds.hpp"
 
 namespace syncline::crdt {
 namespace {
@@ -106,7 +107,7 @@ TEST(UpdateV2, AnyTruncationOrFlippedBitIsRefusedOrIntegratedWhole) {
 
 // yjs#479, yjs#516: garbage made other readers loop for ever.
 TEST(UpdateV2, GarbageEnds) {
-  const std::uint32_t seed = std::random_device{}();
+  const auto seed = static_cast<std::uint32_t>(syncline::test::unit_seed());
   SCOPED_TRACE("seed " + std::to_string(seed));
   std::mt19937 random(seed);
   for (int i = 0; i < 3000; ++i) {

@@ -13,6 +13,7 @@
 
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
+#include "support/seeds.hpp"
 #include "support/source_path.hpp"
 
 namespace syncline::encoding::test {
@@ -138,9 +139,6 @@ Value RandomValues::value(int depth) {
   }
 }
 
-std::uint64_t seed() {
-  if (const char* given = std::getenv("SYNCLINE_SEED")) return std::strtoull(given, nullptr, 10);
-  return std::random_device{}();
-}
+std::uint64_t seed() { return syncline::test::unit_seed(); }
 
 }  // namespace syncline::encoding::test
