@@ -1,7 +1,9 @@
 #include "cluster/balancer.hpp"
 
 #include <algorithm>
+#include <iterator>
 
+#include "bus/bus.hpp"
 #include "cluster/tuning.hpp"
 
 namespace syncline::cluster {
@@ -25,6 +27,16 @@ std::optional<MoveBatch> next_move_batch(const View& view, std::size_t load) {
   const std::size_t pace =
       std::max(kMoveBatchMin, std::max(share / others, surplus) / kMoveBatches + 1);
   return MoveBatch{least->first, std::min({pace, surplus, share - least->second.objects})};
+}
+
+std::optional<Endpoint> other_hub_for(const View& view, const std::string& url) {
+  if (!view.all_can_move()) return std::nullopt;
+  // The URL's own hash selects the thread, so it would leave some threads without objects.
+  const std::size_t index = std::hash<std::string>{}(url + "#hub") % (view.hubs.size() + 1);
+  if (index == view.hubs.size()) return std::nullopt;
+  const auto& [hub, threads] = *std::next(view.hubs.begin(), static_cast<std::ptrdiff_t>(index));
+  if (threads == 0) return std::nullopt;
+  return Endpoint{hub, bus::shard_of_object(url, threads)};
 }
 
 }  // namespace syncline::cluster

@@ -32,9 +32,9 @@ void ClusterStorage::lose_all(const Error& error) {
   catalog_.fail_all(error);
 }
 
-void ClusterStorage::locate(const std::string& url, bool create,
+void ClusterStorage::locate(const std::string& url, ClaimTerms terms,
                             Done<std::optional<Endpoint>> done) {
-  log_of(url).locate(create, std::move(done));
+  log_of(url).locate(std::move(terms), std::move(done));
 }
 
 bool ClusterStorage::owns(const std::string& url) const {

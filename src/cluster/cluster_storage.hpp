@@ -40,7 +40,7 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
   void lose_all(const Error& error);
 
   /// See ObjectLog::locate().
-  void locate(const std::string& url, bool create, Done<std::optional<Endpoint>> done);
+  void locate(const std::string& url, ClaimTerms terms, Done<std::optional<Endpoint>> done);
   bool owns(const std::string& url) const;
   std::vector<std::string> known_objects() const;
   /// Makes `successor` the owner of `url`, once the pending writes of the object and of the keys

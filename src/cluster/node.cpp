@@ -162,8 +162,7 @@ void Node::is_alive(const std::string& hub, Done<bool> done) {
 
 void Node::claim(const std::string& url, Done<bool> done) {
   storage_.locate(
-      url, false,
-      [this, url, done = std::move(done)](const Result<std::optional<Endpoint>>& owner) {
+      url, {}, [this, url, done = std::move(done)](const Result<std::optional<Endpoint>>& owner) {
         owner.ok() ? done(storage_.owns(url)) : done(owner.error());
       });
 }

@@ -32,8 +32,8 @@ ObjectLog::ObjectLog(LogContext& context, std::string url)
 
 // ---- the queue ----
 
-void ObjectLog::locate(bool create, Done<std::optional<Endpoint>> done) {
-  enqueue(Locate{create, std::move(done)});
+void ObjectLog::locate(ClaimTerms terms, Done<std::optional<Endpoint>> done) {
+  enqueue(Locate{std::move(terms), std::move(done)});
 }
 
 void ObjectLog::load(Done<std::optional<storage::Stored>> done) { enqueue(Load{std::move(done)}); }
@@ -86,7 +86,7 @@ void ObjectLog::start() {
   if (std::holds_alternative<Erase>(next)) return erase();
   if (const auto* const request = std::get_if<HandOver>(&next)) return write_hand_over(*request);
   if (const auto* const request = std::get_if<Locate>(&next))
-    return acquire(request->create, [this](auto owner) { answer<Locate>(std::move(owner)); });
+    return acquire(request->terms, [this](auto owner) { answer<Locate>(std::move(owner)); });
   if (std::holds_alternative<Load>(next))
     return read([this](Loaded stored) { answer<Load>(std::move(stored)); });
   if (content_ == Content::kOutdated) return fail_writes(taken_over(url_));
@@ -139,12 +139,13 @@ void ObjectLog::release() {
   if (content_ == Content::kLoaded) content_ = Content::kOutdated;
 }
 
-void ObjectLog::acquire(bool create, Done<std::optional<Endpoint>> done) {
+void ObjectLog::acquire(const ClaimTerms& terms, Done<std::optional<Endpoint>> done) {
   if (owned_) return done(std::optional(context_.self));
   if (context_.self.hub.empty()) return done(fault("this hub is not connected to its cluster"));
-  streams_.last(topics_.log, scope_.bind([this, create, done](const NewestEntry& newest) {
+  streams_.last(topics_.log, scope_.bind([this, terms, done](const NewestEntry& newest) {
     if (!newest.ok()) return done(newest.error());
-    if (!*newest) return create ? claim({}, done) : done(std::optional<Endpoint>());
+    if (!*newest)
+      return terms.create ? claim({}, done, terms.heir) : done(std::optional<Endpoint>());
     // The caller has loaded it as missing.
     if (content_ == Content::kLoaded) content_ = Content::kOutdated;
     const Result<Chunk> chunk = decode_chunk((*newest)->bytes);
@@ -156,7 +157,7 @@ void ObjectLog::acquire(bool create, Done<std::optional<Endpoint>> done) {
     // Its writer may be removing such a claim right now, so nothing may depend on it.
     const bool blank = chunk->content.empty() && header.previous == header.obsolete_upto;
     const LogRange range{blank ? position : header.obsolete_upto, position};
-    if (header.owner != context_.self) return take_over(header.owner, range, done);
+    if (header.owner != context_.self) return take_over(header.owner, range, terms.heir, done);
     if (unsettled_ || blank) return claim(range, done);
     range_ = range;
     owned_ = true;
@@ -165,28 +166,33 @@ void ObjectLog::acquire(bool create, Done<std::optional<Endpoint>> done) {
 }
 
 void ObjectLog::take_over(const Endpoint& owner, LogRange range,
+                          const std::optional<Endpoint>& heir,
                           const Done<std::optional<Endpoint>>& done) {
   // An attachment belongs to the owner of its object, and only that hub asks for it.
   if (storage::is_attachment_key(url_))
     return !context_.holds_lease || context_.holds_lease() ? claim(range, done)
                                                            : done(std::optional(owner));
-  context_.is_alive(owner.hub, scope_.bind([this, range, owner, done](const Result<bool>& alive) {
-    if (!alive.ok()) return done(alive.error());
-    if (*alive) return done(std::optional(owner));
-    claim(range, [this, done](Result<std::optional<Endpoint>> winner) {
-      if (owned_) ++context_.takeovers;
-      done(std::move(winner));
-    });
-  }));
+  context_.is_alive(
+      owner.hub, scope_.bind([this, range, owner, heir, done](const Result<bool>& alive) {
+        if (!alive.ok()) return done(alive.error());
+        if (*alive) return done(std::optional(owner));
+        const auto count = [this, heir, done](Result<std::optional<Endpoint>> winner) {
+          if (owned_ || (heir && winner.ok() && *winner == heir)) ++context_.takeovers;
+          done(std::move(winner));
+        };
+        claim(range, count, heir);
+      }));
 }
 
-void ObjectLog::claim(LogRange range, Done<std::optional<Endpoint>> done) {
+void ObjectLog::claim(LogRange range, Done<std::optional<Endpoint>> done,
+                      const std::optional<Endpoint>& heir) {
   unsettled_ = true;
-  append_claim(context_.self, range,
-               [this, range, done = std::move(done)](const Result<std::uint64_t>& stored) {
+  append_claim(heir.value_or(context_.self), range,
+               [this, range, heir, done = std::move(done)](const Result<std::uint64_t>& stored) {
                  if (!stored.ok() && stored.error().code() == Code::kConflict)
-                   return acquire(true, done);
+                   return acquire({true, heir}, done);
                  if (!stored.ok()) return done(stored.error());
+                 if (heir) return done(heir);
                  blank_ = range.position == range.obsolete_upto;
                  range_ = {blank_ ? *stored : range.obsolete_upto, *stored};
                  owned_ = true;
@@ -244,7 +250,7 @@ void ObjectLog::read(Done<std::optional<storage::Stored>> done) {
       indexed.ok() ? done(std::move(*stored)) : done(indexed.error());
     });
   };
-  acquire(false, [this, on_content, done](const Result<std::optional<Endpoint>>& owner) {
+  acquire({}, [this, on_content, done](const Result<std::optional<Endpoint>>& owner) {
     // The first commit of an object that was never claimed is its claim.
     if (owner.ok() && !*owner) {
       range_ = {};

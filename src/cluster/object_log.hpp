@@ -33,6 +33,14 @@ struct LogContext {
   CheckSnapshot check_snapshot = {};
 };
 
+/// How an object without a live owner is claimed.
+struct ClaimTerms {
+  /// Claims it also if it was never claimed before.
+  bool create = false;
+  /// Another hub, in whose name the claim is made.
+  std::optional<Endpoint> heir = {};
+};
+
 /// Runs one operation at a time, in order; appends that wait together become one commit. Callbacks
 /// come in later turns, and may destroy the log. Thread: the executor.
 class ObjectLog {
@@ -40,9 +48,9 @@ class ObjectLog {
   /// `context` must outlive it.
   ObjectLog(LogContext& context, std::string url);
 
-  /// Returns the owner, after claiming the object if it has no live one. An object that was never
-  /// claimed is claimed only with `create`; otherwise the result is nullopt.
-  void locate(bool create, Done<std::optional<Endpoint>> done);
+  /// Returns the owner, after claiming the object if it has no live one. The result is nullopt for
+  /// an object that `terms` leave unclaimed.
+  void locate(ClaimTerms terms, Done<std::optional<Endpoint>> done);
 
   // As storage::Storage. These claim the object, and fail if another hub owns it.
   void load(Done<std::optional<storage::Stored>> done);
@@ -64,7 +72,7 @@ class ObjectLog {
 
  private:
   struct Locate {
-    bool create;
+    ClaimTerms terms;
     Done<std::optional<Endpoint>> done;
   };
   struct Load {
@@ -117,10 +125,12 @@ class ObjectLog {
   void fail_writes(const Error& error);
   void report(Operations operations, const Result<void>& result);
 
-  void acquire(bool create, Done<std::optional<Endpoint>> done);
+  void acquire(const ClaimTerms& terms, Done<std::optional<Endpoint>> done);
   /// Continues acquire() for an object whose newest entry names another owner.
-  void take_over(const Endpoint& owner, LogRange range, const Done<std::optional<Endpoint>>& done);
-  void claim(LogRange range, Done<std::optional<Endpoint>> done);
+  void take_over(const Endpoint& owner, LogRange range, const std::optional<Endpoint>& heir,
+                 const Done<std::optional<Endpoint>>& done);
+  void claim(LogRange range, Done<std::optional<Endpoint>> done,
+             const std::optional<Endpoint>& heir = {});
   void append_claim(const Endpoint& owner, LogRange range, Done<std::uint64_t> done);
   void release();
   void write_hand_over(const HandOver& request);

@@ -7,9 +7,11 @@
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
 #include "bus/maintenance.hpp"
+#include "cluster/balancer.hpp"
 #include "cluster/envelope.hpp"
 #include "cluster/tuning.hpp"
 #include "room/gate.hpp"
+#include "room/lists/list_entry.hpp"
 #include "room/room.hpp"
 #include "stored/files/file_store.hpp"
 #include "stored/history/archive.hpp"
@@ -45,6 +47,15 @@ bool needs_claim(const bus::Message& message) {
   return std::holds_alternative<bus::Create>(message.body) || is_internal(message) ||
          bus::is_maintenance(message.body, bus::maintenance_op::kRestoreBegin) ||
          bus::is_maintenance(message.body, bus::maintenance_op::kRestoreTombstone);
+}
+
+/// Whether one client typically sends such a request for each of many objects. Its hub would then
+/// own them all, and claims do not end.
+bool comes_in_bulk(const bus::Message& message) {
+  if (bus::is_remote(message.from)) return false;
+  return std::holds_alternative<bus::Maintain>(message.body) ||
+         std::holds_alternative<bus::SetSchema>(message.body) ||
+         std::holds_alternative<bus::Describe>(message.body) || room::asks_for_list_entry(message);
 }
 
 bool names_member(const Value& access) {
@@ -208,8 +219,11 @@ std::vector<bus::Message> Router::release(const std::string& url) {
 }
 
 void Router::locate(const std::string& url, bool create) {
-  waiting_.at(url).locating = true;
-  storage_.locate(url, create,
+  Waiting& waiting = waiting_.at(url);
+  waiting.locating = true;
+  const bool spreads =
+      !waiting.messages.empty() && std::ranges::all_of(waiting.messages, comes_in_bulk);
+  storage_.locate(url, {create, spreads ? other_hub_for(*view_, url) : std::nullopt},
                   scope_.bind([this, url, create](const Result<std::optional<Endpoint>>& owner) {
                     located(url, create, owner);
                   }));

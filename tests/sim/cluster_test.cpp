@@ -6,6 +6,7 @@
 #include <set>
 
 #include "cluster/balancer.hpp"
+#include "room/lists/list_entry.hpp"
 #include "sim/hubs.hpp"
 #include "sync/syncer.hpp"
 #include "syncline/data_object.hpp"
@@ -350,6 +351,38 @@ TEST(ClusterMoves, ARestartedHubTakesItsShareAndNoRequestFails) {
     editors[0]->send(url_of(i), bus::Read{.request = 1, .url = url_of(i)});
     hubs.run();
     EXPECT_EQ(editors[0]->take_one<bus::ValueReply>().value.members().size(), 240U);
+  }
+}
+
+TEST(ClusterMoves, BulkRequestsThroughOneHubSpreadTheObjectsThatHaveNoOwner) {
+  constexpr std::size_t kObjects = 90;
+  const auto url_of = [](std::size_t i) { return "comm://example.org/" + std::to_string(i); };
+  const std::vector<std::function<bus::Body(std::string)>> requests{
+      [](std::string url) { return bus::Maintain{.request = 1, .url = url, .op = "usage"}; },
+      [](std::string url) { return bus::SetSchema{.request = 1, .url = url}; },
+      [](std::string url) { return bus::Describe{.request = 1, .url = url}; },
+      [](std::string url) {
+        return bus::Inspect{.request = 1,
+                            .url = url,
+                            .op = room::kListEntryOp,
+                            .arguments = Value::array({"/title"})};
+      }};
+  for (const auto& request : requests) {
+    SimulatedHubs hubs;
+    BusClient& author = hubs.client(2, kAlice);
+    for (std::size_t i = 0; i < kObjects; ++i) hubs.create(author, "open", url_of(i));
+    hubs.nodes[2]->crash();
+    hubs.nodes[2]->restart();
+    hubs.world.run_for(kTakeover + cluster::kNewHubTime);
+
+    BusClient& admin = hubs.client(0, kAlice);
+    for (std::size_t i = 0; i < kObjects; ++i) admin.send(url_of(i), request(url_of(i)));
+    hubs.world.run_for(seconds(3));
+    SCOPED_TRACE(std::string(bus::name_of(request(""))) + ", " + std::to_string(hubs.world.seed()));
+    EXPECT_EQ(admin.take_all<bus::ValueReply>().size(), kObjects);
+    for (std::size_t hub = 0; hub < kHubs; ++hub)
+      EXPECT_NEAR(static_cast<double>(hubs.hub(hub).total(&host::ClusterCounters::objects_owned)),
+                  30, 15);
   }
 }
 
