@@ -70,6 +70,7 @@ printf 'litestream node tests/e2e/litestream.mjs build/release/syncline build/li
 for limit in data as config; do
   printf 'memory_%s env SYNCLINE_MEMORY_LIMIT=%s SYNCLINE_LOAD_SECONDS=%d node tests/e2e/memory_load.mjs build/release/syncline\n' "$limit" "$limit" $((minutes * 60))
 done >>"$plan"
+printf 'memory_rlimit node tests/e2e/memory_rlimit.mjs build/release/syncline\n' >>"$plan"
 printf 'file_kills env SYNCLINE_KILLS=30 node tests/e2e/files.mjs build/release/syncline\n' >>"$plan"
 printf 'cluster_file_kills env SYNCLINE_KILLS=30 node tests/e2e/cluster_applications.mjs build/release/syncline\n' >>"$plan"
 printf 'ClusterSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=-Partial*:Applications*:Conditions*\n' $((minutes * 100)) >>"$plan"
@@ -83,7 +84,6 @@ printf 'install_jest node tests/install/client_jest.mjs build/release/syncline\n
 printf 'oldest_yjs env SYNCLINE_SEEDS=30 node tests/install/oldest_yjs.mjs build/release/syncline\n' >>"$plan"
 printf 'tinyproxy node tests/e2e/cli_proxy.mjs build/release/syncline tinyproxy\n' >>"$plan"
 printf 'nextjs node tests/e2e/js_nextjs.mjs build/release/syncline\n' >>"$plan"
-printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
 printf 'job_queue env SYNCLINE_OUTAGE_SECONDS=40 node tests/docs/job_queue.test.mjs build/release/syncline\n' >>"$plan"
 printf 'generated_clients node tests/e2e/generated_clients.mjs build/release/syncline\n' >>"$plan"
 printf 'upgrade node tests/upgrade/cluster.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"

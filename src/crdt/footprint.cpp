@@ -25,9 +25,13 @@ bool Footprint::is_lazy(const Doc& doc) { return doc.engine_.as_it_is().asleep !
 
 Footprint Footprint::of(const Doc& doc) {
   if (const auto& stored = doc.engine_.as_it_is().asleep)
-    return {.bytes = stored->update_bytes(), .root_text = stored->text_bytes()};
+    return {.bytes = stored->update_bytes(),
+            .content = stored->update_bytes(),
+            .root_text = stored->text_bytes()};
   const Engine& engine = *doc.engine_;
   Footprint size{.bytes = engine.bytes() + engine.key_bytes()};
+  size.content =
+      engine.store.bytes() - engine.store.items().taken() * sizeof(Item) + engine.key_bytes();
   std::uint64_t text = 0;
   for (const auto& [id, index] : engine.store.clients()) {
     const Client& client = engine.store.client(index);

@@ -11,10 +11,15 @@ namespace syncline::crdt {
 struct Footprint {
   /// Doc::bytes() and the keys of maps.
   std::uint64_t bytes = 0;
+  /// The part of `bytes` that is content, and so is as large when it is encoded.
+  std::uint64_t content = 0;
   /// The part of `bytes` that is the text of roots. A stored state holds it twice.
   std::uint64_t root_text = 0;
   /// Deleted content that has not been freed yet.
   std::uint64_t wasted = 0;
+
+  /// About the size of the document as an update. A struct's encoding has a fifth of its size.
+  std::uint64_t encoded() const { return content + (bytes - content) / 4; }
 
   static bool is_lazy(const Doc& doc);
   /// For a lazy document, this is the size of its update, which leaves out most of each struct.

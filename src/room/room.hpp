@@ -163,8 +163,10 @@ class Room final : public std::enable_shared_from_this<Room>,
 
   // Compaction (room_compaction.cpp).
   void compact(const bus::Message& message, const bus::Compact& request);
-  /// Calls `done`, unless it is null, with the reply to `compact`. REQUIRES: as JobQueue::run().
-  void start_compaction(std::string author, std::function<void(Value sizes)> done);
+  /// Tries again later if the hub lacks the memory. REQUIRES: as JobQueue::run().
+  void compact_automatically();
+  /// Calls `done` with the reply to `compact`, or no_memory(). REQUIRES: as JobQueue::run().
+  void start_compaction(std::string author, std::function<void(Result<Value> sizes)> done);
   void finish_compaction(Bytes snapshot, const std::string& author);
 
   // Turns, folds and the end (room_lifecycle.cpp).
@@ -205,6 +207,7 @@ class Room final : public std::enable_shared_from_this<Room>,
   mutable std::shared_ptr<const stored::Heritage> heritage_;
   /// Runs while there are members and rules that depend on time.
   Handle clock_watch_;
+  Handle compaction_retry_;
   int turns_ = 0;
   std::function<void()> on_closed_;
   /// Last, so that a running job ends before the other fields are destroyed.

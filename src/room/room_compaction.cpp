@@ -8,16 +8,18 @@
 #include "bus/incarnation.hpp"
 #include "room/drawn_random.hpp"
 #include "room/room.hpp"
+#include "room/tuning.hpp"
 
 namespace syncline::room {
 
 void Room::compact(const bus::Message& message, const bus::Compact& request) {
   if (request.mode == bus::Compact::kNow) {
     services_.send(message.from, bus::Provisional{.request = request.request});
-    return start_compaction(
-        message.identity, [this, to = message.from, id = request.request](Value sizes) {
-          services_.send(to, bus::ValueReply{.request = id, .value = std::move(sizes)});
-        });
+    return start_compaction(message.identity,
+                            [this, message, id = request.request](Result<Value> sizes) {
+                              if (!sizes.ok()) return services_.refuse(message, sizes.error());
+                              services_.send(message.from, bus::ValueReply{id, *std::move(sizes)});
+                            });
   }
   if (request.mode > bus::Compact::kAutoOff)
     return services_.refuse(
@@ -30,30 +32,42 @@ void Room::compact(const bus::Message& message, const bus::Compact& request) {
   writes_.recheck_growth();
 }
 
-void Room::start_compaction(std::string author, std::function<void(Value sizes)> done) {
+void Room::compact_automatically() {
+  start_compaction(state_.head.owner, [this](const Result<Value>& sizes) {
+    if (sizes.ok()) return;
+    log::warning("room", url() + " cannot be compacted now: " + sizes.error().message());
+    compaction_retry_ = jobs_.after(kCompactionRetry, [this] { writes_.recheck_growth(); });
+  });
+}
+
+void Room::start_compaction(std::string author, std::function<void(Result<Value> sizes)> done) {
   struct Compacted {
     std::size_t bytes_before = 0;
     std::size_t bytes_after = 0;
     Bytes snapshot;
   };
+  reads_.drop_whole_state();
+  state_.memory->settle(state_, reads_.kept_bytes());
+  jobs_.expect(state_.memory->copy_bytes());
   jobs_.run(
       jobs_.is_large(),
-      [this, random = DrawnRandom(ports_.random.next())]() mutable {
+      [this, random = DrawnRandom(ports_.random.next())]() mutable -> Result<Compacted> {
+        const Result<Handle> copy = state_.memory->claim_copy();
+        if (!copy.ok()) return copy.error();
         Compacted out{.bytes_before = crdt::encoded_size(*state_.doc), .snapshot = {}};
-        reads_.drop_whole_state();
         state_.compact(random, ports_.object_bytes);
         writes_.reset_capacity();
         out.bytes_after = crdt::encoded_size(*state_.doc);
         if (state_.head.durable) out.snapshot = stored::encode_snapshot(state_);
         return out;
       },
-      [this, author = std::move(author), done = std::move(done)](Compacted compacted) {
-        finish_compaction(std::move(compacted.snapshot), author);
-        log::info("room", url() + " was compacted from " + std::to_string(compacted.bytes_before) +
-                              " to " + std::to_string(compacted.bytes_after) + " bytes");
-        if (done)
-          done(Value::object(
-              {{"bytes_before", compacted.bytes_before}, {"bytes_after", compacted.bytes_after}}));
+      [this, author = std::move(author), done = std::move(done)](Result<Compacted> compacted) {
+        if (!compacted.ok()) return done(compacted.error());
+        finish_compaction(std::move(compacted->snapshot), author);
+        log::info("room", url() + " was compacted from " + std::to_string(compacted->bytes_before) +
+                              " to " + std::to_string(compacted->bytes_after) + " bytes");
+        done(Value::object(
+            {{"bytes_before", compacted->bytes_before}, {"bytes_after", compacted->bytes_after}}));
       });
 }
 

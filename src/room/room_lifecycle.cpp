@@ -34,7 +34,7 @@ void Room::finish_turn() {
     if (!jobs_.running() && life_ != Life::kFailed) list_notices_.publish();
     flush();
     if (life_ == Life::kOpen && jobs_.free() && writes_.is_compaction_due()) {
-      start_compaction(state_.head.owner, nullptr);
+      compact_automatically();
       flush();
     }
     if (life_ == Life::kOpen && jobs_.free() && log_.fold_due()) {
@@ -45,7 +45,10 @@ void Room::finish_turn() {
     more = !outbox.empty() || (!jobs_.running() && !jobs_.free());
     for (bus::Message& message : outbox) ports_.bus.send(std::move(message));
   }
-  if (!jobs_.running()) state_.memory->settle(state_, reads_.kept_bytes());
+  if (!jobs_.running()) {
+    writes_.trim_tail();
+    state_.memory->settle(state_, reads_.kept_bytes());
+  }
   if (idle()) events_.on_idle(*this);
 }
 

@@ -248,7 +248,9 @@ inline constexpr std::size_t kRevertRounds = 4;
 
 /// How often a job that waits for memory asks again.
 inline constexpr Duration kMemoryRetry = std::chrono::milliseconds(10);
-/// How often it asks whether the idle rooms are unloaded.
+/// The pause after an automatic compaction that did not get its memory.
+inline constexpr Duration kCompactionRetry = std::chrono::seconds(10);
+/// How often a job asks whether the idle rooms are unloaded.
 inline constexpr Duration kEvictionPoll = std::chrono::milliseconds(1);
 /// What writing an editor's document usually takes for each byte of Markdown or XML, and of JSON.
 inline constexpr std::uint64_t kTextConversionFactor = 256;

@@ -244,7 +244,7 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random,
     }
     state.tail.push({record.seq, record.author, share(record.bytes), 0});
   }
-  state.tail.trim(state.seq);
+  state.tail.trim(state.seq, state.snapshot_bytes);
   if (state.head.history)
     state.recent = std::make_unique<RecentChanges>(*state.head.history, stored.tail);
   SYNCLINE_TRY(state.guard_schema());

@@ -86,13 +86,18 @@ void Tail::drop_upto(std::uint64_t seq) {
   after_ = std::max(after_, seq);
 }
 
-void Tail::trim(std::uint64_t keep_after) {
-  while (!entries_.empty() && entries_.front().seq <= keep_after &&
-         (entries_.size() > kTailUpdates || bytes_ > kTailBytes)) {
-    bytes_ -= entries_.front().bytes();
-    after_ = entries_.front().seq;
-    entries_.pop_front();
+std::uint64_t Tail::kept_after(std::uint64_t keep_after, std::size_t object_bytes) const {
+  const std::size_t bytes_max = std::clamp(object_bytes, kTailBytesMin, kTailBytes);
+  std::uint64_t after = after_;
+  std::size_t count = entries_.size();
+  std::size_t bytes = bytes_;
+  for (const TailEntry& entry : entries_) {
+    if (entry.seq > keep_after || (count <= kTailUpdates && bytes <= bytes_max)) break;
+    after = entry.seq;
+    --count;
+    bytes -= entry.bytes();
   }
+  return after;
 }
 
 }  // namespace syncline::stored

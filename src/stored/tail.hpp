@@ -71,8 +71,13 @@ class Tail {
   /// The entries after number `after`, oldest first. REQUIRES: covers(after).
   std::span<const TailEntry> since(std::uint64_t after) const;
 
-  /// Drops the oldest beyond kTailUpdates and kTailBytes, but nothing after `keep_after`.
-  void trim(std::uint64_t keep_after);
+  /// Returns the number before the oldest entry that an object of `object_bytes` should keep.
+  /// Entries after `keep_after` always count as kept.
+  std::uint64_t kept_after(std::uint64_t keep_after, std::size_t object_bytes) const;
+  /// Drops the entries up to that number.
+  void trim(std::uint64_t keep_after, std::size_t object_bytes) {
+    drop_upto(kept_after(keep_after, object_bytes));
+  }
   /// Drops the entries up to `seq`, a number that this log gave out.
   void drop_upto(std::uint64_t seq);
 

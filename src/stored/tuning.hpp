@@ -14,8 +14,9 @@ namespace syncline::stored {
 /// Updates kept in memory and in the log past a fold, so that a client that was away resumes by
 /// position. Older: it gets a state-vector difference.
 inline constexpr std::size_t kTailUpdates = 1000;
-/// Bytes of updates kept in memory for the same purpose; past it fewer updates are kept, so that
-/// big ones do not fill the hub.
+/// These updates take no more bytes than their object, since a difference then costs less. The
+/// limit is at least the first of these, and at most the second.
+inline constexpr std::size_t kTailBytesMin = std::size_t{64} << 10;
 inline constexpr std::size_t kTailBytes = std::size_t{8} << 20;
 
 /// The first update after a load skips up to this many numbers. Two that were given out on both

@@ -80,8 +80,11 @@ async function runCommand(...words) {
   assert.equal(status, 0, stderr);
 }
 
-/** Returns the content on which the hub and the `writer` agree, and the reason and paths of each report. */
-export async function recover(hub, owner, script, writer) {
+/**
+ * Returns the content on which the hub and the `writer` agree, and the reason and paths of each report.
+ * With `isFarBehind`, a large write to another root then pushes the script's steps out of the hub's log.
+ */
+export async function recover(hub, owner, script, writer, { isFarBehind = false } = {}) {
   const [url, folder] = [unique(), temporaryDirectory()];
   const create = (initial) => owner.create(url, initial, { access: "open", schema: script.schema ?? null });
   const backup = [join(folder, "backup.db"), "--only", url];
@@ -100,6 +103,9 @@ export async function recover(hub, owner, script, writer) {
       if (recreate) original = await owner.delete(url).then(() => create(recreate));
       await original.flush();
     }
+    if (!isFarBehind) return;
+    original.doc.getMap("filler").set("text", "x".repeat(70_000));
+    await original.flush();
   }
   const outcome = await writer({ url, file: join(folder, "client.db"), script, meanwhile });
   assert.deepEqual(await owner.read(url), outcome.content);

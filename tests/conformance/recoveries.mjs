@@ -23,7 +23,9 @@ const WRITERS = {
   "JavaScript in memory": javaScriptWriter(hub, "in memory"),
   "JavaScript with a storage": javaScriptWriter(hub, "with a storage"),
   "JavaScript after a restart": javaScriptWriter(hub, "after a restart"),
+  "JavaScript far behind": javaScriptWriter(hub, "after a restart"),
   "Python": pythonWriter(python),
+  "Python far behind": pythonWriter(python),
 };
 
 /** A report as its reason and the top-level members that it concerns. The clients describe deeper levels differently. */
@@ -44,8 +46,8 @@ for (const script of cases) {
   test(script.name, { concurrency: true }, (t) =>
     Promise.all(Object.entries(WRITERS).map(([name, writer]) =>
       t.test(name, async () => {
-        const expected = expectedOf({ ...script, ...(name === "Python" && script.cpp) });
-        assert.deepEqual(actualOf(await recover(hub, owner, script, writer)), expected);
+        const expected = expectedOf({ ...script, ...(name.startsWith("Python") && script.cpp) });
+        assert.deepEqual(actualOf(await recover(hub, owner, script, writer, { isFarBehind: name.endsWith("far behind") })), expected);
       }))));
 }
 

@@ -1,87 +1,111 @@
 // A hub rejects what would not fit into its memory, and goes on.
 import assert from "node:assert/strict";
+import { statSync } from "node:fs";
+import { join } from "node:path";
 import process from "node:process";
 import test from "node:test";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { deleteWhatCannotBeLoaded, errorOf, fill, withMemory } from "./memory_support.mjs";
+import { assertStayedWithin, deleteWhatCannotBeLoaded, errorOf, fill, keepLoaded, starter, withMemory } from "./memory_support.mjs";
 import { until } from "./providers.mjs";
 import { noise, request, succeeds } from "./space_support.mjs";
 import { as, run, startHub, temporaryDirectory, within } from "./support.mjs";
-import { metricOf, storeTables, unlessShort } from "./tables.mjs";
+import { metricOf, rowsOf, storeTables, unlessShort } from "./tables.mjs";
 import { MIB } from "./volume.mjs";
 import { writeConfig } from "./webhook_receiver.mjs";
 
-function starter(t, through = [], data = temporaryDirectory()) {
-  return async (options = []) => {
-    const hub = await startHub({ data, through, more: ["--threads", "2", ...options] });
-    t.after(() => hub.stop("SIGKILL"));
-    return hub;
-  };
-}
-
-/** Subscribes to an empty part of the object, so that the hub cannot unload it. */
-async function keepLoaded(t, hub, url) {
-  const syncer = new Syncer({ url: hub.url, identity: "hyperty://example.org/alice", WebSocket });
-  t.after(() => syncer.close());
-  await syncer.subscribe(url, { only: ["/none"] });
-  return syncer;
-}
-
-test("a hub under ulimit -d outlives objects that fill it, also after a kill", { skip: process.platform !== "linux" }, async (t) => {
-  const start = starter(t, ["prlimit", `--data=${576 * MIB}`, "--core=0"]);
-  let hub = await start();
+test("a hub outlives objects that fill it, also after a kill", async (t) => {
+  const start = starter(t);
+  let hub = await start(withMemory(512));
   const draw = () => noise(12 * MIB);
   assert.equal(await fill(hub, "first", draw), "413 object_full");
   const reader = await keepLoaded(t, hub, "first");
   assert.equal(await fill(hub, "second", draw), "503 memory");
   await succeeds(hub, "POST", "", { url: "small", data: { note: noise(50_000) } });
   await reader.close();
+  assertStayedWithin(hub, 512);
   await hub.stop("SIGKILL");
-  hub = await start();
+  hub = await start(withMemory(512));
   await succeeds(hub, "GET", "/first/update");
   for (const url of ["first", "second", "small"]) await succeeds(hub, "PUT", `/${url}/data/k0`, 1);
   await succeeds(hub, "DELETE", "/first");
   for (const key of "abc") await succeeds(hub, "PUT", `/second/data/${key}`, draw());
+  assertStayedWithin(hub, 512);
 });
 
+// An rlimit is best effort, so only this test has one: no request comes near it. `make soak` runs memory_rlimit.mjs.
 for (const resource of ["data", "as"]) {
-  test(`a hub under the rlimit ${resource} reads and migrates more tables than fit`, { skip: process.platform !== "linux" }, async (t) => {
-    const [data, count] = [temporaryDirectory(), 60];
+  test(`a hub under the rlimit ${resource} reads more tables than fit`, { skip: process.platform !== "linux" }, async (t) => {
+    const [data, count] = [temporaryDirectory(), 80];
     const filler = await startHub({ data });
     await storeTables(filler, count);
     await filler.stop();
-    const hub = await starter(t, ["prlimit", `--${resource}=${256 * MIB}`, "--core=0"], data)();
+    const hub = await starter(t, ["prlimit", `--${resource}=${320 * MIB}`, "--core=0"], data)();
     for (let n = 0; n < count; n++) assert.equal((await succeeds(hub, "GET", `/table${n}/data/rows/1/name`)).json, "row 1");
-    const schema = writeConfig({ required: ["rows"] });
-    const migrated = await run(["schema", "table1*", schema, ...as("alice")], hub.env);
-    assert.equal(migrated.status, 0, migrated.stderr);
-    assert.equal(await metricOf(hub, "memory_limit_bytes"), 256 * MIB);
-    assert.ok((await metricOf(hub, "memory_bytes")) < 256 * MIB);
-  });
-
-  test(`an object with a history cannot outgrow the rlimit ${resource}`, { skip: process.platform !== "linux" }, async (t) => {
-    const hub = await starter(t, ["prlimit", `--${resource}=${320 * MIB}`, "--core=0"])(["--config", writeConfig({ history: ["**"] })]);
-    assert.match(await fill(hub, "album", () => noise(4 * MIB)), /^(413 object_full|503 memory)$/);
-    await unlessShort(hub, "POST", "/album/revert", { at: 2 });
-    await succeeds(hub, "DELETE", "/album");
+    assert.equal(await metricOf(hub, "memory_limit_bytes"), 320 * MIB);
+    assert.ok((await metricOf(hub, "objects_loaded")) < count);
   });
 }
 
-test("the holes that writes leave in the heap do not count as free", { skip: process.platform !== "linux" }, async (t) => {
-  const hub = await starter(t, ["prlimit", `--data=${128 * MIB}`, "--core=0"])(["--config", writeConfig({ history: ["**"] })]);
-  const rows = Object.fromEntries(Array.from({ length: 2000 }, (_, n) => [`row${n}`, noise(2000)]));
-  for (let n = 0; n < 30; n++) await until(() => unlessShort(hub, "POST", "", { url: `sheet${n}`, data: { rows } }), "the creation");
-  const reader = new Syncer({ url: hub.url, identity: "hyperty://example.org/alice", WebSocket });
-  t.after(() => reader.close());
-  await assert.rejects(async () => {
-    for (let n = 0; n < 30; n++) await reader.subscribe(`sheet${n}`);
-  }, { reason: "memory" });
-  await succeeds(hub, "POST", "", { url: "small" });
+test("a hub reads and migrates more tables than fit", async (t) => {
+  const [start, count] = [starter(t), 60];
+  const filler = await start();
+  await storeTables(filler, count);
+  await filler.stop();
+  const hub = await start(withMemory(192));
+  for (let n = 0; n < count; n++) assert.equal((await succeeds(hub, "GET", `/table${n}/data/rows/1/name`)).json, "row 1");
+  const migrated = await run(["schema", "table1*", writeConfig({ required: ["rows"] }), ...as("alice")], hub.env);
+  assert.equal(migrated.status, 0, migrated.stderr);
+  assertStayedWithin(hub, 192);
 });
 
-test("large messages that arrive at a full hub wait until they fit", { skip: process.platform !== "linux" }, async (t) => {
-  const hub = await starter(t, ["prlimit", `--data=${192 * MIB}`, "--core=0"])();
+test("an object with a history cannot outgrow the limit", async (t) => {
+  const hub = await starter(t)(withMemory(256, { history: ["**"] }));
+  assert.match(await fill(hub, "album", () => noise(4 * MIB)), /^(413 object_full|503 memory)$/);
+  await unlessShort(hub, "POST", "/album/revert", { at: 2 });
+  await succeeds(hub, "DELETE", "/album");
+  assertStayedWithin(hub, 256);
+});
+
+test("open objects whose values are rewritten take little memory and disk", async (t) => {
+  const hub = await starter(t)();
+  const urls = ["a", "b", "c", "d"];
+  for (const url of urls) await succeeds(hub, "POST", "", { url });
+  await keepLoaded(t, hub, ...urls);
+  for (let round = 0; round < 80; round++) await Promise.all(urls.map((url) => succeeds(hub, "PUT", `/${url}/data/report`, noise(100_000))));
+  // The reports have 32 MB in all.
+  assertStayedWithin(hub, 24);
+  await hub.stop();
+  assert.ok(statSync(join(hub.data, "syncline.db")).size < 6 * MIB);
+});
+
+test("one large table leaves room for other writes, and is compacted only if that fits", async (t) => {
+  const start = starter(t);
+  let hub = await start();
+  await storeTables(hub, 30);
+  await hub.stop();
+  hub = await start(withMemory(256, { history: ["**"] }));
+  await succeeds(hub, "POST", "", { url: "large" });
+  await keepLoaded(t, hub, "large");
+  let parts = 0;
+  while ((await request(hub, "PUT", `/large/data/part${parts}`, rowsOf(1000))).status === 204) parts++;
+  assert.ok(parts > 50, `${parts} parts`);
+
+  const others = Array.from({ length: 30 }, (_, n) => `table${n}`);
+  const reader = await keepLoaded(t, hub, ...others.slice(0, 8));
+  for (const url of others.slice(0, 8)) await until(() => unlessShort(hub, "PUT", `/${url}/data/more`, rowsOf(500)), `a write to ${url}`);
+  for (const url of others.slice(8)) if (await unlessShort(hub, "GET", `/${url}/data/rows/0`)) await reader.subscribe(url, { only: ["/none"] });
+  assert.equal(errorOf(await request(hub, "POST", "/large/compact", {})), "503 memory");
+
+  await reader.close();
+  await succeeds(hub, "DELETE", "/large/data/part0");
+  await until(() => unlessShort(hub, "POST", "/large/compact", {}), "the compaction");
+  assert.equal((await succeeds(hub, "GET", `/large/data/part${parts - 1}/999/name`)).json, "row 999");
+  assertStayedWithin(hub, 256);
+});
+
+test("large messages that arrive at a full hub wait until they fit", async (t) => {
+  const hub = await starter(t)(withMemory(128));
   const connect = (options) => {
     const Socket = class extends WebSocket {
       constructor(url, protocols) {
@@ -108,6 +132,7 @@ test("large messages that arrive at a full hub wait until they fit", { skip: pro
   await reader.close();
   for (const note of notes) await within(note.flush(), "the acknowledgement");
   for (const n of notes.keys()) await until(async () => (await unlessShort(hub, "GET", `/note${n}/data/text`))?.json === text, "the text");
+  assertStayedWithin(hub, 128);
 });
 
 test("objects in use are not unloaded, so a further one gets 503 until they are closed", async (t) => {

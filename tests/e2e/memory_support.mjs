@@ -1,18 +1,46 @@
 // What the tests of a hub's memory limit share between one hub and a cluster.
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import process from "node:process";
+import { Syncer } from "@syncline/client";
+import { WebSocket } from "ws";
 import { noise, request, succeeds } from "./space_support.mjs";
-import { temporaryDirectory } from "./support.mjs";
+import { startHub, temporaryDirectory } from "./support.mjs";
 import { MIB } from "./volume.mjs";
 
 export const errorOf = ({ status, json }) => `${status} ${json?.error?.reason}`;
 
-/** The options of a hub that has `mib` of memory. */
-export function withMemory(mib) {
+/** The options of a hub that has `mib` of memory, and the other `settings`. */
+export function withMemory(mib, settings = {}) {
   const file = join(temporaryDirectory(), "hub.json");
-  writeFileSync(file, JSON.stringify({ limits: { memory_bytes: mib * MIB } }));
+  writeFileSync(file, JSON.stringify({ ...settings, limits: { memory_bytes: mib * MIB } }));
   return ["--config", file];
+}
+
+/** Returns a function that starts a hub with further options, on the same data each time. */
+export function starter(t, through = [], data = temporaryDirectory()) {
+  return async (options = []) => {
+    const hub = await startHub({ data, through, more: ["--threads", "2", ...options] });
+    t.after(() => hub.stop("SIGKILL"));
+    return hub;
+  };
+}
+
+/** Subscribes to an empty part of each object, so that the hub cannot unload it. */
+export async function keepLoaded(t, hub, ...urls) {
+  const syncer = new Syncer({ url: hub.url, identity: "hyperty://example.org/alice", WebSocket });
+  t.after(() => syncer.close());
+  for (const url of urls) await syncer.subscribe(url, { only: ["/none"] });
+  return syncer;
+}
+
+/** Fails if the hub has ever used more than `mib`, apart from the pages of its program. */
+export function assertStayedWithin(hub, mib) {
+  if (process.platform !== "linux") return;
+  const status = readFileSync(`/proc/${hub.child.pid}/status`, "utf8");
+  const [peak, program] = ["VmHWM", "RssFile"].map((name) => new RegExp(`${name}:\\s+(\\d+)`).exec(status)[1] / 1024);
+  assert.ok(peak - program <= mib, `the hub has used ${Math.round(peak - program)} of ${mib} MiB`);
 }
 
 /** Creates an object and adds values until one is rejected. Returns that error. */

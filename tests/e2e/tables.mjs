@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { request, succeeds } from "./space_support.mjs";
 import { errorOf } from "./memory_support.mjs";
 
+export const rowsOf = (length) => Array.from({ length }, (_, id) => ({ id, name: `row ${id}`, sum: id, done: true }));
+
 /** Stores the objects "table0" and so on. Each takes about 5 MB when it is loaded. */
 export async function storeTables(hub, count) {
-  const rows = Array.from({ length: 8000 }, (_, id) => ({ id, name: `row ${id}`, sum: id, done: true }));
-  await succeeds(hub, "POST", "", { url: "table0", data: { rows } });
+  await succeeds(hub, "POST", "", { url: "table0", data: { rows: rowsOf(8000) } });
   const { bytes } = await succeeds(hub, "GET", "/table0/update");
   for (let n = 1; n < count; n++) await succeeds(hub, "POST", `/table${n}/update`, bytes);
 }

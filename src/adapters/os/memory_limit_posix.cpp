@@ -1,8 +1,12 @@
+#include <pthread.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdio>
+#include <cstdlib>
 #include <fstream>
+#include <sstream>
 #include <vector>
 
 #include "adapters/os/memory_limit.hpp"
@@ -14,6 +18,9 @@
 namespace syncline::adapters::os {
 namespace {
 
+/// A smaller hole in the heap cannot hold the buffers of a large request.
+constexpr std::uint64_t kLargeHoleBytes = std::uint64_t{4} << 20;
+
 template <typename Resource>
 std::uint64_t soft_limit(Resource resource) {
   rlimit limit{};
@@ -23,12 +30,18 @@ std::uint64_t soft_limit(Resource resource) {
 
 std::uint64_t page_bytes() { return static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE)); }
 
-std::uint64_t free_heap_bytes() {
-#if defined(__GLIBC__) && (__GLIBC__ > 2 || __GLIBC_MINOR__ >= 33)
-  return ::mallinfo2().fordblks;
-#else
-  return 0;
+/// What malloc_info(3) prints, or nothing.
+std::string heap_report() {
+  std::string report;
+#ifdef __GLIBC__
+  // One heap has at most 140 lines.
+  report.resize(std::size_t{16} << 10);
+  if (std::FILE* const stream = ::fmemopen(report.data(), report.size(), "w")) {
+    ::malloc_info(0, stream);
+    std::fclose(stream);
+  }
 #endif
+  return report;
 }
 
 }  // namespace
@@ -68,19 +81,44 @@ std::uint64_t memory_used(std::uint64_t limit) {
   const bool counts_all = limit == soft_limit(RLIMIT_AS);
   if (!counts_all && limit != soft_limit(RLIMIT_DATA)) return (resident - shared) * page_bytes();
   const std::uint64_t mapped = (counts_all ? size : data) * page_bytes();
-  // Small holes in the heap cannot hold a large block, so the first part of them counts as used.
-  const std::uint64_t holes = free_heap_bytes();
-  return mapped - std::min(mapped, holes - std::min(holes, limit / 4));
+  return mapped - std::min(mapped, large_hole_bytes(heap_report()));
+}
+
+std::uint64_t large_hole_bytes(const std::string& report) {
+  std::uint64_t bytes = 0;
+  std::istringstream lines(report);
+  for (std::string line; std::getline(lines, line);) {
+    // Each line describes a bin of free blocks: the sizes of its extremes, their sum and number.
+    const auto number = [&line](const std::string& name) -> std::uint64_t {
+      const std::size_t at = line.find(' ' + name + "=\"");
+      return at == std::string::npos ? 0 : std::strtoull(&line[at + name.size() + 3], nullptr, 10);
+    };
+    const std::uint64_t largest = number("to");
+    if (largest < kLargeHoleBytes) continue;
+    // All blocks but the largest and the smallest may be just too small.
+    const std::uint64_t total = number("total");
+    const std::uint64_t smallest = number("from");
+    const std::uint64_t small_max =
+        smallest >= kLargeHoleBytes ? 0 : smallest + (number("count") - 2) * kLargeHoleBytes;
+    bytes += std::max(largest, total - std::min(total, small_max));
+  }
+  return bytes;
 }
 
 void configure_allocator() {
 #ifdef __GLIBC__
+  constexpr std::size_t kSmallStackBytes = std::size_t{512} << 10;
   // By default both thresholds rise, until the heap of each thread keeps 64 MiB or more.
   constexpr int kLargeBlockBytes = 1 << 20;
   ::mallopt(M_MMAP_THRESHOLD, kLargeBlockBytes);
   ::mallopt(M_TRIM_THRESHOLD, 2 * kLargeBlockBytes);
-  if (std::min(soft_limit(RLIMIT_AS), soft_limit(RLIMIT_DATA)) != kNoMemoryLimit)
-    ::mallopt(M_ARENA_MAX, 1);
+  if (std::min(soft_limit(RLIMIT_AS), soft_limit(RLIMIT_DATA)) == kNoMemoryLimit) return;
+  ::mallopt(M_ARENA_MAX, 1);
+  pthread_attr_t attributes;
+  ::pthread_attr_init(&attributes);
+  ::pthread_attr_setstacksize(&attributes, kSmallStackBytes);
+  ::pthread_setattr_default_np(&attributes);
+  ::pthread_attr_destroy(&attributes);
 #endif
 }
 

@@ -267,7 +267,7 @@ void RoomLog::begin_fold() {
 void RoomLog::store_snapshot(Bytes snapshot) {
   fold_.snapshot_bytes = snapshot.size();
   outputs_.push(ActionOutput{[this, bytes = std::move(snapshot)]() mutable {
-    std::uint64_t keep_from = state_.tail.after();
+    std::uint64_t keep_from = state_.tail.kept_after(fold_.upto, fold_.snapshot_bytes);
     if (state_.head.history) keep_from = std::min(keep_from, state_.head.history->keep_from());
     // The storage copies the snapshot, so other large jobs may have to wait.
     const auto work = std::make_shared<std::optional<Handle>>(state_.memory->begin_work());

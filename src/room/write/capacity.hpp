@@ -29,6 +29,8 @@ class Capacity {
       : limit_(limit), budget_(budget), share_(share) {}
 
   std::size_t limit() const { return stored::object_limit(limit_, budget_); }
+  /// The document's bytes at the last measurement, if there was one.
+  std::optional<std::size_t> measured() const { return measured_; }
   /// Why the last write did not fit: object_full() or no_memory().
   Error error(const std::string& url) const {
     return lacks_memory_ ? stored::no_memory() : object_full(url, limit());

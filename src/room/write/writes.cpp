@@ -236,8 +236,16 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
 void Writes::log_update(Bytes update, const std::string& author, stored::MemberId from,
                         std::unique_ptr<const stored::MaskedUpdates> masked) {
   room_.log.append_update(std::move(update), author, from, std::move(masked));
-  room_.state.tail.trim(room_.subscribers.delivered_to_all());
+  trim_tail();
   written_ = true;
+}
+
+void Writes::trim_tail() {
+  stored::ObjectState& state = room_.state;
+  // An object that is not durable has no snapshot, and neither has a peer's.
+  state.tail.trim(room_.subscribers.delivered_to_all(),
+                  state.snapshot_bytes > 0 ? state.snapshot_bytes
+                                           : capacity_.measured().value_or(stored::kTailBytes));
 }
 
 void Writes::recheck_growth() {
@@ -355,6 +363,7 @@ void Writes::revert(const bus::Message& message, const stored::PastVersion& targ
     allowed = check_precondition(message, room_.state, true);
   if (!allowed.ok()) return room_.refuse(message, allowed.error());
   const auto is_unreadable = std::make_shared<bool>(false);
+  room_.jobs.expect(room_.state.memory->read_bytes());
   // Always on a worker: the old version may be large even if the object is small now.
   run_request(
       true, message,
@@ -364,6 +373,8 @@ void Writes::revert(const bus::Message& message, const stored::PastVersion& targ
         const Result<stored::PastState> past = target.rebuild();
         *is_unreadable = !past.ok() && !stored::is_no_memory(past.error());
         if (!past.ok()) return past.error();
+        const Result<Handle> copy = room_.state.memory->claim_copy();
+        if (!copy.ok()) return copy.error();
         return write_of_revert(*past, only, client, writer, room_.state, by_creator);
       },
       [this, is_unreadable, damaged = std::move(damaged), seq = room_.state.seq](
@@ -449,7 +460,7 @@ void Writes::apply_remote(std::vector<bus::Part> updates, std::function<void(Unm
         room_.jobs.mark_read();
         for (bus::Part& change : merged.first) room_.log.add_remote_update(std::move(change));
         if (!merged.first.empty()) {
-          room_.state.tail.trim(room_.subscribers.delivered_to_all());
+          trim_tail();
           room_.log.outputs().push(ChangeOutput{.seq = room_.state.seq});
           retry_parked();
         }

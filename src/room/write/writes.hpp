@@ -71,6 +71,8 @@ class Writes {
   void reset_capacity() {
     capacity_ = Capacity(room_.ports.object_bytes, room_.ports.memory, room_.state.memory.get());
   }
+  /// Drops the old updates that every member has been sent. REQUIRES: no job is running.
+  void trim_tail();
   /// Makes the next is_compaction_due() count the tombstones, even without a write.
   void recheck_growth();
   /// After writes: whether an automatic compaction pays. If not, logs a nearly full object.

@@ -78,9 +78,13 @@ bool MemoryBudget::decide(Fits fits) {
   return fits();
 }
 
-std::uint64_t MemoryBudget::process_bytes() const {
+std::uint64_t MemoryBudget::process_bytes(std::uint64_t unstarted) const {
   if (!gauge_.used) return held_;
-  return std::max(held_, excess(measured_, running_) + grown_ + promised_);
+  return std::max(held_, excess(measured_, excess(running_, unstarted)) + grown_ + promised_);
+}
+
+std::uint64_t MemoryBudget::left_for_job(std::uint64_t own) const {
+  return excess(limit(), process_bytes(own) + excess(running_, own));
 }
 
 std::uint64_t MemoryBudget::reserve(Use use) const {
@@ -98,7 +102,7 @@ bool MemoryBudget::has_space(std::uint64_t bytes, std::uint64_t work, Use use) c
 
 // ---- claims ----
 
-bool MemoryBudget::try_change(Claim& claim, Claim wanted, Use use) {
+bool MemoryBudget::try_change(Claim& claim, Claim wanted, Use use, std::uint64_t own_work) {
   const Handle lock = lock_();
   if (use == Use::kLoad) measure();
   const bool fits = decide([&] {
@@ -107,8 +111,8 @@ bool MemoryBudget::try_change(Claim& claim, Claim wanted, Use use) {
     // What a load has read is in the measurement already.
     if (use == Use::kLoad) grown_ = grown;
     // The largest object may have outgrown its claim, which must not stop the small ones.
-    if (has_space(0, use == Use::kSmallObject ? largest_work() / 2 : largest_work(), use))
-      return true;
+    const std::uint64_t work = use == Use::kSmallObject ? largest_work() / 2 : largest_work();
+    if (has_space(0, std::max(work, own_work), use)) return true;
     replace(claim, before);
     grown_ = grown;
     freed_ = freed;
@@ -185,12 +189,21 @@ void MemoryBudget::end_work(std::uint64_t bytes) {
   grown_ += std::min(bytes, kSmallObjectBytes);
 }
 
+Result<Handle> MemoryBudget::extend_work(std::uint64_t bytes, std::uint64_t own) {
+  const Handle lock = lock_();
+  measure();
+  // Less than an object's growth has left free, so that a full object can be compacted.
+  const std::uint64_t spare = reserve(Use::kSmallObject) / 2;
+  if (!decide([&] { return left_for_job(own) >= bytes + spare; })) return no_memory();
+  const std::uint64_t more = excess(bytes, own);
+  running_ += more;
+  return Handle([this, more] { end_work(more); });
+}
+
 MemoryBudget::Allowance MemoryBudget::allow(std::uint64_t most, std::uint64_t likely,
                                             std::uint64_t own) {
   const Handle lock = lock_();
-  const auto available = [&] {
-    return excess(limit(), process_bytes() + excess(running_, own) + reserve(Use::kLoad));
-  };
+  const auto available = [&] { return excess(left_for_job(own), reserve(Use::kLoad)); };
   decide([&] { return available() >= std::min(most, likely); });
   // Small requests go on, with a part of the reserve.
   const std::uint64_t bytes = std::min(most, std::max(available(), reserve(Use::kSmallObject) / 4));

@@ -35,7 +35,7 @@ class MemoryBudget {
   /// What one object takes, in bytes.
   struct Claim {
     std::uint64_t held = 0;
-    /// Needed in addition while it is loaded, encoded or stored.
+    /// Needed in addition while it is loaded, encoded or stored. All objects leave room for it.
     std::uint64_t work = 0;
     /// What it is about to allocate, which no measurement shows yet.
     std::uint64_t promised = 0;
@@ -63,8 +63,9 @@ class MemoryBudget {
   /// The same, after returning much free memory to the system, which may take milliseconds.
   void tidy();
 
-  /// Replaces `claim` by `wanted`, if all that is held and the largest work then fit.
-  bool try_change(Claim& claim, Claim wanted, Use use);
+  /// Replaces `claim` by `wanted`, if all that is held and the largest work then fit. `own_work`
+  /// must fit too, but later claims need not leave room for it.
+  bool try_change(Claim& claim, Claim wanted, Use use, std::uint64_t own_work = 0);
   /// The same without a check, for memory that is taken already.
   void change(Claim& claim, Claim wanted);
   /// Whether a stored snapshot of `bytes` may be read now. Error: no_memory().
@@ -81,6 +82,9 @@ class MemoryBudget {
   /// False if the work has to wait for other work. Otherwise end_work() must follow.
   bool begin_work(std::uint64_t bytes);
   void end_work(std::uint64_t bytes);
+  /// Raises the claim of a running job from `own` to `bytes`, until the handle ends. Error:
+  /// no_memory().
+  Result<Handle> extend_work(std::uint64_t bytes, std::uint64_t own);
   /// Allows work what is free, up to `most`, and claims `likely` of that. `own`: what its job has
   /// claimed with begin_work().
   Allowance allow(std::uint64_t most, std::uint64_t likely, std::uint64_t own);
@@ -103,8 +107,11 @@ class MemoryBudget {
   void replace(Claim& claim, Claim wanted);
   /// Whether `bytes` more fit, and `work` beside them.
   bool has_space(std::uint64_t bytes, std::uint64_t work, Use use) const;
-  /// The estimated use of the process now, without the running work.
-  std::uint64_t process_bytes() const;
+  /// The estimated use of the process now, without the running work, of which `unstarted` bytes are
+  /// not allocated yet.
+  std::uint64_t process_bytes(std::uint64_t unstarted = 0) const;
+  /// What is left for a job that has claimed `own`, and has not allocated it yet.
+  std::uint64_t left_for_job(std::uint64_t own) const;
   std::uint64_t largest_work() const { return work_.empty() ? 0 : *work_.rbegin(); }
   std::uint64_t reserve(Use use) const;
 

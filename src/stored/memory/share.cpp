@@ -109,30 +109,42 @@ std::optional<Handle> MemoryShare::begin_work() {
 }
 
 Result<Handle> MemoryShare::claim_copy() const {
-  if (budget_ == nullptr) return Handle();
-  // The copy, and the update from which it is made.
-  const std::uint64_t bytes = 2 * size_.bytes;
-  MemoryBudget::Allowance allowed = budget_->allow(bytes, bytes, claim_.work);
-  if (allowed.bytes < bytes) return no_memory();
-  return std::move(allowed.claim);
+  if (budget_ == nullptr || size_.bytes < kSmallObjectBytes) return Handle();
+  return budget_->extend_work(copy_bytes(), claim_.work);
+}
+
+std::uint64_t MemoryShare::recent_with(std::uint64_t added) const {
+  // Their buffer doubles as it grows, and archiving copies them twice.
+  return recent_bytes_ ? 2 * (*recent_bytes_ + added) : 0;
+}
+
+std::uint64_t MemoryShare::copy_bytes(std::uint64_t added) const {
+  const std::uint64_t bytes = size_.bytes + added;
+  // The encoded state is one of the copies that work needs. A history's checkpoint is a further
+  // one.
+  const std::uint64_t copies = recent_bytes_ ? 3 : 2;
+  return copies * (bytes + size_.root_text) + recent_with(added) - std::min(bytes, cached_bytes_);
 }
 
 MemoryBudget::Claim MemoryShare::claim_with(std::uint64_t added) const {
   const std::uint64_t bytes = size_.bytes + added;
-  // Their buffer doubles as it grows, and archiving copies them twice.
-  const std::uint64_t recent = recent_bytes_ ? 2 * (*recent_bytes_ + added) : 0;
-  // The encoded state is one of the copies that work needs. A history's checkpoint is a further
-  // one.
-  const std::uint64_t copies = recent_bytes_ ? 3 : 2;
+  const std::uint64_t recent = recent_with(added);
+  // One copy of the document and two encoded ones. Jobs that need more call claim_copy().
+  const std::uint64_t encoded = size_.encoded() + added;
+  const std::uint64_t usual =
+      bytes + 2 * encoded + 3 * size_.root_text + recent - std::min(encoded, cached_bytes_);
   return {.held = kRoomBytes + bytes + size_.wasted + tail_bytes_ + cached_bytes_ + recent,
-          .work = copies * (bytes + size_.root_text) + recent - std::min(bytes, cached_bytes_),
+          .work = std::min(usual, copy_bytes(added)),
           // The estimate lacks indexes and the allocator's headers.
           .promised = waking_bytes_ + waking_bytes_ / 2};
 }
 
 bool MemoryShare::try_claim(std::uint64_t added, MemoryBudget::Claim claim, MemoryBudget::Use use) {
-  const bool is_small = size_.bytes + added < kSmallObjectBytes;
-  return budget_->try_change(claim_, claim, is_small ? MemoryBudget::Use::kSmallObject : use);
+  using Use = MemoryBudget::Use;
+  if (size_.bytes + added < kSmallObjectBytes)
+    return budget_->try_change(claim_, claim, Use::kSmallObject);
+  // An object grows only while it could still be compacted.
+  return budget_->try_change(claim_, claim, use, use == Use::kGrowth ? copy_bytes(added) : 0);
 }
 
 std::uint64_t MemoryShare::slack() const { return kRoomBytes + size_.bytes / kWeighShare; }

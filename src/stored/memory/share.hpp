@@ -37,7 +37,9 @@ class MemoryShare {
   /// Nullopt if a job has to wait for those of other objects. Keep the handle while it runs. An
   /// object's jobs share one claim, because they may wait for each other.
   std::optional<Handle> begin_work();
-  /// Claims a copy of the document, for a running job. Error: no_memory().
+  /// What a job takes that copies the document and stores the result, after `added` more bytes.
+  std::uint64_t copy_bytes(std::uint64_t added = 0) const;
+  /// Claims that for a running job. Error: no_memory().
   Result<Handle> claim_copy() const;
   /// Returns `conversion(memory_max)`, with what is free of `most` bytes, and claims `likely` bytes
   /// meanwhile. Error: no_memory() if it is too large only for what is free now.
@@ -45,11 +47,12 @@ class MemoryShare {
   auto convert(std::uint64_t most, std::uint64_t likely, Conversion conversion) const
       -> decltype(conversion(most));
   /// What reading all of the document usually takes.
-  std::uint64_t read_bytes() const { return 2 * claim_.work; }
+  std::uint64_t read_bytes() const { return 2 * copy_bytes(); }
   /// Whether the object is so large that it must drop its encoded state before a fold.
   bool is_dominant() const { return budget_ != nullptr && size_.bytes > budget_->limit() / 16; }
 
  private:
+  std::uint64_t recent_with(std::uint64_t added) const;
   MemoryBudget::Claim claim_with(std::uint64_t added) const;
   bool try_claim(std::uint64_t added, MemoryBudget::Claim claim, MemoryBudget::Use use);
   /// The change after which the document is measured again.

@@ -1,5 +1,6 @@
 // The memory budget, and the shares that objects have of it.
 #include "stored/tombstone.hpp"
+#include "stored/tuning.hpp"
 #include "support.hpp"
 
 namespace syncline::room::testing {
@@ -50,6 +51,21 @@ TEST_F(MemoryTest, TheLargestObjectFitsIntoOneAndAHalfGibibytes) {
   EXPECT_EQ(object_limit(kObjectBytesMost, &budget_), kObjectBytesMost);
 }
 
+TEST_F(MemoryTest, OtherObjectsNeedNotLeaveRoomForTheOwnWorkOfAGrowingOne) {
+  MemoryBudget::Claim table;
+  MemoryBudget::Claim other;
+  ASSERT_TRUE(budget_.try_change(table, {200 * kMib, 300 * kMib}, Use::kGrowth, 600 * kMib));
+  EXPECT_TRUE(budget_.try_change(other, {300 * kMib, 100 * kMib}, Use::kGrowth, 200 * kMib));
+  EXPECT_FALSE(budget_.try_change(table, {201 * kMib, 300 * kMib}, Use::kGrowth, 600 * kMib));
+
+  ASSERT_TRUE(budget_.begin_work(table.work));
+  EXPECT_EQ(budget_.extend_work(600 * kMib, table.work).error().reason(), "memory");
+  budget_.change(other, {});
+  const Result<Handle> rest = budget_.extend_work(600 * kMib, table.work);
+  EXPECT_TRUE(rest.ok());
+  EXPECT_FALSE(budget_.begin_work(200 * kMib));
+}
+
 TEST_F(MemoryTest, WorkWaitsOnlyForOtherWork) {
   ASSERT_TRUE(budget_.begin_work(600 * kMib));
   EXPECT_FALSE(budget_.begin_work(600 * kMib));
@@ -68,6 +84,33 @@ TEST_F(MemoryTest, ADeletionWithoutALoadRemembersTheWriters) {
   const Head head = tombstone_of({}, writers_of(store_records(), {}, random_, &budget_), {});
   EXPECT_EQ(head.buried.get(7), 60'000U);
   EXPECT_EQ(head.buried.get(8), 1U);
+}
+
+/// The parameter says whether the object is durable.
+class RewrittenValueTest : public RoomTest, public ::testing::WithParamInterface<bool> {};
+INSTANTIATE_TEST_SUITE_P(Durable, RewrittenValueTest, ::testing::Bool());
+
+TEST_P(RewrittenValueTest, LeavesALogThatIsNoLargerThanTheObject) {
+  create("open", GetParam());
+  for (char letter = 'a'; letter <= 'z'; ++letter) {
+    alice_.set("report", std::string(100'000, letter));
+    run();
+  }
+  const bus::Position before = alice_.position;
+  alice_.set("report", "short");
+  run();
+  EXPECT_LT(size_of(storage_.stored(kBoard).value_or(storage::Stored{})),
+            kFoldBytes + kTailBytesMin);
+
+  const auto resumes_from = [&](std::uint64_t seq) {
+    const bus::Position since{before.incarnation, seq};
+    bob_.send(kBoard, bus::Subscribe{.request = 1, .url = kBoard, .since = since});
+    run();
+    return bob_.take_one<bus::Subscribed>().complete;
+  };
+  EXPECT_FALSE(resumes_from(before.seq - 3));
+  EXPECT_EQ(bob_.json(), R"({"report":"short"})");
+  EXPECT_TRUE(resumes_from(before.seq));
 }
 
 }  // namespace

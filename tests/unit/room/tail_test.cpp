@@ -41,16 +41,26 @@ TEST(Tail, CutsPartsWithoutThoseOfAMember) {
 TEST(Tail, IsTrimmedByCountButKeepsWhatIsStillNeeded) {
   Tail tail;
   for (std::uint64_t seq = 1; seq <= kTailUpdates + 10; ++seq) tail.push(entry(seq));
-  tail.trim(4);
+  tail.trim(4, 0);
   EXPECT_EQ(tail.size(), kTailUpdates + 6);
-  tail.trim(100);
+  tail.trim(100, 0);
   EXPECT_EQ(tail.size(), kTailUpdates);
+}
+
+TEST(Tail, TakesNoMoreThanItsObjectAboveALeastSize) {
+  Tail tail;
+  for (std::uint64_t seq = 1; seq <= 100; ++seq) tail.push(entry(seq, 0, kTailBytesMin / 4));
+  EXPECT_EQ(tail.kept_after(100, 10 * kTailBytesMin), 60U);
+  EXPECT_EQ(tail.size(), 100U);
+  tail.trim(100, 1);
+  EXPECT_EQ(tail.bytes(), kTailBytesMin);
+  EXPECT_TRUE(tail.covers(96));
 }
 
 TEST(Tail, IsTrimmedByBytes) {
   Tail tail;
   for (std::uint64_t seq = 1; seq <= 4; ++seq) tail.push(entry(seq, 0, kTailBytes / 2));
-  tail.trim(4);
+  tail.trim(4, 10 * kTailBytes);
   EXPECT_EQ(tail.size(), 2U);
   EXPECT_FALSE(tail.covers(1));
 }
