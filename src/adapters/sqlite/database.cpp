@@ -14,6 +14,22 @@ namespace {
 
 constexpr const char* kCorruptReason = "corrupt";
 
+/// Makes a checkpoint while a second connection reads. SQLite before 3.51.3 loses commits if
+/// another process resets the log as a checkpoint starts. A reader prevents either that reset or
+/// the checkpoint's copying. See docs/internals/decisions/0156-checkpoints-beside-litestream.md.
+int checkpoint_beside_reader(const Database& database, sqlite3* handle, int mode,
+                             int* frames = nullptr, int* copied = nullptr) {
+  sqlite3_vfs* vfs = nullptr;
+  sqlite3_file_control(handle, "main", SQLITE_FCNTL_VFS_POINTER, static_cast<void*>(&vfs));
+  Connection reader({});
+  // The checkpoint goes ahead without a reader too, or the log would grow without a bound.
+  if (database.in_place().ok() &&
+      sqlite3_open_v2(sqlite3_db_filename(handle, "main"), &reader.handle,
+                      SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX, vfs->zName) == SQLITE_OK)
+    sqlite3_exec(reader.handle, "BEGIN; PRAGMA schema_version", nullptr, nullptr, nullptr);
+  return sqlite3_wal_checkpoint_v2(handle, "main", mode, frames, copied);
+}
+
 }  // namespace
 
 bool is_corruption(const Error& error) { return error.reason() == kCorruptReason; }
@@ -229,8 +245,10 @@ bool Database::flush() { return sqlite3_db_cacheflush(connection_->handle) == SQ
 Result<bool> Database::truncate_log() {
   // A backup may read for minutes, and writes must not wait for it.
   sqlite3_busy_timeout(connection_->handle, 0);
-  const int code = sqlite3_wal_checkpoint_v2(connection_->handle, nullptr,
-                                             SQLITE_CHECKPOINT_TRUNCATE, nullptr, nullptr);
+  // Only a reader that starts after the log was copied lets SQLite truncate it.
+  int code = checkpoint_beside_reader(*this, connection_->handle, SQLITE_CHECKPOINT_PASSIVE);
+  if (code == SQLITE_OK)
+    code = checkpoint_beside_reader(*this, connection_->handle, SQLITE_CHECKPOINT_TRUNCATE);
   sqlite3_busy_timeout(connection_->handle, kBusyMilliseconds);
   if ((code & 0xff) == SQLITE_BUSY) return false;
   if (code != SQLITE_OK) return connection_->error();
@@ -254,8 +272,8 @@ Result<void> Database::checkpoint() {
   *wal_pages_ = 0;  // the next commit tells anew; until then there is nothing more to do
   int frames = 0;
   int copied = 0;
-  const int code = sqlite3_wal_checkpoint_v2(connection_->handle, "main", SQLITE_CHECKPOINT_PASSIVE,
-                                             &frames, &copied);
+  const int code = checkpoint_beside_reader(*this, connection_->handle, SQLITE_CHECKPOINT_PASSIVE,
+                                            &frames, &copied);
   // Another process, such as Litestream, is making a checkpoint.
   if ((code & 0xff) == SQLITE_BUSY) return {};
   if (code != SQLITE_OK) return connection_->error();
