@@ -5,7 +5,7 @@
 #   tools/setup.sh browsers       Firefox and WebKit, for one job of `make soak`
 #   tools/setup.sh generators     openapi-generator and what its Go and Python clients need, for another
 #   tools/setup.sh file-systems   the programs that format XFS, btrfs and ext4, for a third
-#   tools/setup.sh litestream     Litestream from conda-forge, for a fourth; it needs micromamba
+#   tools/setup.sh litestream     Litestream, for a fourth; it is built with Go
 #   tools/setup.sh ports-TARGET   the system's part of one target of `make ports` (tools/ports/setup.sh)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -51,6 +51,15 @@ openapi_generator() {
   fi
   (cd tests/e2e/generated_clients && PATH=$PATH:/usr/local/go/bin go mod download) ||
     fail "go mod download failed (is the Go proxy reachable?)"
+}
+
+# Provides build/litestream/bin/litestream.
+build_litestream() {
+  local version=v0.5.17 folder=$PWD/build/litestream/bin
+  [ "$("$folder/litestream" version 2>/dev/null)" != "$version" ] || return 0
+  printf 'setup: building Litestream %s, which takes a few minutes\n' "$version"
+  PATH=$PATH:/usr/local/go/bin GOBIN=$folder go install "github.com/benbjohnson/litestream/cmd/litestream@$version" ||
+    fail "go could not build Litestream (is a current Go installed, and its proxy reachable?)"
 }
 
 # npm_packages build|test|bench: each level includes those before it.
@@ -101,9 +110,6 @@ case $1 in
   generators)
     python_requirements tests/e2e/generated_clients/requirements.txt .installed-generators
     openapi_generator ;;
-  litestream)
-    [ -x build/litestream/bin/litestream ] ||
-      micromamba create -q -y -p "$PWD/build/litestream" -c conda-forge litestream=0.5.10 >&2 ||
-      fail "micromamba could not install Litestream (is it installed, and conda-forge reachable?)" ;;
+  litestream) build_litestream ;;
   ports-macos) python_requirements tests/ports/requirements.txt .installed-ports ;;
 esac

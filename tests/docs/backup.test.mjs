@@ -11,7 +11,9 @@ import { as, run, temporaryDirectory } from "../e2e/support.mjs";
 
 const [BOARD, PLAN] = ["board", "plan"].map((name) => `comm://example.org/${name}`);
 const SCHEMA = { required: ["notes"] };
-const COMMANDS = [...readFileSync("docs/guides/backup.md", "utf8").matchAll(/^syncline ([^#\n]*)/gm)].map(([, line]) => line.trim());
+// tests/e2e/litestream.mjs runs the script that is left out here.
+const GUIDE = readFileSync("docs/guides/backup.md", "utf8").replace(/#!\/bin\/bash[^`]*/, "");
+const COMMANDS = [...GUIDE.matchAll(/^syncline ([^#\n]*)/gm)].map(([, line]) => line.trim());
 const unused = new Set(COMMANDS);
 
 /** Starts a hub, and returns it with the guide's commands and the checks. */
