@@ -6,9 +6,9 @@
 #include "access/claims.hpp"
 #include "access/login.hpp"
 #include "adapters/openssl/key_set.hpp"
-#include "adapters/openssl/tuning.hpp"
 #include "base/check.hpp"
 #include "encoding/json.hpp"
+#include "transport/tuning.hpp"
 
 namespace {
 
@@ -42,7 +42,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   SYNCLINE_CHECK(who->token != nullptr && !who->identity.empty(), "somebody is nobody");
   const Result<std::string> token = keys().sign(*payload);
   SYNCLINE_CHECK(token.ok(), "nothing can be signed");
-  SYNCLINE_CHECK(keys().read(*token).ok() || token->size() > adapters::tuning::kTokenBytesMax,
+  SYNCLINE_CHECK(keys().read(*token).ok() || token->size() > transport::tuning::kTokenBytesMax,
                  "what was signed cannot be read");
   return 0;
 }

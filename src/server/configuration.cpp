@@ -76,7 +76,7 @@ std::string known_keys() {
 void read_sections(Value file, const Reading& reading, Settings& out) {
   if (!file.is_object())
     throw Error(Code::kMalformed, "expected a JSON object with any of the keys " + known_keys());
-  const bool has_secrets = resolve_secrets(file);
+  const bool has_secrets = resolve_secrets(file, reading.warnings);
   Value policy = Value::object();
   for (const auto& [key, value] : file.members()) {
     if (const auto* const section = std::ranges::find(kSections, key, &Section::key);

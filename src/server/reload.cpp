@@ -37,8 +37,15 @@ adapters::TlsCertificate load_certificate(const SettingsFiles& files) {
 
 Settings load_settings(const SettingsFiles& files) {
   access::Warnings of_config;
-  Settings settings = read_configuration(files.config, of_config);
-  for (const std::string& warning : of_config) log::warning("hub", files.config + ": " + warning);
+  Settings settings;
+  {
+    // Also before an error, which a warning may explain.
+    const Handle logs_warnings([&] {
+      for (const std::string& warning : of_config)
+        log::warning("hub", files.config + ": " + warning);
+    });
+    settings = read_configuration(files.config, of_config);
+  }
   if (!files.auth.empty()) {
     access::Warnings warnings;
     settings.keys = read_key_file(files.auth, warnings);

@@ -24,11 +24,11 @@ bool is_variable_name(const Value* name) {
 }
 
 /// `secret` may be null, or a list. `place` names it in errors.
-bool resolve_secret(Value* secret, const std::string& place) {
+bool resolve_secret(Value* secret, const std::string& place, access::Warnings& warnings) {
   if (secret == nullptr) return false;
   if (secret->is_array()) {
     bool has_own = false;
-    for (Value& one : secret->items()) has_own |= resolve_secret(&one, place);
+    for (Value& one : secret->items()) has_own |= resolve_secret(&one, place, warnings);
     return has_own;
   }
   if (!secret->is_object()) return true;
@@ -40,23 +40,28 @@ bool resolve_secret(Value* secret, const std::string& place) {
   if (text.empty())
     throw Error(Code::kMalformed,
                 place + ": the environment variable " + name->string() + " is not set, or empty");
+  // The other side may have the line end too, so trimming could break a setup that works.
+  if (text.ends_with('\n') || text.ends_with('\r'))
+    warnings.push_back(place + ": the environment variable " + name->string() +
+                       " ends with a line end, which counts as part of the secret: remove it, "
+                       "unless that is intended");
   *secret = std::move(text);
   return false;
 }
 
 }  // namespace
 
-bool resolve_secrets(Value& file) {
+bool resolve_secrets(Value& file, access::Warnings& warnings) {
   bool has_own = false;
   for (const auto& [section, name] :
        {std::pair("auth", "secret"), {"auth", "authorize_secret"}, {"links", "secret"}})
-    has_own |=
-        resolve_secret(field_in(field_in(&file, section), name), std::string(section) + "." + name);
+    has_own |= resolve_secret(field_in(field_in(&file, section), name),
+                              std::string(section) + "." + name, warnings);
   Value* const webhooks = field_in(&file, "webhooks");
   if (webhooks == nullptr || !webhooks->is_array()) return has_own;
   for (std::size_t index = 0; Value & receiver : webhooks->items())
     has_own |= resolve_secret(field_in(&receiver, "secret"),
-                              "webhooks[" + std::to_string(index++) + "].secret");
+                              "webhooks[" + std::to_string(index++) + "].secret", warnings);
   return has_own;
 }
 

@@ -1,8 +1,11 @@
 #include "transport/http_parser.hpp"
 
 #include <algorithm>
+#include <array>
 #include <boost/beast/http/basic_parser.hpp>
 #include <limits>
+
+#include "base/ascii.hpp"
 
 namespace syncline::transport {
 namespace {
@@ -19,6 +22,18 @@ Response rejection_for(const beast::error_code& error) {
   if (error == BeastError::bad_chunk || error == BeastError::bad_chunk_extension)
     return bad_request("invalid chunked body: expected a hexadecimal size, CRLF, the data, CRLF");
   return bad_request("invalid HTTP request: " + error.message());
+}
+
+/// Whether a token takes more than half of the unfinished `head`.
+bool is_mostly_token(std::string_view head) {
+  const std::string lower = to_lower(head);
+  return std::ranges::any_of(
+      std::array{"?token=", "&token=", "\nauthorization:", "\nsec-websocket-protocol:"},
+      [&lower](const char* start) {
+        const std::size_t at = lower.find(start);
+        return at != std::string::npos &&
+               std::min(lower.find_first_of("&\r", at + 1), lower.size()) - at > lower.size() / 2;
+      });
 }
 
 }  // namespace
@@ -40,7 +55,7 @@ class MessageReader final : public beast::http::basic_parser<kIsRequest> {
   };
 
   MessageReader() {
-    this->header_limit(tuning::kHeadBytesMax);
+    this->header_limit(tuning::kHeadWithTokenBytesMax);
     this->body_limit(boost::none);
   }
 
@@ -74,12 +89,23 @@ class MessageReader final : public beast::http::basic_parser<kIsRequest> {
   Message& message() { return message_; }
 
  private:
+  /// Called at each of the two limits of a head. Returns nullopt if this one may go on.
+  std::optional<Response> reject_long_lines() const {
+    if (kIsRequest && !this->is_header_done() && is_mostly_token(lines_)) {
+      if (line_bytes_ <= tuning::kHeadWithTokenBytesMax) return std::nullopt;
+      return Response::text(431, "the token is too long: the limit is " +
+                                     std::to_string(tuning::kTokenBytesMax) +
+                                     " bytes; give it fewer claims");
+    }
+    return Response::text(
+        431,
+        std::string(this->is_header_done() ? "a chunk header or trailer" : "the request head") +
+            " exceeds " + std::to_string(tuning::kHeadBytesMax) + " bytes: send shorter headers");
+  }
+
   std::optional<Response> append(char c) {
-    if (++line_bytes_ > tuning::kHeadBytesMax)
-      return Response::text(
-          431,
-          std::string(this->is_header_done() ? "a chunk header or trailer" : "the request head") +
-              " exceeds " + std::to_string(tuning::kHeadBytesMax) + " bytes: send shorter headers");
+    if (line_bytes_++ == tuning::kHeadBytesMax || line_bytes_ > tuning::kHeadWithTokenBytesMax)
+      if (auto rejection = reject_long_lines()) return rejection;
     // Checked byte by byte, so that a TLS handshake fails at once instead of timing out.
     const auto byte = static_cast<unsigned char>(c);
     const bool control = (byte < 0x20 && c != '\t' && c != '\r' && c != '\n') || byte == 0x7F;

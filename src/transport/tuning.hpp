@@ -11,9 +11,13 @@ namespace syncline::transport::tuning {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// HTTP. Heads are small: tokens and cookies fit in 16 KiB many times. Past it: 431 and the
-// connection ends.
+/// A token has a few hundred bytes, or some thousand with many groups. Past it: rejected unread.
+inline constexpr std::size_t kTokenBytesMax = 16 * 1024;
+// HTTP. Heads are small: cookies fit in 16 KiB many times. Past it: 431 and the connection ends.
 inline constexpr std::size_t kHeadBytesMax = 16 * 1024;
+/// The same for a head that is mostly a token. The hub must read one with an overlong token to its
+/// end, because a WebSocket client can only learn the cause from a close frame.
+inline constexpr std::size_t kHeadWithTokenBytesMax = 64 * 1024;
 inline constexpr std::size_t kHeadersMax = 100;
 /// One request body, an imported document for instance. Past it: 413 and the connection ends.
 inline constexpr std::size_t kBodyBytesMax = 16 * 1024 * 1024;

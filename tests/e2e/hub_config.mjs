@@ -68,7 +68,14 @@ test("each secret can come from the environment", async (t) => {
   const env = { LOGIN_SECRET: secret, HOOK_SECRET: `whsec_${Buffer.from(secret).toString("base64")}` };
   const checkWith = (file, variables) => run(["hub", "--check-config", "--config", writeTemporary(file)], variables);
   const valid = await checkWith(config, env);
-  assert.equal(valid.status, 0, valid.stderr);
+  assert.deepEqual([valid.status, /line end/.test(valid.stderr)], [0, false], valid.stderr);
+  for (const [name, places] of [["LOGIN_SECRET", ["auth.secret", "links.secret"]], ["HOOK_SECRET", ["auth.authorize_secret", "webhooks[0].secret"]]]) {
+    for (const end of ["\n", "\r\n", "\r"]) {
+      const { stderr } = await checkWith(config, { ...env, [name]: env[name] + end });
+      for (const place of places) assert.ok(stderr.includes(`${place}: the environment variable ${name} ends with a line end`), stderr);
+      assert.ok(!stderr.includes(env[name]));
+    }
+  }
   for (const [file, variables, why] of [
     [config, { ...env, HOOK_SECRET: "" }, /auth.authorize_secret: the environment variable HOOK_SECRET is not set/],
     [config, { ...env, LOGIN_SECRET: "hunter2" }, /secret: expected a string of at least 32 bytes\n/],
@@ -79,10 +86,13 @@ test("each secret can come from the environment", async (t) => {
   }
 
   const file = writeTemporary(configWith({ secret: config.auth.secret }));
-  const hub = await startHub({ through: ["env", `LOGIN_SECRET=${secret}`], more: ["--config", file] });
-  t.after(() => hub.stop());
   const signed = (key) => new SignJWT({ sub: "ann" }).setProtectedHeader({ alg: "HS256" }).setExpirationTime("1h").sign(Buffer.from(key));
-  assert.deepEqual([await statusOf(hub, await signed(secret)), await statusOf(hub, await signed(`${secret}!`))], [200, 401]);
+  for (const [own, other] of [[secret, `${secret}\n`], [`${secret}\n`, secret]]) {
+    const hub = await startHub({ through: ["env", `LOGIN_SECRET=${own}`], more: ["--config", file] });
+    t.after(() => hub.stop());
+    assert.deepEqual([await statusOf(hub, await signed(own)), await statusOf(hub, await signed(other))], [200, 401]);
+    assert.equal(/warning hub: .*LOGIN_SECRET ends with a line end/.test(hub.stderr), own !== secret, hub.stderr);
+  }
 });
 
 test("SIGHUP applies all files or none", async (t) => {

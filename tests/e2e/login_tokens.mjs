@@ -2,9 +2,12 @@
 import assert from "node:assert/strict";
 import { createHmac, createSecretKey, randomBytes } from "node:crypto";
 import test from "node:test";
+import { Syncer } from "@syncline/client";
 import { createLocalJWKSet, jwtVerify } from "jose";
+import { WebSocket } from "ws";
 import { makeKey, signToken, startProvider, writeTemporary } from "./identity_provider.mjs";
-import { identityOf, rest, startLoginHub, statusOf } from "./login_support.mjs";
+import { identityOf, openRoom, rest, startLoginHub, statusOf } from "./login_support.mjs";
+import { hocuspocus, until, yWebsocket } from "./providers.mjs";
 import { as, run } from "./support.mjs";
 
 const secret = randomBytes(48).toString("base64");
@@ -33,6 +36,59 @@ test("the hub accepts every algorithm of RFC 7518, and names an unknown one", as
   for (const key of keys) assert.equal(await statusOf(hub, await signToken(key, { sub: "alice" })), 200, key.alg);
   assert.match(await whyRejected(hub, await signToken({ ...pinned, alg: "PS256" }, { sub: "alice" })), /matches none/);
   assert.match(await whyRejected(hub, signText('{"alg":"ES256K"}', "{}")), /unsupported algorithm "ES256K"/);
+});
+
+/** Returns a valid token of `bytes` characters, or of one less where base64 has no such length. */
+function tokenOfSize(bytes) {
+  const padded = (count) => signText('{"alg":"HS256"}', JSON.stringify({ sub: "alice", exp: 4e9, padding: "x".repeat(count) }));
+  let count = Math.floor((bytes * 3) / 4);
+  while (padded(count).length > bytes) count--;
+  return padded(count);
+}
+
+test("a token that is too long is called that, on every way in", async (t) => {
+  const hub = await startLoginHub(t, { secret });
+  const address = `${hub.url.replace("ws", "http")}/api/v1/objects`;
+  const answerOf = async (response) => (response.ok ? "accepted" : `${response.status} ${await response.text()}`);
+  const ways = {
+    header: (token) => fetch(address, { headers: { Authorization: `Bearer ${token}` } }).then(answerOf),
+    query: (token) => fetch(`${address}?glob=**&token=${token}`).then(answerOf),
+    async command(token) {
+      const { status, stderr } = await run(["ls"], { ...hub.env, SYNCLINE_TOKEN: token });
+      return status === 0 ? "accepted" : stderr;
+    },
+    javascript(token) {
+      const syncer = new Syncer({ url: hub.url, token, WebSocket });
+      return syncer.list("**").then(() => "accepted", ({ message }) => message).finally(() => syncer.close());
+    },
+    async subprotocol(token) {
+      return (await openRoom(t, hub, "notes", ["yjs", token])).closeReason ?? "accepted";
+    },
+    async "y-websocket"(token) {
+      let reason;
+      const provider = yWebsocket(t, hub.url, "notes", { token });
+      provider.on("connection-close", (event) => (reason ??= event?.reason));
+      await until(() => provider.synced || reason, "the hub's answer");
+      provider.disconnect();
+      return reason || "accepted";
+    },
+    async hocuspocus(token) {
+      let reason;
+      const provider = hocuspocus(t, hub.url, "notes", { token, onAuthenticationFailed: (event) => (reason ??= event.reason) });
+      await until(() => provider.synced || reason, "the hub's answer");
+      return reason ?? "accepted";
+    },
+  };
+  const TOO_LONG = /the token is too long: .*the limit is 16384/;
+  for (const [way, send] of Object.entries(ways)) {
+    assert.equal(await send(tokenOfSize(16_384)), "accepted", way);
+    for (const bytes of [16_386, 60_000]) assert.match(await send(tokenOfSize(bytes)), TOO_LONG, way);
+  }
+  assert.match(await ways.header(tokenOfSize(16_386)), /^401 /);
+  // The hub reads no request head of this size to its end.
+  for (const way of ["header", "query", "command", "javascript", "hocuspocus"]) assert.match(await ways[way](tokenOfSize(70_000)), TOO_LONG, way);
+  const withCookies = await fetch(address, { headers: { Authorization: `Bearer ${tokenOfSize(500)}`, Cookie: `token=${"x".repeat(17_000)}` } });
+  assert.match(await answerOf(withCookies), /^431 the request head exceeds 16384 bytes/);
 });
 
 test("another library verifies what the command signs", async () => {

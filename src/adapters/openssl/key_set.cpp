@@ -9,6 +9,7 @@
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
 #include "encoding/text_input.hpp"
+#include "transport/tuning.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -131,8 +132,11 @@ bool KeySet::includes(const KeySet& other) const {
 
 Result<Value> KeySet::read(std::string_view token) const {
   if (token.empty()) return refused("this hub requires a token");
+  if (token.size() > transport::tuning::kTokenBytesMax)
+    return refused("the token is too long: it has " + std::to_string(token.size()) +
+                   " bytes, and the limit is " + std::to_string(transport::tuning::kTokenBytesMax) +
+                   "; give it fewer claims");
   Error malformed = refused("the token is not a JSON Web Token");
-  if (token.size() > tuning::kTokenBytesMax) return malformed;
   const std::size_t first = token.find('.');
   const std::size_t second = token.find('.', first + 1);
   if (first == std::string_view::npos || second == std::string_view::npos) return malformed;
@@ -173,7 +177,7 @@ Result<std::string> KeySet::sign(const Value& payload) const {
 }
 
 std::optional<std::string> public_key_id(std::string_view token) {
-  if (token.empty() || token.size() > tuning::kTokenBytesMax) return std::nullopt;
+  if (token.empty() || token.size() > transport::tuning::kTokenBytesMax) return std::nullopt;
   const Result<Value> header = read_part(token.substr(0, token.find('.')));
   if (!header.ok()) return std::nullopt;
   const Result<const Algorithm*> algorithm = algorithm_in(*header);

@@ -6,9 +6,6 @@
 
 namespace syncline::adapters::tuning {
 
-/// A token: a few hundred bytes with a few grants; HTTP takes no longer one. Past it: refused
-/// unread.
-inline constexpr std::size_t kTokenBytesMax = std::size_t{16} << 10;
 /// Keys in one file. Past it: the file is refused.
 inline constexpr std::size_t kKeysMax = 100;
 /// What RFC 7518 asks for: shorter ones can be guessed from any token. Less: the key is refused.

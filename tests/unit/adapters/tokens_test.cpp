@@ -2,10 +2,10 @@
 #include <gtest/gtest.h>
 
 #include "adapters/openssl/token_verifier.hpp"
-#include "adapters/openssl/tuning.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
 #include "support/test_executor.hpp"
+#include "transport/tuning.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -189,9 +189,11 @@ TEST(Tokens, WhatIsNoTokenIsRefusedWhateverItsSize) {
   for (const std::string& token :
        {std::string("x"), std::string("."), std::string(".."), std::string("a.b"),
         std::string("....."), std::string("e30.e30.+/=="), std::string("bnVsbA.e30.AA"),
-        std::string(tuning::kTokenBytesMax + 1, 'A'), std::string(50'000'000, '.'),
+        std::string(transport::tuning::kTokenBytesMax, 'A'),
         coded(std::string(5000, '[')) + ".e30.AA"})
     EXPECT_EQ(why_not(hub, token), kNoToken) << token.substr(0, 20);
+  for (const std::size_t bytes : {transport::tuning::kTokenBytesMax + 1, std::size_t{50'000'000}})
+    EXPECT_TRUE(why_not(hub, std::string(bytes, '.')).starts_with("the token is too long"));
   EXPECT_EQ(why_not(hub, coded(R"({"alg":"HS256","crit":["exp"]})") + ".e30.AA"),
             "the token has an unsupported \"crit\" header");
 }
