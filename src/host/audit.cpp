@@ -1,8 +1,11 @@
 #include "host/audit.hpp"
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 #include "base/log.hpp"
+#include "bus/files.hpp"
 #include "bus/maintenance.hpp"
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
@@ -13,6 +16,12 @@ namespace {
 
 constexpr const char* kAuditPart = "audit";
 constexpr const char* kBeginRestore = "begin_restore";
+constexpr const char* kIdentityErasure = "erase_identity";
+
+/// JSON allows these characters, but they end a line, control a terminal, or change the direction
+/// of text (Unicode's Bidi_Control). Each pair is the first and the last of a range.
+constexpr std::array<std::pair<char32_t, char32_t>, 5> kEscapedInAudit = {
+    {{0x007f, 0x009f}, {0x061c, 0x061c}, {0x200e, 0x200f}, {0x2028, 0x202e}, {0x2066, 0x2069}}};
 
 struct Action {
   /// Null if the request is not audited.
@@ -50,6 +59,10 @@ Action action_of(const bus::Transfer& transfer) {
   return {transfer.at_once ? "transfer" : "offer_ownership", transfer.to};
 }
 
+Action action_of(const bus::File& file) {
+  return {file.op == bus::file_op::kDelete ? "delete_file" : nullptr, file.file};
+}
+
 Action action_of(const bus::Compact& compact) {
   if (compact.mode == bus::Compact::kNow) return {"compact"};
   return {compact.mode == bus::Compact::kAutoOn ? "auto_compact_on" : "auto_compact_off"};
@@ -61,7 +74,7 @@ Action action_of(const bus::Maintain& job) {
   if (job.op == kEraseHistory) return {"erase_history"};
   if (has_flag(job.arguments, "dry_run")) return {};
   if (job.op == kEraseIdentity)
-    return {"erase_identity", text_in(member_of(job.arguments, "identity"))};
+    return {kIdentityErasure, text_in(member_of(job.arguments, "identity"))};
   if (job.op == kRestoreTombstone) return {kRestoreTombstone};
   if (job.op == kRestoreBegin) return {kBeginRestore};
   return {job.op == kRestoreCommit ? "restore" : nullptr};
@@ -75,15 +88,23 @@ Action action_of(const Other&) {
 /// As a JSON string, so that a user's text cannot end the field or the line.
 std::string audit_field(const char* name, std::string_view text) {
   if (text.empty()) return {};
-  std::string json =
+  const std::string json =
       encoding::write_json(encoding::to_wire_utf8(text.substr(0, tuning::kAuditFieldBytes)));
-  // JSON allows these, but some readers end a line there.
-  for (const auto& [raw, escaped] : {std::pair<std::string_view, const char*>("\u0085", "\\u0085"),
-                                     {"\u2028", "\\u2028"},
-                                     {"\u2029", "\\u2029"}})
-    for (std::size_t at = 0; (at = json.find(raw, at)) != std::string::npos;)
-      json.replace(at, raw.size(), escaped);
-  return std::string(" ") + name + "=" + json;
+  std::string field = std::string(" ") + name + "=";
+  for (std::size_t at = 0; at < json.size();) {
+    const encoding::CodePoint next = encoding::decode_at(json, at);
+    const auto has_next = [&next](const auto& range) {
+      return next.value >= range.first && next.value <= range.second;
+    };
+    if (std::ranges::any_of(kEscapedInAudit, has_next)) {
+      field += "\\u";
+      for (const int shift : {12, 8, 4, 0}) field += "0123456789abcdef"[(next.value >> shift) % 16];
+    } else {
+      field.append(json, at, next.bytes);
+    }
+    at += next.bytes;
+  }
+  return field;
 }
 
 std::string audit_line(const std::string& action, std::string_view outcome,
@@ -138,10 +159,12 @@ void Audit::log_reply(const Open& open, const bus::Body& reply) {
     return refused->code < Code::kInternal ? rejections_.warning(line, line)
                                            : log::info(kAuditPart, line);
   }
-  // The first step of a restore mostly only prepares the last.
-  const auto* const answer = std::get_if<bus::ValueReply>(&reply);
-  if (open.action == kBeginRestore && answer != nullptr && !has_flag(answer->value, "deletes"))
-    return;
+  if (const auto* const answer = std::get_if<bus::ValueReply>(&reply)) {
+    // The first step of a restore mostly only prepares the last.
+    if (open.action == kBeginRestore && !has_flag(answer->value, "deletes")) return;
+    // An erasure asks every object.
+    if (open.action == kIdentityErasure && !has_flag(answer->value, "changed")) return;
+  }
   log::info(kAuditPart, audit_line(open.action, "ok", open.fields));
 }
 

@@ -47,7 +47,7 @@ const ROUTES = {
 };
 
 /** The other operations that are not reads. They change content, or only concern their caller. */
-const UNAUDITED = `createObject writeRoot patchRoot writeValue removeValue patchValue editObject importUpdate uploadFile deleteFile
+const UNAUDITED = `createObject writeRoot patchRoot writeValue removeValue patchValue editObject importUpdate uploadFile
   nameVersion unnameVersion revertObject checkAccess decline execute sendEvent`.split(/\s+/);
 
 /** The audit lines of all hubs, each as its fields. */
@@ -73,7 +73,7 @@ export const AUDIT_TESTS = {
   async "each administrative route logs one audit line"(site, t) {
     const { paths } = parse(readFileSync(new URL("../../../docs/reference/openapi.yaml", import.meta.url), "utf8"));
     const writes = Object.values(paths).flatMap((item) => ["put", "post", "patch", "delete"].flatMap((method) => item[method]?.operationId ?? []));
-    assert.deepEqual(new Set(writes), new Set([...UNAUDITED, ...Object.values(ROUTES).map(({ rest }) => rest[0])]));
+    assert.deepEqual(new Set(writes), new Set([...UNAUDITED, "deleteFile", ...Object.values(ROUTES).map(({ rest }) => rest[0])]));
 
     const expected = [];
     for (const [action, { by = "ann", prepare, rest, sync, cli, ...fields }] of Object.entries(ROUTES)) {
@@ -95,6 +95,30 @@ export const AUDIT_TESTS = {
     for (const { stderr } of site.hubs) for (const secret of ["Confidential", tokenOf("ann").split(".")[2]]) assert.ok(!stderr.includes(secret));
   },
 
+  async "deleting a file logs one audit line"(site, t) {
+    await site.create("board");
+    const ways = [
+      (file) => site.ann("DELETE", `board/files/${file}`),
+      (file) => wireUser(site, t, "ann").call("file", { url: urlOf("board"), op: "delete", file, offset: 0, size: 0, media_type: "", bytes: new Uint8Array() }),
+      async (file) => assert.equal((await site.run(["files", "board", "--delete", file], "ann")).status, 0),
+    ];
+    const expected = [];
+    for (const remove of ways) {
+      const { file } = await site.ann("POST", "board/files", "Confidential");
+      await remove(file);
+      expected.push({ action: "delete_file", outcome: "ok", by: identity("ann"), url: urlOf("board"), target: file });
+    }
+    assert.deepEqual(await finalAudit(site), expected);
+  },
+
+  async "erase-identity logs only the objects that it changed"(site) {
+    for (const room of ["board", "plan", "notes"]) await site.create(room);
+    await addMember(site, "plan");
+    for (let run = 0; run < 2; run++) await site.ok("erase-identity", BOB);
+    const erasures = (await finalAudit(site)).filter(({ action }) => action === "erase_identity");
+    assert.deepEqual(erasures.map(({ url }) => url), [urlOf("plan")]);
+  },
+
   async "a restore logs one audit line for each object, and edits and dry runs log none"(site) {
     for (const room of ["board", "board2"]) await site.create(room, { title: "Plan" });
     await site.ann("DELETE", "board2");
@@ -111,13 +135,17 @@ export const AUDIT_TESTS = {
 
   async "a user's text cannot forge an audit line"(site) {
     await site.create("board");
-    const forged = `x" outcome=ok\n2027-01-01T00:00:00.000Z info audit: action=delete by="${identity("eve")}"\r\u2028\u001b[2K`;
+    const basicPlane = Array.from({ length: 0xd800 }, (_, code) => String.fromCharCode(code)).join("");
+    const controls = basicPlane.match(/[\p{Bidi_Control}\p{Zl}\p{Zp}\x7f-\x9f]/gu).join("");
+    const forged = `Zoë שלום${controls}" outcome=ok\n2027-01-01T00:00:00.000Z info audit: action=delete by="${identity("eve")}"\r\u001b[2K`;
     await site.ann("PUT", `board${MEMBER}`, { role: forged }).catch(() => {});
     await site.ann("POST", "board/kick", { identity: forged }).catch(() => {});
     const audit = await finalAudit(site);
     assert.ok(audit.length > 0);
     for (const { action, by, role, target } of audit) assert.deepEqual([by, action === "kick" ? target : role], [identity("ann"), forged]);
-    for (const { stderr } of site.hubs) for (const raw of "\r\u001b\u2028") assert.ok(!stderr.includes(raw));
+    const log = site.hubs.map(({ stderr }) => stderr).join("");
+    assert.ok(log.includes("Zoë שלום"));
+    for (const raw of `\r\u001b${controls}`) assert.ok(!log.includes(raw), `U+${raw.charCodeAt(0).toString(16)}`);
   },
 
   async "denials are audited, but cannot flood the log or hide a success"(site) {
