@@ -103,9 +103,11 @@ SYNCLINE_API int syncline_set_log_sink(const syncline_callback* callback, char**
 /// - strings: identity, hub, token, data, listen, proxy;
 /// - booleans: poll, compression, typed_forms, strict_lists, strict_defaults, strict_resume,
 ///   merge_when_slow, load_on_demand;
-/// - numbers: app_version, save_interval;
+/// - numbers: edition, app_version, save_interval;
 /// - headers, an object of strings; data_key, 64 hexadecimal digits;
 /// - peer, an object with the members of PeerOptions in syncline/peer.hpp.
+///
+/// New programs set "edition": 1 (docs/reference/editions.md). An explicit option wins over it.
 ///
 /// With the option exact_values, all values that cross this API have bytes as {"$bytes": "BASE64"},
 /// and 64-bit integers as {"$bigint": "DIGITS"}. An object whose only member has such a name gains
@@ -141,7 +143,7 @@ SYNCLINE_API int syncline_rekey_data(const char* path, const char* old_key, cons
                                      char** out);
 /// Registers a callback for the notices called `name`. These need NULL as `object`:
 /// - "connection": {"connected", "error"}, once the status is known and at each change;
-/// - "refused": {"url", "error"}, when the hub has rejected a local write;
+/// - "rejected": {"url", "error"}, when the hub has rejected a local write; "refused" is the same;
 /// - "invitation": {"url", "by"};
 /// - "offer": {"url", "by", "until_ms"}, of an object's ownership;
 /// - "declined": {"url", "what", "by", "reason"}, for this identity's offer or invitation.
@@ -180,10 +182,15 @@ SYNCLINE_API int syncline_open(syncline_syncer* syncer, const char* url, const c
 SYNCLINE_API int syncline_subscribe(syncline_syncer* syncer, const char* url, const char* options,
                                     const syncline_callback* done, syncline_object** object,
                                     char** out);
-/// Ends the local copy once the hub has its edits. The request "unsubscribe" can keep it stored.
+/// Ends the program's object once the hub has its edits. Under edition 1, the copy stays in the
+/// data file, and without an edition it is deleted. The request "unsubscribe" can choose.
 SYNCLINE_API int syncline_unsubscribe(syncline_syncer* syncer, const char* url,
                                       const syncline_callback* done, char** out);
-/// Completes when every local change so far is acknowledged, rejected or parked.
+/// Ends the local copy at once, and deletes it from the data file with its unsent and rejected
+/// edits. It needs a syncer with a hub, and works offline.
+SYNCLINE_API int syncline_forget(syncline_syncer* syncer, const char* url,
+                                 const syncline_callback* done, char** out);
+/// Completes when every local change so far is acknowledged, rejected or undecided.
 SYNCLINE_API int syncline_flush(syncline_syncer* syncer, const syncline_callback* done, char** out);
 /// Completes when every local change so far is durable in the data file.
 SYNCLINE_API int syncline_save(syncline_syncer* syncer, const syncline_callback* done, char** out);
@@ -231,11 +238,16 @@ SYNCLINE_API int syncline_observe(syncline_object* object, const char* pointer,
 
 /// Result: [{"url", "id", "why", "time_ms", "changes"}]. The ID 0 is an object that stopped
 /// syncing.
-SYNCLINE_API int syncline_parked(syncline_syncer* syncer, char** out);
-/// Reapplies a parked edit, or lets an object try again.
+SYNCLINE_API int syncline_rejected(syncline_syncer* syncer, char** out);
+/// Reapplies a rejected edit, or lets an object try again.
 SYNCLINE_API int syncline_resume(syncline_syncer* syncer, const char* url, uint64_t id,
                                  const syncline_callback* done, char** out);
-/// Discards a parked edit, or the local edits of an object that stopped syncing.
+/// Discards a rejected edit, or the local edits of an object that stopped syncing.
+SYNCLINE_API int syncline_discard(syncline_syncer* syncer, const char* url, uint64_t id,
+                                  const syncline_callback* done, char** out);
+/// The older name of syncline_rejected().
+SYNCLINE_API int syncline_parked(syncline_syncer* syncer, char** out);
+/// The older name of syncline_discard().
 SYNCLINE_API int syncline_drop(syncline_syncer* syncer, const char* url, uint64_t id,
                                const syncline_callback* done, char** out);
 

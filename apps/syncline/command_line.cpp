@@ -56,6 +56,8 @@ void add_caller(CLI::App& app, Caller& caller) {
   app.add_option("--header", caller.headers, "HTTP header for the hub's gateway; repeatable")
       ->type_name("NAME:VALUE")
       ->allow_extra_args(false);
+  app.add_option("--edition", caller.edition, "Edition of the defaults; 1 is the safest [none]")
+      ->type_name("N");
 }
 
 void add_data(CLI::App& app, Caller& caller) {

@@ -34,6 +34,8 @@ struct Caller {
   /// Each is "NAME: VALUE".
   std::vector<std::string> headers = {};
   std::optional<std::string> data_key_file = {};
+  /// The text of --edition.
+  std::optional<std::string> edition = {};
 };
 
 /// What a command that reads or writes in an object is told. `pointer` is a JSON pointer; `root` is

@@ -1,6 +1,7 @@
 #include "connection.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "access/claims.hpp"
@@ -22,11 +23,21 @@ HubRoute route_of(const Caller& caller) {
   return route;
 }
 
+detail::EditionSettings settings_of(const Caller& caller) {
+  if (!caller.edition) return {};
+  const std::string& text = *caller.edition;
+  int number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const bool is_number = error == std::errc() && end == text.data() + text.size();
+  return must_mean([&] { return settings_of_edition(is_number ? Value(number) : Value(text)); });
+}
+
 void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
              sync::SyncerHooks hooks) {
   if (caller.data_key_file && caller.data.empty())
     throw Usage{"--data-key-file needs a data file: set $SYNCLINE_DATA, or remove the option"};
   const HubRoute route = route_of(caller);
+  const detail::EditionSettings settings = settings_of(caller);
   const auto client = must_mean([&] {
     // A provider's subject may look like an identity without being one.
     const bool asks = !caller.identity_given && access::has_issuer(caller.token);
@@ -36,7 +47,8 @@ void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
                                                   .hub = caller.hub,
                                                   .token = caller.token,
                                                   .hooks = std::move(hooks),
-                                                  .route = route});
+                                                  .route = route,
+                                                  .settings = settings});
   });
   ask(*client);
 }

@@ -34,11 +34,12 @@ constexpr auto kFileLook = milliseconds(50);
 constexpr auto kLinePatience = seconds(2);
 constexpr auto kHubPatience = seconds(15);
 
-std::unique_ptr<Syncer> wait_for_file(const SyncerOptions& options) {
+std::unique_ptr<Syncer> wait_for_file(const SyncerOptions& options,
+                                      const detail::EditionSettings& settings) {
   const auto end = std::chrono::steady_clock::now() + kFilePatience;
   for (;; std::this_thread::sleep_for(kFileLook)) {
     try {
-      return std::make_unique<Syncer>(options);
+      return std::make_unique<Syncer>(detail::start_syncer(options, settings));
     } catch (const Error& error) {
       if (error.reason() != "in_use" || std::chrono::steady_clock::now() > end) throw;
     }
@@ -49,6 +50,7 @@ std::unique_ptr<Syncer> wait_for_file(const SyncerOptions& options) {
 std::unique_ptr<Syncer> open_file(const Caller& caller, const ConflictHook& on_conflict,
                                   bool typed_forms) {
   const HubRoute route = route_of(caller);
+  const detail::EditionSettings settings = settings_of(caller);
   SyncerOptions options{.identity = caller.identity_given ? caller.identity : std::string(),
                         .hub = caller.hub,
                         .data = caller.data,
@@ -60,12 +62,12 @@ std::unique_ptr<Syncer> open_file(const Caller& caller, const ConflictHook& on_c
                         .headers = route.headers};
   if (caller.data_key_file) options.data_key = data_key_of(*caller.data_key_file);
   try {
-    return wait_for_file(options);
+    return wait_for_file(options, settings);
   } catch (const Error& error) {
     if (caller.identity_given || error.code() != Code::kMalformed) throw;
   }
   options.identity = caller.identity;
-  return wait_for_file(options);
+  return wait_for_file(options, settings);
 }
 
 /// The caller's data file while a command works on it.
@@ -158,7 +160,7 @@ class DataFile {
 
   /// The command that decides about what is parked of an object.
   std::string deciding(const std::string& url) const {
-    return "syncline parked " + url + " --data " + caller_.data +
+    return "syncline rejected " + url + " --data " + caller_.data +
            (caller_.data_key_file ? " --data-key-file " + *caller_.data_key_file : "");
   }
 
@@ -175,7 +177,7 @@ class DataFile {
         all, [&](const Parked& edit) { return edit.url == url && edit.id == 0; });
     if (!waits) return "the hub answered: " + apart.message();
     return apart.message() + "; resolve this with " + deciding(url) +
-           (apart.reason() == "exists" ? " --rename URL, --merge or --drop" : " --drop");
+           (apart.reason() == "exists" ? " --rename URL, --merge or --discard" : " --discard");
   }
 
   const Caller caller_;
@@ -274,7 +276,8 @@ int run(const ParkedEdits& arguments) {
     return run_for_peer(arguments);
   if (arguments.caller.data.empty())
     throw Usage{
-        "parked needs a data file: pass --data FILE or set $SYNCLINE_DATA, or give a peer:// URL"};
+        "rejected needs a data file: pass --data FILE or set $SYNCLINE_DATA, or give a peer:// "
+        "URL"};
   const std::string url = arguments.object.empty() ? "" : object_url(arguments.object);
   const bool decides = arguments.merge || !arguments.rename.empty();
   if (decides && url.empty()) throw Usage{"--merge and --rename need an object URL"};

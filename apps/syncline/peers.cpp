@@ -64,7 +64,7 @@ std::string status_text(const Value& status) {
     out += "  " + field_text(one, "url") + "  " + field_text(one, "role") + ", " +
            field_text(one, "bytes") + " bytes" + files_text(one) +
            count_text(one, "unsent", "unsent") +
-           count_text(one, "rejected_edits", "rejected (see `syncline parked URL`)") + "\n";
+           count_text(one, "rejected_edits", "rejected (see `syncline rejected URL`)") + "\n";
     for (const auto& [member, role] : one.find("members")->members())
       out += "    " + member + "  " + role.string() + "\n";
   }

@@ -1,4 +1,5 @@
 // The C functions that read and write one object: values, texts, trees, undo and files.
+#include "object/live_object.hpp"
 #include "results.hpp"
 #include "syncline/counter.hpp"
 #include "syncline/notices.hpp"
@@ -66,7 +67,7 @@ int syncline_text_splice(syncline_object* object, const char* pointer, size_t in
   return guarded(out, [&] {
     const std::string_view inserted = required(text, "text");
     const Node node = node_at(object, pointer);
-    node.object().transact([&] {
+    node.object().live()->transact([&] {
       const LiveText live = node.text();
       if (length > 0) live.erase(index, length);
       if (!inserted.empty()) live.insert(index, inserted);

@@ -1,7 +1,8 @@
-// The C functions that start a syncer, and manage its subscriptions and parked edits.
+// The C functions that start a syncer, and manage its subscriptions and rejected edits.
 #include <map>
 
 #include "results.hpp"
+#include "syncline/edition.hpp"
 #include "syncline/notices.hpp"
 
 using namespace syncline;
@@ -25,6 +26,16 @@ PeerOptions peer_options(const Value& members) {
   return options;
 }
 
+detail::EditionSettings edition_settings(Options& given) {
+  Value edition;
+  given.read("edition", edition);
+  detail::EditionSettings settings = settings_of_edition(edition);
+  given.read("strict_lists", settings.strict_lists);
+  given.read("strict_defaults", settings.strict_defaults);
+  given.read("strict_resume", settings.strict_resume);
+  return settings;
+}
+
 SyncerOptions syncer_options(Options given) {
   SyncerOptions options;
   given.read("identity", options.identity);
@@ -36,9 +47,6 @@ SyncerOptions syncer_options(Options given) {
   given.read("poll", options.poll);
   given.read("compression", options.compression);
   given.read("typed_forms", options.typed_forms);
-  given.read("strict_lists", options.strict_lists);
-  given.read("strict_defaults", options.strict_defaults);
-  given.read("strict_resume", options.strict_resume);
   given.read("merge_when_slow", options.merge_when_slow);
   given.read("app_version", options.app_version);
   given.read("save_interval", options.save_interval);
@@ -95,12 +103,13 @@ int syncline_new(const char* options, const syncline_callback* token, syncline_s
     Options given(options);
     JsonForm form;
     given.read("exact_values", form.is_exact);
+    const detail::EditionSettings settings = edition_settings(given);
     SyncerOptions chosen = syncer_options(std::move(given));
     if (receiver)
       chosen.async_token = [receiver](const TokenRequest& asked) {
         receiver.send(nullptr, new_handle(AnyQuestion(asked)));
       };
-    *syncer = new_handle<syncline_syncer>(Syncer(std::move(chosen)), form);
+    *syncer = new_handle<syncline_syncer>(detail::start_syncer(std::move(chosen), settings), form);
   });
 }
 
@@ -178,6 +187,11 @@ int syncline_unsubscribe(syncline_syncer* syncer, const char* url, const synclin
   return request(done, out, [&] { return held(syncer).unsubscribe(required(url, "url")); });
 }
 
+int syncline_forget(syncline_syncer* syncer, const char* url, const syncline_callback* done,
+                    char** out) {
+  return request(done, out, [&] { return held(syncer).forget(required(url, "url")); });
+}
+
 int syncline_flush(syncline_syncer* syncer, const syncline_callback* done, char** out) {
   return request(done, out, [&] { return held(syncer).flush(); });
 }
@@ -186,7 +200,7 @@ int syncline_save(syncline_syncer* syncer, const syncline_callback* done, char**
   return request(done, out, [&] { return held(syncer).save(); });
 }
 
-int syncline_parked(syncline_syncer* syncer, char** out) {
+int syncline_rejected(syncline_syncer* syncer, char** out) {
   return guarded(out, [&] { return form_of(syncer).tagged(notices::parked_edits(held(syncer))); });
 }
 
@@ -196,8 +210,15 @@ int syncline_resume(syncline_syncer* syncer, const char* url, uint64_t id,
                  [&] { return held(syncer).resume({.url = required(url, "url"), .id = id}); });
 }
 
+int syncline_discard(syncline_syncer* syncer, const char* url, uint64_t id,
+                     const syncline_callback* done, char** out) {
+  return request(done, out,
+                 [&] { return held(syncer).discard({.url = required(url, "url"), .id = id}); });
+}
+
+int syncline_parked(syncline_syncer* syncer, char** out) { return syncline_rejected(syncer, out); }
+
 int syncline_drop(syncline_syncer* syncer, const char* url, uint64_t id,
                   const syncline_callback* done, char** out) {
-  return request(done, out,
-                 [&] { return held(syncer).drop({.url = required(url, "url"), .id = id}); });
+  return syncline_discard(syncer, url, id, done, out);
 }

@@ -53,14 +53,14 @@ struct Conflict {
 ///
 ///     resolution   concurrent edits        refused edits                an object that exists
 ///     merge        both, merged            tried once more, made anew   both objects become one
-///     keep         ours                    parked                       ours, as an edit of theirs
+///     keep         ours                    listed as rejected           ours, as an edit of theirs
 ///     drop         theirs                  forgotten                    theirs
 ///     use(value)   this value              this value is written        theirs, with this value
-///     rename(url)  as undecided            parked                       ours, under another URL
-///     undecided    ours; syncing stops     parked                       ours, not shared
+///     rename(url)  as undecided            listed as rejected           ours, under another URL
+///     undecided    ours; syncing stops     listed as rejected           ours, not shared
 ///
-/// Without a hook: concurrent edits merge, refused ones are parked, an object that exists is
-/// undecided. What is parked or undecided is listed by Syncer::parked().
+/// Without a hook: concurrent edits merge, refused ones are listed, an object that exists is
+/// undecided. Syncer::rejected() lists what is rejected or undecided.
 class [[nodiscard]] Resolution {
  public:
   static Resolution merge() { return Resolution(Merge{}); }
@@ -105,10 +105,12 @@ struct Parked {
   /// Names it beside the URL. 0: the object itself, which stopped syncing; its edits are in it.
   std::uint64_t id = 0;
   Error why{Code::kConflict, ""};
-  /// When it was parked, in milliseconds since 1970; 0 where id is.
+  /// When it was rejected, in milliseconds since 1970; 0 where id is.
   std::int64_t time_ms = 0;
   /// What was edited, where it is no longer in the object.
   Changes changes{};
 };
+/// An edit that the hub did not accept. `Parked` is the older name.
+using RejectedEdit = Parked;
 
 }  // namespace syncline

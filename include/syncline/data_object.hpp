@@ -265,6 +265,9 @@ class Node {
   /// `holder`: the variable that has `value`, if that may be an edited result of copy().
   void assign(const Value& value, const detail::Shape& shape, const void* holder) const;
   void assign_parts(const Value& value) const;
+  /// Makes the writes of one library call one update. Unlike DataObject::transact(), it does not
+  /// fail the program's transaction, which may catch the error and go on.
+  void write_together(const std::function<void()>& writes) const;
   /// At the end if there is no index.
   void insert_copy(std::optional<std::size_t> index, const Node& source) const;
   /// As peek(). The object remembers what was read here into the variable at `holder`.
@@ -371,12 +374,13 @@ class DataObject {
 
   /// Makes the writes of `body` one update, with one call of each observer. They are accepted or
   /// rejected together: all are undone if kDenied or kTooLarge of a write ends `body`, or if the
-  /// result violates the schema, which throws kSchema. After any other exception, the earlier
-  /// writes stay and are sent.
+  /// result violates the schema, which throws kSchema. If the object's syncer has edition 1, any
+  /// other exception undoes them too, as in transact_or_roll_back(). Otherwise the earlier writes
+  /// then stay and are sent.
   void transact(const std::function<void()>& body) const;
   /// As transact(), but if `body` throws, none of its writes stays, is sent or is observed. Going
   /// back takes about as long as loading the object. Inside another such call, a failure fails that
-  /// one too. Inside transact() it throws kConflict "inside".
+  /// one too. Inside a transact() without an edition, it throws kConflict "inside".
   void transact_or_roll_back(const std::function<void()>& body) const;
   /// Reads the value at `pointer` from the hub, and stores what `function` makes of it, unless the
   /// value has changed meanwhile. Then it tries again, so `function` may run several times, as a

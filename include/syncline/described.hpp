@@ -51,7 +51,7 @@ struct detail::DescribedMapping<T> {
   static void assign(const Node& place, const T& value, const void* holder) {
     if constexpr (described::Optional<T>) {
       if (!value)
-        return place.object().transact([&] {
+        return place.write_together([&] {
           if (place.exists() && place != nullptr) place.remove();
         });
     }
@@ -220,7 +220,7 @@ class View {
   template <typename Write>
   void edit(const Write& write) const {
     if (defaults_.empty()) return write();
-    place_.object().transact([&] {
+    place_.write_together([&] {
       for (const Default& one : defaults_)
         if ((one.value->is_array() || one.value->is_object()) && !one.member.exists())
           one.member = *one.value;

@@ -161,6 +161,8 @@ class PeerCommands {
   Pending<Value> rejected_edits(const std::string& url) const;
   /// Writes them again. Error: kDenied without the right to write.
   Pending<Unit> resume_rejected(const std::string& url) const;
+  Pending<Unit> discard_rejected(const std::string& url) const { return drop_rejected(url); }
+  /// The older name of discard_rejected().
   Pending<Unit> drop_rejected(const std::string& url) const;
   /// Returns this peer's copy with its rejected edits as a Yjs update, also after a kick.
   Pending<Value::Binary> export_copy(const std::string& url) const;

@@ -1,7 +1,8 @@
 // Syncer: creates, shares and subscribes to data objects; sends local changes and applies remote
 // ones.
 //
-//     syncline::Syncer alice{{.identity = "hyperty://example.org/alice", .hub = "ws://host:4455"}};
+//     syncline::Syncer alice{
+//         {.identity = "hyperty://example.org/alice", .hub = "ws://host:4455", .edition = 1}};
 //     auto board = alice.open("comm://example.org/board", {{"title", "Plan"}}).get();
 //     board["title"] = "Plan B";
 #pragma once
@@ -30,8 +31,13 @@
 
 namespace syncline {
 
+class Syncer;
+struct SyncerOptions;
+
 namespace detail {
+struct EditionSettings;
 struct TokenRequestState;
+Syncer start_syncer(SyncerOptions options, const EditionSettings& settings);
 }  // namespace detail
 
 /// A syncer's request for a token. Copies refer to the same request. Only the first answer counts,
@@ -101,7 +107,7 @@ struct SyncerOptions {
   /// `token` or `new_token`, which then only serve the constructor to find the identity.
   Callback<void(const TokenRequest&)> async_token{};
 
-  // The remaining options need a hub.
+  // The options from here to `load_on_demand` need a hub.
 
   /// An HTTP proxy: `http://host:port`, or `http://user:password@host:port` with a percent-encoded
   /// login. "env" reads `https_proxy`, `http_proxy` and `no_proxy`. Empty: a direct connection.
@@ -120,10 +126,15 @@ struct SyncerOptions {
   /// If true, the copies in `data` stay closed until subscribe() or open() asks for them, except
   /// those with unsent edits. A closed copy takes no memory and gets no updates.
   bool load_on_demand = false;
+
   /// If true, resume() fails with kConflict "ambiguous_key" where it would change another
   /// user's list element that only its value or index identifies
   /// (docs/reference/merging.md#strict-resume).
   bool strict_resume = false;
+  /// The edition that this program is written for (docs/reference/editions.md); 0 for none. New
+  /// programs set 1. It turns on the strict options, whatever their fields say, and changes
+  /// DataObject::transact() and unsubscribe().
+  int edition = 0;
 };
 
 /// Changes the `data_key` of a closed data file. An empty key means a plain file, so this also
@@ -168,7 +179,8 @@ struct SubscribeOptions {
 };
 
 struct UnsubscribeOptions {
-  /// Closes the copy, and leaves it in the data file (docs/guides/offline.md).
+  /// If true, the copy stays in the data file (docs/guides/offline.md); if false, it is deleted.
+  /// An edition changes neither.
   bool keep = false;
 };
 
@@ -295,10 +307,10 @@ class Question {
 /// that, and so does a new syncer with `data` or `listen`, unless it starts in that same callback.
 class Syncer {
  public:
-  /// Throws kMalformed for an invalid identity or URL. Throws kConflict if the data file is
-  /// "in_use", belongs to an "other_identity", or was made for an "other_use": with a hub and now
-  /// without, or the reverse. The reason is "wrong_key" if `data_key` is wrong or missing, and
-  /// "not_encrypted" if it is given for a plain file.
+  /// Throws kMalformed for an invalid identity or URL, or an "unknown_edition". Throws kConflict if
+  /// the data file is "in_use", belongs to an "other_identity", or was made for an "other_use":
+  /// with a hub and now without, or the reverse. The reason is "wrong_key" if `data_key` is wrong
+  /// or missing, and "not_encrypted" if it is given for a plain file.
   ///
   /// With an identity provider's token, and no identity in the options or the data file, it waits
   /// for the hub to name the identity. It then also throws kUnauthenticated, kUnavailable or
@@ -346,14 +358,20 @@ class Syncer {
   /// The same for a part of the object. Each call of subscribe() or open() sets the paths of the
   /// one copy, and waits for their content unless the hub is out of reach. Also kMalformed.
   Pending<DataObject> subscribe(const std::string& url, const SubscribeOptions& options);
-  /// Ends the local copy once the hub has its edits. While offline, a syncer with `data` parks
-  /// them; one without gives up after a while with kTimeout, and they are lost. A
-  /// subscribe() or open() before then keeps the copy.
+  /// Ends the program's object once the hub has its edits; a subscribe() or open() before then
+  /// keeps it. Offline, a syncer without `data` gives up after a while with kTimeout, and the edits
+  /// are lost. One with `data` does not wait then. Under edition 1, the copy stays in that file,
+  /// and its edits go out later. Without an edition, it is deleted, and they become rejected edits.
   Pending<Unit> unsubscribe(const std::string& url);
   /// With `keep`, it ends the program's object at once, and completes when that is saved. Its
   /// unsent edits still go out, and subscribe() gives a new object, also offline. Also kMalformed
-  /// with a hub but no `data`; the errors of save().
+  /// with a hub but no `data`; the errors of save(). Without `keep`, it is unsubscribe(url) without
+  /// an edition.
   Pending<Unit> unsubscribe(const std::string& url, const UnsubscribeOptions& options);
+  /// Ends the local copy at once, and deletes it from `data` with its unsent and rejected edits. It
+  /// also works offline, for a closed or damaged copy, and without one. The hub's object stays.
+  /// Errors: kMalformed without a hub; those of save().
+  Pending<Unit> forget(const std::string& url);
   /// Deletes the object for all subscribers. Offline, this works only for an object that was never
   /// uploaded. Errors: kNotFound, kDenied, kGone.
   Pending<Unit> remove(const std::string& url);
@@ -462,7 +480,7 @@ class Syncer {
   /// Calls `callback` with all other subscribers' presence whenever one changes.
   Handle on_presence(const std::string& url, Callback<void(const std::vector<Presence>&)> callback);
 
-  /// Completes when every local change so far is acknowledged, rejected or parked. Errors:
+  /// Completes when every local change so far is acknowledged, rejected or undecided. Errors:
   /// kUnauthenticated and others if the hub rejects this syncer; kNotFound if it does not know an
   /// edited object (docs/guides/offline.md).
   Pending<Unit> flush();
@@ -482,7 +500,7 @@ class Syncer {
   /// does.
   void sign_out(std::chrono::milliseconds timeout = std::chrono::seconds(5));
   /// Ends this syncer as its destructor does, and deletes the data file with its unsent
-  /// and parked edits. Later calls throw kUnavailable. Throws kMalformed without a hub, kConflict
+  /// and rejected edits. Later calls throw kUnavailable. Throws kMalformed without a hub, kConflict
   /// "inside" in a callback or transaction, and kInternal "not_writable" if a file stays.
   void wipe();
   /// Lists the objects that match `glob` and that this identity may read, and keeps that list
@@ -490,16 +508,21 @@ class Syncer {
   Pending<LiveList> watch_list(const std::string& glob,
                                const WatchListOptions& options = WatchListOptions());
 
-  /// Local edits that wait for a decision: refused ones, and objects that stopped syncing.
-  std::vector<Parked> parked() const;
-  /// Reapplies a parked edit to the current state, or lets an object that stopped syncing try
+  /// Local edits that wait for a decision: rejected ones, and objects that stopped syncing.
+  std::vector<RejectedEdit> rejected() const { return parked(); }
+  /// Reapplies a rejected edit to the current state, or lets an object that stopped syncing try
   /// again. After an offline open() with another initial value, that merges the edits into the
-  /// hub's object. Errors: kNotFound if it is no longer parked or the object has no copy here, and
+  /// hub's object. Errors: kNotFound if it is no longer listed or the object has no copy here, and
   /// the errors of the edit.
-  Pending<Unit> resume(const Parked& parked);
-  /// Discards a parked edit, or the local edits of an object that stopped syncing. An object that
+  Pending<Unit> resume(const RejectedEdit& parked);
+  /// Discards a rejected edit, or the local edits of an object that stopped syncing. An object that
   /// was created offline at a URL in use ends with kConflict "dropped"; subscribe() then returns
   /// the hub's.
+  Pending<Unit> discard(const RejectedEdit& edit) { return drop(edit); }
+
+  /// The older name of rejected().
+  std::vector<Parked> parked() const;
+  /// The older name of discard().
   Pending<Unit> drop(const Parked& parked);
 
   // Notices that arrive before a callback is registered go to the first one. They may be stale.
@@ -511,7 +534,11 @@ class Syncer {
   /// Calls `callback` when an offer or invitation of this identity is declined.
   Handle on_declined(Callback<void(const DeclinedNotice&)> callback);
   /// Calls `callback` when the hub has rejected a local write. The object has been rebuilt without
-  /// it. With `data`, the edit is parked.
+  /// it. With `data`, rejected() lists the edit.
+  Handle on_rejected(Callback<void(const std::string& url, const Error& error)> callback) {
+    return on_refused(std::move(callback));
+  }
+  /// The older name of on_rejected().
   Handle on_refused(Callback<void(const std::string& url, const Error& error)> callback);
 
   /// Calls `callback` when a remote change, perhaps together with unacknowledged local ones,
@@ -535,9 +562,12 @@ class Syncer {
 
  private:
   friend class PeerCommands;
+  friend Syncer detail::start_syncer(SyncerOptions options,
+                                     const detail::EditionSettings& settings);
   friend Pending<Unit> prepare_sign_out(Syncer& syncer, std::chrono::milliseconds timeout);
   friend void trace_messages(Syncer& syncer,
                              std::function<void(bool, std::string_view, const std::string&)> trace);
+  Syncer(const detail::EditionSettings& settings, SyncerOptions&& options);
   Handle handle_action(const std::string& url, const std::string& action,
                        Callback<void(const Question&)> callback);
   class Impl;

@@ -161,6 +161,10 @@ void Node::assign_parts(const Value& value) const {
   assign(value, detail::Shape::container(), nullptr);
 }
 
+void Node::write_together(const std::function<void()>& writes) const {
+  object().live()->transact(writes);
+}
+
 void Node::replace(const Value& value) const {
   object::write_at(
       target_, object::root_kind_for(path(), value), [&](content::Tree& tree, const Path& at) {
@@ -381,7 +385,9 @@ std::optional<CursorLocation> DataObject::locate(const RelativePosition& cursor)
   return CursorLocation{std::string(top->root_name()), found->type->path(), found->index};
 }
 
-void DataObject::transact(const std::function<void()>& body) const { checked()->transact(body); }
+void DataObject::transact(const std::function<void()>& body) const {
+  checked()->transact_for_program(body);
+}
 
 void DataObject::transact_or_roll_back(const std::function<void()>& body) const {
   checked()->transact_or_roll_back(body);

@@ -190,6 +190,12 @@ Result<void> LiveObject::ask_to_write() const {
           " is read-only because its syncer was destroyed or has unsubscribed: subscribe again");
 }
 
+void LiveObject::transact_for_program(FunctionRef<void()> body) {
+  const Executor::Guard guard = enter();
+  const bool rolls_back = events_ != nullptr && events_->exceptions_roll_back();
+  rolls_back ? transact_or_roll_back(body) : transact(body);
+}
+
 void LiveObject::transact(FunctionRef<void()> body) {
   const Executor::Guard guard = enter();
   if (attempt_ != nullptr && in_transaction()) {

@@ -78,6 +78,8 @@ class LiveObjectEvents {
   virtual bool may_lack_part_of(const content::TreeTouch& /*member*/) const { return false; }
   virtual content::TypedForms typed_forms() const { return content::TypedForms::kKinds; }
   virtual bool has_strict_lists() const { return false; }
+  /// Whether any exception undoes a transaction of the program.
+  virtual bool exceptions_roll_back() const { return false; }
   /// The longest string, or bytes, that can be sent: a single value goes in one message.
   virtual std::size_t value_bytes_max() const { return std::numeric_limits<std::size_t>::max(); }
   /// After a local transaction that changed something, before observers hear of it: its v1 update,
@@ -191,7 +193,9 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// Whether a body given to transact is running.
   bool in_transaction() const { return phase_ == Phase::kLocal; }
 
-  /// DataObject::transact.
+  /// DataObject::transact: one of the next two, as the syncer's settings say.
+  void transact_for_program(FunctionRef<void()> body);
+  /// Makes the writes of `body` one update. Only a rejected write undoes them.
   void transact(FunctionRef<void()> body);
   /// DataObject::transact_or_roll_back.
   void transact_or_roll_back(FunctionRef<void()> body);

@@ -27,7 +27,7 @@ Result<void> Losses::require_none() const {
   if (!rejected.empty())
     return Error(Code::kConflict, "rejected_edits",
                  "cannot sign out: edits of " + first_urls(rejected) +
-                     " are parked; resume or drop them, or delete them with wipe()");
+                     " were rejected; resume or discard them, or delete them with wipe()");
   return {};
 }
 

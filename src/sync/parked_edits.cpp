@@ -25,6 +25,13 @@ bool ParkedEdits::remove(const std::string& url, std::uint64_t id) {
   return edits != by_url_.end() && edits->second.erase(id) > 0;
 }
 
+std::vector<JournalEntry> ParkedEdits::remove_all(const std::string& url) {
+  std::vector<JournalEntry> entries;
+  if (const auto edits = by_url_.extract(url))
+    for (const auto& [id, edit] : edits.mapped()) entries.emplace_back(Released{id});
+  return entries;
+}
+
 std::vector<Parked> ParkedEdits::list(const std::string& author) const {
   std::vector<Parked> all;
   for (const auto& [url, edits] : by_url_)

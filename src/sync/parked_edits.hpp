@@ -23,6 +23,8 @@ class ParkedEdits {
   const ParkedEdit* find(const std::string& url, std::uint64_t id) const;
   /// Returns false if there is no such edit.
   bool remove(const std::string& url, std::uint64_t id);
+  /// Removes all edits of `url`, and returns the journal entries that release them.
+  std::vector<JournalEntry> remove_all(const std::string& url);
   /// Returns all edits, ordered by URL and ID. `author` is the syncer's identity.
   std::vector<Parked> list(const std::string& author) const;
 

@@ -293,7 +293,7 @@ void Replica::answered(Want asked, Result<Answer> answer) {
       unwelcome_ = Error(Code::kNotFound, url_ +
                                               ": the hub does not know this object (any more). "
                                               "What was written is kept here; to share it anew, "
-                                              "unsubscribe, then create it with the value it has");
+                                              "forget it, then create it with the value it has");
       if (!std::exchange(missing_, true)) edits_.store({});
     }
     subscribe_later(want_);

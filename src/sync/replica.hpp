@@ -43,6 +43,7 @@ struct ReplicaOptions {
   bool has_strict_lists = false;
   bool has_strict_defaults = false;
   bool has_strict_resume = false;
+  bool exceptions_roll_back = false;
   bool merges_when_slow = false;
   /// False if journals are only in memory.
   bool has_data_file = false;
@@ -174,6 +175,8 @@ class Replica final : public object::LiveObjectEvents,
   bool select(Value only);
   /// Ends it, and what is kept of it. Local changes go with it.
   void forget(const Error& why);
+  /// The same for the program's forget(): also if it awaits an upgrade, and without any report.
+  void erase();
 
   /// Asks again what is to become of what is held.
   void resume();
@@ -229,6 +232,7 @@ class Replica final : public object::LiveObjectEvents,
   bool may_lack_part_of(const content::TreeTouch& member) const override;
   content::TypedForms typed_forms() const override { return context_->options().typed_forms; }
   bool has_strict_lists() const override { return context_->options().has_strict_lists; }
+  bool exceptions_roll_back() const override { return context_->options().exceptions_roll_back; }
   std::size_t value_bytes_max() const override { return tuning::kUpdateBytesMax; }
   void on_local_update(SharedBytes update) override;
   std::size_t unacknowledged() const override;

@@ -57,8 +57,8 @@ void forget_overtaken_removals(const Changes& changes, crdt::Doc& doc) {
 Error other_initial_value(const std::string& url) {
   return {Code::kConflict, "exists",
           url +
-              " exists, and began with another initial value: resume this parked entry to merge "
-              "the edits into it, or drop it to discard them"};
+              " exists, and began with another initial value: resume this entry to merge the "
+              "edits into it, or discard it with them"};
 }
 
 /// Whether a change has failed only because the document lacks what it was made on.
@@ -517,6 +517,13 @@ void Replica::forget(const Error& why) {
   creation_ = {};
   // Nothing waits for an upgrade.
   end(why.reason() == bus::kUpgradeRequired ? Error(why.code(), why.message()) : why);
+}
+
+void Replica::erase() {
+  if (awaits_upgrade()) phase_ = Phase::kDown;
+  const Error why = unsubscribed_error(url_);
+  edits_.take_unplaced(why);
+  forget(why);
 }
 
 /// Nothing of the copy stays, but for what was written here and is in no room: that is parked.

@@ -76,6 +76,7 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
           .has_strict_lists = options_.strict_lists,
           .has_strict_defaults = options_.strict_defaults,
           .has_strict_resume = options_.strict_resume,
+          .exceptions_roll_back = options_.exceptions_roll_back,
           .merges_when_slow = options_.merge_when_slow,
           .has_data_file = options_.storage != nullptr && !options_.is_storage_volatile,
           .app_version = options_.link.app_version,

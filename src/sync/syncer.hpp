@@ -107,6 +107,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     bool strict_defaults = false;
     /// Whether resume() fails instead of taking an equal list element for its own.
     bool strict_resume = false;
+    /// Whether any exception undoes a transaction of the program.
+    bool exceptions_roll_back = false;
     /// Whether `storage` is lost when the program ends.
     bool is_storage_volatile = false;
     /// Whether updates wait behind one that is unacknowledged for tuning::kSlowAck, and are merged.
@@ -165,7 +167,15 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Waits for what was written, then ends the copy here. With a storage it does not wait while no
   /// host can be reached: what was written and not acknowledged is parked. Answered once that is
   /// stored.
-  void unsubscribe(const std::string& url, Done<void> done);
+  void unsubscribe(const std::string& url, Done<void> done) {
+    unsubscribe(url, StoredCopy::kDelete, std::move(done));
+  }
+  /// With kKeep and a data file, the wait ends in close() instead, so nothing is parked.
+  enum class StoredCopy { kDelete, kKeep };
+  void unsubscribe(const std::string& url, StoredCopy stored, Done<void> done);
+  /// Ends the copy at once, if there is one, and deletes all that the storage has of the object.
+  /// Answered once that is stored.
+  void forget(const std::string& url, Done<void> done);
   /// Ends the program's object, and leaves its copy in the storage. Its edits are still sent.
   /// Answered once they are stored. Errors: kNotFound; kMalformed without a data file.
   void close(const std::string& url, Done<void> done);
@@ -329,6 +339,10 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   bool is_closed(const std::string& url) const { return closed_ && closed_->contains(url); }
   /// If `url` has a closed copy, loads it, calls `retry` or else `fail`, and returns true.
   bool load_first(const std::string& url, std::function<void()> retry, const Done<void>& fail);
+  /// Returns the name under which `url` is listed as damaged, if it is.
+  std::optional<std::string> damaged_name(const std::string& url) const;
+  void discard_damaged(const std::string& name, Done<void> done);
+  void forget_now(const std::string& url, const Done<void>& done);
   void create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc, bus::Create create,
                    Done<Object> done);
   /// Nobody answers now: the objects begin as local ones.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "sync/damaged_copy.hpp"
 #include "sync/own_url.hpp"
 #include "sync/syncer.hpp"
 #include "sync/tuning.hpp"
@@ -92,6 +93,62 @@ void Syncer::close(const std::string& url, Done<void> done) {
     }
     save(done);
   });
+}
+
+// ---- deleting copies ----------------------------------------------------------------------------
+
+std::optional<std::string> Syncer::damaged_name(const std::string& url) const {
+  const Result<std::string> canonical = own_url(url, identity_);
+  std::string name = canonical.ok() ? *canonical : url;
+  // Python passes the stored name of an encrypted object as that of a room.
+  if (damaged(name) == nullptr) name.erase(0, name.rfind('/') + 1);
+  return damaged(name) != nullptr ? std::optional(name) : std::nullopt;
+}
+
+void Syncer::discard_damaged(const std::string& name, Done<void> done) {
+  const auto discarded = [this, name, done](const Result<storage::Ticket>& written) {
+    if (!written.ok()) return done(written.error());
+    store_->journal(name);  // From here on, the store accepts a new copy.
+    done({});
+  };
+  const auto loaded = [this, name, done = std::move(done),
+                       discarded](const Result<std::optional<storage::Stored>>& stored) {
+    const Error* const damage = damaged(name);
+    if (damage == nullptr) return done({});
+    if (!is_damaged_copy(stored)) return done(*damage);
+    discard_damaged_copy(*options_.storage, name, scope_.bind(discarded));
+    if (options_.storage_hooks.hurry) options_.storage_hooks.hurry();
+  };
+  options_.storage->load(name, scope_.bind(loaded));
+}
+
+void Syncer::forget(const std::string& url, Done<void> done) {
+  // In a turn of its own, since the caller may be in a transaction or an observer.
+  when_ready([this, url, done = std::move(done)](const Result<void>& ready) {
+    if (!ready.ok()) return done(ready);
+    if (const auto name = damaged_name(url)) return discard_damaged(*name, done);
+    const Result<std::string> canonical = own_url(url, identity_);
+    if (!canonical.ok()) return done(canonical.error());
+    if (!load_first(url, [=, this] { forget_now(*canonical, done); }, done))
+      forget_now(*canonical, done);
+  });
+}
+
+void Syncer::forget_now(const std::string& url, const Done<void>& done) {
+  {
+    // On disk, the copy and its rejected edits go in one step.
+    const std::shared_ptr<Journal> stored = store_ ? journal(url) : nullptr;
+    const Journal::Batch batch(stored);
+    if (auto released = parked_.remove_all(url); !released.empty())
+      stored->write(std::move(released));
+    if (const auto known = replica(url)) {
+      if (known->channel() != 0)
+        request(bus::Unsubscribe{.channel = known->channel()}, Repeat::kNo,
+                [](const Result<Answer>&) {});
+      known->erase();
+    }
+  }
+  save(done);
 }
 
 // ---- objects that begin here --------------------------------------------------------------------

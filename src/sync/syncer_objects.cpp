@@ -11,7 +11,6 @@
 #include "encoding/base64.hpp"
 #include "object/client_id.hpp"
 #include "object/initial.hpp"
-#include "sync/damaged_copy.hpp"
 #include "sync/own_url.hpp"
 #include "sync/strict_operations.hpp"
 #include "sync/syncer.hpp"
@@ -229,27 +228,14 @@ void Syncer::subscribed(const std::string& url, const Value& only, Result<Answer
   }
 }
 
-void Syncer::unsubscribe(const std::string& url, Done<void> done) {
-  const Result<std::string> canonical = own_url(url, identity_);
-  std::string name = canonical.ok() ? *canonical : url;
-  // Python passes the stored name of an encrypted object as that of a room.
-  if (damaged(name) == nullptr) name.erase(0, name.rfind('/') + 1);
-  if (damaged(name) != nullptr) {
-    const auto discarded = [this, name, done](const Result<storage::Ticket>& written) {
-      if (!written.ok()) return done(written.error());
-      store_->journal(name);  // From here on, the store accepts a new copy.
-      done({});
-    };
-    const auto loaded = [this, name, done,
-                         discarded](const Result<std::optional<storage::Stored>>& stored) {
-      const Error* const damage = damaged(name);
-      if (damage == nullptr) return done({});
-      if (!is_damaged_copy(stored)) return done(*damage);
-      discard_damaged_copy(*options_.storage, name, scope_.bind(discarded));
-      if (options_.storage_hooks.hurry) options_.storage_hooks.hurry();
-    };
-    return options_.storage->load(name, scope_.bind(loaded));
+void Syncer::unsubscribe(const std::string& url, StoredCopy stored, Done<void> done) {
+  const bool keeps = stored == StoredCopy::kKeep && replica_options_.has_data_file;
+  if (const std::optional<std::string> name = damaged_name(url)) {
+    if (keeps) return later([done, error = *damaged(*name)] { done(error); });
+    return discard_damaged(*name, std::move(done));
   }
+  const Result<std::string> canonical = own_url(url, identity_);
+  if (keeps && canonical.ok() && is_closed(*canonical)) return save(std::move(done));
   if (load_first(url, [=, this] { unsubscribe(url, done); }, done)) return;
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   if (!known) {
@@ -258,11 +244,14 @@ void Syncer::unsubscribe(const std::string& url, Done<void> done) {
   }
   if (closed_) closed_->keep_open(*canonical);
   leaving_.insert(known.get());
-  const auto leave = [this, alive = scope_.watch(), known, done](const Result<void>& flushed) {
+  const auto leave = [this, alive = scope_.watch(), known, keeps,
+                      done](const Result<void>& flushed) {
     if (!alive.expired() && !known->ended() && !leaving_.contains(known.get())) return done({});
+    if (keeps && alive.expired()) return done(Error(Code::kUnavailable, "the syncer ended"));
+    if (keeps && !known->ended()) return close(known->url(), done);
     // With a data file, what is not acknowledged is parked, and not lost.
     unsubscribe_now(known, [done, lost = store_ ? Result<void>() : flushed](
-                               const Result<void>& stored) { done(lost.ok() ? stored : lost); });
+                               const Result<void>& saved) { done(lost.ok() ? saved : lost); });
   };
   // What no host can be told now is parked.
   if (store_ && down_) return later([leave] { leave({}); });

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sync/syncer.hpp"
+#include "syncline/edition.hpp"
 #include "syncline/hub_route.hpp"
 #include "syncline/runtime.hpp"
 #include "syncline/syncer.hpp"
@@ -23,6 +24,7 @@ struct ClientOptions {
   std::string token = {};
   sync::SyncerHooks hooks = {};
   HubRoute route = {};
+  detail::EditionSettings settings = {};
 };
 
 /// Whether applying the update `state` would leave `doc` as it is. Error: kMalformed.

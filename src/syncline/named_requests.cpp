@@ -143,6 +143,17 @@ Parked parked_of(const Arguments& given) { return {.url = given.url(), .id = giv
 
 // ---- requests ----------------------------------------------------------------------------------
 
+Running unsubscribe(const Call& c) {
+  if (!c.given.has("keep")) return run(c.syncer.unsubscribe(c.given.url()));
+  return run(c.syncer.unsubscribe(c.given.url(), {c.given.flag("keep")}));
+}
+
+Running discard(const Call& c) { return run(c.syncer.discard(parked_of(c.given))); }
+
+Running discard_rejected(const Call& c) {
+  return run(PeerCommands(c.syncer).discard_rejected(c.given.url()));
+}
+
 Running execute(const Call& c) {
   const Arguments& given = c.given;
   if (!given.has("deadline"))
@@ -217,8 +228,8 @@ constexpr Request kRequests[] = {
      }},
     {"subscribe", R"({"url": null, "only": null})",
      [](C c) { return run(c.syncer.subscribe(c.given.url(), {paths_of(c.given)})); }},
-    {"unsubscribe", R"({"url": null, "keep": false})",
-     [](C c) { return run(c.syncer.unsubscribe(c.given.url(), {c.given.flag("keep")})); }},
+    {"unsubscribe", R"({"url": null, "keep": null})", unsubscribe},
+    {"forget", kUrlOnly, [](C c) { return run(c.syncer.forget(c.given.url())); }},
     {"remove", kUrlOnly, [](C c) { return run(c.syncer.remove(c.given.url())); }},
     {"objects", "{}", [](C c) { return run(c.syncer.objects()); }},
     {"edit", R"({"url": null, "ops": null, "root": null, "as": null, "editor": null})", edit},
@@ -231,8 +242,8 @@ constexpr Request kRequests[] = {
     {"save", "{}", [](C c) { return run(c.syncer.save()); }},
     {"resume", R"({"url": null, "id": null})",
      [](C c) { return run(c.syncer.resume(parked_of(c.given))); }},
-    {"drop", R"({"url": null, "id": null})",
-     [](C c) { return run(c.syncer.drop(parked_of(c.given))); }},
+    {"discard", R"({"url": null, "id": null})", discard},
+    {"drop", R"({"url": null, "id": null})", discard},
     {"compact", kUrlOnly, [](C c) { return run(c.syncer.compact(c.given.url())); }},
     {"set_auto_compact", R"({"url": null, "enabled": null})",
      [](C c) { return run(c.syncer.set_auto_compact(c.given.url(), c.given.flag("enabled"))); }},
@@ -353,8 +364,8 @@ constexpr Request kRequests[] = {
      [](C c) { return run(PeerCommands(c.syncer).rejected_edits(c.given.url())); }},
     {"resume_rejected", kUrlOnly,
      [](C c) { return run(PeerCommands(c.syncer).resume_rejected(c.given.url())); }},
-    {"drop_rejected", kUrlOnly,
-     [](C c) { return run(PeerCommands(c.syncer).drop_rejected(c.given.url())); }},
+    {"discard_rejected", kUrlOnly, discard_rejected},
+    {"drop_rejected", kUrlOnly, discard_rejected},
     {"export_copy", kUrlOnly,
      [](C c) { return run(PeerCommands(c.syncer).export_copy(c.given.url())); }},
 };

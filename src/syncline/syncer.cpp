@@ -92,8 +92,9 @@ sync::StoreOwner user_of(const SyncerOptions& options) {
 
 }  // namespace
 
-Syncer::Impl::Impl(SyncerOptions options)
-    : identity(options.peer || (options.identity.empty() && !options.data.empty())
+Syncer::Impl::Impl(SyncerOptions options, const detail::EditionSettings& its_settings)
+    : settings(its_settings),
+      identity(options.peer || (options.identity.empty() && !options.data.empty())
                    ? std::string()
                    : checked_identity(user_of(options).identity)),
       runtime(std::make_shared<Runtime>(options.poll)),
@@ -227,9 +228,10 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .on_conflict = guarded(*runtime, options.on_conflict),
           .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
           .typed_forms = options.typed_forms,
-          .strict_lists = options.strict_lists,
-          .strict_defaults = options.strict_defaults,
-          .strict_resume = options.strict_resume,
+          .strict_lists = settings.strict_lists,
+          .strict_defaults = settings.strict_defaults,
+          .strict_resume = settings.strict_resume,
+          .exceptions_roll_back = settings.exceptions_roll_back,
           .is_storage_volatile = options.data.empty(),
           .merge_when_slow = options.merge_when_slow,
           .load_on_demand = options.load_on_demand,
@@ -389,10 +391,16 @@ void Syncer::Impl::tear_down() {
   runtime->stop();
 }
 
-Syncer::Syncer(SyncerOptions options) {
+Syncer::Syncer(SyncerOptions options) : Syncer(settings_of(options), std::move(options)) {}
+
+Syncer::Syncer(const detail::EditionSettings& settings, SyncerOptions&& options) {
   check(options);
   if (!options.data.empty() || !options.listen.empty() || options.peer) wait_for_late_shutdowns();
-  impl_ = std::shared_ptr<Impl>(new Impl(std::move(options)), &Impl::destroy);
+  impl_ = std::shared_ptr<Impl>(new Impl(std::move(options), settings), &Impl::destroy);
+}
+
+Syncer detail::start_syncer(SyncerOptions options, const EditionSettings& settings) {
+  return {settings, std::move(options)};
 }
 
 Syncer::~Syncer() = default;
@@ -434,14 +442,29 @@ Pending<DataObject> Syncer::subscribe(const std::string& url, const SubscribeOpt
 }
 
 Pending<Unit> Syncer::unsubscribe(const std::string& url) {
+  using StoredCopy = sync::Syncer::StoredCopy;
+  const auto stored = impl_->settings.unsubscribe_keeps ? StoredCopy::kKeep : StoredCopy::kDelete;
   return impl_->ask<Unit>(
-      [&](auto done) { impl_->syncer->unsubscribe(url, unit(std::move(done))); });
+      [&](auto done) { impl_->syncer->unsubscribe(url, stored, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::unsubscribe(const std::string& url, const UnsubscribeOptions& options) {
-  // A host or a peer keeps its objects anyway.
-  if (!options.keep || impl_->host) return unsubscribe(url);
-  return impl_->ask<Unit>([&](auto done) { impl_->syncer->close(url, unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) {
+    // A host or a peer keeps its objects anyway.
+    if (!options.keep || impl_->host) return impl_->syncer->unsubscribe(url, unit(std::move(done)));
+    impl_->syncer->close(url, unit(std::move(done)));
+  });
+}
+
+Pending<Unit> Syncer::forget(const std::string& url) {
+  return impl_->ask<Unit>([&](auto done) {
+    if (impl_->host)
+      return done(Error(Code::kMalformed,
+                        "forget() needs a hub, since this may be the only copy: use remove(), or "
+                        "a peer's drop_copy()"));
+    impl_->has_deleted = true;
+    impl_->syncer->forget(url, unit(std::move(done)));
+  });
 }
 
 Pending<Unit> Syncer::remove(const std::string& url) {

@@ -17,6 +17,7 @@
 #include "storage/storage.hpp"
 #include "sync/syncer.hpp"
 #include "syncline/conditional_writes.hpp"
+#include "syncline/edition.hpp"
 #include "syncline/file_user.hpp"
 #include "syncline/local_peer.hpp"
 #include "syncline/message_trace.hpp"
@@ -94,7 +95,7 @@ class Notices {
 
 class Syncer::Impl {
  public:
-  explicit Impl(SyncerOptions options);
+  Impl(SyncerOptions options, const detail::EditionSettings& its_settings);
   ~Impl() {
     if (!is_wiped_) stop();
   }
@@ -124,6 +125,7 @@ class Syncer::Impl {
         });
   }
 
+  const detail::EditionSettings settings;
   std::string identity;
   const std::shared_ptr<Runtime> runtime;
   Notices<InvitationNotice> invitations;

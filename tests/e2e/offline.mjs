@@ -133,8 +133,8 @@ test("an object whose URL was taken is named, holds up no other, and is decided 
     succeeds(await bob.online("create", url, "--access", "open", "--data", '{"theirs":1}'));
   succeeds(await alice.online("set", other, "/n", "1"));
   holds(await bob.online("get", other), { mine: 1, n: 1 });
-  kept(await alice.online("set", renamed, "/n", "1"), /saved in .*parked \S+taken-renamed --data \S+alice\.db --rename URL, --merge or --drop/);
-  const waiting = (await alice.online("parked")).stdout.split("\n").map(JSON.parse);
+  kept(await alice.online("set", renamed, "/n", "1"), /saved in .*rejected \S+taken-renamed --data \S+alice\.db --rename URL, --merge or --discard/);
+  const waiting = (await alice.online("rejected")).stdout.split("\n").map(JSON.parse);
   assert.deepEqual(waiting.map(({ url, id, reason }) => [url, id, reason]), [dropped, merged, renamed].map((url) => [url, 0, "exists"]));
   succeeds(await alice.online("parked", renamed, "--rename", `${renamed}-2`));
   holds(await bob.online("get", `${renamed}-2`), { mine: 1, n: 1 });
@@ -144,6 +144,29 @@ test("an object whose URL was taken is named, holds up no other, and is decided 
   succeeds(await alice.online("get", dropped), '{"theirs":1}');
   succeeds(await alice.online("parked"));
   fails(await alice.online("parked", merged, "--merge"), /has no URL conflict/);
+  await hub.stop();
+});
+
+test("--edition 1 rejects a reordering, and an unknown edition is wrong usage", async () => {
+  const hub = await startHub();
+  const alice = person("alice", hub);
+  const url = "comm://example.org/edition";
+  const reversed = '[{"id":"b"},{"id":"a"}]';
+  succeeds(await alice.online("create", url, "--data", '{"cards":[{"id":"a"},{"id":"b"}]}', "--access", "open", "--edition", "1"));
+  fails(await alice.online("set", url, "/cards", reversed, "--edition", "1"), /strict_lists/);
+  const move = await run(["edit", url, '[{"op":"move","from":"/cards/0","pointer":"/cards/1"}]', "--edition", "1"], hub.env);
+  assert.deepEqual([move.status, /strict_lists/.test(move.stderr)], [1, true], move.stderr);
+  for (const edition of ["2", "-1", "1.5", "new"]) {
+    for (const { status, stderr } of [await alice.online("get", url, "--edition", edition), await run(["get", url, "--edition", edition], hub.env)]) {
+      assert.equal(status, 2, stderr);
+      assert.match(stderr, /unknown edition .*: the highest known edition is 1/);
+    }
+  }
+  succeeds(await alice.online("set", url, "/cards", reversed));
+  const bob = person("bob", hub);
+  kept(await bob.offline("create", url), /will sync when the hub/);
+  assert.equal(JSON.parse((await bob.online("rejected", url, "--discard")).stdout).reason, "exists");
+  succeeds(await bob.online("rejected"));
   await hub.stop();
 });
 

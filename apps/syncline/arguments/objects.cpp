@@ -305,30 +305,31 @@ void add_import(CommandLine& line) {
   add_caller(sub, to.caller);
 }
 
-void add_parked(CommandLine& line) {
+void add_rejected(CommandLine& line, const char* name, const char* what) {
+  const std::string command = std::string("  syncline ") + name;
   auto [sub, to] = line.add<ParkedEdits>(
-      "parked", "List, retry or discard the rejected edits in a data file or a peer",
-      "  syncline parked peer://KEY/board --resume\n"
-      "  syncline parked --data board.db\n"
-      "  syncline parked comm://local/board --id 1 --resume --data board.db\n"
-      "  syncline parked comm://local/board --rename comm://local/board-2 "
-      "--data board.db");
+      name, what,
+      command + " peer://KEY/board --resume\n" + command + " --data board.db\n" + command +
+          " comm://local/board --id 1 --resume --data board.db\n" + command +
+          " comm://local/board --rename comm://local/board-2 --data board.db");
   sub.add_option("URL", to.object, "Select the edits of this object [all]")->type_name("");
   sub.add_option("--id", to.id, "Select one edit; 0 selects an object that stopped syncing")
       ->type_name("N");
   CLI::Option* resume =
       sub.add_flag("--resume", to.resume, "Reapply the selected edits and send them again");
   CLI::Option* drop =
-      sub.add_flag("--drop", to.drop, "Discard the selected edits")->excludes(resume);
+      sub.add_flag("--discard", to.drop, "Discard the selected edits")->excludes(resume);
+  CLI::Option* older =
+      sub.add_flag("--drop", to.drop, "The older name of --discard")->excludes(resume);
   CLI::Option* merge = sub.add_flag("--merge", to.merge,
                                     "If the URL is taken: merge the local object into the hub's")
                            ->excludes(resume)
-                           ->excludes(drop);
+                           ->excludes(drop, older);
   sub.add_option("--rename", to.rename,
                  "If the URL is taken: share the local object under this URL")
       ->type_name("URL")
       ->excludes(resume)
-      ->excludes(drop)
+      ->excludes(drop, older)
       ->excludes(merge);
   add_caller(sub, to.caller);
   add_data(sub, to.caller);
@@ -352,7 +353,9 @@ void add_object_commands(CommandLine& line) {
   add_name(line);
   add_export(line);
   add_import(line);
-  add_parked(line);
+  add_rejected(line, "rejected",
+               "List, resume or discard the rejected edits in a data file or a peer");
+  add_rejected(line, "parked", "The older name of rejected");
 }
 
 }  // namespace syncline::command

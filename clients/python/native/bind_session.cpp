@@ -82,6 +82,14 @@ void request_token(Session& session, const TokenRequest& request) {
   }
 }
 
+detail::EditionSettings edition_settings(const Arguments& given) {
+  detail::EditionSettings settings = settings_of_edition(given.value("edition"));
+  if (given.has("strict_lists")) settings.strict_lists = given.flag("strict_lists");
+  if (given.has("strict_defaults")) settings.strict_defaults = given.flag("strict_defaults");
+  if (given.has("strict_resume")) settings.strict_resume = given.flag("strict_resume");
+  return settings;
+}
+
 void start(Session& session, const nb::kwargs& keywords) {
   const Arguments given(keywords);
   SyncerOptions options{.identity = given.optional_text("identity"),
@@ -90,15 +98,12 @@ void start(Session& session, const nb::kwargs& keywords) {
                         .token = given.optional_text("token"),
                         .compression = given.flag("compression"),
                         .typed_forms = given.flag("typed_forms"),
-                        .strict_lists = given.flag("strict_lists"),
-                        .strict_defaults = given.flag("strict_defaults"),
                         .app_version = given.count("app_version"),
                         .proxy = given.optional_text("proxy"),
                         .data_key = data_key(given, "data_key"),
                         .merge_when_slow = given.flag("merge_when_slow"),
                         .save_interval = given.duration("save_interval"),
-                        .load_on_demand = given.flag("load_on_demand"),
-                        .strict_resume = given.flag("strict_resume")};
+                        .load_on_demand = given.flag("load_on_demand")};
   if (given.has("data")) options.data = data_path(given);
   const std::vector<std::string> headers = given.texts("headers");
   for (std::size_t at = 0; at + 1 < headers.size(); at += 2)
@@ -118,7 +123,7 @@ void start(Session& session, const nb::kwargs& keywords) {
     options.on_conflict = [&session](const Conflict& conflict) {
       return resolve(session, conflict);
     };
-  session.start(std::move(options));
+  session.start(std::move(options), edition_settings(given));
 }
 
 void deliver(const std::shared_ptr<Session>& session, nb::handle run) {

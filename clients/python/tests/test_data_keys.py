@@ -124,8 +124,9 @@ def damage_last_object(file, part):
 @pytest.mark.parametrize("part", ["head", "content"])
 @pytest.mark.parametrize("key", [None, KEY], ids=["plain", "encrypted"])
 @pytest.mark.parametrize("then", ["subscribe", "rekey"])
-def test_unsubscribing_discards_a_damaged_copy(
-    connect, offline, file, url, key, part, then, caplog
+@pytest.mark.parametrize("edition", [None, 1])
+def test_unsubscribing_or_forgetting_discards_a_damaged_copy(
+    connect, offline, file, url, key, part, then, edition, caplog
 ):
     with connect("ann", data=file, data_key=key) as ann:
         ann.create(url + "-intact", {"n": 1})
@@ -136,10 +137,13 @@ def test_unsubscribing_discards_a_damaged_copy(
         syncline.rekey_data(file, key, OTHER_KEY)
     name = re.search(r'unsubscribe\("(.*)"\)', failure.value.message)[1]
     assert name == url or (key and part == "head")
-    with connect("ann", data=file, data_key=key, save_interval=3600) as ann:
+    with connect("ann", data=file, data_key=key, save_interval=3600, edition=edition) as ann:
         with raises(syncline.Error, "storage", "unsubscribe"):
             ann.subscribe(url)
-        ann.unsubscribe(name if then == "rekey" else url)
+        if edition:
+            with raises(syncline.Error, "storage", "forget"):
+                ann.unsubscribe(url)
+        (ann.forget if edition else ann.unsubscribe)(name if then == "rekey" else url)
         if then == "subscribe":
             assert ann.subscribe(url) == {"n": 2}
     caplog.clear()

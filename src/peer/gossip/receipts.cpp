@@ -178,7 +178,7 @@ std::optional<Result<void>> Receipts::outcome(const Object& object, Waiter& wait
   if (object.membership().deleted()) return Error(Code::kGone, object.url() + " was deleted");
   if (object.undone_edits() > 0)
     return Error(Code::kDenied, "rejected",
-                 "edits of " + object.url() + " were rejected: `syncline parked URL` shows them");
+                 "edits of " + object.url() + " were rejected: `syncline rejected URL` shows them");
   const std::set<FileId>& unsent_files = files_.of(object.id()).unsent;
   while (!waiter.files.empty() && !unsent_files.contains(waiter.files.back()))
     waiter.files.pop_back();

@@ -441,7 +441,7 @@ void Object::count_undone(bool members_changed) {
   if (has_grown && undone_.changes > 0)
     log::warning("peer", url_ + ": " + (is_estimate ? "some" : std::to_string(undone_.changes)) +
                              " of this peer's edits were rejected, unless a remaining writer had "
-                             "them; `syncline parked " +
+                             "them; `syncline rejected " +
                              url_ + "` shows them");
 }
 

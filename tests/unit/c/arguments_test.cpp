@@ -88,6 +88,7 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(open, "hr.o.r", ann, kUrl, "{}", "{}", nullptr, &object);
   SPOIL(subscribe, "hro.r", ann, kUrl, "{}", nullptr, &object);
   SPOIL(unsubscribe, "hr.", ann, kUrl, nullptr);
+  SPOIL(forget, "hr.", ann, kUrl, nullptr);
   SPOIL(flush, "h.", ann, nullptr);
   SPOIL(save, "h.", ann, nullptr);
   SPOIL(get, "hr", board, "");
@@ -103,8 +104,10 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(text_splice, "hr..r", board, "/title", 0U, 1U, "a");
   SPOIL(transact, "hr.", board, +[](void*) { return 0; }, nullptr);
   SPOIL(observe, "hrrr", board, "", callback, &listener);
+  SPOIL(rejected, "h", ann);
   SPOIL(parked, "h", ann);
   SPOIL(resume, "hr..", ann, kUrl, 1U, nullptr);
+  SPOIL(discard, "hr..", ann, kUrl, 1U, nullptr);
   SPOIL(drop, "hr..", ann, kUrl, 1U, nullptr);
   SPOIL(presence, "hr", ann, kUrl);
   SPOIL(set_presence, "hrj", ann, kUrl, "{}");

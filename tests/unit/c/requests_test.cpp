@@ -66,7 +66,7 @@ TEST_F(CApi, EachDocumentedRequestTakesItsDocumentedArguments) {
                 "unknown argument \"?\": " + at->str(1) + " takes " +
                     (expected.empty() ? "none" : expected));
   }
-  EXPECT_EQ(count, 55U);
+  EXPECT_EQ(count, 58U);
 }
 
 TEST_F(CApi, AnUploadCanBeCancelled) {

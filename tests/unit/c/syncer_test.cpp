@@ -90,6 +90,7 @@ TEST_F(CApi, ARejectedEditIsParkedResumedAndDropped) {
   ok(syncline_open, ann, url, R"({"first": {"text": "a"}})", rules, nullptr, &board);
   start_bob({{"data", file}}, url);
   const Recorder& refused = on(bob, nullptr, "refused");
+  const Recorder& rejected = on(bob, nullptr, "rejected");
   const auto parked_id = [&] {
     ok(syncline_flush, bob, nullptr);
     const Json parked = ok(syncline_parked, bob).at(0);
@@ -103,6 +104,59 @@ TEST_F(CApi, ARejectedEditIsParkedResumedAndDropped) {
   ok(syncline_drop, bob, url, parked_id(), nullptr);
   EXPECT_EQ(refused.calls, 2);
   EXPECT_EQ(ok(syncline_parked, bob), Json::array());
+
+  ok(syncline_set, copy, "/first/text", R"("b")");
+  const std::uint64_t id = parked_id();
+  EXPECT_EQ(ok(syncline_rejected, bob).at(0).at("id"), id);
+  ok(syncline_discard, bob, url, id, nullptr);
+  EXPECT_EQ(rejected.calls, 3);
+  EXPECT_EQ(ok(syncline_rejected, bob), Json::array());
+}
+
+TEST_F(CApi, AnUnknownEditionNamesTheHighest) {
+  for (const Json& edition : {Json(2), Json(-1), Json(1.5), Json("1"), Json(true)}) {
+    syncline_syncer* none = nullptr;
+    const std::string given = options(kBob, {{"edition", edition}});
+    EXPECT_EQ(gives(400, syncline_new, given.c_str(), nullptr, &none).at("message"),
+              "unknown edition " + edition.dump() + ": the highest known edition is 1");
+  }
+}
+
+TEST_F(CApi, AnExplicitOptionWinsOverTheEdition) {
+  const char* const reversed = R"([{"id": "b"}, {"id": "a"}])";
+  start_bob({{"edition", 1}});
+  ok(syncline_set, copy, "/cards", R"([{"id": "a"}, {"id": "b"}])");
+  EXPECT_EQ(gives(400, syncline_set, copy, "/cards", reversed).at("reason"), "strict_lists");
+  ok(syncline_flush, bob, nullptr);
+  start_bob({{"edition", 1}, {"strict_lists", false}});
+  ok(syncline_set, copy, "/cards", reversed);
+  EXPECT_EQ(ok(syncline_get, copy, "/cards/0/id"), "b");
+}
+
+TEST_F(CApi, AFailedCallDoesNotFailATransactionOfEdition1) {
+  start_bob({{"edition", 1}});
+  const auto body = [](void* context) {
+    auto* const object = static_cast<syncline_object*>(context);
+    ok(syncline_set, object, "/n", "1");
+    return syncline_text_splice(object, "/n", 0, 0, "x", nullptr) == 0 ? 1 : 0;
+  };
+  ok(syncline_transact, copy, +body, copy);
+  EXPECT_EQ(ok(syncline_get, copy, "/n"), 1);
+}
+
+TEST_F(CApi, UnderEdition1UnsubscribeKeepsTheCopyAndForgetDeletesIt) {
+  const auto objects = [&] {
+    return ok(syncline_request, bob, nullptr, "objects", nullptr, nullptr, nullptr);
+  };
+  start_bob({{"edition", 1}, {"data", file}});
+  ok(syncline_unsubscribe, bob, kUrl, nullptr);
+  ok(syncline_request, bob, copy, "unsubscribe", nullptr, nullptr, nullptr);
+  EXPECT_EQ(objects(), Json::array({kUrl}));
+  ok(syncline_forget, bob, kUrl, nullptr);
+  EXPECT_EQ(objects(), Json::array());
+  start_bob({{"edition", 1}, {"data", file}});
+  ok(syncline_request, bob, copy, "unsubscribe", R"({"keep": false})", nullptr, nullptr);
+  EXPECT_EQ(objects(), Json::array());
 }
 
 TEST_F(CApi, ATokenIsRefusedOrAnsweredFromAnyThread) {

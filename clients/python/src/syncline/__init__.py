@@ -1,6 +1,7 @@
 """Syncline: live data objects, identical in every program that shares them.
 
-with syncline.Syncer(hub="ws://127.0.0.1:4455", identity="hyperty://example.org/ann") as syncer:
+hub = "ws://127.0.0.1:4455"
+with syncline.Syncer(hub=hub, identity="hyperty://example.org/ann", edition=1) as syncer:
     board = syncer.open("board", initial={"title": "Plan", "steps": []}, access="open")
     board["steps"].append({"what": "buy timber"})
     syncer.flush()
@@ -63,6 +64,7 @@ from ._records import (
     Parked,
     Presence,
     RecordPath,
+    RejectedEdit,
     Reverted,
     SchemaChange,
     Version,
@@ -113,6 +115,7 @@ __all__ = [
     "PeerStatus",
     "Presence",
     "RecordPath",
+    "RejectedEdit",
     "Resolution",
     "Reverted",
     "SchemaChange",

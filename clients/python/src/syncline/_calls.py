@@ -21,8 +21,8 @@ from ._records import (
     Invitation,
     Members,
     Offer,
-    Parked,
     Presence,
+    RejectedEdit,
     Reverted,
     SchemaChange,
     Version,
@@ -128,14 +128,24 @@ class Calls(Connection):
 
     @request
     def unsubscribe(
-        self, url: str, *, keep: bool = False, timeout: float | None = None
+        self, url: str, *, keep: bool | None = None, timeout: float | None = None
     ) -> Request[None]:
-        """Ends the local copy once the hub has its edits.
+        """Ends the program's object once the hub has its edits.
 
-        With `keep`, it ends the object at once, and leaves the copy in the data file. Its unsent
-        edits still go out, and `subscribe` gives a new object, also offline.
+        Under edition 1, the copy stays in the data file. Its unsent edits still go out, and
+        `subscribe` gives a new object, also offline. `keep=True` does that under any edition, and
+        ends the object at once. `keep=False`, the default without an edition, deletes the copy,
+        and its unsent edits become rejected edits.
         """
         return Request("unsubscribe", timeout, {"url": url, "keep": keep})
+
+    @request
+    def forget(self, url: str, *, timeout: float | None = None) -> Request[None]:
+        """Ends the local copy at once, and deletes it with its unsent and rejected edits.
+
+        It needs a syncer with a hub, and works offline. The hub's object stays.
+        """
+        return Request("forget", timeout, {"url": url})
 
     @request
     def remove(self, url: str, *, timeout: float | None = None) -> Request[None]:
@@ -240,7 +250,7 @@ class Calls(Connection):
 
     @request
     def flush(self, *, timeout: float | None = None) -> Request[None]:
-        """Waits until the hub has stored or rejected every write so far. See `on_refused`."""
+        """Waits until the hub has stored or rejected every write so far. See `on_rejected`."""
         return Request("flush", timeout)
 
     @request
@@ -253,7 +263,7 @@ class Calls(Connection):
         """Waits until every write so far is in the data file."""
         return Request("save", timeout)
 
-    def on_refused(self, callback: Callable[[str, Error], object]) -> Subscription:
+    def on_rejected(self, callback: Callable[[str, Error], object]) -> Subscription:
         """Calls `callback(url, error)` when the hub has rejected a write, which is then undone."""
         return self._listen("refused", callback, _failure_of)
 
@@ -261,19 +271,24 @@ class Calls(Connection):
         """Calls `callback(url, error)` when a remote change violates the schema. It stays."""
         return self._listen("violation", callback, _failure_of)
 
-    def parked(self) -> list[Parked]:
+    def rejected(self) -> list[RejectedEdit]:
         """Returns the local edits that wait for a decision (docs/guides/offline.md)."""
         return [parked_of(one) for one in self._session.parked()]
 
     @request
-    def resume(self, parked: Parked, *, timeout: float | None = None) -> Request[None]:
-        """Reapplies a parked edit to the current state, or merges an `open` that met "exists"."""
+    def resume(self, parked: RejectedEdit, *, timeout: float | None = None) -> Request[None]:
+        """Reapplies a rejected edit to the current state, or merges an `open` that met "exists"."""
         return Request("resume", timeout, {"url": parked.url, "id": parked.id})
 
     @request
-    def drop(self, parked: Parked, *, timeout: float | None = None) -> Request[None]:
-        """Discards a parked edit."""
-        return Request("drop", timeout, {"url": parked.url, "id": parked.id})
+    def discard(self, parked: RejectedEdit, *, timeout: float | None = None) -> Request[None]:
+        """Discards a rejected edit."""
+        return Request("discard", timeout, {"url": parked.url, "id": parked.id})
+
+    # The older names.
+    on_refused = on_rejected
+    parked = rejected
+    drop = discard
 
     # Access (docs/guides/access.md)
 

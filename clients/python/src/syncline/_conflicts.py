@@ -39,7 +39,7 @@ class Resolution:
 
     @classmethod
     def keep(cls) -> "Resolution":
-        """Takes the local side, or parks rejected edits."""
+        """Takes the local side, or lists rejected edits in `rejected()`."""
         return cls("keep")
 
     @classmethod
@@ -59,7 +59,7 @@ class Resolution:
 
     @classmethod
     def undecided(cls) -> "Resolution":
-        """Parks the edits. The hook is asked again at the next connection."""
+        """Holds the edits back. The hook is asked again at the next connection."""
         return cls("undecided")
 
 

@@ -77,9 +77,9 @@ class Connection(ABC):
         timeout: float = 30,
         poll: bool = False,
         typed_forms: bool = True,
-        strict_lists: bool = False,
-        strict_defaults: bool = False,
-        strict_resume: bool = False,
+        strict_lists: bool | None = None,
+        strict_defaults: bool | None = None,
+        strict_resume: bool | None = None,
         app_version: int = 0,
         proxy: str | None = None,
         headers: Mapping[str, str] | None = None,
@@ -87,6 +87,7 @@ class Connection(ABC):
         merge_when_slow: bool = False,
         save_interval: float = 0,
         load_on_demand: bool = False,
+        edition: int | None = None,
     ) -> None:
         """Starts connecting in the background, and reconnects whenever that is needed.
 
@@ -124,6 +125,9 @@ class Connection(ABC):
                 can lose the unsent edits of that time.
             load_on_demand: If True, the copies in `data` stay closed until `subscribe` or `open`
                 asks for them, except those with unsent edits.
+            edition: The edition that this program is written for (docs/reference/editions.md). New
+                programs pass 1. It turns on each strict option that is None, and changes
+                `unsubscribe`.
 
         `token` and `on_conflict` cannot make requests. `on_conflict` runs with the syncer's lock
         held, and so does a plain `token` function in an AsyncSyncer or with `poll`.
@@ -176,6 +180,7 @@ class Connection(ABC):
             "merge_when_slow": merge_when_slow,
             "save_interval": save_interval,
             "load_on_demand": load_on_demand,
+            "edition": edition,
         }
         if token and not identity:
             _interruptibly(lambda: session.start(**options))

@@ -220,8 +220,10 @@ class _Commands:
         return Request("resume_rejected", timeout, {"url": url})
 
     @request
-    def drop_rejected(self, url: str, *, timeout: float | None = None) -> Request[None]:
-        return Request("drop_rejected", timeout, {"url": url})
+    def discard_rejected(self, url: str, *, timeout: float | None = None) -> Request[None]:
+        return Request("discard_rejected", timeout, {"url": url})
+
+    drop_rejected = discard_rejected  # The older name.
 
     @request
     def export_copy(self, url: str, *, timeout: float | None = None) -> Request[bytes]:

@@ -129,13 +129,17 @@ class Declined:
 
 @dataclass(frozen=True, slots=True)
 class Parked:
-    """Local edits that wait for `resume` or `drop`. With `id` 0, the object has stopped syncing."""
+    """Local edits that wait for `resume` or `discard`. With `id` 0, the object stopped syncing."""
 
     url: str
     id: int
     why: Error
     time: datetime | None
     changes: list[Change]
+
+
+# An edit that the hub did not accept. `Parked` is the older name.
+RejectedEdit = Parked
 
 
 def parked_of(given: dict[str, Any]) -> Parked:
