@@ -45,11 +45,11 @@ int main() {
   syncline::Syncer sensor{{.identity = "hyperty://example.org/sensor",
                            .listen = "127.0.0.1:0",
                            .poll = true,
-                           .strict_lists = true}};
+                           .edition = 1}};
   syncline::Syncer display{{.identity = "hyperty://example.org/display",
                             .hub = sensor.address(),
                             .poll = true,
-                            .strict_lists = true}};
+                            .edition = 1}};
   const syncline::Handle sensor_attached = attach(sensor, context);
   const syncline::Handle display_attached = attach(display, context);
 

@@ -22,17 +22,15 @@ int main() try {
 
   // The host stands in for a hub. Positions need no disk, so the object is not durable.
   syncline::Syncer host{
-      {.identity = "hyperty://example.org/host", .listen = "127.0.0.1:0", .strict_lists = true}};
+      {.identity = "hyperty://example.org/host", .listen = "127.0.0.1:0", .edition = 1}};
   host.create(url, {{"alice", 0}, {"bob", 0}}, {.access = "open", .durable = false}).get();
 
   syncline::Syncer alice{{.identity = "hyperty://example.org/alice",
                           .hub = host.address(),
                           .poll = true,
-                          .strict_lists = true}};
-  syncline::Syncer bob{{.identity = "hyperty://example.org/bob",
-                        .hub = host.address(),
-                        .poll = true,
-                        .strict_lists = true}};
+                          .edition = 1}};
+  syncline::Syncer bob{
+      {.identity = "hyperty://example.org/bob", .hub = host.address(), .poll = true, .edition = 1}};
   const syncline::DataObject alices_race = alice.subscribe(url).get();
   const syncline::DataObject bobs_race = bob.subscribe(url).get();
 

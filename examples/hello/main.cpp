@@ -7,13 +7,13 @@ int main() try {
 
   // Alice creates the object and lets every participant write to it.
   syncline::Syncer alice{
-      {.identity = "hyperty://example.org/alice", .listen = "127.0.0.1:0", .strict_lists = true}};
+      {.identity = "hyperty://example.org/alice", .listen = "127.0.0.1:0", .edition = 1}};
   const syncline::DataObject board =
       alice.create(url, {{"title", "Plan"}}, {.access = "open"}).get();
 
   // Bob connects over a WebSocket and gets a live copy. He could be in another process.
   syncline::Syncer bob{
-      {.identity = "hyperty://example.org/bob", .hub = alice.address(), .strict_lists = true}};
+      {.identity = "hyperty://example.org/bob", .hub = alice.address(), .edition = 1}};
   const syncline::DataObject copy = bob.subscribe(url).get();
   std::cout << "Bob subscribed to " << copy.get() << '\n';
 

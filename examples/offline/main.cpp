@@ -14,7 +14,7 @@ int main(int argc, char** argv) try {
   syncline::Syncer syncer{{.identity = "hyperty://example.org/alice",
                            .hub = argc == 4 ? argv[3] : "ws://127.0.0.1:4455",
                            .data = argv[1],
-                           .strict_lists = true}};
+                           .edition = 1}};
 
   const bool stored = std::ranges::count(syncer.objects().get(), url) > 0;
   const syncline::DataObject notes =
