@@ -96,6 +96,8 @@ test("one large table leaves room for other writes, and is compacted only if tha
   for (const url of others.slice(0, 8)) await until(() => unlessShort(hub, "PUT", `/${url}/data/more`, rowsOf(500)), `a write to ${url}`);
   for (const url of others.slice(8)) if (await unlessShort(hub, "GET", `/${url}/data/rows/0`)) await reader.subscribe(url, { only: ["/none"] });
   assert.equal(errorOf(await request(hub, "POST", "/large/compact", {})), "503 memory");
+  const ops = [{ op: "set", pointer: "/part1/0/sum", value: 7 }, { op: "test", pointer: "/part2/0/sum", value: 7 }];
+  assert.equal(errorOf(await request(hub, "POST", "/large/edit", { ops })), "409 test_failed");
 
   await reader.close();
   await succeeds(hub, "DELETE", "/large/data/part0");

@@ -250,8 +250,15 @@ Write write_of_update(crdt::Update update, Writer writer, stored::ObjectState& s
 
 Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool may_read,
                             const stored::ObjectState& state, std::uint64_t memory_max) {
-  if (writer.verdict.verdict != access::Verdict::kByPath && writer.sight == nullptr)
+  if (writer.verdict.verdict != access::Verdict::kByPath && writer.sight == nullptr) {
+    // If a later operation fails, undoing the earlier ones takes three times the object's memory.
+    if (edit.ops.size() > 1 && state.memory->is_dominant()) {
+      const EditOptions options{.memory_max = memory_max, .written = edit.ops};
+      if (const auto made = rehearse_on_paths(edit, options, writer, state); made && !made->ok())
+        return made->error();
+    }
     return Write{.judgement = {}, .edit = &edit};
+  }
   Result<Write> write = write_in_grain(edit, content::Grain::kFine, writer, state, memory_max);
   const auto is_rejected = [](const Result<Write>& one) {
     return one.ok() && one->is(Judgement::Outcome::kRefused);

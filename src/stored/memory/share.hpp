@@ -48,7 +48,7 @@ class MemoryShare {
       -> decltype(conversion(most));
   /// What reading all of the document usually takes.
   std::uint64_t read_bytes() const { return 2 * copy_bytes(); }
-  /// Whether the object is so large that it must drop its encoded state before a fold.
+  /// Whether the object is so large that its room must avoid copies of it.
   bool is_dominant() const { return budget_ != nullptr && size_.bytes > budget_->limit() / 16; }
 
  private:
