@@ -1,4 +1,4 @@
-// Decides how many objects a hub hands to a new one (docs/internals/decisions/0081-moves.md).
+// Decides which objects a hub leaves to others (docs/internals/decisions/0081-moves.md).
 #pragma once
 
 #include <cstddef>
