@@ -98,6 +98,7 @@ int main(int count, char** arguments) {
                          [&] { return write_ns(local); }, [&] { return write_ns(plain); }},
                         bench::loading_job(arguments[1])};
   std::ranges::move(bench::c_api_jobs(), std::back_inserter(jobs));
+  std::ranges::move(bench::transaction_jobs(), std::back_inserter(jobs));
   std::ranges::move(bench::growth_jobs(), std::back_inserter(jobs));
   std::printf("| Job | Time | Reference | Ratio | Target | |\n|---|---:|---:|---:|---:|---|\n");
   for (const Job& job : jobs)
