@@ -59,6 +59,7 @@ printf 'ledger_defaults node tests/ledger/ledger.mjs build/release/syncline defa
 printf 'ledger_members node tests/ledger/ledger.mjs build/release/syncline members build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_restores node tests/ledger/ledger.mjs build/release/syncline restores build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_sign_outs node tests/ledger/ledger.mjs build/release/syncline sign_outs build/dev/tests/ledger/ledger_writer\n' >>"$plan"
+printf 'ledger_editions node tests/ledger/ledger.mjs build/release/syncline editions build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_lost_objects node tests/ledger/ledger.mjs build/release/syncline lost_objects build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_devices env SYNCLINE_SEEDS=%d node tests/ledger/ledger.mjs build/release/syncline devices build/dev/tests/ledger/ledger_writer\n' $((minutes * 20)) >>"$plan"
 printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"

@@ -120,13 +120,10 @@ const COLUMNS = {
   },
 
   async forget(cell) {
-    // Without a data file, `unsubscribe` waits for the hub, so there the edit is sent.
-    const isSent = !cell.row.storage && cell.row.language !== "javascript";
-    if (isSent) cell.cable.plug();
     await cell.call("forget");
     await cell.leave();
     await cell.expectGone(cell.secret, cell.note);
-    if (!isSent) await cell.expectReturn({ hasNote: false });
+    await cell.expectReturn({ hasNote: false });
   },
 
   async wipe(cell) {

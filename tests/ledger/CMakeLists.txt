@@ -19,6 +19,7 @@ syncline_ledger(writes writes)
 syncline_ledger(partial partial)
 syncline_ledger(recovery recovery)
 syncline_ledger(core core)
+syncline_ledger(editions editions)
 syncline_ledger(defaults defaults)
 syncline_ledger(releases releases)
 syncline_ledger(members members)
@@ -28,6 +29,7 @@ syncline_ledger(lost_objects lost_objects)
 syncline_ledger(devices devices)
 # Their seeds wait real seconds, or restore the hub.
 set_property(TEST ledger.devices ledger.lost_objects APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=12)
+set_property(TEST ledger.editions APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=20)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
 
 add_test(NAME ledger.peers

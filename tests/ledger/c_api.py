@@ -48,13 +48,16 @@ def request(syncer, name, done=None, **arguments):
 
 
 def transact(board, calls, roll_back=False):
-    """Each of `calls` is a function's name, and its arguments after the object."""
+    """Each of `calls` is a Python function, or a C function's name and its further arguments."""
     failures = []
 
     def body(_):
         try:
-            for name, *arguments in calls:
-                call(name, board, *arguments)
+            for one in calls:
+                if callable(one):
+                    one()
+                else:
+                    call(one[0], board, *one[1:])
         except Failure as failure:
             failures.append(failure)
         return roll_back or len(failures)

@@ -40,7 +40,7 @@ class Session:
         self.endings = self.handles.notices(self.syncer, board, "ended")
         self.board = board
 
-    def perform(self, op, value=None, calls=()):
+    def perform(self, op, value=None, calls=(), throws=False):
         if self.failure:
             raise self.failure
         match op:
@@ -53,6 +53,9 @@ class Session:
             case "close":
                 self.board = self.outcomes = None
                 return request(self.syncer, "unsubscribe", url=self.url, keep=True)
+            case "unsubscribe" | "forget":
+                self.board = self.outcomes = None
+                return call(op, self.syncer, self.url, None)
             case "objects":
                 return request(self.syncer, "objects")
             case "save":
@@ -86,7 +89,7 @@ class Session:
             case "transact" | "retry":
                 if op == "retry":
                     transact(self.board, calls, roll_back=True)
-                transact(self.board, calls)
+                transact(self.board, calls, roll_back=throws)
             case _:
                 raise ValueError(op)
         return call("undo_end_step", self.history)

@@ -25,7 +25,7 @@ export async function reopenCopy(run, writer) {
   await run.open(writer, { start: () => writer.openCopy() });
   await writer.settle();
   const [closing, copy] = [closings.get(writer), await run.read(writer)];
-  if (closing.frames === writer.frames && !isDeepStrictEqual(copy, closing.copy)) {
+  if (closing?.frames === writer.frames && !isDeepStrictEqual(copy, closing.copy)) {
     throw new Fault("wrong closed copy", `${writer.name} has closed ${JSON.stringify(closing.copy)}, and opened ${JSON.stringify(copy)}`);
   }
 }

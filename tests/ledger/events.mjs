@@ -12,6 +12,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isWithin, kindOf, nodesOf, RULES, storedAt } from "./board.mjs";
 import { canClose, closeCopy, reopenCopy } from "./closed_copies.mjs";
 import { withValue } from "./edit.mjs";
+import { forget, keepsCopy, unsubscribe } from "./editions.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
 import { loseObject } from "./lost_objects.mjs";
 import { Fault } from "./model.mjs";
@@ -34,8 +35,8 @@ async function lockBudget({ hub, ledger }, isLocked) {
 /** An undo is an edit, whose effects the ledger reads from the writer's copy. It may remove only the writer's own work. */
 async function undo(run, writer, direction) {
   const before = await run.read(writer);
-  // C++ and Python refuse to undo an edit of a shape that a release has ended.
-  const isRefused = await writer.undo(direction).then(() => false, (error) => (run.releases && error.code === 422) || Promise.reject(error));
+  // C++ and Python refuse an undo that would break the schema, such as of a shape that a release has ended.
+  const isRefused = await writer.undo(direction).then(() => false, (error) => ((run.releases || run.ledger.hasSchema) && error.code === 422) || Promise.reject(error));
   await writer.settle();
   const after = await run.read(writer);
   if (isRefused && !isDeepStrictEqual(before, after)) throw new Fault("half of a failed call", `${writer.name} changed its copy although the ${direction} failed`);
@@ -258,6 +259,10 @@ export const EVENTS = {
 
   "sign out": { needs: "sign-outs", weight: 10, for: (writer) => writer.file || isTab(writer), perform: (run, writer) => signOut(run, writer, { hasNetwork: true }) },
   "sign out on a dead link": { needs: "sign-outs", isLocal: true, weight: 10, for: (writer) => writer.file || isTab(writer), perform: (run, writer) => signOut(run, writer, { hasNetwork: false }) },
+
+  unsubscribe: { needs: "editions", opens: true, weight: 6, for: keepsCopy, perform: (run, writer) => unsubscribe(run, writer, { hasNetwork: true }) },
+  "unsubscribe offline": { needs: "editions", isLocal: true, opens: true, weight: 10, for: keepsCopy, perform: (run, writer) => unsubscribe(run, writer, { hasNetwork: false }) },
+  forget: { needs: "editions", weight: 5, for: (writer) => writer.file || isTab(writer), perform: forget },
 
   "lose the object": { needs: "lost objects", weight: 4, perform: loseObject },
   "lose the object and sign out": { needs: "lost objects", weight: 4, for: isClient, perform: loseObject },

@@ -77,7 +77,7 @@ export class Run {
   }
 
   async #start() {
-    const { seed, features, writers } = this.setup;
+    const { seed, features, writers, editions = {} } = this.setup;
     clock.reset(new Chance(seed));
     if (features.includes("lost objects")) await this.hub.backUp();
     await this.hub.nextRoom();
@@ -93,7 +93,8 @@ export class Run {
     if (features.includes("object restores")) this.restores = new Restores(this);
     await this.restores?.backUp();
     for (const [name, kind] of Object.entries(writers)) {
-      const writer = Object.assign(this.#newWriter(name, kind), { strictLists: this.ledger.isStrict, strictDefaults: features.includes("defaults"), strictResume: this.ledger.isStrict, isDevice: features.includes("device options"), loadsOnDemand: features.includes("closed copies") });
+      const strictness = editions[name] ? { edition: editions[name] } : { strictLists: this.ledger.isStrict, strictDefaults: features.includes("defaults"), strictResume: this.ledger.isStrict };
+      const writer = Object.assign(this.#newWriter(name, kind), { ...strictness, isDevice: features.includes("device options"), loadsOnDemand: features.includes("closed copies") });
       this.writers.push(writer);
       if (!writer.link) continue;
       await this.open(writer, { online: true });

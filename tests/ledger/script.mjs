@@ -24,7 +24,7 @@ async function withFewerWriters(found, fails) {
 async function withFewerHalves(found, fails) {
   for (let i = 0; i < found.script.length; i++) {
     const { setup, script } = found;
-    const { and, both: _, ...first } = script[i];
+    const { and, both: _, throws: _throws, ...first } = script[i];
     for (const half of and?.idiom ? [first, { ...and, by: first.by }] : []) {
       const shorter = await fails(setup, script.map((step, at) => (at === i ? half : step)));
       found = shorter ?? found;
@@ -51,14 +51,14 @@ const wordsOf = ({ change, place, target, index, number, idiom }) =>
   [change, place, target, index !== undefined && `at ${index}`, `(edit ${number}${idiom ? `, ${idiom}` : ""})`];
 
 export function describeStep(step) {
-  const { by = "", event, argument, change, and, both, keepsTurn } = step;
+  const { by = "", event, argument, change, and, both, throws, keepsTurn } = step;
   const words = change
-    ? [both && `${both}:`, ...wordsOf(step), ...(and ? ["and", ...wordsOf(and)] : []), keepsTurn && "and in the same turn:"]
+    ? [both && `${both}:`, ...wordsOf(step), ...(and ? ["and", ...wordsOf(and)] : []), throws && "and throw", keepsTurn && "and in the same turn:"]
     : [event, argument !== undefined && String(argument)];
   return `  ${by.padEnd(5)}${words.filter(Boolean).join(" ")}`;
 }
 
-export function describe({ writers, features }, script) {
-  const cast = Object.entries(writers).map(([name, kind]) => `${name} (${kind})`);
+export function describe({ writers, features, editions }, script) {
+  const cast = Object.entries(writers).map(([name, kind]) => `${name} (${kind}${editions?.[name] ? `, edition ${editions[name]}` : ""})`);
   return [`  with ${cast.join(", ")}${features.includes("schema") ? ", and the schema" : ""}`, ...script.map(describeStep)].join("\n");
 }

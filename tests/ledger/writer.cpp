@@ -1,7 +1,7 @@
 // The C++ writer of the ledger. It uses only the public API.
 //
 // Each line of standard input is a request, {"op": ..., "path": [...], "value": ..., "index": ...}.
-// A transaction has a list of such requests as its "writes".
+// A transaction has a list of such requests as its "writes", and may end with "throws".
 // Each gets one line of output: {"result": ...}, or {"error": ..., "code": ...}.
 #ifndef _WIN32
 #include <poll.h>
@@ -140,17 +140,22 @@ const std::map<std::string, void (*)(Write&)> kWrites{
     {"set remove", [](Write& w) { syncline::Set(w.node).remove(w.value); }},
 };
 
+bool is_set(const Value& request, std::string_view name) {
+  return request.find(name) != nullptr && request[name] == true;
+}
+
 syncline::SyncerOptions options_of(const Value& request) {
   syncline::SyncerOptions options{.identity = request["identity"].string(),
                                   .hub = request["hub"].string(),
                                   .data = request["data"].string(),
                                   .poll = true,
-                                  .strict_lists = request["strict_lists"] == true,
-                                  .strict_defaults = request["strict_defaults"] == true,
+                                  .strict_lists = is_set(request, "strict_lists"),
+                                  .strict_defaults = is_set(request, "strict_defaults"),
                                   .app_version = request["app_version"].as<std::uint64_t>(),
-                                  .load_on_demand = request["load_on_demand"] == true,
-                                  .strict_resume = request["strict_resume"] == true};
-  if (request["is_device"] == true) {
+                                  .load_on_demand = is_set(request, "load_on_demand"),
+                                  .strict_resume = is_set(request, "strict_resume"),
+                                  .edition = request.find("edition") != nullptr ? 1 : 0};
+  if (is_set(request, "is_device")) {
     if (!options.data.empty()) options.data_key.assign(32, 7);
     options.merge_when_slow = true;
     options.save_interval = std::chrono::hours(1);
@@ -173,7 +178,9 @@ class Session {
   Value perform(const std::string& op, const Value& request) {
     if (op == "open") return open();
     if (op == "is open") return finish_opening();
-    if (op == "close") return close();
+    if (op == "close") return close(syncer_.unsubscribe(url_, {.keep = true}));
+    if (op == "unsubscribe") return close(syncer_.unsubscribe(url_));
+    if (op == "forget") return close(syncer_.forget(url_));
     if (op == "objects") return syncer_.objects().get();
     if (op == "save") return save();
     if (op == "notices") return std::exchange(notices_, {});
@@ -195,20 +202,26 @@ class Session {
     }
 
     check_pins();
-    write(request);
+    try {
+      write(request);
+    } catch (const Failure&) {
+      // The request has asked for it.
+    }
     history_->end_step();
     return {};
   }
 
  private:
+  struct Failure {};
+
   Value open() {
     opening_ = syncer_.subscribe(url_);
     catching_up_.reset();
     return {};
   }
 
-  Value close() {
-    syncer_.unsubscribe(url_, {.keep = true}).get();
+  Value close(syncline::Pending<syncline::Unit> closing) {
+    closing.get();
     opening_.reset();
     catching_up_.reset();
     pins_.clear();
@@ -232,6 +245,7 @@ class Session {
     const std::string& op = request["op"].string();
     const auto write_all = [&] {
       for (const Value& inner : request["writes"].items()) write(inner);
+      if (is_set(request, "throws")) throw Failure();
     };
     if (op == "transact") return object_.transact(write_all);
     if (op == "transact_or_roll_back") return object_.transact_or_roll_back(write_all);
@@ -255,7 +269,6 @@ class Session {
 
   /// Makes a write and removes everything, in a transaction that is rolled back.
   void fail_after(const std::function<void()>& write) const {
-    struct Failure {};
     try {
       object_.transact_or_roll_back([&] {
         write();

@@ -49,7 +49,9 @@ class Session:
             case "is open":
                 return self.finish_opening()
             case "close":
-                return await self.close()
+                return await self.close(self.syncer.unsubscribe(self.room, keep=True))
+            case "unsubscribe" | "forget":
+                return await self.close(getattr(self.syncer, op)(self.room))
             case "objects":
                 return await self.syncer.objects()
             case "save":
@@ -67,7 +69,7 @@ class Session:
             case "write":
                 return self.write(request)
             case "transaction":
-                return self.transaction(request["writes"])
+                return self.transaction(request["writes"], request.get("throws"))
             case "sign out":
                 return await self.sign_out(request["value"])
             case "set presence":
@@ -79,9 +81,9 @@ class Session:
         self.cancel_catch_up()
         self.opening = asyncio.create_task(self.syncer.subscribe(self.room))
 
-    async def close(self):
+    async def close(self, closing):
         self.cancel_catch_up()
-        await self.syncer.unsubscribe(self.room, keep=True)
+        await closing
         self.opening, self.cards = None, {}
 
     def cancel_catch_up(self):
@@ -107,11 +109,13 @@ class Session:
             self.run(request)
         self.history.end_step()
 
-    def transaction(self, writes):
+    def transaction(self, writes, throws):
         self.check_cards()
-        with self.board.transaction():
+        with contextlib.suppress(RollBack), self.board.transaction():
             for write in writes:
                 self.run(write)
+            if throws:
+                raise RollBack
         self.history.end_step()
 
     def run(self, request):

@@ -270,6 +270,29 @@ export const COLUMNS = [
     },
   },
   {
+    name: "a transaction that throws under edition 1",
+    options: { edition: 1 },
+    async *play({ ann, bob }) {
+      await ann.addAndThrow(9);
+      await ann.sees([]);
+      await bob.add(1);
+      yield "sync";
+      await ann.note("before");
+      yield "disconnect";
+      const before = await ann.content();
+      await ann.addAndThrow(9);
+      assert.deepEqual(await ann.content(), before);
+      // Bob writes into the card that her transaction had removed.
+      await bob.add(2);
+      yield "reconnect";
+      await ann.undo();
+      await ann.add(3);
+      yield "sync";
+      await bob.sees([1, 2, 3]);
+      await bob.seesNotes();
+    },
+  },
+  {
     name: "a move with strict lists",
     needs: (holder) => "move" in holder,
     options: { strict_lists: true },

@@ -44,6 +44,12 @@ export class User {
     await this.#send(await this.#addition(work));
   }
 
+  /** Adds the work and removes the card, in a transaction that then throws. */
+  async addAndThrow(work) {
+    const removal = { value: null, ...this.cell.holder.remove };
+    await this.#send({ op: "throw after", value: [await this.#addition(work), removal] });
+  }
+
   /** The program makes this write right before it saves and is killed. */
   async addBeforeKill(work) {
     this.program.lastWrites.push(await this.#addition(work));

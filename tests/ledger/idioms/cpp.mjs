@@ -1,5 +1,5 @@
 // The ways to write in C++. Each idiom returns an operation of writer.cpp and its parameters.
-import { alone, byIndex, dependent, fromCopy, only, transaction, valueAfter } from "./idiom.mjs";
+import { alone, byIndex, dependent, fromCopy, only, rollingBack, transaction, valueAfter } from "./idiom.mjs";
 
 /** The members of the struct Board in writer.cpp. */
 const IN_STRUCT = ["title", "point", "position", "tags", "cells", "labels", "notes", "cards", "rows", "shapes", "extras", "index", "seats", "budget"];
@@ -40,7 +40,7 @@ export const IDIOMS = {
   },
   both: {
     transact: bothIn("transact"),
-    transact_or_roll_back: bothIn("transact_or_roll_back"),
+    transact_or_roll_back: rollingBack(bothIn("transact_or_roll_back")),
     "assign the common parent": assign("assign"),
     "assign the struct": only(({ halves }) => halves.every(({ edit }) => isInStruct(edit)), assign("assign Board", 0)),
   },

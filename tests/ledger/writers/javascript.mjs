@@ -42,7 +42,7 @@ export class JavaScriptWriter {
     const WebSocket = socketClass(this.link, () => storage.isAlive);
     this.#window = new EventTarget();
     globalThis.addEventListener = this.#window.addEventListener.bind(this.#window);
-    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity, strictLists: this.strictLists, strictDefaults: this.strictDefaults, strictResume: this.strictResume, appVersion: this.appVersion });
+    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity, edition: this.edition, strictLists: this.strictLists, strictDefaults: this.strictDefaults, strictResume: this.strictResume, appVersion: this.appVersion });
     this.#flush = null;
     this.#endReason = "";
     this.object = await this.#syncer.subscribe(this.hub.room, { only: this.only });
@@ -95,10 +95,20 @@ export class JavaScriptWriter {
     return this.read();
   }
 
-  /** With `keepsTurn`, the next write belongs to the same turn. */
-  async write(idiom, edit, { keepsTurn }) {
-    clock.keepTurn(() => this.#perform(idiom, edit));
+  /** With `keepsTurn`, the next write belongs to the same turn. With `throws`, the transaction ends with an exception. */
+  async write(idiom, edit, { keepsTurn, throws }) {
+    clock.keepTurn(() => (throws ? this.#performAndThrow(idiom, edit) : this.#perform(idiom, edit)));
     if (!keepsTurn) await clock.endTurn();
+  }
+
+  #performAndThrow(idiom, edit) {
+    const planned = new Error("planned");
+    const last = { edit, idiom() { throw planned; } };
+    try {
+      this.#perform(idiom, { ...edit, halves: [...edit.halves, last] });
+    } catch (error) {
+      if (error !== planned) throw error;
+    }
   }
 
   #perform(idiom, edit) {
@@ -139,6 +149,14 @@ export class JavaScriptWriter {
   signOut(timeout) {
     this.disk.resume();
     return this.#syncer.signOut({ timeout }).then(() => "", ({ reason }) => reason);
+  }
+
+  unsubscribe() {
+    return this.#syncer.unsubscribe(this.hub.room);
+  }
+
+  forget() {
+    return this.#syncer.forget(this.hub.room);
   }
 
   endReason() {

@@ -96,7 +96,7 @@ class ProgramWriter {
   async open() {
     await this.#process.listening;
     const hub = `ws://127.0.0.1:${this.#process.proxy.address().port}`;
-    await this.#process.call("start", { hub, identity: `hyperty://example.org/${this.name}`, data: this.file, room: this.hub.room, strict_lists: this.strictLists, strict_defaults: this.strictDefaults, strict_resume: this.strictResume, app_version: this.appVersion, is_device: this.isDevice, load_on_demand: this.loadsOnDemand && Boolean(this.file) });
+    await this.#process.call("start", { hub, identity: `hyperty://example.org/${this.name}`, data: this.file, room: this.hub.room, edition: this.edition, strict_lists: this.strictLists, strict_defaults: this.strictDefaults, strict_resume: this.strictResume, app_version: this.appVersion, is_device: this.isDevice, load_on_demand: this.loadsOnDemand && Boolean(this.file) });
     if (!this.isClosed) await this.openCopy();
   }
 
@@ -109,6 +109,16 @@ class ProgramWriter {
   async closeCopy() {
     this.isClosed = true;
     await this.call("close");
+  }
+
+  unsubscribe() {
+    this.isClosed = true;
+    return this.call("unsubscribe");
+  }
+
+  forget() {
+    this.isClosed = false; // the copy is gone
+    return this.call("forget");
   }
 
   /** Stops the program. Its edits are in the data file, since `settle` saves them. */
@@ -126,8 +136,10 @@ class ProgramWriter {
     return this.#process.call(op, parameters);
   }
 
-  async write(idiom, edit) {
-    await this.call(...idiom(edit));
+  /** With `throws`, the transaction ends with an exception, which the program catches. */
+  async write(idiom, edit, { throws } = {}) {
+    const [op, parameters] = idiom(edit);
+    await this.call(op, { ...parameters, throws });
   }
 
   resume() {

@@ -2,6 +2,7 @@
 
 import json
 import signal
+from functools import partial
 
 from c_api import END, Failure, call, request, serve, transact
 
@@ -39,6 +40,9 @@ def write(board, op, path, value):
         case "list move":
             first = json.dumps(read(board, [*path, 0]))
             transact(board, [("remove", [*path, 0]), ("insert", path, END, first)])
+        case "throw after":
+            writes = [partial(write, board, one["op"], one["path"], one["value"]) for one in value]
+            transact(board, writes, roll_back=True)
         case "text add":
             call("text_splice", board, path, END, 0, value["insert"])
         case "counter add":
@@ -109,9 +113,7 @@ class Session:
             case "wipe":
                 call("wipe", self.syncer)
             case "forget":
-                call("unsubscribe", self.syncer, url, None)
-                for one in self.parked(url):
-                    call("drop", self.syncer, url, one["id"], None)
+                call("forget", self.syncer, url, None)
             case "save and die":
                 for last in value:
                     self.perform(**last)

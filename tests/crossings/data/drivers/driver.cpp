@@ -150,7 +150,8 @@ syncline::SyncerOptions options_of(const Value& given, SharedText& token) {
                                   .listen = text(given, "listen"),
                                   .strict_lists = given.find("strict_lists") != nullptr,
                                   .strict_defaults = given.find("strict_defaults") != nullptr,
-                                  .load_on_demand = given.find("load_on_demand") != nullptr};
+                                  .load_on_demand = given.find("load_on_demand") != nullptr,
+                                  .edition = given.find("edition") != nullptr ? 1 : 0};
   token.set(text(given, "token"));
   if (given.find("token")) options.new_token = [&token] { return token.get(); };
   if (const Value* const peer = given.find("peer"))
@@ -194,7 +195,7 @@ class Session {
     } else if (op == "set token") {
       token_.set(value.string());
     } else if (op == "forget") {
-      forget(url);
+      syncer_.forget(url).get();
     } else if (op == "sign out") {
       syncer_.sign_out(std::chrono::milliseconds(value.as<std::int64_t>()));
     } else if (op == "wipe") {
@@ -229,10 +230,17 @@ class Session {
     syncer_.set_schema(url, change["schema"], std::move(options)).get();
   }
 
-  void forget(const std::string& url) {
-    syncer_.unsubscribe(url).get();
-    for (const syncline::Parked& parked : syncer_.parked())
-      if (parked.url == url) syncer_.drop(parked).get();
+  static void throw_after(const DataObject& object, const Value& writes) {
+    struct Planned {};
+    try {
+      object.transact([&] {
+        for (const Value& one : writes.items())
+          kWrites.at(one["op"].string())({find(object.at(""), one["path"]), one["value"]});
+        throw Planned();
+      });
+    } catch (const Planned&) {
+      return;
+    }
   }
 
   Node node(const Value& request) const {
@@ -248,6 +256,8 @@ class Session {
       history.undo();
     } else if (op == "redo") {
       history.redo();
+    } else if (op == "throw after") {
+      throw_after(copies_.at(url).object, request["value"]);
     } else if (op == "resume") {
       for (const syncline::Parked& parked : syncer_.parked())
         if (parked.url == url) syncer_.resume(parked).get();

@@ -1,5 +1,6 @@
 // One user's program in JavaScript. It answers the requests that driver.cpp describes.
 import { inOneInstant } from "./instant.mjs";
+import assert from "node:assert/strict";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import "fake-indexeddb/auto";
@@ -25,6 +26,14 @@ const WRITES = {
   "list paste": ({ parent, key, source }) => parent[key].push(source()),
   "list move": ({ parent, key }) => parent[key].push(parent[key].shift()),
   "list move in a transaction": (target) => target.object.transact(() => WRITES["list move"](target)),
+  "throw after"({ object, value }) {
+    const planned = new Error("planned");
+    const body = () => {
+      for (const one of value) WRITES[one.op](targetOf(object, one));
+      throw planned;
+    };
+    assert.throws(() => object.transact(body), (error) => error === planned);
+  },
   "text add"({ object, parent, key, value, stored }) {
     if (!(stored() instanceof Y.Text)) parent[key] = liveText(parent[key] ?? "");
     object.transact(() => stored().insert(stored().length, value.insert, value.attributes));
@@ -85,11 +94,11 @@ class Session {
   #warnings = [];
   #connectionError = "";
 
-  constructor({ hub, identity, data, storage = "fileStorage", token, strict_lists: strictLists, strict_defaults: strictDefaults }) {
+  constructor({ hub, identity, data, storage = "fileStorage", token, edition, strict_lists: strictLists, strict_defaults: strictDefaults }) {
     console.warn = (...words) => this.#warnings.push(words.join(" "));
     this.token = token;
     this.storage = data && STORAGES[storage](data);
-    this.syncer = new Syncer({ url: hub, identity, storage: this.storage, token: token === undefined ? "" : () => this.token, strictLists, strictDefaults, WebSocket });
+    this.syncer = new Syncer({ url: hub, identity, storage: this.storage, token: token === undefined ? "" : () => this.token, edition, strictLists, strictDefaults, WebSocket });
     this.syncer.on("state", ({ state, error }) => state === "connecting" || (this.#connectionError = error ? codeOf(error) : ""));
   }
 

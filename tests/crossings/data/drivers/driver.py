@@ -1,5 +1,6 @@
 """One user's program in Python. It answers the requests that driver.cpp describes."""
 
+import contextlib
 import functools
 import json
 import logging
@@ -155,9 +156,7 @@ class Session:
             case "set token":
                 self.token = value
             case "forget":
-                self.syncer.unsubscribe(url)
-                for parked in self.parked(url):
-                    self.syncer.drop(parked)
+                self.syncer.forget(url)
             case "save and die":
                 for last in value:
                     self.write(**last)
@@ -178,6 +177,11 @@ class Session:
         self.histories[url].end_step()
         if op in ("undo", "redo"):
             getattr(self.histories[url], op)()
+        elif op == "throw after":
+            with contextlib.suppress(InterruptedError), self.boards[url].transaction():
+                for one in value:
+                    WRITES[one["op"]](Target(self.boards[url], one["path"], one["value"]))
+                raise InterruptedError
         elif op == "resume":
             for parked in self.parked(url):
                 self.syncer.resume(parked)
