@@ -48,7 +48,7 @@ async function setUp(t) {
     async open(name, url, options) {
       const tab = await site.tab(name, options);
       tab.object = await tab.open(url);
-      tab.object.on("refused", () => {});
+      tab.object.on("rejected", () => {});
       tab.note = (text) => (tab.object.value.notes.push(text), tab.save());
       tab.reload = () => tab.close().then(() => this.open(name, url, { offline: true }));
       return tab;
