@@ -82,7 +82,7 @@ async function runCommand(...words) {
 
 /**
  * Returns the content on which the hub and the `writer` agree, and the reason and paths of each report.
- * With `isFarBehind`, a large write to another root then pushes the script's steps out of the hub's log.
+ * With `isFarBehind`, large writes to another root then push the script's steps out of the hub's log.
  */
 export async function recover(hub, owner, script, writer, { isFarBehind = false } = {}) {
   const [url, folder] = [unique(), temporaryDirectory()];
@@ -104,8 +104,11 @@ export async function recover(hub, owner, script, writer, { isFarBehind = false 
       await original.flush();
     }
     if (!isFarBehind) return;
-    original.doc.getMap("filler").set("text", "x".repeat(70_000));
-    await original.flush();
+    // Together they are larger than both the object and the least size of its log.
+    for (const letter of "xy") {
+      original.doc.getMap("filler").set("text", letter.repeat(70_000));
+      await original.flush();
+    }
   }
   const outcome = await writer({ url, file: join(folder, "client.db"), script, meanwhile });
   assert.deepEqual(await owner.read(url), outcome.content);
