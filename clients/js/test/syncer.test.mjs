@@ -694,3 +694,12 @@ test("a text is rewritten where it differs, next to the cursor, in whole charact
   }
   assert.throws(() => rewrite(new Y.Text("abc"), "abd"), { code: 400, message: /not in a document yet/ });
 });
+
+scenario("unsubscribe succeeds if the connection ends before the hub answers", async (hub, syncer) => {
+  const alices = syncer(ALICE);
+  const board = await alices.create(BOARD, { title: "Plan" });
+  hub.unsubscribe = () => hub.dropAll();
+  await alices.unsubscribe(BOARD);
+  assert.equal(hub.count("unsubscribe"), 1);
+  assert.equal(board.ended.reason, "unsubscribed");
+});

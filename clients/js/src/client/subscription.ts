@@ -177,8 +177,9 @@ export class Subscription implements AttachmentOwner {
     const { url, pending, channel } = object;
     const { journal } = object.replica;
     object.end(new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
+    // The end of the connection closes the channel too, and the copy must be saved either way.
     if (channel !== 0 && session.state() === "connected")
-      await session.requests.send({ type: "unsubscribe", channel });
+      await session.requests.send({ type: "unsubscribe", channel }).catch(() => {});
     if (journal)
       await journal
         .save()
