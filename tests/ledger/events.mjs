@@ -179,6 +179,14 @@ export const EVENTS = {
     choose: (chance, setup) => [chance.below(100) / 100, somePart(chance, setup)],
     perform: (run, writer, argument) => revert(run, writer, ...argument),
   },
+  // A writer that is behind then catches up from its state vector.
+  "push the updates out of the hub's log": {
+    needs: "short logs",
+    weight: 15,
+    async perform({ hub }) {
+      for (const letter of "xy") await hub.ok("PUT", "/data/text?root=filler", { body: letter.repeat(70_000) });
+    },
+  },
   compact: {
     needs: "compaction",
     weight: 8,

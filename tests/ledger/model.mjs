@@ -205,6 +205,8 @@ export class Ledger {
 
   /** Notes a write that its author was told is rejected. */
   report(writer, { root, path, content, pathOnly }) {
+    // A copy reports the filler of "short logs" if a restore has taken it from the hub.
+    if (root === "filler") return;
     if (root !== "data" || path.length === 0) throw new Fault("report without a path", `${writer} got ${JSON.stringify({ root, path, content })}`);
     const tokens = pathOnly
       ? this.editsOf(writer).flatMap(({ puts }) => puts).filter(({ place }) => isWithin(place, path[0])).map(({ token }) => token)

@@ -26,7 +26,7 @@ export const PROFILES = {
   recovery: {
     steps: 60,
     writers: { ann: ["javascript", 1], ann2: ["second tab", 0.6], bob: ["javascript", 0.5], ...WRITERS },
-    features: { ...FEATURES, offline: 0.7, undo: 0.5, compaction: 0.5, restarts: 0.4, reloads: 0.5, "hub restarts": 0.05, schema: 0.6, rules: 0.4, restore: 0.15, resuming: 0.4 },
+    features: { ...FEATURES, offline: 0.7, undo: 0.5, compaction: 0.5, restarts: 0.4, reloads: 0.5, "hub restarts": 0.05, schema: 0.6, rules: 0.4, restore: 0.15, resuming: 0.4, "short logs": 0.3 },
     members: [...ALL_MEMBERS, "point", "point", "point", "point", "tags", "tags", "cards", "cards"],
   },
   core: {
