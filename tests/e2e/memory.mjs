@@ -67,6 +67,27 @@ test("an object with a history cannot outgrow the limit", async (t) => {
   assertStayedWithin(hub, 256);
 });
 
+test("a revert to a large version waits until the hub has the memory for it", async (t) => {
+  const start = starter(t);
+  const options = withMemory(128, { history: ["large"] });
+  let hub = await start(options);
+  await storeTables(hub, 30);
+  await succeeds(hub, "POST", "", { url: "large", data: { rows: rowsOf(18_000) } });
+  await succeeds(hub, "DELETE", "/large/data/rows");
+  await succeeds(hub, "POST", "/large/compact", {});
+  await hub.stop();
+  hub = await start(options);
+  const reader = await keepLoaded(t, hub, "large");
+  for (let n = 0; await unlessShort(hub, "GET", `/table${n}/data/rows/0`); n++) await reader.subscribe(`table${n}`, { only: ["/none"] });
+  // This leaves room for the version, but not for the revert.
+  for (let n = 0; n < 3; n++) await reader.unsubscribe(`table${n}`);
+  assert.equal(errorOf(await request(hub, "POST", "/large/revert", { at: 1 })), "503 memory");
+  await reader.close();
+  await until(() => unlessShort(hub, "POST", "/large/revert", { at: 1 }), "the revert");
+  assert.equal((await succeeds(hub, "GET", "/large/data/rows/17999/name")).json, "row 17999");
+  assertStayedWithin(hub, 128);
+});
+
 test("open objects whose values are rewritten take little memory and disk", async (t) => {
   const hub = await starter(t)();
   const urls = ["a", "b", "c", "d"];

@@ -42,7 +42,7 @@ void add_hub(CommandLine& line) {
       ->type_name("ADDRESS:PORT");
   add_hub_data(sub, to.data, to.cluster);
   sub.add_option("--origin", to.origins,
-                 "Web origin that may connect, in addition to loopback; repeatable")
+                 "Web origin that may connect; repeatable [without --auth: loopback]")
       ->type_name("ORIGIN")
       ->allow_extra_args(false);
   add_config(sub, to.config);

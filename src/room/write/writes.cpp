@@ -75,6 +75,13 @@ std::uint64_t conversion_bytes_of(const bus::Edit& edit) {
          (editors::is_textual(format) ? kTextConversionFactor : kJsonConversionFactor);
 }
 
+/// What a revert takes beside both documents, by measurements of tables and of long strings. The
+/// copy of the object grows to the size of `past`, and comparing them takes four more of that.
+std::uint64_t revert_bytes(const stored::MemoryShare& memory, const crdt::Doc& past) {
+  const std::uint64_t bytes = crdt::Footprint::counted(past).bytes;
+  return std::max(memory.copy_bytes(), 3 * bytes) + 4 * bytes;
+}
+
 bool lacks_memory_for(ByteView update, const RoomServices& room) {
   return room.ports.memory != nullptr && !room.ports.memory->check_update(update.size()).ok();
 }
@@ -363,7 +370,8 @@ void Writes::revert(const bus::Message& message, const stored::PastVersion& targ
     allowed = check_precondition(message, room_.state, true);
   if (!allowed.ok()) return room_.refuse(message, allowed.error());
   const auto is_unreadable = std::make_shared<bool>(false);
-  room_.jobs.expect(room_.state.memory->read_bytes());
+  // The version's size is not known yet.
+  room_.jobs.expect(room_.ports.memory != nullptr ? room_.ports.memory->limit() / 2 : 0);
   // Always on a worker: the old version may be large even if the object is small now.
   run_request(
       true, message,
@@ -373,7 +381,8 @@ void Writes::revert(const bus::Message& message, const stored::PastVersion& targ
         const Result<stored::PastState> past = target.rebuild();
         *is_unreadable = !past.ok() && !stored::is_no_memory(past.error());
         if (!past.ok()) return past.error();
-        const Result<Handle> copy = room_.state.memory->claim_copy();
+        const stored::MemoryShare& memory = *room_.state.memory;
+        const Result<Handle> copy = memory.claim_copy(revert_bytes(memory, *past->doc));
         if (!copy.ok()) return copy.error();
         return write_of_revert(*past, only, client, writer, room_.state, by_creator);
       },

@@ -1,6 +1,9 @@
 #include "stored/history/replay.hpp"
 
+#include <utility>
+
 #include "crdt/inspect.hpp"
+#include "crdt/update_stream.hpp"
 #include "stored/files/file_search.hpp"
 #include "stored/history/changes.hpp"
 #include "stored/tuning.hpp"
@@ -8,8 +11,33 @@
 namespace syncline::stored {
 namespace {
 
-Result<void> replay_change(const HistoryChange& change, PastState& past) {
+/// Asks the budget while a document grows, since an update's bytes say little about its structs.
+class ReplayCheck {
+ public:
+  explicit ReplayCheck(MemoryBudget* memory) : memory_(memory) {}
+
+  /// Error: no_memory() if `update` cannot be decoded and applied now.
+  Result<void> admit(ByteView update) {
+    if (memory_ == nullptr) return {};
+    if (update.size() < kUncheckedBytes) {
+      unchecked_ += kUpdateCopies * update.size();
+    } else {
+      SYNCLINE_TRY_ASSIGN(outline, crdt::outline_update_v1(update, {}));
+      unchecked_ += outline.bytes_added;
+    }
+    if (unchecked_ < kSmallObjectBytes) return {};
+    // The decoded structs and the integrated ones each take half more than the estimate.
+    return memory_->check_read(std::exchange(unchecked_, 0) * 3 / 2);
+  }
+
+ private:
+  MemoryBudget* const memory_;
+  std::uint64_t unchecked_ = 0;
+};
+
+Result<void> replay_change(const HistoryChange& change, PastState& past, ReplayCheck& check) {
   if (change.kind == HistoryChange::Kind::kUpdate) {
+    SYNCLINE_TRY(check.admit(change.bytes));
     SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(change.bytes));
     past.authorship.record(update, crdt::clocks_of(*past.doc, update), change.by);
     past.doc->apply(std::move(update));
@@ -63,7 +91,8 @@ Result<PastState> PastVersion::rebuild() const {
                    "a change up to version " + std::to_string(version) + " is missing");
   if (reached != version) return incomplete;
   SYNCLINE_TRY_ASSIGN(past, claimed_past(snapshot, *this));
-  for (const HistoryChange& update : updates) SYNCLINE_TRY(replay_change(update, past));
+  ReplayCheck check(memory);
+  for (const HistoryChange& update : updates) SYNCLINE_TRY(replay_change(update, past, check));
   if (!updates.empty() && past.doc->has_pending()) return incomplete;
   return std::move(past);
 }
@@ -73,9 +102,10 @@ Result<void> search_versions(const PastVersion& first, FileSearch& search) {
   Result<void> searched = search.search(*past.doc);
   if (!searched.ok() || !first.changes) return searched;
   bool is_later = false;
+  ReplayCheck check(first.memory);
   SYNCLINE_TRY(scan_changes(*first.changes, first.base, [&](const auto& change, auto version) {
     if (!std::exchange(is_later, version >= first.version)) return true;
-    searched = replay_change(change, past);
+    searched = replay_change(change, past, check);
     if (!searched.ok()) return false;
     searched = change.kind == HistoryChange::Kind::kUpdate
                    ? search.search_change(*past.doc, change.bytes)
@@ -102,8 +132,9 @@ Result<std::vector<SegmentPiece>> split_segment(const PastVersion& whole) {
     open.drop(open.cut());
   };
   Result<void> replayed;
+  ReplayCheck check(whole.memory);
   SYNCLINE_TRY(scan_changes(*whole.changes, whole.base, [&](const auto& change, auto version) {
-    replayed = replay_change(change, past);
+    replayed = replay_change(change, past, check);
     open.add(0, change);
     const std::uint64_t versions = version - open.base();
     const std::size_t bytes = open.bytes().size();

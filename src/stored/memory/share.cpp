@@ -108,9 +108,11 @@ std::optional<Handle> MemoryShare::begin_work() {
   return Handle([work]() mutable { work.reset(); });
 }
 
-Result<Handle> MemoryShare::claim_copy() const {
-  if (budget_ == nullptr || size_.bytes < kSmallObjectBytes) return Handle();
-  return budget_->extend_work(copy_bytes(), claim_.work);
+Result<Handle> MemoryShare::claim_copy(std::uint64_t at_least) const {
+  const bool is_small = size_.bytes < kSmallObjectBytes;
+  if (budget_ == nullptr || (is_small && at_least < 3 * kSmallObjectBytes)) return Handle();
+  // The jobs of a small object have no claim yet.
+  return budget_->extend_work(std::max(copy_bytes(), at_least), is_small ? 0 : claim_.work);
 }
 
 std::uint64_t MemoryShare::recent_with(std::uint64_t added) const {

@@ -39,8 +39,8 @@ class MemoryShare {
   std::optional<Handle> begin_work();
   /// What a job takes that copies the document and stores the result, after `added` more bytes.
   std::uint64_t copy_bytes(std::uint64_t added = 0) const;
-  /// Claims that for a running job. Error: no_memory().
-  Result<Handle> claim_copy() const;
+  /// Claims that for a running job, or `at_least` if that is more. Error: no_memory().
+  Result<Handle> claim_copy(std::uint64_t at_least = 0) const;
   /// Returns `conversion(memory_max)`, with what is free of `most` bytes, and claims `likely` bytes
   /// meanwhile. Error: no_memory() if it is too large only for what is free now.
   template <typename Conversion>
