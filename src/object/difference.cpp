@@ -520,8 +520,8 @@ class Comparison {
 
   void unit_splices(std::span<const std::string> before, std::span<const std::string> after) {
     std::size_t index = 0;
-    for (const std::string& unit : trim_equal_ends(before, after, std::equal_to()))
-      index += TextRun::size_of(unit);
+    const std::span<const std::string> prefix = trim_equal_ends(before, after, std::equal_to());
+    for (const std::string& unit : prefix) index += TextRun::size_of(unit);
     splices<TextRun, std::string>(index, before, after);
   }
 

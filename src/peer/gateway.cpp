@@ -5,6 +5,7 @@
 
 #include "bus/app_version.hpp"
 #include "peer/replies.hpp"
+#include "room/gate.hpp"
 #include "table/table.hpp"
 
 namespace syncline::peer {
