@@ -4,6 +4,7 @@ Each line is a call: its name, the data file, the object's URL, an argument and 
 options. Each starts a syncer.
 """
 
+import contextlib
 import json
 import socket
 import sys
@@ -55,9 +56,11 @@ def perform(writer, name, url, argument):
             if history:
                 history.end_step()
         return None
-    writer.flush()
-    writer.catch_up(url)
-    if name == "sync":
+    # A kick ends the copy.
+    with contextlib.suppress(*([syncline.Error] if name == "learn of the kick" else [])):
+        writer.flush()
+        writer.catch_up(url)
+    if name in ("sync", "learn of the kick"):
         return [
             [one.why.reason, change.record and [change.record.key, *change.record.path], change.type]
             for one in writer.parked()

@@ -11,11 +11,13 @@
 //   compact   the owner compacts the object after `later`
 //   error     the reason with which resuming fails
 //   deny      a path that the writer may not write until it resumes
+//   kick      the writer is kicked until it resumes, so all of `ours` is one report; "undo" and "redo" may be among them
 //   forbid    a path that the writer may not write when it resumes; the hub rejects one edit for that
 //   redo      the writer undoes and redoes each of `ours`
 //   whole     `ours` and `theirs` are one transaction each
 //   strict    what differs with the option strictResume; false if several reports would fail
 import { Chance } from "../property/support.mjs";
+import { randomSession } from "./random_session.mjs";
 
 const text = (insert) => ({ $type: "text", delta: [{ insert, attributes: { link: "here" } }, { insert: " it" }] });
 const body = { $type: "xml-fragment", children: [{ $type: "xml-element", name: "p", attributes: { level: "1" }, children: [{ $type: "xml-text", text: "draft" }] }] };
@@ -323,4 +325,44 @@ for (const [name, [editIn, member]] of Object.entries(REDONE)) {
   };
   CASES[`${name} that was redone is denied`] = { ...redone, theirs: [], deny: "/todo", then: [edit] };
   CASES[`${name} that was redone is denied beside another's edit`] = { ...redone, theirs: [["push", "/words", "z"]], deny: "/todo", needsIds: true, then: [edit] };
+}
+
+// A report lists and repeats only what its edits have changed as a whole. Each session also ticks the first record.
+const [ADD, EDIT, DELETE] = [["set", "/tree/k", { a: 1 }], ["set", "/tree/k/a", 2], ["remove", "/tree/k"]];
+const [PUSH, RENAME, POP] = [["push", "/done", { id: 9, t: "" }], ["set", "/done/0/t", "B"], ["remove", "/done/0"]];
+const lock = (value) => ["set", "/locked", value];
+const SESSIONS = {
+  "a member is added, edited, removed and added": { ours: [ADD, EDIT, DELETE, ["set", "/tree/k", { a: 3 }]], then: [["set", "/tree/k", { a: 3 }]], records: undefined },
+  "a member is added, edited, removed and brought back": { ours: [ADD, EDIT, DELETE, "undo"], then: [ADD, EDIT], records: undefined },
+  "a member is added, edited and removed": { ours: [ADD, EDIT, DELETE] },
+  "a record is added, edited and removed": { ours: [PUSH, RENAME, POP] },
+  "a record is added and edited, and both are undone": { ours: [PUSH, RENAME, "undo", "undo"] },
+  "an element is added and removed before another": { ours: [["push", "/words", "no"], ["remove", "/words/2"], ["push", "/words", "z"]], then: [["push", "/words", "z"]], records: [["a", "done"], null] },
+  "an undone overwrite leaves a newer value": { ours: [lock(1), "undo"], later: [lock(2)] },
+  "a value that was set back leaves a newer one": { ours: [lock(1), lock(0)], later: [lock(2)] },
+  "an undone addition leaves a newer member": { ours: [["set", "/z", "writer"], "undo"], later: [["set", "/z", "owner"]] },
+  "an undone removal of a member leaves newer work in it": { ours: [["set", "/tree/n/position", "b"], ["remove", "/tree/n"], "undo", "undo"], later: [["set", "/tree/n/position", "c"]] },
+  "an undone removal of a record leaves newer work in it": { ours: [["remove", "/todo/1"], "undo", "redo", "undo"], later: [["set", "/todo/1/done", "owner"]] },
+  "an undone removal of a record does not bring it back": { ours: [["remove", "/todo/1"], "undo"], later: [["remove", "/todo/1"]] },
+  "an element stays behind one that an undo has brought back": {
+    ours: [["remove", "/words/1"], "undo", ["push", "/words", "z"]], then: [["push", "/words", "z"]], records: [["a", "done"], null],
+  },
+  "typing stays behind characters that an undo has brought back": {
+    ours: [["type", "/plain", [{ delete: 5 }]], "undo", ["type", "/plain", [{ retain: 5 }, { insert: "ed" }]]], later: [["type", "/plain", [{ insert: "we " }]]],
+    then: [["type", "/plain", [{ retain: 8 }, { insert: "ed" }]]], records: [["a", "done"], null],
+  },
+  "an undone removal of characters does not bring them back": { ours: [["type", "/plain", [{ delete: 6 }]], "undo"], later: [["type", "/plain", [{ delete: 6 }]]] },
+};
+for (const [name, { ours, then = [], ...script }] of Object.entries(SESSIONS)) {
+  CASES[`one report: ${name}`] = { ours: [TICK, ...ours], theirs: [], kick: true, records: [["a", "done"]], ...script, then: [TICK, ...then] };
+}
+CASES["one report: a denied batch leaves out an element that it has removed again"] = {
+  ours: [["push", "/todo/0/tags", "no"], ["remove", "/todo/0/tags/2"], ["push", "/todo/0/tags", "t"]], theirs: [], deny: "/todo", records: [["a", "tags"]], then: [["push", "/todo/0/tags", "t"]],
+};
+CASES["one report: nothing is left of it"] = { ours: [lock(1), "undo"], theirs: [], kick: true, records: [], later: [lock(2)] };
+
+// If no other user has written, resuming any session gives the content that its author had.
+const [firstSeed, seeds] = [Number(process.env.SYNCLINE_FIRST_SEED ?? 1), Number(process.env.SYNCLINE_SEEDS ?? 20)];
+for (let seed = firstSeed; seed < firstSeed + seeds; ++seed) {
+  CASES[`one report: SYNCLINE_FIRST_SEED=${seed}`] = { ...randomSession(new Chance(seed), INITIAL), theirs: [], kick: true };
 }

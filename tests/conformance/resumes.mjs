@@ -12,6 +12,7 @@ import { startHub, syncer, temporaryDirectory, unique } from "../e2e/support.mjs
 import { operate, startPython } from "./recover.mjs";
 import { CASES, INITIAL } from "./resume_cases.mjs";
 
+const WRITER = "hyperty://example.org/writer";
 const hub = await startHub({ data: temporaryDirectory() });
 const owner = syncer(hub, "owner");
 const python = startPython(hub);
@@ -42,12 +43,21 @@ function exactly(value, key) {
   return value instanceof Y.XmlFragment ? { xml: value.toString() } : value;
 }
 
+const listed = (reports) => reports.flatMap(({ error, writes }) => writes.map(({ record }) => [error.reason, record ? [record.key, ...record.path] : null]));
+
 /** With a `file`, each call starts a new syncer. */
 function javaScriptWriter(t, url, strictResume, file) {
-  let writer;
+  let [writer, isKicked] = [undefined, false];
   t.after(() => writer.close());
   const calls = {
-    edit: (object, edits) => edits.forEach((edit) => makeEdit(object, edit)),
+    edit(object, edits) {
+      const history = edits.includes("undo") && new UndoHistory(object);
+      for (const edit of edits) {
+        if (typeof edit === "string") history[edit]();
+        else makeEdit(object, edit);
+        if (history) history.endStep();
+      }
+    },
     "edit, undo and redo"(object, edits) {
       const history = new UndoHistory(object);
       for (const edit of edits.filter(({ length }) => length > 0)) {
@@ -57,7 +67,8 @@ function javaScriptWriter(t, url, strictResume, file) {
         history.endStep();
       }
     },
-    sync: (object) => object.rejected.flatMap(({ error, writes }) => writes.map(({ record }) => [error.reason, record ? [record.key, ...record.path] : null])),
+    sync: (object) => listed(object.rejected),
+    "learn of the kick": async () => listed(await writer.rejected(url)),
     async resume(object) {
       const errors = [];
       for (const edit of object.rejected) await writer.resume(edit).catch((error) => errors.push(error.reason ?? error));
@@ -69,11 +80,13 @@ function javaScriptWriter(t, url, strictResume, file) {
   return async (name, argument) => {
     const isFirst = !writer;
     if (file || isFirst) writer = offlineSyncer(hub, "writer", file && fileStorage(file), { strictResume });
-    if (isFirst) await writer.goOnline();
+    const hasCopy = !isFirst && !isKicked;
+    if (!hasCopy) await writer.goOnline();
     const object = await writer.subscribe(url);
     object.on("refused", () => {});
     const isOffline = name.startsWith("edit");
-    if (!isOffline && !isFirst) await Promise.all([object.once("synced"), writer.goOnline()]);
+    isKicked = name === "learn of the kick";
+    if (!isOffline && hasCopy) await Promise.all([object.once(isKicked ? "ended" : "synced"), writer.goOnline({ flush: !isKicked })]);
     const result = await calls[name](object, argument);
     if (file) await writer.close();
     else if (!isOffline) await writer.goOffline();
@@ -88,7 +101,7 @@ const WRITERS = {
   Python: (t, url, isStrict, file = newFile()) => (name, argument) => python.call(name, file, url, argument, { strict_resume: isStrict }),
 };
 
-async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, compact, deny, forbid, records, types, error, isStrict = false }) {
+async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, compact, deny, kick, forbid, records, types, error, isStrict = false }) {
   const url = unique();
   const create = (at) => owner.create(at, INITIAL, { access: "open" });
   const [first, expected] = await Promise.all([url, unique()].map(create));
@@ -96,18 +109,19 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
   // Two creations of one member make the writer rebuild its document.
   const rival = recovery === "rebuild" ? [["set", "/new", {}]] : [];
   await call("sync");
-  const editsOf = (operations) => [rival, ...(whole ? [operations] : operations.map((operation) => [operation]))];
+  const editsOf = (operations) => [rival, ...(whole ? [operations] : operations.map((operation) => (typeof operation === "string" ? operation : [operation])))];
   await call(redo ? "edit, undo and redo" : "edit", editsOf(ours));
   const object = recovery === "recreation" ? await owner.delete(url).then(() => create(url)) : first;
   for (const edit of editsOf(theirs)) makeEdit(object, edit);
   await object.flush();
   if (recovery === "compaction") await owner.compact(url);
-  if (deny) await owner.setAccess(url, denying("hyperty://example.org/writer", "write", deny));
+  if (deny) await owner.setAccess(url, denying(WRITER, "write", deny));
+  if (kick) await owner.kick(url, WRITER);
 
-  const reports = await call("sync");
+  const reports = await call(kick ? "learn of the kick" : "sync");
   if (records) assert.deepEqual(reports.map(([, record]) => record).sort(), [...records].sort());
   if (types && makeWriter === WRITERS.Python) assert.deepEqual(reports.map(([, , type]) => type), types);
-  if (!deny && recovery !== "compaction") for (const [reason] of reports) assert.equal(reason, recovery === "recreation" ? "recreated" : "moved_meanwhile");
+  if (!deny && !kick && recovery !== "compaction") for (const [reason] of reports) assert.equal(reason, recovery === "recreation" ? "recreated" : "moved_meanwhile");
 
   if (later.length > 0) {
     makeEdit(object, later);
@@ -115,7 +129,8 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
   }
   if (compact) await owner.compact(url);
   if (deny) await owner.setAccess(url, "open");
-  if (forbid) await owner.setAccess(url, { version: 2, ...denying("hyperty://example.org/writer", "write", forbid) });
+  if (kick) await owner.setMember(url, WRITER, "editor");
+  if (forbid) await owner.setAccess(url, { version: 2, ...denying(WRITER, "write", forbid) });
   const outcome = await call("resume");
   assert.deepEqual(outcome, { errors: error ? [error] : [], kept: error || forbid ? 1 : 0 });
   await owner.ping();
@@ -124,7 +139,7 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
 }
 
 for (const [name, script] of Object.entries(CASES)) {
-  const recoveries = script.recreate ? ["recreation"] : ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])];
+  const recoveries = script.recreate ? ["recreation"] : script.kick ? ["kick"] : ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])];
   for (const [language, makeWriter] of Object.entries(WRITERS)) {
     if ((script.only ?? language) !== language || script.except === language) continue;
     for (const recovery of recoveries) test(`${name}: ${language}, ${recovery}`, (t) => run(t, makeWriter, recovery, script));

@@ -7,6 +7,7 @@
 
 #include "access/same_units.hpp"
 #include "access/view_mark.hpp"
+#include "content/typed_form.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/stored_state.hpp"
 #include "crdt/undo_manager.hpp"
@@ -93,6 +94,77 @@ Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
   }
   std::ranges::move(added, std::back_inserter(removed));
   return removed;
+}
+
+/// Whether both documents have the same content, with its kinds and formats, at these units.
+bool has_equal_value(const crdt::Doc& room, crdt::ID old, const crdt::Doc& here, crdt::ID now) {
+  const auto before = crdt::live_element_at(room, old);
+  const auto after = crdt::live_element_at(here, now);
+  return before && after && content::to_typed(*before) == content::to_typed(*after);
+}
+
+/// Returns the restorations of `queue`. Each leads from a source that is no such copy itself.
+std::vector<crdt::Restoration> restorations_of(const Queue& queue) {
+  UndoneEdits chains;
+  std::vector<crdt::Restoration> all;
+  for (const Outbox::Entry& entry : queue)
+    for (const crdt::Restoration& one : entry.tentative.restored)
+      for (crdt::Restoration part : chains.sources_of(one.sources())) {
+        part.copy = {one.copy.client, one.copy.clock + (part.copy.clock - one.source.clock)};
+        chains.copies.add(part.copy.client, part.copy.clock, part.length);
+        chains.restorations.emplace(part.copy, part);
+        all.push_back(part);
+      }
+  return all;
+}
+
+/// Leaves out the members that end as they were, and the elements and characters that an undo has
+/// brought back unchanged. Repeating those would overwrite what others have written since.
+void drop_cancelled(Untaken& untaken, const Queue& queue, const crdt::Doc& room,
+                    const crdt::Doc& here) {
+  std::vector<crdt::Restoration> cancelled;
+  crdt::all_parts(room, untaken.deletes, [&](const crdt::UnitView* unit, const auto& part) {
+    const auto now = value_beside(unit, here);
+    if (!now) return true;
+    const crdt::Restoration pair{
+        {part.client, part.clock + part.length - 1}, {now->id.client, now->end() - 1}, 1};
+    if (untaken.units.contains(pair.copy) && has_equal_value(room, pair.source, here, pair.copy))
+      cancelled.push_back(pair);
+    return true;
+  });
+  for (const crdt::Restoration& whole : restorations_of(queue))
+    crdt::all_parts(here, whole.copies(), [&](const crdt::UnitView* copy, const auto& part) {
+      if (copy == nullptr || copy->deleted || copy->key) return true;
+      const crdt::Restoration pair = whole.slice(part.clock - whole.copy.clock, part.length);
+      const auto source = crdt::unit_at(room, pair.source);
+      if (untaken.deletes.contains(pair.source) && untaken.units.contains(pair.copy) &&
+          source->parent.holder == copy->parent.holder &&
+          (copy->kind != crdt::StructKind::kType ||
+           has_equal_value(room, pair.source, here, pair.copy)))
+        cancelled.push_back(pair);
+      return true;
+    });
+  // What was inside a container goes with it.
+  const auto spare = [](crdt::IdSet& units, const crdt::IdSet& outermost, const crdt::Doc& doc) {
+    crdt::IdSet spared = outermost;
+    crdt::all_parts(doc, units, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+      std::optional<crdt::ID> holder = unit != nullptr ? unit->parent.holder : std::nullopt;
+      while (holder && !outermost.contains(*holder))
+        holder = crdt::unit_at(doc, *holder)->parent.holder;
+      if (holder) spared.add(part.client, part.clock, part.length);
+      return true;
+    });
+    units = minus(std::move(units), spared);
+  };
+  if (cancelled.empty()) return;
+  crdt::IdSet sources;
+  crdt::IdSet copies;
+  for (const crdt::Restoration& pair : cancelled) {
+    sources.add(pair.source.client, pair.source.clock, pair.length);
+    copies.add(pair.copy.client, pair.copy.clock, pair.length);
+  }
+  spare(untaken.deletes, sources, room);
+  spare(untaken.units, copies, here);
 }
 
 /// Lets an update use up the ids that it leaves out, from what a document has on: the room refused
@@ -253,6 +325,7 @@ RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt:
     untaken.units.add(put_on_top(*here, entry, untaken.units, undone));
   }
   if (detail == RejectedDetail::kTrees) rejected.after = value_of(*here);
+  drop_cancelled(untaken, queue, room, *here);
   rejected.changes = changes_of(untaken, room, *here);
   if (detail == RejectedDetail::kDocument) rejected.document = std::move(here);
   return rejected;

@@ -8,7 +8,6 @@ import type { MessageOf, Position } from "../protocol/codec.js";
 import type { Cause } from "../document/changes.js";
 import type { Creation } from "../document/creation.js";
 import { baseOf, unmarked } from "../document/incarnation.js";
-import { idKey } from "../document/insertions.js";
 import { documentOf, standsOn } from "../document/updates.js";
 import { viewOf, viewOfDocument } from "../document/view_mark.js";
 import { incarnationOf, otherIncarnation } from "../queue/edit.js";
@@ -18,7 +17,7 @@ import { beyond, clocksAfter, hasMore } from "../queue/queue.js";
 import type { Notices } from "../rejected/notices.js";
 import { ContestedRemovals } from "../rejected/overtaken_removals.js";
 import type { History } from "../rejected/resume/timeline.js";
-import { writesOf } from "../rejected/writes.js";
+import { writesOfAll } from "../rejected/writes.js";
 import type { Write } from "../rejected/writes.js";
 import { Compactions } from "./compaction.js";
 import type { Compaction } from "./compaction.js";
@@ -231,11 +230,10 @@ export class Recovery {
     const open = this.outbox
       .take(matches)
       .filter((item) => (this.outcomeOf(item)?.kind ?? "rejected") === "rejected");
-    return open
-      .map((item) => item.original ?? item)
-      .flatMap(({ update, places }) =>
-        writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))),
-      );
+    return writesOfAll(
+      open.map((item) => item.original ?? item),
+      doc,
+    );
   }
 
   /** Ends the current attempt, because its channel is gone. */

@@ -10,7 +10,7 @@ export interface Refusal {
   error: SynclineError;
   /** JSON pointers to what was refused, where the room names them. */
   paths: string[];
-  /** What was undone, as it is kept in `object.rejected`. Null if the client cannot tell. */
+  /** What was undone, as it is kept in `object.rejected`. Null if the client cannot tell, or its writes cancel out. */
   edit: RejectedEdit | null;
   /** The document from now on. */
   doc: Y.Doc;

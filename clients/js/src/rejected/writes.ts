@@ -13,10 +13,20 @@ import {
 import type { Insertion, Place } from "../document/insertions.js";
 import { Paths } from "../document/paths.js";
 import type { Location } from "../document/paths.js";
-import { contains, idsOf, inside, itemAt, rangeOf, unitsIn } from "../document/updates.js";
+import {
+  contains,
+  deleteSetOf,
+  idsOf,
+  inside,
+  itemAt,
+  rangeOf,
+  unitsIn,
+} from "../document/updates.js";
 import { CURRENT, valueOf } from "../document/version.js";
 import type { Type } from "../document/version.js";
+import type { Edit } from "../queue/edit.js";
 import { elementsOf } from "../queue/parts.js";
+import type { Restoration } from "../writing/restorations.js";
 import type { Effect } from "./resume/timeline.js";
 
 /** A place inside a record. */
@@ -48,6 +58,8 @@ export interface WriteSource extends Effect {
   updates: Uint8Array[];
   /** If the writes were overtaken: the IDs of the records that another client has moved or removed. */
   gone?: string[];
+  /** What the updates restore, if they have left the queue. */
+  restored?: Restoration[];
 }
 
 /** @internal A write that knows where it comes from, until `Notices` reports it. */
@@ -194,6 +206,25 @@ export function writesOf(
         format.struct.id,
       );
   }
+  return writes;
+}
+
+/** @internal The writes of `edits`, which `doc` has applied, for one report. They share their source. */
+export function writesOfAll(edits: Edit[], doc: Y.Doc): TracedWrite[] {
+  const writes = edits.flatMap(({ update, places }) =>
+    writesOf(update, doc, ALL, ({ id }) => places?.get(idKey(id))),
+  );
+  const source: WriteSource = {
+    doc,
+    updates: edits.map(({ update }) => update),
+    inserted: [...new Set(writes.map(({ origin }) => origin!.source))].flatMap(
+      ({ inserted }) => inserted,
+    ),
+    // A removal inside a container that was removed later has no write.
+    deleted: edits.flatMap(({ update }) => unitsIn(deleteSetOf(update))),
+    restored: edits.flatMap(({ restored }) => restored ?? []),
+  };
+  for (const { origin } of writes) origin!.source = source;
   return writes;
 }
 

@@ -5,6 +5,7 @@ import { placeOf } from "../../document/insertions.js";
 import { deleteSetOf, itemAt, unitsIn } from "../../document/updates.js";
 import { CURRENT, kindOf, Version } from "../../document/version.js";
 import { groupBy } from "../overtaken_groups.js";
+import { cancelledWrites } from "./cancelled_writes.js";
 import type { Patch } from "./patch.js";
 import { PatchBuilder, surroundingsOf } from "./patch_builder.js";
 import { Timeline } from "./timeline.js";
@@ -78,6 +79,7 @@ function describeInOneDocument(reports: Report[], history: () => History): Descr
   const effects = sources.map((all) => ({
     inserted: all.flatMap(({ inserted }) => inserted),
     deleted: all.flatMap(({ deleted }) => deleted),
+    restored: all.flatMap(({ restored }) => restored ?? []),
   }));
   const withdrawn = past.queue.flatMap(({ update }) => unitsIn(deleteSetOf(update)));
   const timeline = new Timeline(
@@ -97,13 +99,19 @@ function describeInOneDocument(reports: Report[], history: () => History): Descr
   return reports.map(({ error, writes }, at) => {
     if (sources[at]!.some((source) => source.updates.some((update) => resent.has(update))))
       return [{ writes, patch: null }];
-    const [before, after, gone] = [
-      timeline.after(at),
-      timeline.after(at + 1),
-      new Set(sources[at]!.flatMap((source) => source.gone ?? [])),
-    ];
-    return groupsOf(writes).map((group) => {
-      const builder = new PatchBuilder(before, after, surroundings, gone);
+    const span = timeline.spanOf(at);
+    const gone = new Set(sources[at]!.flatMap((source) => source.gone ?? []));
+    const traced = writes.filter(({ origin }) => origin?.source.doc === local);
+    const cancelled = cancelledWrites(traced, timeline.doc, span);
+    const effective = writes.filter((write) => !cancelled.has(write));
+    return (effective.length > 0 ? groupsOf(effective) : [[]]).map((group) => {
+      const builder = new PatchBuilder(
+        span.before,
+        span.after,
+        surroundings,
+        gone,
+        span.originalOf,
+      );
       for (const write of group) {
         const origin = write.origin;
         const item = origin?.source.doc === local ? itemAt(timeline.doc, origin.id) : null;

@@ -26,6 +26,7 @@ import type {
   StoredId,
   TextEdit,
 } from "./patch.js";
+import type { Span } from "./timeline.js";
 
 /** What the edits of one timeline share. */
 export interface Surroundings {
@@ -68,10 +69,6 @@ export function surroundingsOf(
 }
 
 export const rootOf = (type: Type): Type => (type.parent ? rootOf(type.parent) : type);
-const stored = ({ client, clock }: Y.ID): StoredId => [client, clock];
-
-/** Unlike the current right neighbour, it is never a key that was typed later. */
-const boundOf = ({ rightOrigin }: Y.Item): Bound => (rightOrigin ? stored(rightOrigin) : "end");
 
 /** The indexes of the elements of each list, from its second search on. The patches of one version share them. */
 const positions = new WeakMap<Version, Map<Type, Map<unknown, number> | null>>();
@@ -91,6 +88,7 @@ export class PatchBuilder {
     private readonly after: Version,
     private readonly surroundings: Surroundings,
     private readonly gone: ReadonlySet<string> = new Set(),
+    private readonly originalOf: Span["originalOf"] = (id) => id,
   ) {}
 
   /** Adds the changes of the member, list or text that has `item`. Null stands for a write whose place is unknown. */
@@ -147,6 +145,16 @@ export class PatchBuilder {
     );
   }
 
+  private stored(id: Y.ID): StoredId {
+    const { client, clock } = this.originalOf(id);
+    return [client, clock];
+  }
+
+  /** Unlike the current right neighbour, it is never a key that was typed later. */
+  private boundOf({ rightOrigin }: Y.Item): Bound {
+    return rightOrigin ? this.stored(rightOrigin) : "end";
+  }
+
   private isChangedWhole({ _item: item }: Type): boolean {
     return (
       item !== null &&
@@ -177,7 +185,7 @@ export class PatchBuilder {
   private identify(node: PatchNode, type: Type, item: Y.Item): void {
     const [{ before }, { id, parentSub }] = [this, item];
     if (parentSub === null) {
-      node.id = stored(id);
+      node.id = this.stored(id);
       node.lookup = keyMemberOf(type, before) && this.lookupOf(type, type.parent!);
       if (!node.lookup) node.outline = before.outline(type);
     }
@@ -233,21 +241,9 @@ export class PatchBuilder {
       : { identity, names: memberNamesOf(value, this.before), others: others.length };
   }
 
-  /** The items of a member that the edit has removed and set. */
-  private changeOf(type: Type, key: string): [old: Y.Item | undefined, now: Y.Item | undefined] {
-    const { before, after } = this;
-    // A later edit, which the hub has accepted, may have overwritten both.
-    let [old, now]: (Y.Item | undefined)[] = [];
-    for (let item = type._map.get(key) ?? null; item && !(old && now); item = item.left) {
-      if (before.shows(item) && !after.shows(item)) old ??= item;
-      if (after.shows(item) && !before.shows(item) && item.countable) now ??= item;
-    }
-    return [old, now];
-  }
-
   private memberEdit(type: Type, key: string): MemberEdit {
     const { after } = this;
-    const [old, now] = this.changeOf(type, key);
+    const [old, now] = changeOf(type, key, this.before, after);
     if (!now) return { type: "delete", key };
     const [was, value] = [valueOf(old), valueOf(now)];
     if (typeof value === "number" && isTotal(key)) {
@@ -299,7 +295,7 @@ export class PatchBuilder {
       if (wasShown === isShown) continue;
       if (!open)
         splices.push(
-          (open = { index, left: left && stored(left.lastId), removed: [], inserted: [] }),
+          (open = { index, left: left && this.stored(left.lastId), removed: [], inserted: [] }),
         );
       this.isComplete &&= isShown || item.countable;
       for (const [at, value] of item.content.getContent().entries()) {
@@ -307,17 +303,17 @@ export class PatchBuilder {
         if (isShown) {
           open.inserted.push({ value: this.after.typed(value), move: this.noteMove(id) });
           ++index;
-          open.bound = boundOf(item);
+          open.bound = this.boundOf(item);
         } else {
           const twins = twinsOf(value);
-          open.removed.push({ hash: hashOf(this.before.json(value)), id: stored(id), twins });
+          open.removed.push({ hash: hashOf(this.before.json(value)), id: this.stored(id), twins });
           this.removed.set(idKey(id), open.removed.at(-1)!);
         }
       }
     }
     const seen =
       index <= TUPLE_MAX && splices.some(({ removed }) => removed.length > 0)
-        ? this.after.elements(list).map(({ id }) => idKey(id))
+        ? this.after.elements(list).map(({ id }) => idKey(this.originalOf(id)))
         : undefined;
     for (const splice of splices) Object.assign(splice, { size: index, seen });
     return splices;
@@ -344,11 +340,11 @@ export class PatchBuilder {
       } else if (!item.countable) {
         this.isComplete &&= isShown || !wasShown;
       } else if (wasShown) {
-        if (open) open.right = stored(item.id);
+        if (open) open.right = this.stored(item.id);
         if (!isShown || changed)
           edits.push({
             index,
-            id: stored(item.id),
+            id: this.stored(item.id),
             old: content instanceof Y.ContentString ? content.str : "\ufffc",
             ...(isShown && { formats: changed! }),
           });
@@ -356,15 +352,31 @@ export class PatchBuilder {
       } else if (isShown) {
         if (!open)
           edits.push(
-            (open = { index, inserted: [], left: left && stored(left.lastId), right: null }),
+            (open = { index, inserted: [], left: left && this.stored(left.lastId), right: null }),
           );
-        open.bound = boundOf(item);
+        open.bound = this.boundOf(item);
         this.after.addRun(open.inserted, item, now);
       }
       if (isShown && item.countable) index += item.length;
     }
     return edits;
   }
+}
+
+/** The items of a member that an edit has removed and set. */
+export function changeOf(
+  type: Type,
+  key: string,
+  before: Version,
+  after: Version,
+): [old: Y.Item | undefined, now: Y.Item | undefined] {
+  // A later edit, which the hub has accepted, may have overwritten both.
+  let [old, now]: (Y.Item | undefined)[] = [];
+  for (let item = type._map.get(key) ?? null; item && !(old && now); item = item.left) {
+    if (before.shows(item) && !after.shows(item)) old ??= item;
+    if (after.shows(item) && !before.shows(item) && item.countable) now ??= item;
+  }
+  return [old, now];
 }
 
 function formatChanges(old: Members, now: Members): Members | null {

@@ -15,11 +15,13 @@ import {
   unitsIn,
 } from "../../document/updates.js";
 import type { Deletions, Struct, Units } from "../../document/updates.js";
-import { Version } from "../../document/version.js";
+import { textOf, valueOf, Version } from "../../document/version.js";
 import type { Type } from "../../document/version.js";
 import type { Move } from "../../writing/move_log.js";
+import type { Restoration } from "../../writing/restorations.js";
 import type { Edit } from "../../queue/edit.js";
 import { Ancestors } from "./ancestors.js";
+import { copiesOf, undoneRemovals } from "./undone_removals.js";
 
 /** The units that an edit has changed. */
 export interface Effect {
@@ -30,9 +32,22 @@ export interface Effect {
 /** What led to a document. It has the content that the document has deleted. */
 export interface History {
   confirmed: Uint8Array[];
-  queue: readonly Pick<Edit, "update" | "declared" | "restores">[];
+  queue: readonly Pick<Edit, "update" | "declared" | "restores" | "restored">[];
   /** The document that takes its place, if equal IDs have equal content in both. */
   rebuilt?: Y.Doc | undefined;
+}
+
+/** The versions around one edit. */
+export interface Span {
+  /** Where the edit has removed something and brought it back unchanged, this shows the copy, whose place may differ. */
+  before: Version;
+  after: Version;
+  /** Whether an item is such a copy or its original, or inside one. */
+  isKept: (item: Y.Item) => boolean;
+  /** Leads from a unit of such a copy to the one that the hub has. Any other ID stays. */
+  originalOf: (id: Y.ID) => Y.ID;
+  /** Whether the edit has inserted an item that is gone again. The halves of a move with another edit stay listed. */
+  isTransient: (item: Y.Item) => boolean;
 }
 
 export class Timeline {
@@ -47,12 +62,16 @@ export class Timeline {
   /** The items that the local document has deleted, or lacks. */
   private readonly dead = new Set<unknown>();
   private readonly withdrawn = new Set<unknown>();
+  /** The sources and copies of the queued moves. */
+  private readonly moved = new Set<unknown>();
+  /** By edit: the removals that it undoes itself. */
+  private readonly undone: Restoration[][];
 
   /** `local` has made the `edits`, whose updates are in the history or among `more`. `withdrawn` has what their author has deleted in any edit. */
   constructor(
     local: Y.Doc,
     { confirmed, queue, rebuilt }: History,
-    edits: Effect[],
+    edits: (Effect & { restored?: Restoration[] })[],
     withdrawn: Units[] = [],
     more: Uint8Array[] = [],
   ) {
@@ -108,6 +127,9 @@ export class Timeline {
       [outside(allUnits(doc), live), (item) => this.dead.add(item)],
     ];
     labels.push([withdrawn, (item) => this.withdrawn.add(item)]);
+    const halves = moves.flatMap(({ from, to }) => [unitAt(from), unitAt(to)]);
+    const made = deletionsFrom(edits.flatMap(({ inserted }) => inserted));
+    labels.push([inside(halves, made), (item) => this.moved.add(item)]);
     const superseded = supersededSources(edits, moves, withdrawn, doc);
     edits.forEach(({ inserted, deleted }, at) =>
       labels.push(
@@ -115,6 +137,10 @@ export class Timeline {
         [outside(deleted, superseded), (item) => this.deletedBy.set(item, at)],
       ),
     );
+    const restorations = [...queue, ...edits].flatMap(({ restored }) => restored ?? []);
+    this.undone = edits.map((edit) => undoneRemovals(edit, restorations, doc));
+    for (const link of this.undone.flat())
+      labels.push([[link], () => {}], [[copiesOf(link)], () => {}]);
     // The first pass splits the items. The transaction never ends, so Yjs does not merge them again.
     const transaction = new Y.Transaction(this.doc, null, true);
     const known = deletionsFrom(allUnits(this.doc));
@@ -142,6 +168,41 @@ export class Timeline {
       if (deleted !== undefined && deleted >= (inserted ?? 0)) return deleted >= count;
       return inserted === undefined ? !this.dead.has(item) : !this.isTakenOut(item);
     });
+  }
+
+  spanOf(at: number): Span {
+    const [before, after] = [this.after(at), this.after(at + 1)];
+    const kept = new Map<unknown, Restoration>();
+    const contentOf = (items: Y.Item[], version: Version): string =>
+      textOf(
+        items
+          .filter(({ content }) => content instanceof Y.ContentType)
+          .map((item) => version.typed(valueOf(item))),
+      );
+    for (const link of this.undone[at]!) {
+      const old = structsIn(this.doc, link) as Y.Item[];
+      const now = structsIn(this.doc, copiesOf(link)) as Y.Item[];
+      if (!old.every(before.shows) || !now.every(after.shows)) continue;
+      if (contentOf(old, before) !== contentOf(now, after)) continue;
+      for (const item of [...old, ...now]) kept.set(item, link);
+    }
+    const isKept = (item: Y.Item | null): boolean =>
+      kept.size > 0 && item !== null && (kept.has(item) || isKept((item.parent as Type)._item));
+    return {
+      before:
+        kept.size > 0 ? new Version((item) => (isKept(item) ? after : before).shows(item)) : before,
+      after,
+      isKept,
+      originalOf: (id) => {
+        const item = kept.size > 0 ? itemAt(this.doc, id) : null;
+        const link = item && after.shows(item) && kept.get(item);
+        return link ? Y.createID(link.client, link.clock + id.clock - link.copy.clock) : id;
+      },
+      isTransient: (item) =>
+        this.insertedBy.get(item) === at &&
+        !after.shows(item) &&
+        (this.deletedBy.get(item) === at || !this.moved.has(item)),
+    };
   }
 
   /** Whether an edit that was not rejected has moved or removed `item` itself, and not a container around it. */
