@@ -270,6 +270,27 @@ test("vue: the guide's vuedraggable moves the cards of an OrderedList, where a p
     cards.move(saw, 0);
     await shows("Cut,Paint,Sand");
 
+    // Another user changes the list during a drag. The new title shows that the page has the change.
+    const idOf = (title) => cards.ids().find((id) => cards.at(id).title === title);
+    const races = [
+      ["b", "d", () => cards.move(idOf("e"), 0), "e,A,c,d,b"],
+      ["b", "d", () => cards.insert(0, { title: "n" }), "n,A,c,d,b,e"],
+      ["b", "d", () => cards.delete(idOf("b")), "A,c,d,e"],
+      ["b", "e", () => cards.delete(idOf("c")), "A,d,e,b"],
+      ["b", "d", () => cards.delete(idOf("d")), "A,c,b,e"],
+    ];
+    for (const [text, target, change, expected] of races) {
+      for (const id of cards.ids()) cards.delete(id);
+      for (const title of "abcde") cards.push({ title });
+      await shows("a,b,c,d,e");
+      await drag(text, target, () => {
+        change();
+        cards.at(idOf("a")).title = "A";
+        return page.getByText("A", { exact: true }).waitFor();
+      });
+      await shows(expected);
+    }
+
     await drag("ash", "oak");
     await page.getByText("strict_lists").waitFor();
   });
