@@ -9,6 +9,7 @@
 
 #include "adapters/nats/free_space.hpp"
 #include "base/log.hpp"
+#include "cluster/records.hpp"
 #include "cluster/tuning.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
