@@ -216,11 +216,13 @@ TEST_F(Cluster, FullStorageStopsOnlyTheWritingOfContent) {
   nats.bytes_max = 4'000'000;
   world.run_for(2 * cluster::kStatisticsAge);
   const auto add = [&](int i) {
+    // A snapshot would compress a repeated letter to nothing.
+    Value::Binary noise(100'000);
+    for (auto& byte : noise) byte = static_cast<std::uint8_t>(world.random().next());
     filler.inbox.clear();
-    filler.send(large,
-                bus::Edit{.request = 8,
-                          .url = large,
-                          .ops = {{"set", "/" + std::to_string(i), std::string(100'000, 'x')}}});
+    filler.send(large, bus::Edit{.request = 8,
+                                 .url = large,
+                                 .ops = {{"set", "/" + std::to_string(i), Value(noise)}}});
     run();
     return filler.has<bus::Done>();
   };
@@ -369,6 +371,7 @@ TEST(ClusterMoves, BulkRequestsThroughOneHubSpreadTheObjectsThatHaveNoOwner) {
       }};
   for (const auto& request : requests) {
     SimulatedHubs hubs;
+    hubs.world.run_for(cluster::kNewHubTime);
     BusClient& author = hubs.client(2, kAlice);
     for (std::size_t i = 0; i < kObjects; ++i) hubs.create(author, "open", url_of(i));
     hubs.nodes[2]->crash();
