@@ -28,7 +28,7 @@ const prefixMap = `-ffile-prefix-map=${work}=.`;
 const env = { CMAKE_CXX_COMPILER_LAUNCHER: "ccache", CCACHE_BASEDIR: work, CXXFLAGS: prefixMap };
 
 function buildParent(...options) {
-  const missing = ["CLI11", "GTest", "ZLIB"].map((name) => `-DCMAKE_DISABLE_FIND_PACKAGE_${name}=ON`);
+  const missing = ["CLI11", "CURL", "GTest"].map((name) => `-DCMAKE_DISABLE_FIND_PACKAGE_${name}=ON`);
   const hello = `-DHELLO=${origin}/examples/hello/main.cpp`;
   output("cmake", ["-S", parent, "-B", build, "-G", "Ninja", hello, ...missing, ...options], { env });
   output("cmake", ["--build", build, "-j", jobs], { env });
