@@ -80,6 +80,7 @@ printf 'Shutdown env SYNCLINE_SEEDS=%d build/tsan/tests/unit/syncline/unit_syncl
 printf 'repeated_threads tools/repeat_threaded.sh build/release\n' >>"$plan"
 printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/inspector_scale.mjs build/release/syncline\n' >>"$plan"
 printf 'browsers node tests/e2e/js_browsers.mjs build/release/syncline\n' >>"$plan"
+printf 'hidden_tab env SYNCLINE_HIDDEN_SECONDS=150 node tests/e2e/js_page_presence.mjs build/release/syncline\n' >>"$plan"
 printf 'release_tests node tests/release/own_tests.mjs build/release/syncline\n' >>"$plan"
 printf 'install_jest node tests/install/client_jest.mjs build/release/syncline\n' >>"$plan"
 printf 'oldest_yjs env SYNCLINE_SEEDS=30 node tests/install/oldest_yjs.mjs build/release/syncline\n' >>"$plan"

@@ -7,11 +7,15 @@ import process from "node:process";
 // The headless shell is Playwright's default. The full browser also renders its own interface for each context.
 const NAMES = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 
-/** `more`: further arguments of the browser. */
-export async function launchChromium(more = []) {
+export function chromiumPath() {
   const folders = process.env.PATH.split(delimiter);
-  const executablePath = NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
-  assert.ok(executablePath, `none of ${NAMES.join(", ")} is on the PATH: install Chromium`);
+  const path = NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
+  assert.ok(path, `none of ${NAMES.join(", ")} is on the PATH: install Chromium`);
+  return path;
+}
+
+/** `more`: further arguments of the browser. `options` go to Playwright. */
+export async function launchChromium(more = [], options = {}) {
   const { chromium } = await import("playwright-core");
-  return chromium.launch({ executablePath, chromiumSandbox: false, args: ["--disable-background-networking", "--disable-gpu", ...more] });
+  return chromium.launch({ executablePath: chromiumPath(), chromiumSandbox: false, ...options, args: ["--disable-background-networking", "--disable-gpu", ...more] });
 }

@@ -5,6 +5,7 @@ import { Awareness, encodeAwarenessUpdate, outdatedTimeout, removeAwarenessState
 import type * as Y from "yjs";
 import { monotonicNow } from "../base/clock.js";
 import { SynclineError, undisturbed } from "../base/error.js";
+import { steadyInterval } from "../base/interval.js";
 
 /** Bytes that a room passes on of somebody's presence, with its few beside the JSON. */
 const PRESENCE_BYTES = 64 * 1024;
@@ -14,7 +15,16 @@ type State = Record<string, any> | null;
 export class Presence extends Awareness {
   /** Those with a state to renew or to time out, and the one timer for all of them. */
   private static readonly tended = new Set<Presence>();
-  private static timer: ReturnType<typeof setInterval> | undefined;
+  private static stopTimer: (() => void) | undefined;
+  /** Whether the page is in the back/forward cache. The others then get no state, whatever the program sets. */
+  private static isAway = false;
+
+  /** The connection stays open, for the edits that the page's own handlers of `pagehide` make. */
+  private static pageChanged(this: void, { type, persisted }: PageTransitionEvent): void {
+    if (!persisted) return;
+    Presence.isAway = type === "pagehide";
+    for (const each of Presence.tended) if (each.isHere) each.renew();
+  }
 
   /** The last own state that a room takes. */
   private shown: State;
@@ -27,6 +37,7 @@ export class Presence extends Awareness {
   ) {
     super(doc);
     clearInterval(this._checkInterval);
+    for (const name of ["pagehide", "pageshow"] as const) globalThis.addEventListener?.(name, Presence.pageChanged);
     this.setLocalState(state);
     this.shown = state;
     this.on("update", ({ added, updated, removed }: Record<string, number[]>) => {
@@ -52,7 +63,7 @@ export class Presence extends Awareness {
    */
   renew(): void {
     if (this.isHere) undisturbed(() => this.setLocalState(this.getLocalState()));
-    else this.send(encodeAwarenessUpdate(this, [this.clientID], new Map()));
+    else this.send(this.encodeAbsence());
   }
 
   /** The connection is gone, and the others with it. */
@@ -77,6 +88,10 @@ export class Presence extends Awareness {
     return encodeAwarenessUpdate(this, this.others);
   }
 
+  private encodeAbsence(): Uint8Array {
+    return encodeAwarenessUpdate(this, [this.clientID], new Map());
+  }
+
   private get isHere(): boolean {
     const state = this.getLocalState();
     return state !== null && (typeof state !== "object" || Object.keys(state).length > 0);
@@ -96,10 +111,10 @@ export class Presence extends Awareness {
     const { tended } = Presence;
     if (needed) {
       tended.add(this);
-      Presence.timer ??= setInterval(() => tended.forEach((each) => each.tend()), outdatedTimeout / 10);
+      Presence.stopTimer ??= steadyInterval(outdatedTimeout / 10, () => tended.forEach((each) => each.tend()));
     } else if (tended.delete(this) && tended.size === 0) {
-      clearInterval(Presence.timer);
-      Presence.timer = undefined;
+      Presence.stopTimer?.();
+      Presence.stopTimer = undefined;
     }
   }
 
@@ -124,6 +139,6 @@ export class Presence extends Awareness {
       throw new SynclineError(413, "too_large", "presence state exceeds 64 KiB: store large values in the object");
     }
     this.shown = this.getLocalState();
-    this.send(awareness);
+    this.send(Presence.isAway ? this.encodeAbsence() : awareness);
   }
 }
