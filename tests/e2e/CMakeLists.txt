@@ -155,6 +155,7 @@ set_property(TEST e2e.js_kanban APPEND PROPERTY ENVIRONMENT PYTHONPATH=${SYNCLIN
 syncline_e2e(js_indexeddb)
 syncline_e2e(js_reloads)
 syncline_e2e(js_page_presence)
+syncline_e2e(js_full_storage)
 syncline_e2e(inspector)
 syncline_e2e(inspector_scale)
-set_tests_properties(e2e.page e2e.js_frameworks e2e.js_media e2e.js_editor_pages e2e.js_sign_out e2e.js_input e2e.js_refill e2e.js_table e2e.js_todo e2e.js_kanban e2e.js_reloads e2e.js_page_presence e2e.inspector e2e.inspector_scale e2e.cluster_inspector PROPERTIES RESOURCE_LOCK browser)
+set_tests_properties(e2e.page e2e.js_frameworks e2e.js_media e2e.js_editor_pages e2e.js_sign_out e2e.js_input e2e.js_refill e2e.js_table e2e.js_todo e2e.js_kanban e2e.js_reloads e2e.js_page_presence e2e.js_full_storage e2e.inspector e2e.inspector_scale e2e.cluster_inspector PROPERTIES RESOURCE_LOCK browser)

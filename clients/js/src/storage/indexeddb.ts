@@ -36,22 +36,37 @@ class IndexedDbStorage implements Storage {
   private readonly listeners = new Set<(records: RecordName[]) => void>();
   private readonly rescued: Rescued;
   private readonly leases = new Leases((change) => this.updateLeases(change));
-  private recovering: Promise<void> | null = null;
+  private recovering: Promise<RecordChange[]> | null = null;
+  /** Whether the last attempt to write the rescued changes has failed, as over the quota. */
+  private hasUnwritten = false;
 
   constructor(private readonly name: string) {
     this.rescued = new Rescued(name);
   }
 
   async keys(): Promise<[string, string][]> {
-    await this.writeRescued();
-    return (await result((await this.records("readonly")).getAllKeys())).filter(Array.isArray) as [
-      string,
-      string,
-    ][];
+    const unwritten = (await this.writeRescued()) ?? [];
+    const keys = (await result((await this.records("readonly")).getAllKeys())).filter(
+      Array.isArray,
+    ) as [string, string][];
+    if (unwritten.length === 0) return keys;
+    const stored = keys.map(([url, key]) => ({ url, key, value: true }));
+    return lastOfEach([...stored, ...unwritten]).flatMap(({ url, key, value }) =>
+      value ? [[url, key]] : [],
+    );
   }
 
   async read(url: string, only?: string): Promise<Map<string, Uint8Array>> {
-    await this.writeRescued();
+    const unwritten = (await this.writeRescued()) ?? [];
+    const records = await this.readStored(url, only);
+    for (const { key, value } of unwritten.filter((change) => change.url === url)) {
+      if (value) records.set(key, value);
+      else records.delete(key);
+    }
+    return records;
+  }
+
+  private async readStored(url: string, only?: string): Promise<Map<string, Uint8Array>> {
     const records = await this.records("readonly");
     if (typeof only === "string") {
       const value = await result<Uint8Array | undefined>(records.get([url, only]));
@@ -68,7 +83,10 @@ class IndexedDbStorage implements Storage {
 
   async write(changes: RecordChange[]): Promise<void> {
     if (this.isLost) throw new Error("the database was closed or deleted");
-    await this.commit(changes);
+    // Written later, the rescued changes would undo these.
+    const left = this.hasUnwritten ? this.rescued.find() : null;
+    await this.commit(left ? lastOfEach([...left.changes, ...changes]) : changes);
+    left?.remove();
   }
 
   private async commit(changes: RecordChange[]): Promise<void> {
@@ -140,11 +158,17 @@ class IndexedDbStorage implements Storage {
     await completion(records.transaction);
   }
 
-  private writeRescued(): Promise<void> | null {
+  /** Resolves to the rescued changes that the database has not accepted. */
+  private writeRescued(): Promise<RecordChange[]> | null {
     const left = this.recovering ? null : this.rescued.find();
     if (left)
       this.recovering = this.commit(left.changes)
         .then(left.remove)
+        .then(
+          () => [],
+          () => left.changes,
+        )
+        .then((unwritten) => ((this.hasUnwritten = unwritten.length > 0), unwritten))
         .finally(() => (this.recovering = null));
     return this.recovering;
   }
@@ -208,6 +232,10 @@ class IndexedDbStorage implements Storage {
     database.onclose = database.onversionchange = () => this.drop(database);
     return (this.opened = database);
   }
+}
+
+function lastOfEach<T extends RecordName>(changes: T[]): T[] {
+  return [...new Map(changes.map((each) => [`${each.url} ${each.key}`, each])).values()];
 }
 
 async function entriesIn<K, V>(records: IDBObjectStore, range: IDBKeyRange): Promise<[K, V][]> {

@@ -7,7 +7,7 @@
 // A frame is one transaction. A crash can leave the last one incomplete; it is ignored. Deleted records
 // stay in the file until it is rewritten.
 import { createHash } from "node:crypto";
-import { open, readFile, rename } from "node:fs/promises";
+import { open, readFile, rename, rm } from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import * as decoding from "lib0/decoding";
@@ -33,6 +33,8 @@ export class LogFile {
   /** The end of the last complete frame. */
   private size = 0;
   private recordBytes = 0;
+  /** After a rewrite has found the disk full: the size at which it is tried again. */
+  private nextRewriteSize = 0;
   /** Whether the file still has the bytes of an object or a user that has left it. */
   private hasRemains = false;
 
@@ -52,7 +54,12 @@ export class LogFile {
   }
 
   async write(changes: RecordChange[]): Promise<void> {
-    if (this.size > 2 * this.recordBytes + SLACK_BYTES) await this.rewrite();
+    // A disk without room for a second file may still have room for the frame.
+    if (this.size > 2 * this.recordBytes + SLACK_BYTES && this.size >= this.nextRewriteSize)
+      await this.rewrite().catch((error: NodeJS.ErrnoException) => {
+        if (error.code !== "ENOSPC") throw error;
+        this.nextRewriteSize = this.size + SLACK_BYTES;
+      });
     const frame = frameOf(changes);
     await this.handle.truncate(this.size); // drops what a crash or a failed write left behind
     for (let done = 0; done < frame.length;)
@@ -134,12 +141,14 @@ export class LogFile {
       await rename(`${this.path}.new`, this.path);
     } catch (error) {
       await handle.close();
+      await rm(`${this.path}.new`, { force: true });
       throw error;
     }
     const old = this.handle as FileHandle | undefined;
     this.handle = handle;
     this.size = bytes.length;
     this.hasRemains = false;
+    this.nextRewriteSize = 0;
     await old?.close();
     if (process.platform === "win32") return; // it cannot open a directory
     const directory = await open(dirname(this.path), "r");

@@ -3,6 +3,7 @@
 // The file PATH.lock names the holder's PID. Clients before 0.5 know only that file, and it also
 // decides where no socket can be bound. A newline after the PID says that the holder has a socket.
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { constants } from "node:os";
 import { SynclineError } from "../base/error.js";
 import { lockSocket } from "./lock_socket.js";
 
@@ -12,7 +13,7 @@ export async function lockProcess(path: string): Promise<() => void> {
   const socket = await lockSocket(path);
   if (socket === "in use") throw inUse(path, holderIn(lock));
   try {
-    while (!create(lock, `${process.pid}${socket ? "\n" : ""}`)) {
+    while (!create(lock, socket !== null)) {
       const holder = holderIn(lock);
       // A restarted container often gets the PID of the process that crashed.
       if (!holder.endsWith("\n") && Number(holder) !== process.pid && isRunning(Number(holder)))
@@ -37,13 +38,16 @@ function inUse(path: string, holder: string): SynclineError {
   );
 }
 
-/** Returns false if the file exists. */
-function create(lock: string, content: string): boolean {
+/** Returns false if the file exists. On a full disk, a holder with a socket does without the file. */
+function create(lock: string, hasSocket: boolean): boolean {
   try {
-    writeFileSync(lock, content, { flag: "wx" });
+    writeFileSync(lock, `${process.pid}${hasSocket ? "\n" : ""}`, { flag: "wx" });
     return true;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
+    const { code, errno = 0 } = error as NodeJS.ErrnoException;
+    if (code === "EEXIST") return false;
+    // Node has no code for an exceeded quota.
+    if (hasSocket && (code === "ENOSPC" || -errno === constants.errno.EDQUOT)) return true;
     throw error;
   }
 }

@@ -15,7 +15,7 @@ export class Rescued {
 
   /** Replaces what this page has left. */
   put(changes: RecordChange[]): void {
-    this.own ??= this.prefix + randomId();
+    this.own ??= `${this.prefix}${Date.now()} ${randomId()}`;
     try {
       localStorage.removeItem(this.own);
       if (changes.length > 0)
@@ -30,7 +30,7 @@ export class Rescued {
     }
   }
 
-  /** What other pages have left, with a function that removes it. Null if there is nothing. */
+  /** What other pages have left, oldest first, with a function that removes it. Null if there is nothing. */
   find(): { changes: RecordChange[]; remove(): void } | null {
     try {
       const names = globalThis.document
@@ -38,10 +38,12 @@ export class Rescued {
             (name) => name.startsWith(this.prefix) && name !== this.own,
           )
         : [];
-      const all = names.flatMap(
-        (name) =>
-          JSON.parse(localStorage.getItem(name) ?? "[]") as [string, string, string | null][],
-      );
+      const all = names
+        .sort()
+        .flatMap(
+          (name) =>
+            JSON.parse(localStorage.getItem(name) ?? "[]") as [string, string, string | null][],
+        );
       const changes = all.map(([url, key, value]) => ({
         url,
         key,

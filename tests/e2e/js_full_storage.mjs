@@ -1,0 +1,89 @@
+// A JavaScript program starts on a full disk, or over its IndexedDB quota, shows its stored objects and sends its edits.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import process from "node:process";
+import test from "node:test";
+import { promisify } from "node:util";
+import { startBrowser } from "./client_page.mjs";
+import { startHub, syncer, unique } from "./support.mjs";
+import { MIB, mountVolume } from "./volume.mjs";
+
+const hub = await startHub();
+const owner = syncer(hub, "owner");
+test.after(async () => {
+  await owner.close();
+  await hub.stop();
+});
+
+/** One run of the program, in Node or in a page. It returns the list that it has found, and how `save()` has ended. */
+async function visit({ Syncer, storage, WebSocket }, { hubUrl, url, online, item, staysOpen }) {
+  function NoNetwork() {
+    setTimeout(() => this.onclose?.({ code: 1006 }));
+  }
+  const client = new Syncer({ url: hubUrl, identity: "hyperty://example.org/ann", WebSocket: online ? WebSocket : NoNetwork, storage });
+  client.on("storageError", () => {});
+  const object = await client.subscribe(url);
+  const { list } = object.toJSON();
+  if (item) object.value.list.push(item);
+  if (item) object.value.padding = Array.from({ length: 20_000 }, Math.random).join();
+  if (online) await client.flush();
+  const saved = await client.save().then(() => "saved", ({ code }) => code);
+  if (!staysOpen) await client.close();
+  return [list, saved];
+}
+
+test("a program with a fileStorage starts on a full disk", async (t) => {
+  const volume = await mountVolume(4 * MIB);
+  t.after(volume.close);
+  const { url } = await owner.create(unique(), { list: [] }, { access: "open" });
+  async function run(options) {
+    const program = `import { Syncer } from "@syncline/client"; import { fileStorage } from "@syncline/client/file-storage"; import { WebSocket } from "ws";
+      const storage = fileStorage(${JSON.stringify(`${volume.options.data}/ann.db`)});
+      console.log(JSON.stringify(await (${visit})({ Syncer, storage, WebSocket }, ${JSON.stringify({ hubUrl: hub.url, url, ...options })})));`;
+    const [command, ...words] = [...volume.options.through, process.execPath, "--input-type=module", "-e", program];
+    return JSON.parse((await promisify(execFile)(command, words)).stdout);
+  }
+  await run({ online: true });
+  await run({ item: "stored" });
+  volume.fill();
+  assert.deepEqual((await run({}))[0], ["stored"]);
+  assert.deepEqual(await run({ online: true, item: "online" }), [["stored"], 500]);
+  assert.deepEqual(await owner.read(url, "/list"), ["stored", "online"]);
+  assert.equal(existsSync(`${volume.path}/ann.db.new`), false);
+
+  volume.vacate();
+  await run({ online: true });
+  assert.deepEqual(await run({}), [["stored", "online"], "saved"]);
+  assert.deepEqual(await owner.read(url, "/list"), ["stored", "online"]);
+});
+
+test("a page starts over its quota, also with the edits that the last page could not write", async (t) => {
+  const browser = await startBrowser();
+  t.after(browser.stop);
+  const { url } = await owner.create(unique(), { list: [] }, { access: "open" });
+  const page = await browser.tab();
+  const session = await page.context().newCDPSession(page);
+  async function run(options) {
+    await page.reload();
+    return page.evaluate(`(${visit})({ ...syncline, storage: syncline.indexedDbStorage(), WebSocket }, ${JSON.stringify({ hubUrl: hub.url, url, ...options })})`);
+  }
+  // At the start, since Chromium caches the free space.
+  await session.send("Storage.overrideQuotaForOrigin", { origin: browser.origin, quotaSize: 4 * MIB });
+  await run({ online: true });
+  await run({ item: "stored" });
+  await page.evaluate(async () => {
+    const filler = globalThis.syncline.indexedDbStorage("filler");
+    const add = (key) => filler.write([{ url: "filler", key, value: crypto.getRandomValues(new Uint8Array(60_000)) }]);
+    for (let n = 0; await add(`${n}`).then(() => true, () => false); ) ++n;
+  });
+  assert.deepEqual(await run({ item: "rescued", staysOpen: true }), [["stored"], 500]);
+  assert.deepEqual((await run({}))[0], ["stored", "rescued"]);
+  assert.deepEqual(await run({ online: true, item: "online", staysOpen: true }), [["stored", "rescued"], 500]);
+  assert.deepEqual(await owner.read(url, "/list"), ["stored", "rescued", "online"]);
+
+  await session.send("Storage.overrideQuotaForOrigin", { origin: browser.origin });
+  await run({ online: true });
+  assert.deepEqual(await run({}), [["stored", "rescued", "online"], "saved"]);
+  assert.deepEqual(await owner.read(url, "/list"), ["stored", "rescued", "online"]);
+});
