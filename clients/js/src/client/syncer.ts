@@ -37,6 +37,7 @@ import { StorageFailure, Store } from "../storage/store.js";
 import { StoredLists } from "../storage/stored_lists.js";
 import { UserStorage } from "../storage/users.js";
 import type { Login } from "../storage/users.js";
+import { Watchdog } from "../storage/watchdog.js";
 import { isConditional, mayWrite, sendEdit } from "../replica/edit.js";
 import type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from "../replica/edit.js";
 import type { Wire } from "../replica/wire.js";
@@ -147,6 +148,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   /** @internal */
   readonly requests: Requests;
   private readonly userStorage: UserStorage | null;
+  private readonly watchdog: Watchdog;
   private readonly store: Store | null;
   private readonly wire: Wire;
   /** @internal */
@@ -192,8 +194,10 @@ export class Syncer extends Emitter<SyncerEvents> {
     );
     const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
     this.requests = new Requests(this.link, timeout, (url) => this.subscriptions.kicked(url));
-    this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(storage, { hub, formerHubs }, token);
-    this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
+    const unblocked = (): unknown => this.state === "closed" || this.storageUnblocked();
+    this.watchdog = new Watchdog(storage!, timeout, { isConnected: () => this.state === "connected", blocked: storageFailed, unblocked });
+    this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(this.watchdog.storage, { hub, formerHubs }, token);
+    this.store = this.userStorage && new Store(this.userStorage, this.watchdog, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
     const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
     this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
     this.wire = this.makeWire(trace, { typedForms, settings });
@@ -558,13 +562,14 @@ export class Syncer extends Emitter<SyncerEvents> {
   async signOut({ timeout = 5000, ...rest }: SignOutOptions = {}): Promise<void> {
     refuseUnknown(rest);
     if (typeof timeout !== "number" || !(timeout >= 0)) throw invalidOption("timeout", "a number of milliseconds");
+    await this.watchdog.awaitOtherTabs(timeout);
     await this.resumed;
     const uploads = this.state === "closed" ? new Map() : await this.subscriptions.uploads();
     if (uploads.size > 0) this.link.open();
     const { unanswered, cause } = await uploadAll(uploads, (until) => this.offline(until), timeout);
     // Offline, a copy counts as saved unless the hub is known to lack a part of it.
     const inDoubt = this.state === "connected" ? unanswered : [];
-    const stored = await this.storedLosses();
+    const stored = await this.storedLosses(timeout);
     // The syncer closes in this turn, so no write comes between.
     requireNoLoss(
       { ...stored, unsent: [...this.subscriptions.unsent, ...stored.unsent, ...inDoubt], rejected: [...stored.rejected, ...this.wire.rejected.list().map(({ url }) => url)] },
@@ -578,14 +583,18 @@ export class Syncer extends Emitter<SyncerEvents> {
    * That user's other syncers on the storage close too, and all their objects and lists become empty. Errors: 409, 500.
    */
   async wipe(): Promise<void> {
-    await this.userStorage?.identified();
+    await this.watchdog.required(async () => this.userStorage?.identified());
     await this.closeAndWipe();
   }
 
   /** `check` may throw to keep the storage as it is. */
   private async closeAndWipe(check?: (losses: Losses) => void): Promise<void> {
     await this.close();
-    await this.userStorage?.wipe(check).catch(throwStorageError);
+    let hasFailed = false;
+    await this.watchdog.required(async () => this.userStorage?.wipe(() => hasFailed, check)).catch((error: unknown) => {
+      hasFailed = true;
+      throwStorageError(error);
+    });
     this.dropContent();
   }
 
@@ -595,10 +604,16 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /** A closed syncer leaves its storage closed, and finds none. */
-  private async storedLosses(): Promise<Losses> {
+  private async storedLosses(timeout: number): Promise<Losses> {
     if (!this.userStorage || this.state === "closed") return { unsent: [], rejected: [] };
+    await this.watchdog.awaitOtherTabs(timeout);
     await this.store!.save().catch(() => {}); // the store reports that itself
-    return this.userStorage.losses().catch(throwStorageError);
+    return this.watchdog.required(() => this.userStorage!.losses()).catch(throwStorageError);
+  }
+
+  private storageUnblocked(): void {
+    this.resumeStored();
+    this.subscriptions.flush().catch(() => {});
   }
 
   /** Sends the stored edits, and reads the rejected ones. */

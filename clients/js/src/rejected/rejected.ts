@@ -26,6 +26,7 @@ type Stored = { patch?: Patch | undefined } & Pick<RejectedEdit, "time" | "write
 interface RecordStore {
   put(url: string, key: string, value: Uint8Array | null): void;
   read(url: string): Promise<Map<string, Uint8Array>>;
+  /** Fails if another tab blocks the storage. That tab may have resumed an edit. */
   lock(name: string): Promise<() => void>;
   save(): Promise<void>;
 }
@@ -108,15 +109,20 @@ export class RejectedEdits {
     const { store } = this;
     const attempts: Promise<void>[] = [];
     const lock = Promise.resolve(store?.lock(RESUMING));
-    // A storage that fails has nothing to guard.
+    // A storage that fails has nothing to guard, unlike one that is blocked.
     const ready = lock
-      .then(() => store && this.read(url).catch(() => {}))
+      .then(
+        () =>
+          store &&
+          this.read(url).catch((error: object) => "hasHub" in error && Promise.reject(error)),
+      )
       .finally(() => this.rounds.delete(url));
-    const saved = ready.then(async () => {
-      await Promise.allSettled(attempts);
-      await store?.save().catch(() => {}); // the store reports that itself
-      (await lock)?.();
-    });
+    const saved = ready
+      .then(async () => {
+        await Promise.allSettled(attempts);
+        await store?.save().catch(() => {}); // the store reports that itself
+      })
+      .finally(async () => (await lock)?.());
     return this.rounds.set(url, { ready, attempts, saved }).get(url)!;
   }
 

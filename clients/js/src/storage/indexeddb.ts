@@ -27,6 +27,7 @@ class IndexedDbStorage implements Storage {
   readonly unavailable = globalThis.indexedDB
     ? undefined
     : 'IndexedDB is not available: in Node, use fileStorage() from "@syncline/client/file-storage"';
+  readonly mayBlock = true;
   private database: Promise<IDBDatabase> | null = null;
   private opened: IDBDatabase | null = null;
   /** Whether the browser has ended the last connection. The database may be another one since. */

@@ -42,7 +42,7 @@ import type { MapAnswers } from "../recovery/compaction.js";
 import type { Crossing } from "../recovery/id_map.js";
 import { Base, BASE } from "./base.js";
 import { decodeEdit, encodeEdit } from "./edit_record.js";
-import { StorageFailure } from "./store.js";
+import { StorageBlocked, StorageFailure } from "./store.js";
 import type { Store } from "./store.js";
 
 const CROSSING = "crossing/";
@@ -110,6 +110,8 @@ export class Journal {
   /** The stored edits that the replica has queued, by key. */
   private readonly edits = new Map<string, Uint8Array>();
   private order = 0;
+  /** Whether the storage was blocked at `load`. It may have a copy that this journal has not seen. */
+  private isUnread = false;
   private readonly writer = randomId().slice(0, 12);
 
   constructor(
@@ -125,17 +127,22 @@ export class Journal {
     );
   }
 
-  /** Reads the stored copy, or returns null if there is none or the storage fails. */
+  /** Reads the stored copy, or returns null if there is none or the storage fails. Throws if it is blocked, and the hub is away too. */
   async load(): Promise<StoredCopy | null> {
     const copy = await this.read((records, incarnation, view) => {
       Object.assign(this, { incarnation, view });
+      this.store.unread.delete(this.url);
       // A tab has written these to a copy that was already replaced.
       for (const key of records.keys())
         if (key.startsWith(BASE) && !key.startsWith(`${BASE}${baseName(incarnation, view)}/`))
           this.delete(key);
-    }).catch((error: unknown) =>
-      error instanceof StorageFailure ? this.store.failed(error) : Promise.reject(error),
-    );
+    }).catch((error: unknown) => {
+      if (!(error instanceof StorageFailure)) throw error;
+      if (!(error instanceof StorageBlocked)) return this.store.failed(error);
+      if (!error.hasHub) throw error;
+      this.isUnread = true;
+      this.store.unread.add(this.url);
+    });
     if (!copy) return null;
     this.only = copy.only;
     return copy.metadata || copy.creation ? copy : null;
@@ -177,9 +184,9 @@ export class Journal {
     this.rebuilt = rebuilt ?? this.rebuilt;
   }
 
-  /** Keeps other tabs from sending the same edits at the same time. */
+  /** Keeps other tabs from sending the same edits at the same time, unless one of them blocks the lock. */
   lock(): Promise<() => void> {
-    return this.store.lock(this.url);
+    return this.store.lock(this.url).catch(() => () => {});
   }
 
   save(): Promise<void> {
@@ -325,7 +332,8 @@ export class Journal {
 
   /** Deletes the copy. Rejected edits, merged edits, crossings and reported units stay. */
   clear(): void {
-    for (const key of [OBJECT, CREATION, LOST, REBUILT, MAPS]) this.delete(key);
+    this.delete(CREATION);
+    if (this.ownsCopy) for (const key of [OBJECT, LOST, REBUILT, MAPS]) this.delete(key);
     this.forgetEdits();
     this.base.clear();
   }
@@ -333,10 +341,15 @@ export class Journal {
   /** As `clear`, for an object that has ended. It also deletes what other tabs have received of it. */
   erase(): void {
     this.clear();
+    if (!this.ownsCopy) return;
     const prefix = BASE + baseOf(this.incarnation);
     this.store
       .deleteAll(this.url, (keys) => keys.filter((key) => key.startsWith(prefix)))
       .catch(this.store.failed);
+  }
+
+  private get ownsCopy(): boolean {
+    return !this.isUnread || this.incarnation !== "";
   }
 
   private async read(

@@ -13,6 +13,11 @@ export interface RecordChange {
 export interface Storage {
   /** Optional. Why the storage cannot work in this environment. Its syncer then never connects, and fails each request with this text. */
   readonly unavailable?: string | undefined;
+  /**
+   * Optional. Set it if a tab that is frozen, or shows a dialog, can keep the calls of other tabs waiting.
+   * A syncer then works on without the storage until it answers. It may call `write` without changes.
+   */
+  readonly mayBlock?: boolean | undefined;
   /** Lists the URL and key of every record. */
   keys(): Promise<[url: string, key: string][]>;
   /** Reads the records of one object, by key. If the key `only` is given, it may leave out the others. */

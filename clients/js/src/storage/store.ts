@@ -1,7 +1,9 @@
 // Writes to a Storage in the background, with group commit. The changes of one turn are atomic.
 import { SynclineError } from "../base/error.js";
 import type { RecordChange, Storage } from "./storage.js";
+import { protect, replacesCopy } from "./unread_copy.js";
 import { Cleared } from "./users.js";
+import type { Watchdog } from "./watchdog.js";
 
 /** Milliseconds until a failed write is tried again. */
 const RETRY_PAUSE = 5000;
@@ -19,10 +21,22 @@ export class StorageFailure extends SynclineError {
   }
 }
 
+/** The storage has not answered for `waited` milliseconds. `hasHub`: the syncer is connected, and can open objects without it. */
+export class StorageBlocked extends StorageFailure {
+  constructor(
+    waited: number,
+    readonly hasHub: boolean,
+  ) {
+    super(`no answer for ${waited} ms; another tab may be frozen or show a dialog`);
+  }
+}
+
 /** How often a call is repeated after the storage was cleared. A storage that keeps nothing fails. */
 const REPEATS_MAX = 2;
 
 export class Store {
+  /** The URLs of the objects that were opened while the storage was blocked, until their records are read. */
+  readonly unread = new Set<string>();
   /** The changes that are not being written yet, by URL and key. */
   private waiting = new Map<string, RecordChange>();
   private writing = new Map<string, RecordChange>();
@@ -44,6 +58,7 @@ export class Store {
   /** `failed` receives the error of each write that fails. `backgrounded` is called when the user turns to another page. */
   constructor(
     private readonly storage: Storage,
+    private readonly watchdog: Watchdog,
     readonly failed: (error: SynclineError) => void,
     private readonly backgrounded: () => void,
   ) {
@@ -68,6 +83,7 @@ export class Store {
   /** Deletes the records of an object whose keys `select` returns, or all. They are durable after the next `save`. */
   deleteAll(url: string, select = (keys: string[]): string[] => keys): Promise<void> {
     const deleted = this.read(url).then((records) => {
+      this.unread.delete(url);
       for (const key of select([...records.keys()])) this.put(url, key, null);
     });
     this.deleting = Promise.allSettled([this.deleting, deleted]).then(() => {});
@@ -76,20 +92,19 @@ export class Store {
 
   /** Resolves when every change so far is durable. */
   save(): Promise<void> {
-    if (!this.next && this.waiting.size > 0) this.schedule();
-    return this.last;
+    return this.watchdog.required(() => this.written());
   }
 
   /** As `save`, and also makes sure that the storage still has the earlier changes. */
   verify(): Promise<void> {
     if (!this.next) this.schedule();
-    return this.last;
+    return this.save();
   }
 
   /** Lists the URL and key of every record, as it will be once the changes so far are written. */
   async keys(): Promise<[string, string][]> {
     const unwritten = new Map([...this.writing, ...this.waiting]);
-    const stored = await repeated(() => this.storage.keys());
+    const stored = await this.watchdog.optional(() => repeated(() => this.storage.keys()));
     const keys = stored.filter(([url, key]) => !unwritten.has(`${url} ${key}`));
     for (const { url, key, value } of unwritten.values()) if (value) keys.push([url, key]);
     return keys;
@@ -97,10 +112,12 @@ export class Store {
 
   /** Reads the records of an object, including changes that could not be written. */
   async read(url: string): Promise<Map<string, Uint8Array>> {
-    const records = await repeated(async () => {
-      await this.save().catch(() => {});
-      return this.storage.read(url);
-    });
+    const records = await this.watchdog.optional(() =>
+      repeated(async () => {
+        await this.written().catch(() => {});
+        return this.storage.read(url);
+      }),
+    );
     for (const change of this.waiting.values()) {
       if (change.url !== url) continue;
       if (change.value) records.set(change.key, change.value);
@@ -113,15 +130,27 @@ export class Store {
     this.unwatch = this.storage.watch?.(listener);
   }
 
-  /** A storage that fails has nothing to guard. */
+  /** A storage that fails has nothing to guard. Throws only StorageBlocked. */
   lock(url: string): Promise<() => void> {
-    return this.storage.lock(url).catch(() => () => {});
+    return this.watchdog.lock(() => this.storage.lock(url).catch(() => () => {}));
   }
 
+  /** If the storage is blocked, the writes go on after this has resolved. */
   async close(): Promise<void> {
+    await this.watchdog
+      .required(() => this.finish())
+      .catch((error: unknown) => error instanceof StorageBlocked || Promise.reject(error));
+  }
+
+  private written(): Promise<void> {
+    if (!this.next && this.waiting.size > 0) this.schedule();
+    return this.last;
+  }
+
+  private async finish(): Promise<void> {
     this.unwatch?.();
     await this.deleting;
-    await this.save().catch(() => {}); // `failed` has reported it
+    await this.written().catch(() => {}); // `failed` has reported it
     clearTimeout(this.retry);
     for (const name of PAGE_EVENTS) globalThis.removeEventListener?.(name, this.pageChanged);
     await this.storage.close();
@@ -140,8 +169,9 @@ export class Store {
     this.rescuing = true;
     queueMicrotask(() => {
       this.rescuing = false;
+      const changes = this.hidden ? [...new Map([...this.writing, ...this.waiting]).values()] : [];
       this.storage.rescue?.(
-        this.hidden ? [...new Map([...this.writing, ...this.waiting]).values()] : [],
+        changes.filter((each) => !this.unread.has(each.url) || !replacesCopy(each)),
       );
     });
   }
@@ -159,7 +189,7 @@ export class Store {
     try {
       await repeated(() => this.writeWaiting());
     } catch (error) {
-      this.retry = setTimeout(() => void this.verify(), RETRY_PAUSE);
+      this.retry = setTimeout(() => this.verify().catch(() => {}), RETRY_PAUSE);
       throw error;
     }
     this.isHeld = false;
@@ -167,6 +197,11 @@ export class Store {
   }
 
   private async writeWaiting(): Promise<void> {
+    for (let url; (url = this.nextUnread()); this.unread.delete(url)) {
+      const stored = await this.storage.read(url);
+      const own = [...this.waiting.values()].filter((change) => change.url === url);
+      for (const { key, value } of protect(url, stored, own)) this.put(url, key, value);
+    }
     const changes = (this.writing = this.waiting);
     this.waiting = new Map();
     try {
@@ -178,6 +213,11 @@ export class Store {
       this.writing = new Map();
       if (this.hidden) this.rescueSoon();
     }
+  }
+
+  private nextUnread(): string | undefined {
+    if (this.unread.size === 0) return undefined;
+    return [...this.waiting.values()].find(({ url }) => this.unread.has(url))?.url;
   }
 }
 

@@ -1,6 +1,7 @@
 // The last known pages of live lists, so that a program that starts offline can show them.
 import { decodeRecord, encodeRecord, LISTS } from "../base/records.js";
 import type { Entry } from "../protocol/codec.js";
+import { StorageBlocked } from "./store.js";
 import type { Store } from "./store.js";
 
 /** The most pages that stay stored. Opening a further list drops the page that the hub sent longest ago. */
@@ -41,7 +42,8 @@ export class StoredLists {
           decodeRecord<Stamped>(bytes),
         ]),
       );
-    } catch {
+    } catch (error) {
+      if (error instanceof StorageBlocked && !error.hasHub) throw error;
       // Lists work without the storage, and a failed write reports the fault.
       return new Map();
     }

@@ -12,6 +12,7 @@ import { editedIn } from "./parts.js";
 import type { RecordChange, Storage } from "./storage.js";
 
 type Records = Map<string, Uint8Array>;
+type Beginning = Pick<Creation, "state"> & Partial<Creation>;
 
 /**
  * The changes that add the edits of the part `from`, which has never reached a hub, to the part `to`. Unless `maySend`,
@@ -29,14 +30,19 @@ export async function tokenlessEdits(
     const isTaken = present.has(OBJECT) || present.has(CREATION);
     const fits = maySend && (!isTaken || (creation?.orOpen && beginsWith(present, creation)));
     if (isTaken) records.delete(CREATION);
-    for (const [key, value] of fits ? records : asRejected(url, creation, records))
+    const error = new SynclineError(
+      401,
+      "signed_out",
+      `${url} was edited while no user was signed in`,
+    );
+    for (const [key, value] of fits ? records : asRejected(url, creation, records, error))
       if (!present.has(key)) changes.push({ url: to + url, key, value });
   }
   return changes;
 }
 
 /** Whether a stored copy has the initial content of `creation`, under the same IDs. */
-function beginsWith(copy: Records, creation: Creation): boolean {
+export function beginsWith(copy: Records, creation: Beginning): boolean {
   const clientsOf = (update: Uint8Array): number[] => [...Y.parseUpdateMeta(update).to.keys()];
   const known = [...copy].flatMap(([key, bytes]) => {
     if (key === CREATION) return clientsOf(decodeRecord<Creation>(bytes).state);
@@ -45,7 +51,13 @@ function beginsWith(copy: Records, creation: Creation): boolean {
   return clientsOf(creation.state).every((client) => known.includes(client));
 }
 
-function asRejected(url: string, creation: Creation | undefined, records: Records): Records {
+/** The rejected edits among `records`, with a further one for the unsent edits. */
+export function asRejected(
+  url: string,
+  creation: Beginning | undefined,
+  records: Records,
+  error: SynclineError,
+): Records {
   const result = new Map([...records].filter(([key]) => key.startsWith(REJECTED)));
   const kept = new RejectedEdits(null);
   const confirmed = creation ? [creation.state] : [];
@@ -57,11 +69,6 @@ function asRejected(url: string, creation: Creation | undefined, records: Record
   for (const update of [...confirmed, ...queue.map((edit) => edit.update)])
     Y.applyUpdate(doc, update);
 
-  const error = new SynclineError(
-    401,
-    "signed_out",
-    `${url} was edited while no user was signed in`,
-  );
   const notices = new Notices(
     url,
     kept,

@@ -117,8 +117,8 @@ export class UserStorage implements Storage {
     return (await this.partsToSignOut(await this.part()))[1];
   }
 
-  /** Deletes the user's records at every hub, and closes the storage. A sign-out passes `check`, which may throw. REQUIRES: no other call follows. */
-  async wipe(check?: (losses: Losses) => void): Promise<void> {
+  /** Deletes the user's records at every hub, and closes the storage. A sign-out passes `check`, which may throw. It deletes nothing once `isCancelled`. REQUIRES: no other call follows. */
+  async wipe(isCancelled: () => boolean, check?: (losses: Losses) => void): Promise<void> {
     if (this.isWiped) return;
     try {
       const part = await this.part();
@@ -142,6 +142,7 @@ export class UserStorage implements Storage {
             recordOf({ list, id, user }),
           );
         }
+        if (isCancelled()) throw new Error("the wipe was cancelled");
         await this.storage.write(changes);
         await this.copyList(list);
       });
