@@ -61,6 +61,7 @@ printf 'ledger_restores node tests/ledger/ledger.mjs build/release/syncline rest
 printf 'ledger_sign_outs node tests/ledger/ledger.mjs build/release/syncline sign_outs build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_editions node tests/ledger/ledger.mjs build/release/syncline editions build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_lost_objects node tests/ledger/ledger.mjs build/release/syncline lost_objects build/dev/tests/ledger/ledger_writer\n' >>"$plan"
+printf 'ledger_stuck node tests/ledger/ledger.mjs build/release/syncline stuck build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_devices env SYNCLINE_SEEDS=%d node tests/ledger/ledger.mjs build/release/syncline devices build/dev/tests/ledger/ledger_writer\n' $((minutes * 20)) >>"$plan"
 printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"
 printf 'crossings_data node tests/crossings/data.mjs build/release/syncline --driver build/dev/tests/crossings/crossings_driver\n' >>"$plan"

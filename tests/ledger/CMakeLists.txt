@@ -26,6 +26,7 @@ syncline_ledger(members members)
 syncline_ledger(restores restores)
 syncline_ledger(sign_outs sign_outs)
 syncline_ledger(lost_objects lost_objects)
+syncline_ledger(stuck stuck)
 syncline_ledger(devices devices)
 # Their seeds wait real seconds, or restore the hub.
 set_property(TEST ledger.devices ledger.lost_objects APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=12)

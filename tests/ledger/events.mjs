@@ -9,6 +9,7 @@
 //   perform   makes it happen, and tells the ledger what that means for the promise
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import { BLOCKED_TAB_EVENTS } from "./blocked_tabs.mjs";
 import { isWithin, kindOf, nodesOf, RULES, storedAt } from "./board.mjs";
 import { canClose, closeCopy, reopenCopy } from "./closed_copies.mjs";
 import { withValue } from "./edit.mjs";
@@ -373,4 +374,6 @@ export const EVENTS = {
       run.backupTime = 0;
     },
   },
+
+  ...BLOCKED_TAB_EVENTS,
 };

@@ -78,6 +78,12 @@ export const PROFILES = {
     features: { "two places": 0.5, "lost objects": 1, "owner's copy": 0.4, stalls: 0.5, offline: 0.8, restarts: 0.4, "closed copies": 0.5 },
     members: ALL_MEMBERS,
   },
+  stuck: {
+    steps: 60,
+    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.8], bob: ["javascript", 0.3], ...WRITERS },
+    features: { ...FEATURES, "blocked tabs": 0.9, offline: 0.8, reloads: 0.4, restarts: 0.4, compaction: 0.4, schema: 0.3, rules: 0.3, resuming: 0.3 },
+    members: ALL_MEMBERS,
+  },
   devices: {
     steps: 60,
     writers: { ann: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 1], pam: ["python", 0.6], cid: ["c", 0.7] },

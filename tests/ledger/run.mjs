@@ -118,7 +118,7 @@ export class Run {
       case "cpp without a file": return new CppWriter(name, hub, this.processOf(name, "cpp"), { hasFile: false });
       case "c": return new CWriter(name, hub, this.processOf(name, kind));
       case "python": return new PythonWriter(name, hub, this.processOf(name, kind));
-      case "javascript": return new JavaScriptWriter(name, hub, new Disk());
+      case "javascript": return new JavaScriptWriter(name, hub, new Disk({ mayBlock: this.setup.features.includes("blocked tabs") }));
       case "second tab": return new JavaScriptWriter(name, hub, this.writers.find((first) => `${first.name}2` === name).disk);
       case "rest": return new RestWriter(name, hub);
       default: return new YjsWriter(name, hub, () => ledger.editsOf(name).forEach((edit) => (edit.mayBeLost ||= edit.delivered === Infinity)));
@@ -237,6 +237,7 @@ export class Run {
 
   /** Syncs all writers until the hub stays the same, and checks the promise. */
   async audit() {
+    for (const { disk } of this.writers) disk?.unblock();
     for (let etag; etag !== (await this.hub.content()).etag; ) {
       ({ etag } = await this.hub.content());
       for (const writer of this.writers) await this.sync(writer);

@@ -10,6 +10,25 @@ export class Disk {
   #locks = new Map();
   #watchers = new Set();
   #stalled = false;
+  /** What a blocked tab holds: "transaction", "locks" or null. */
+  #hold = null;
+
+  /** With `mayBlock`, the clients stop waiting for it. */
+  constructor({ mayBlock = false } = {}) {
+    this.mayBlock = mayBlock;
+  }
+
+  /** Unlike a stall, this outlasts `resume`. */
+  block(hold) {
+    this.#hold ??= hold;
+  }
+
+  unblock() {
+    if (!this.#hold) return;
+    this.#hold = null;
+    this.resume();
+    for (const url of this.#locks.keys()) this.#grant(url);
+  }
 
   stall() {
     this.#stalled = true;
@@ -17,13 +36,14 @@ export class Disk {
 
   resume() {
     this.#stalled = false;
-    for (const { run } of this.#queue.splice(0)) run();
+    if (this.#hold !== "transaction") for (const { run } of this.#queue.splice(0)) run();
   }
 
   /** Returns the `Storage` of a new tab. */
   open() {
     const tab = {
       isAlive: true,
+      mayBlock: this.mayBlock,
       keys: () => this.#request(tab, () => [...this.#objects].flatMap(([url, records]) => [...records.keys()].map((key) => [url, key]))),
       read: (url) => this.#request(tab, () => structuredClone(this.#objects.get(url) ?? new Map())),
       write: (changes) => this.#request(tab, this.#write.bind(this, structuredClone(changes))),
@@ -54,7 +74,7 @@ export class Disk {
         const result = perform();
         if (tab.isAlive) resolve(result);
       };
-      if (this.#stalled) this.#queue.push({ tab, run });
+      if (this.#stalled || this.#hold === "transaction") this.#queue.push({ tab, run });
       else run();
     });
   }
@@ -73,12 +93,16 @@ export class Disk {
       if (!tab.isAlive) return;
       const request = { tab, grant: () => resolve(() => this.#release(url, (other) => other === request)) };
       this.#locks.set(url, [...(this.#locks.get(url) ?? []), request]);
-      this.#locks.get(url)[0].grant();
+      this.#grant(url);
     });
   }
 
   #release(url, ends) {
     this.#locks.set(url, this.#locks.get(url).filter((request) => !ends(request)));
-    this.#locks.get(url)[0]?.grant();
+    this.#grant(url);
+  }
+
+  #grant(url) {
+    if (this.#hold !== "locks") this.#locks.get(url)[0]?.grant();
   }
 }

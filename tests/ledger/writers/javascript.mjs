@@ -35,14 +35,17 @@ export class JavaScriptWriter {
     Object.assign(this, { name, hub, disk, link: new Link(hub) });
   }
 
-  /** Loads the page. The promise needs the network unless the object is stored. */
-  async open() {
+  /** Loads the page. The promise needs the network unless the object is stored. A blocked tab goes on first, unless `isBlocked`. */
+  async open({ isBlocked = false } = {}) {
+    if (!isBlocked) this.disk.unblock();
     const storage = (this.#storage = this.disk.open());
     const identity = `hyperty://example.org/${this.name.replace(/\d$/, "")}`;
     const WebSocket = socketClass(this.link, () => storage.isAlive);
     this.#window = new EventTarget();
     globalThis.addEventListener = this.#window.addEventListener.bind(this.#window);
     this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity, edition: this.edition, strictLists: this.strictLists, strictDefaults: this.strictDefaults, strictResume: this.strictResume, appVersion: this.appVersion });
+    this.storageErrors = 0;
+    if (this.disk.mayBlock) this.#syncer.on("storageError", () => storage.isAlive && this.storageErrors++);
     this.#flush = null;
     this.#endReason = "";
     this.object = await this.#syncer.subscribe(this.hub.room, { only: this.only });
@@ -134,12 +137,15 @@ export class JavaScriptWriter {
   }
 
   async save() {
+    this.disk.unblock();
     this.disk.resume();
     await this.#syncer.save();
   }
 
   /** Resumes the newest rejected edit, if there is one, and returns its writes. */
   async resume() {
+    this.disk.unblock();
+    await turn();
     const newest = this.object.rejected.slice(-1);
     for (const edit of newest) await this.#syncer.resume(edit);
     return newest.flatMap(describe);
@@ -147,6 +153,7 @@ export class JavaScriptWriter {
 
   /** Resolves to the reason why it has failed, or to "". */
   signOut(timeout) {
+    this.disk.unblock();
     this.disk.resume();
     return this.#syncer.signOut({ timeout }).then(() => "", ({ reason }) => reason);
   }
