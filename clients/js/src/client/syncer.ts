@@ -190,6 +190,7 @@ export class Syncer extends Emitter<SyncerEvents> {
         welcome: (welcome) => this.welcomed(welcome),
         message: (message) => this.received(message),
         renewed: () => this.requests.connected(),
+        hasUnrepeatable: () => this.requests.hasUnrepeatable,
       },
     );
     const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
@@ -220,8 +221,8 @@ export class Syncer extends Emitter<SyncerEvents> {
     return this.link.retryAt;
   }
   /**
-   * Connects now instead of after the pause, or shows the hub a new token from the token function. Call it when
-   * the user's groups or grants have changed. Later requests have the new rights; objects, lists and hooks follow.
+   * Connects now instead of after the pause, and replaces a connection that stays silent for 5 s. It also shows the hub a new token from the
+   * token function. Call it when the network, or the user's groups or grants, have changed. Later requests have the new rights; objects, lists and hooks follow.
    */
   reconnect(): void {
     this.link.reconnect();

@@ -11,7 +11,8 @@ import { ANONYMOUS } from "./rules.js";
 export interface WebSocketLike {
   binaryType: string;
   readonly readyState: number;
-  readonly bufferedAmount: number;
+  /** React Native has none. */
+  readonly bufferedAmount?: number;
   onopen: ((event: any) => void) | null;
   onmessage: ((event: any) => void) | null;
   onclose: ((event: any) => void) | null;
@@ -50,6 +51,8 @@ const HEALTHY = 15_000;
 const HELLO_TIMEOUT = 10_000;
 /** After this much silence the hub is asked for a sign of life; after as much again it is given up. */
 const SILENCE = 15_000;
+/** After `reconnect`, a connection or an attempt that is silent for this long is replaced. */
+const PROBE_SILENCE = 5000;
 /** Bytes a millisecond: a line that is slower is taken for one that is dead. */
 const SLOWEST = 16;
 /** Bytes behind which a ping goes: its answer says when a slow line has carried them. */
@@ -98,6 +101,8 @@ export interface ConnectionHandlers {
   message(message: Message | UnknownMessage): void;
   /** `renewal` has ended, and the connection goes on. */
   renewed(): void;
+  /** Whether a request would fail if the connection ended now. */
+  hasUnrepeatable(): boolean;
 }
 
 export class Connection {
@@ -112,6 +117,8 @@ export class Connection {
   private badTokens = 0;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private tokenTimer: ReturnType<typeof setTimeout> | undefined;
+  /** Runs from `reconnect` until the next frame arrives. */
+  private probe: ReturnType<typeof setTimeout> | undefined;
   private heardAt = 0;
   private asked = false;
   private session = "";
@@ -119,6 +126,8 @@ export class Connection {
   private shown = "";
   /** Whether `reconnect` was called after the last request for a token. */
   private wantsToken = false;
+  /** What the last hello waits for. Null once the hub has answered it. */
+  private greeting: "token" | "answer" | null = null;
   private mayOwn = false;
   private current: ConnectionState = "disconnected";
   private planned = 0;
@@ -175,27 +184,70 @@ export class Connection {
     if (this.current === "disconnected" || this.current === "refused") this.connect();
   }
 
-  /** As `open`. On a live connection, it shows the hub a new token. The hub ends the connection if that has other rights. */
+  /**
+   * As `open`. It replaces a connection or an attempt that stays silent. On a live connection, it shows the hub a
+   * new token. The hub ends the connection if that has other rights.
+   */
   reconnect(): void {
     this.wantsToken = typeof this.options.token === "function";
-    this.open();
+    if (!this.socket) return this.open();
+    this.attempts = 0;
+    if (!this.probe) {
+      if (this.ready) this.ping();
+      this.awaitFrame();
+    }
     this.renewIfWanted();
+  }
+
+  /** Starts the probe. Its time counts from when all that was sent so far should have left. */
+  private awaitFrame(wait = PROBE_SILENCE + Math.max(this.leftBy - monotonicNow(), 0)): void {
+    const buffered = (): number => this.socket!.bufferedAmount ?? 0;
+    const before = buffered();
+    clearTimeout(this.probe);
+    this.probe = setTimeout(() => {
+      const isSending = buffered() > 0 && buffered() < before;
+      const isKept = this.current === "connecting" ? this.greeting === "token" : isSending || this.handlers.hasUnrepeatable();
+      if (isKept) return this.awaitFrame(PROBE_SILENCE);
+      this.lost("the hub has gone silent");
+      this.open();
+    }, wait);
+  }
+
+  private endProbe(): void {
+    clearTimeout(this.probe);
+    this.probe = undefined;
   }
 
   private renewIfWanted(): void {
     if (!this.wantsToken || !this.ready) return;
     this.attempts = 0;
-    this.renewal ??= setTimeout(this.renewed, RENEWAL_WAIT);
-    this.hello(this.socket!).catch(this.renewed);
+    this.renewal ??= setTimeout(() => {
+      this.greeting = null;
+      this.endRenewal();
+      this.renewIfWanted();
+    }, RENEWAL_WAIT);
+    this.renew(this.socket!);
   }
 
-  private readonly renewed = (error?: unknown): void => {
+  /** One hello runs at a time. The calls of `reconnect` meanwhile share the next. */
+  private renew(socket: WebSocketLike): void {
+    if (!this.greeting) this.hello(socket).catch((error: unknown) => this.socket === socket && this.greeted(error));
+  }
+
+  /** A hello on a live connection has ended. */
+  private greeted(error?: unknown): void {
+    this.greeting = null;
+    if (error && this.renewal) logError(error);
+    if (this.wantsToken) this.renewIfWanted();
+    else this.endRenewal();
+  }
+
+  private endRenewal(): void {
     if (!this.renewal) return;
     clearTimeout(this.renewal);
     this.renewal = undefined;
-    if (error) logError(error);
     this.handlers.renewed();
-  };
+  }
 
   close(): void {
     this.drop("done");
@@ -216,7 +268,9 @@ export class Connection {
     }
     const socket = this.socket!;
     socket.send(frame);
-    this.leftBy = Math.max(this.leftBy, monotonicNow() + socket.bufferedAmount / SLOWEST);
+    const now = monotonicNow();
+    const buffered = socket.bufferedAmount ?? Math.max(this.leftBy - now, 0) * SLOWEST + frame.length;
+    this.leftBy = Math.max(this.leftBy, now + buffered / SLOWEST);
     this.count(frame.length);
     return true;
   }
@@ -285,9 +339,12 @@ export class Connection {
   private async hello(socket: WebSocketLike): Promise<void> {
     const { token, identity, appVersion } = this.options;
     this.wantsToken = false;
+    this.greeting = "token";
     const word = typeof token === "function" ? await token() : token;
     if (this.socket !== socket) return;
     this.shown = word;
+    this.greeting = "answer";
+    if (this.probe && !this.ready) this.awaitFrame();
     const { session } = this;
     const features = ["pieces", "partial", "warnings", "read_paths", `app_version=${appVersion}`];
     socket.send(encode({ type: "hello", request: HELLO, version: VERSION, token: word, identity, session, features }));
@@ -305,14 +362,12 @@ export class Connection {
     this.mayOwn ||= (limits as { grants?: Grant[] } | null)?.grants?.some(exceedsWriter) ?? false;
     if (!socket || typeof this.options.token !== "function" || typeof left !== "number") return;
     const whole = Math.min(Math.max(left, 0), TOKEN_MAX);
-    this.tokenTimer = setTimeout(
-      () => void this.hello(socket).catch(() => {}),
-      Math.max(whole / 2, whole - TOKEN_AHEAD),
-    );
+    this.tokenTimer = setTimeout(() => this.renew(socket), Math.max(whole / 2, whole - TOKEN_AHEAD));
   }
 
   private frame(data: ArrayBuffer | string): void {
     this.heardAt = monotonicNow();
+    this.endProbe();
     let message: Message | UnknownMessage;
     try {
       if (typeof data === "string") throw new TypeError("a text frame");
@@ -338,8 +393,8 @@ export class Connection {
     else if (message.type === "ping") this.send({ ...message, type: "pong" });
     else if (message.type === "welcome") {
       this.watchToken(message);
-      this.renewed();
-    } else if (message.type === "refused" && message.request === HELLO) this.renewed(errorFrom(message));
+      this.greeted();
+    } else if (message.type === "refused" && message.request === HELLO) this.greeted(errorFrom(message));
     else undisturbed(() => this.handlers.message(message));
   }
 
@@ -354,6 +409,7 @@ export class Connection {
       this.listen();
       this.watchToken(message);
       this.current = "connected";
+      this.greeting = null;
       this.renewIfWanted();
       this.handlers.welcome(message);
       if (this.current !== "connected") return; // the handler has refused it
@@ -411,6 +467,8 @@ export class Connection {
     clearTimeout(this.tokenTimer);
     clearTimeout(this.renewal);
     this.renewal = undefined;
+    this.greeting = null;
+    this.endProbe();
     this.arriving = [];
     this.leftBy = this.pings = this.carried = 0;
     const socket = this.socket;

@@ -11,6 +11,11 @@ const PROLONGED = 40_000;
 /** Milliseconds until a request is repeated that the hub could not process. */
 export const RETRY_PAUSE = 1000;
 
+/** The requests with which a copy gets its channel. It makes them again on each connection. */
+const ATTACHING: MessageName[] = ["create", "subscribe", "partial_subscribe", "id_map"];
+/** The requests whose effect ends with their connection. */
+const PER_CONNECTION: MessageName[] = [...ATTACHING, "unsubscribe", "watch_list"];
+
 export type Request = { [N in MessageName]: Omit<MessageOf<N>, "request"> }[MessageName];
 
 /** @shortKeys */
@@ -107,6 +112,14 @@ export class Requests {
   /** Whether a request of one of these types is waiting for `url`. */
   isWaiting(url: string, ...types: MessageName[]): boolean {
     return types.some((type) => this.counts.has(`${type} ${url}`));
+  }
+
+  /** Whether the end of the connection would fail a call of the program. */
+  get hasUnrepeatable(): boolean {
+    return [...this.waiting.values()].some(
+      ({ sent, repeatable, message }) =>
+        sent && !repeatable && !PER_CONNECTION.includes(message.type),
+    );
   }
 
   /** The requests that have no answer yet. */
