@@ -76,9 +76,9 @@ for (const [kind, newStorage] of Object.entries(STORAGES)) {
       const storage = newStorage();
       const [tab, flushed, signedOut] = [await openTab(storage), await newNote(), await newNote()];
       await LEFT_EDITS[left](tab, storage, flushed);
-      const wasOpen = Boolean(tab.subscriptions.get(flushed));
       await tab.flush();
-      assert.deepEqual([await carl.read(flushed, "/lines"), Boolean(tab.subscriptions.get(flushed))], [["typed"], wasOpen]);
+      assert.deepEqual(await carl.read(flushed, "/lines"), ["typed"]);
+      await becomes(() => Boolean(tab.subscriptions.get(flushed)), left.endsWith("open here"));
 
       await LEFT_EDITS[left](tab, storage, signedOut);
       await tab.signOut({ timeout: DEADLINE });

@@ -12,6 +12,7 @@ function withFakes(name, body) {
   const asked = [];
   const ask = () => new Promise((resolve, reject) => asked.push({ resolve, reject }));
   const hub = Object.assign(new Emitter(), { state: "connected", can: ask, members: ask });
+  hub.subscriptions = new Emitter();
   const replica = { rights: { metadata: {} }, lineage: { incarnation: "" } };
   const fields = { url: BOARD, channel: 1, mayWrite: "paths", hub, replica };
   const object = Object.assign(new Emitter(), fields);

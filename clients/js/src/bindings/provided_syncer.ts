@@ -1,5 +1,6 @@
 // The syncer of a SyncerProvider. It begins with the first subscription, which a server never makes.
 import { logError, SynclineError } from "../base/error.js";
+import type { DataObject } from "../client/data_object.js";
 import { Syncer } from "../client/syncer.js";
 import type { SyncerOptions } from "../client/syncer.js";
 import { afterGrace, isInUse } from "./grace.js";
@@ -61,12 +62,12 @@ export class ProvidedSyncer implements Source<Syncer | null> {
     if (state === "closed") return false;
     // A storage keeps offline edits for the user's next syncer.
     const awaitsHub = this.options.storage ? state === "connected" : state !== "refused";
+    const isSending = ({ pending, replica }: DataObject): boolean =>
+      awaitsHub && pending > 0 && !(this.options.storage && replica.grant.error);
     return (
       Lease.holdsAny(syncer) ||
       requests.unanswered.length > 0 ||
-      subscriptions.objects.some(
-        (object) => isInUse(syncer, object) || (awaitsHub && object.pending > 0),
-      )
+      subscriptions.objects.some((object) => isInUse(syncer, object) || isSending(object))
     );
   }
 

@@ -7,7 +7,7 @@ import type { Syncer } from "../client/syncer.js";
 const PAUSE_MAX = 30_000;
 
 export interface SharingOptions {
-  /** If false, it asks only on a new connection, whose token may have other grants. */
+  /** If false, it asks only on a new connection and at `reconnect`, which may bring other grants. */
   polls?: boolean;
   /** Whether a missing object is worth opening on a new connection, since that may create it. */
   creates?: boolean;
@@ -42,6 +42,7 @@ export function whenShared(
   const ends = [
     syncer.on("invitation", (invitation) => invitation.url === url && shared()),
     syncer.on("state", () => checkIn(0)),
+    syncer.subscriptions.on("retry", () => checkIn(0)),
   ];
   if (polls) checkIn(RETRY_PAUSE);
   return () => {

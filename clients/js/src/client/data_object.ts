@@ -186,9 +186,9 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   get ended(): SynclineError | null {
     return this.over;
   }
-  /** Why the copy waits for the owner of an object that the hub has lost, or null. */
+  /** Why the copy waits, or null: for the owner of an object that the hub has lost, or for a lost grant to return. */
   get waiting(): SynclineError | null {
-    return this.over ? null : this.replica.ownerWait.error;
+    return this.over ? null : (this.replica.ownerWait.error ?? this.replica.grant.error);
   }
   /** A copy of the content. */
   toJSON(): T {
@@ -280,17 +280,20 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     return this.wire.files.list(this);
   }
 
-  /** Resolves when the hub has acknowledged or rejected every local change so far. Rejects if the copy ends or is `waiting`. */
+  /** Resolves when the hub has acknowledged or rejected every local change so far. Rejects if the copy ends, waits for its owner, or has edits and no grant. */
   flush(): Promise<void> {
     if (this.over) return Promise.reject(this.over);
     this.seal();
-    if (this.waiting) return Promise.reject(this.waiting);
+    const { attachment, grant, ownerWait } = this.replica;
+    if (ownerWait.error) return Promise.reject(ownerWait.error);
+    grant.retry();
     const isSettled = this.replica.watchQueue();
     if (isSettled()) return Promise.resolve();
     return new Promise((resolve, reject) => {
       const check = (): unknown => isSettled() && finish();
-      const off = [this.on("pending", check), this.on("synced", check), this.on("ended", (error) => finish(error)), this.on("waiting", (error) => error && finish(error))];
-      const finish = (error?: SynclineError): void => {
+      const turnedAway = (): void => finish(grant.error && isSettled() ? null : this.waiting);
+      const off = [this.on("pending", check), this.on("synced", check), this.on("ended", (error) => finish(error)), attachment.on("turnedAway", turnedAway)];
+      const finish = (error?: SynclineError | null): void => {
         off.forEach((end) => end());
         if (error) reject(error);
         else resolve();

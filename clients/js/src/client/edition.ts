@@ -24,5 +24,6 @@ export function settingsOf(edition: number, explicit: Explicit): Settings {
     strictResume,
     rollsBack: isFirst,
     rejectsDeniedEdits: isFirst,
+    outlivesGrants: isFirst,
   };
 }

@@ -46,10 +46,13 @@ export class Subscription implements AttachmentOwner {
   /** Null without a storage. */
   readonly tabs: Tabs | null;
 
-  /** Whether only a `flush` needs the copy, and closes it afterwards. */
+  /** Whether `create` has opened it. */
+  readonly mustCreate: boolean;
+
+  /** Whether the program has not opened the copy. It then ends with its last borrower. */
   isBorrowed = false;
+  borrowers = 0;
   handedOut = false;
-  attached: () => void = () => {};
 
   constructor(
     readonly session: Session,
@@ -58,6 +61,7 @@ export class Subscription implements AttachmentOwner {
   ) {
     const object = (this.object = makeObject(this));
     this.fallback = intent.creation?.orOpen ? intent.creation : null;
+    this.mustCreate = intent.creation?.orOpen === false;
     this.tabs =
       object.replica.journal &&
       new Tabs(object, () => this.handedOut && session.state() !== "connected");
@@ -68,6 +72,12 @@ export class Subscription implements AttachmentOwner {
         throw object.ended;
       },
     );
+  }
+
+  /** Whether the copy may still create its object. */
+  get isCreating(): boolean {
+    const intends = this.mustCreate || this.fallback !== null;
+    return (intends && !this.handedOut) || this.object.replica.lineage.creation !== null;
   }
 
   /** Changes the copy to these paths, and waits for their content while the hub can be reached. */
@@ -84,6 +94,7 @@ export class Subscription implements AttachmentOwner {
           (off = [
             object.on("access", () => replica.selection.isHeld && resolve()),
             object.on("ended", () => resolve()),
+            replica.attachment.on("turnedAway", () => resolve()),
           ]),
       ),
     );
@@ -108,7 +119,11 @@ export class Subscription implements AttachmentOwner {
   private async open({ creation, patient, only }: Intent): Promise<void> {
     const { replica } = this.object;
     replica.selection.wanted = only;
+    const { requests } = this.session;
+    const earlier = requests.heldFor(this.object.url);
     const stored = replica.journal && (await replica.journal.load());
+    // A `delete` that waits for the storage's index is meant for the object before this one.
+    if (earlier && replica.journal && !stored) await atMost(requests.timeout, earlier);
     if (this.object.ended) return;
     if (stored && creation && !creation.orOpen) {
       throw new SynclineError(
@@ -117,7 +132,10 @@ export class Subscription implements AttachmentOwner {
         `${this.object.url} already exists in the storage: use open() or subscribe()`,
       );
     }
-    if (creation && !creation.orOpen) replica.lineage.propose(creation);
+    if (creation && !creation.orOpen) {
+      replica.lineage.propose(creation);
+      if (this.session.state() !== "connected") replica.journal?.drafted(creation);
+    }
     if (stored) {
       replica.restore(stored, true);
       if (replica.rebuilding) await this.tabs!.rebase();
@@ -137,7 +155,7 @@ export class Subscription implements AttachmentOwner {
   private async openLocally(stored: boolean): Promise<void> {
     const { object, session } = this;
     const answered = Promise.race([
-      new Promise<void>((resolve) => (this.attached = resolve)),
+      object.replica.attachment.once("answered"),
       object.once("ended"),
     ]);
     object.replica.attachment.openInBackground(stored);
@@ -154,7 +172,7 @@ export class Subscription implements AttachmentOwner {
     const staysStored =
       error.reason === "upgrade_required" && object.replica.journal && this.handedOut;
     if (object.replica.lineage.creation && !object.replica.lineage.confirmed && !staysStored)
-      object.replica.abandon(error, this.handedOut);
+      object.replica.abandon(this.handedOut ? error : null);
     object.end(error);
   }
 
@@ -171,7 +189,8 @@ export class Subscription implements AttachmentOwner {
     );
   }
 
-  private async end(): Promise<void> {
+  /** Ends the copy without waiting for its edits. */
+  async end(): Promise<void> {
     const { object, session } = this;
     if (object.ended) return;
     const { url, pending, channel } = object;

@@ -1,5 +1,6 @@
 // The objects that a syncer has open: one copy per URL.
 import * as Y from "yjs";
+import { Emitter } from "../base/emitter.js";
 import { closedError, SynclineError } from "../base/error.js";
 import { CREATION, EDIT, OBJECT } from "../base/records.js";
 import { isTransient } from "../protocol/requests.js";
@@ -7,25 +8,33 @@ import { editorDocuments } from "../document/duplicates.js";
 import { firstDocument } from "../document/updates.js";
 import { REJECTED } from "../rejected/rejected.js";
 import { Journal } from "../storage/journal.js";
-import type { RecordChange } from "../storage/storage.js";
-import { StorageFailure } from "../storage/store.js";
+import type { RecordNotice } from "../storage/storage.js";
 import type { Store } from "../storage/store.js";
+import { isUnsent } from "../storage/unsent_index.js";
+import { lacksGrant } from "../replica/grant.js";
 import type { Wire } from "../replica/wire.js";
 import { DataObject } from "./data_object.js";
+import { StoredEdits } from "./stored_edits.js";
 import { Subscription } from "./subscription.js";
 import type { Intent, Session } from "./subscription.js";
 
 /** Opens a copy with the paths that the storage has for it. */
 const AS_STORED: Intent = { creation: null, patient: false, only: null };
 
-export class Subscriptions {
+/** `retry`: the program has said that rights may have returned. */
+export class Subscriptions extends Emitter<{ retry: null }> {
+  /** Null without a storage. */
+  readonly stored: StoredEdits | null;
   private readonly all = new Map<string, Subscription>();
 
   constructor(
     private readonly session: Session,
     private readonly wire: Wire,
     private readonly store: Store | null,
-  ) {}
+  ) {
+    super();
+    this.stored = store && new StoredEdits(this, session, wire.hub, store.unsent);
+  }
 
   get objects(): DataObject[] {
     return [...this.all.values()].map(({ object }) => object);
@@ -60,8 +69,10 @@ export class Subscriptions {
       known.keepOpen();
       known.isBorrowed = false;
       known.fallback ??= intent.creation;
+      known.object.replica.grant.retry();
       return known.select(intent.only);
     }
+    if (known.isBorrowed && !creates) void known.close().catch(() => {});
     if (!known.closing)
       throw new SynclineError(
         409,
@@ -74,47 +85,68 @@ export class Subscriptions {
 
   /** Reads the rejected edits from the storage, and opens the objects that have edits to send. */
   async resume(): Promise<void> {
-    const keys = (await this.store?.keys()) ?? [];
+    const keys = (await this.store?.unsent.load()) ?? [];
     for (const url of urlsOf(keys.filter(([, key]) => key.startsWith(REJECTED))))
       await this.wire.rejected.read(url);
     if (this.session.state() === "closed") return;
     await Promise.allSettled(
-      urlsOf(keys.filter(isUnsent)).map(
-        (url) => (this.all.get(url) ?? this.add(url, AS_STORED)).opened,
-      ),
+      urlsOf(keys.filter(([, key]) => isUnsent(key))).map((url) => {
+        const copy = this.all.get(url) ?? this.add(url, AS_STORED);
+        copy.isBorrowed = false;
+        return copy.opened;
+      }),
     );
   }
 
-  /** As `Syncer.flush`. The failure of an object that is not open does not end the wait for the others. */
+  /** As `Syncer.flush`. Neither a lost grant nor the failure of an object that is not open ends the wait for the others. */
   async flush(): Promise<void> {
-    const stored = this.store && this.flushStored(this.store);
+    const open = new Map([...this.all].filter(([, { isBorrowed }]) => !isBorrowed));
+    const stored = this.stored?.flush(open);
     stored?.catch(() => {});
-    const flush = (object: DataObject): Promise<void> =>
-      object.flush().catch((error: SynclineError) => {
-        if (!object.ended || !object.replica.rejectsEditsAt(error)) throw error;
+    let ungranted: SynclineError | undefined;
+    const flush = ({ object }: Subscription): Promise<void> => {
+      const hadEdits = object.pending > 0;
+      return object.flush().catch((error: SynclineError) => {
+        if (lacksGrant(error)) ungranted ??= hadEdits || object.pending > 0 ? error : undefined;
+        else if (!object.ended || !object.replica.rejectsEditsAt(error)) throw error;
       });
-    await Promise.all(this.objects.map(flush));
+    };
+    await Promise.all([...open.values()].map(flush));
     await stored;
+    if (ungranted) throw ungranted;
   }
 
   /** Returns the URL of each copy, with a function that resolves when the hub has all of that copy. */
   async uploads(): Promise<Map<string, () => Promise<void>>> {
-    const unqueued = new Set(this.store ? await this.unqueued(this.store) : []);
+    const unqueued = new Set(await this.stored?.urls());
     const urls = [...unqueued, ...this.unsent, ...(await this.urls())];
     return new Map(
       urls.map((url) => [
         url,
-        () => (unqueued.has(url) ? this.flushCopy(url) : this.syncCopy(url)),
+        () => (unqueued.has(url) ? this.stored!.send(url) : this.syncCopy(url)),
       ]),
     );
+  }
+
+  /** Runs `work` with the copy of `url`. A closed one is opened for that time. */
+  async borrow(url: string, work: (copy: Subscription) => Promise<void>): Promise<void> {
+    if (this.session.state() === "closed") throw closedError();
+    const copy = this.all.get(url) ?? Object.assign(this.add(url, AS_STORED), { isBorrowed: true });
+    ++copy.borrowers;
+    try {
+      await copy.opened;
+      await work(copy);
+    } finally {
+      if (--copy.borrowers === 0 && copy.isBorrowed) await copy.end().catch(() => {});
+    }
   }
 
   /** The URLs of the open objects with edits that the hub lacks, or which it has lost. */
   get unsent(): string[] {
     return this.objects
       .filter(
-        ({ pending, waiting, replica }) =>
-          pending > 0 || waiting || replica.lineage.creation?.orOpen === false,
+        ({ pending, replica }) =>
+          pending > 0 || replica.ownerWait.error || replica.lineage.creation?.orOpen === false,
       )
       .map(({ url }) => url);
   }
@@ -154,16 +186,22 @@ export class Subscriptions {
   }
 
   /** Handles records that some tab, possibly this one, has written or deleted. */
-  storageChanged(records: Pick<RecordChange, "url" | "key">[]): void {
+  storageChanged(records: RecordNotice[]): void {
     for (const url of new Set(
       records.filter(({ key }) => key.startsWith(REJECTED)).map(({ url }) => url),
     ))
       this.wire.rejected.read(url).catch(() => {});
-    for (const { url, key } of records) this.all.get(url)?.tabs?.changed(key);
+    for (const { url, key, value } of records) {
+      const copy = this.all.get(url);
+      copy?.tabs?.changed(key);
+      if (value !== null && isUnsent(key) && copy?.object.replica.journal?.lacks(key) !== false)
+        this.stored!.suspect(url);
+    }
   }
 
   /** Writes everything that is in memory to a storage that has lost it. */
   storageCleared(): void {
+    this.store?.unsent.invalidate();
     for (const { replica } of this.objects) replica.storageCleared();
     this.wire.rejected.rewrite();
   }
@@ -172,64 +210,29 @@ export class Subscriptions {
     for (const { object } of this.all.values()) void object.replica.attachment.attach(true);
   }
 
+  /** Lets the open copies without a grant ask the hub again: that of `only`, or all. */
+  retry(only?: string): void {
+    for (const { url, replica } of this.objects) if (url === (only ?? url)) replica.grant.retry();
+    if (!only) this.emit("retry", null);
+  }
+
   disconnected(): void {
+    this.stored?.disconnected();
     for (const { object, tabs } of [...this.all.values()]) {
       object.disconnected();
       tabs?.catchUp();
     }
   }
 
-  /** Sends the stored edits that no open copy has queued: those of closed objects, and those of other tabs. */
-  private async flushStored(store: Store): Promise<void> {
-    const left = await this.unqueued(store);
-    if (left.length === 0) return;
-    if (this.session.state() === "closed") throw closedError();
-    const failures = new Map<string, unknown>();
-    await Promise.all(
-      left.map((url) => this.flushCopy(url).catch((error: unknown) => failures.set(url, error))),
-    );
-    if (failures.size === 0) return;
-    if (this.session.state() === "closed") throw closedError();
-    // A copy that has ended for good has turned its edits into rejected ones.
-    for (const url of await this.unqueued(store)) if (failures.has(url)) throw failures.get(url);
-  }
-
-  /** The URLs of the objects with such edits. Objects work on without a storage that fails. */
-  private async unqueued(store: Store): Promise<string[]> {
-    const keys = await store.keys().catch((error: unknown) => {
-      if (!(error instanceof StorageFailure)) throw error;
-      return [];
-    });
-    const isQueued = ([url, key]: [string, string]): boolean =>
-      this.all.get(url)?.object.replica.journal?.lacks(key) === false;
-    return urlsOf(keys.filter((record) => isUnsent(record) && !isQueued(record)));
-  }
-
-  private async flushCopy(url: string): Promise<void> {
-    const known = this.all.get(url);
-    const subscription = this.borrow(url);
-    const object = await subscription.opened;
-    if (!subscription.tabs)
-      throw new SynclineError(
-        409,
-        "exists",
-        `the stored edits of ${url} cannot be sent while it is open with another Y.Doc`,
-      );
-    if (known) await subscription.tabs.collect();
-    await object.flush();
-    if (subscription.isBorrowed) await subscription.close().catch(() => {});
-  }
-
   /** Waits for the hub's answer to the copy of `url`, which shows what a restored hub lacks, and sends that. */
   private async syncCopy(url: string): Promise<void> {
     // Without the right to read, a subscription would send the owner a join request.
     if (!this.all.has(url) && (await this.isDenied(url))) return;
-    const subscription = this.borrow(url);
-    const object = await subscription.opened;
-    if (object.channel === 0 && !object.waiting && !object.ended)
-      await Promise.race([object.once("synced"), object.once("waiting"), object.once("ended")]);
-    await object.flush();
-    if (subscription.isBorrowed) await subscription.close().catch(() => {});
+    await this.borrow(url, async ({ object }) => {
+      if (object.channel === 0 && !object.waiting && !object.ended)
+        await Promise.race([object.once("synced"), object.once("waiting"), object.once("ended")]);
+      await object.flush();
+    });
   }
 
   private isDenied(url: string): Promise<boolean> {
@@ -237,10 +240,6 @@ export class Subscriptions {
       () => false,
       (error: SynclineError) => (isTransient(error) ? Promise.reject(error) : error.code === 403),
     );
-  }
-
-  private borrow(url: string): Subscription {
-    return this.all.get(url) ?? Object.assign(this.add(url, AS_STORED), { isBorrowed: true });
   }
 
   private add(url: string, intent: Intent, doc = firstDocument()): Subscription {
@@ -258,12 +257,15 @@ export class Subscriptions {
 
   /** A listener that `add` makes would keep the first document alive. */
   private forgetAtEnd(url: string, object: DataObject): void {
-    object.on("ended", () => this.all.get(url)?.object === object && this.all.delete(url));
+    object.on("ended", ({ reason }) => {
+      if (this.all.get(url)?.object === object) this.all.delete(url);
+      const { grant, ownerWait } = object.replica;
+      this.stored?.ended(
+        url,
+        reason !== "unsubscribed" || (grant.error ?? ownerWait.error) !== null,
+      );
+    });
   }
-}
-
-function isUnsent([, key]: [url: string, key: string]): boolean {
-  return key.startsWith(EDIT) || key === CREATION;
 }
 
 function urlsOf(records: [url: string, key: string][]): string[] {

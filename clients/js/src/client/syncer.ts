@@ -41,6 +41,7 @@ import { Watchdog } from "../storage/watchdog.js";
 import { isConditional, mayWrite, sendEdit } from "../replica/edit.js";
 import type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from "../replica/edit.js";
 import type { Wire } from "../replica/wire.js";
+import { Creations } from "./creations.js";
 import type { Content, DataObject } from "./data_object.js";
 import { settingsOf } from "./edition.js";
 import { uploadAll } from "./final_upload.js";
@@ -184,7 +185,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     const hub = endpoint(url);
     this.identityNow = identity && identityUrl(identity);
     this.link = new Connection(
-      { url: hub, identity: this.identityNow, token, appVersion, WebSocket: storage?.unavailable ?? WebSocket ?? NO_WEBSOCKET },
+      { url: hub, identity: this.identityNow, token, appVersion, wantsLostGrants: settings.outlivesGrants, WebSocket: storage?.unavailable ?? WebSocket ?? NO_WEBSOCKET },
       {
         state: (state, error) => this.stateChanged(state, error),
         welcome: (welcome) => this.welcomed(welcome),
@@ -194,7 +195,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       },
     );
     const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
-    this.requests = new Requests(this.link, timeout, (url) => this.subscriptions.kicked(url));
+    this.requests = new Requests(this.link, timeout, { kicked: (url) => this.subscriptions.kicked(url), ahead: (url, deletes) => creations.ahead(url, deletes) });
     const unblocked = (): unknown => this.state === "closed" || this.storageUnblocked();
     this.watchdog = new Watchdog(storage!, timeout, { isConnected: () => this.state === "connected", blocked: storageFailed, unblocked });
     this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(this.watchdog.storage, { hub, formerHubs }, token);
@@ -204,6 +205,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.wire = this.makeWire(trace, { typedForms, settings });
     const session = { requests: this.requests, shown: this.shown, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
+    const creations: Creations = new Creations(this.subscriptions, this.store?.unsent);
     this.store?.watch((records) => this.subscriptions.storageChanged(records));
     this.resumeStored();
     this.link.open();
@@ -226,6 +228,7 @@ export class Syncer extends Emitter<SyncerEvents> {
    */
   reconnect(): void {
     this.link.reconnect();
+    this.retry();
   }
 
   /**
@@ -268,7 +271,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   /**
    * Ends the local copy once the hub has its edits; opening the object before that keeps it. Without a
    * storage, the copy ends after `timeout` at the latest, and 408 reports unacknowledged edits. With
-   * one, it also ends while offline, and the edits are sent when the object or the storage is next opened.
+   * one, it also ends while offline, and the edits are sent on the next connection.
    */
   async unsubscribe(url: string): Promise<void> {
     await this.subscriptions.get(objectUrl(url))?.close();
@@ -310,7 +313,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.wire.rejected.discard(edit);
   }
 
-  /** Deletes the object everywhere. */
+  /** Deletes the object everywhere. It cancels a `create` that was never sent, also offline. */
   async delete(url: string): Promise<void> {
     await this.requests.send({ type: "delete", url });
   }
@@ -624,6 +627,18 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.resumed.catch(failed);
   }
 
+  /** Tries again what the hub has turned away, for one object or for all. */
+  private retry(url?: string): void {
+    if (this.state !== "connected") return;
+    this.subscriptions.retry(url);
+    this.sendStored(url);
+  }
+
+  private sendStored(url?: string): void {
+    const { stored } = this.subscriptions;
+    if (stored) this.resumed.then(() => stored.sendClosed(url)).catch(() => {});
+  }
+
   /** The part of `storage` that belongs to this syncer's identity and hub. */
   private partOf(storage: Storage, { hub, formerHubs }: Pick<Login, "hub" | "formerHubs">, token: NonNullable<SyncerOptions["token"]>): UserStorage {
     if (typeof storage?.write !== "function") throw invalidOption("storage", "indexedDbStorage(name) or fileStorage(path)");
@@ -642,7 +657,9 @@ export class Syncer extends Emitter<SyncerEvents> {
       isRejected: async () => !isTokenLate && this.offline(this.once("state")).then(() => this.failure?.code === 401),
       has: async (url, incarnation) => {
         let has: boolean | null = null;
-        await this.offline(this.describe(url).then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) || error.code === 401 ? null : false)));
+        // Other requests wait for the storage, which waits for this one.
+        const described = this.requests.send({ type: "describe", url }, { repeatable: true, overtakes: true }).then((answer) => expect(answer, "value").value as Description);
+        await this.offline(described.then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) || error.code === 401 ? null : false)));
         return has;
       },
     };
@@ -733,6 +750,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.requests.connected();
     this.subscriptions.connected();
     this.lists.connected();
+    this.sendStored();
   }
 
   private received(message: Message | UnknownMessage): void {
@@ -742,6 +760,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     else if ("list" in message) this.lists.received(message);
     else if (message.type === "invitation") {
       const { url, from, schema, summary } = message;
+      this.retry(url);
       this.emit("invitation", { url, from, schema, summary });
     } else if (message.type === "offer") {
       this.emit("offer", { url: message.url, from: message.from, until: new Date(message.until_ms) });
@@ -753,6 +772,8 @@ export class Syncer extends Emitter<SyncerEvents> {
     } else if (message.type === "refused" && message.code === 429) {
       this.emit("throttled", errorFrom(message));
     } else if ("channel" in message) this.wire.channels.get(message.channel)?.received(message);
+    // Other objects may inherit the rights of this one.
+    if (message.type === "changed") this.sendStored();
   }
 }
 

@@ -1,13 +1,12 @@
 // Shares one object's stored edits with the other tabs that use the storage.
-import { EDIT, REBUILT } from "../base/records.js";
+import { SynclineError } from "../base/error.js";
+import { REBUILT } from "../base/records.js";
 import { atMost } from "../protocol/requests.js";
 import type { Journal, StoredCopy } from "../storage/journal.js";
 import type { DataObject } from "./data_object.js";
 
 /** Milliseconds that a tab may keep others waiting while it sends the stored edits. */
 const UPLOAD_MAX = 10_000;
-/** Milliseconds after which a connected tab sends another tab's edit. That tab has died, or lost its connection. */
-const ORPHAN_AGE = 3000;
 
 export class Tabs {
   private readonly journal: Journal;
@@ -19,9 +18,6 @@ export class Tabs {
   /** Whether a tab has rebuilt the copy since the last turn began. */
   private rebuilt = false;
   private reading = false;
-  /** The other tabs' edits that were written since the last search for orphans began. */
-  private suspects = new Set<string>();
-  private search: ReturnType<typeof setTimeout> | undefined;
   private hasOrphans = false;
 
   constructor(
@@ -29,7 +25,6 @@ export class Tabs {
     private readonly isOffline: () => boolean,
   ) {
     this.journal = object.replica.journal!;
-    object.on("ended", () => clearTimeout(this.search));
     this.ended = object.once("ended");
   }
 
@@ -44,6 +39,7 @@ export class Tabs {
     return (
       reconnected ||
       this.hasOrphans ||
+      this.journal.isDraft ||
       this.isOvertaken ||
       replica.compacted ||
       (replica.rebuilding && (this.behind || !this.hasTurn))
@@ -54,7 +50,8 @@ export class Tabs {
   async takeTurn(): Promise<void> {
     const { object, journal } = this;
     const release = this.hasTurn ? null : await journal.lock();
-    await this.pickUp();
+    const more = await this.pickUp();
+    if (journal.isDraft && !object.ended) await journal.endDraft(more !== null);
     if (!release) return;
     if (object.pending === 0 && !object.replica.compacted && !object.replica.rebuilding)
       return release();
@@ -78,13 +75,37 @@ export class Tabs {
     }
   }
 
+  /** Deletes the copy with its edits, if no tab has sent its `create`. Resolves to whether it did. */
+  async cancelCreation(): Promise<boolean> {
+    const { object, journal } = this;
+    if (!journal.isDraft || object.ended) return false;
+    const release = await journal.tryLock();
+    if (!release) return false;
+    try {
+      if (!(await this.pickUp()) || !journal.isDraft) return false;
+      object.replica.abandon(null);
+      this.endAsDeleted();
+      await journal.save();
+      return true;
+    } finally {
+      release();
+    }
+  }
+
   /** Resolves when the replica has queued the edits that the other tabs have stored so far, or has ended. */
   async collect(): Promise<void> {
     const { object } = this;
     this.hasOrphans = true;
     while (this.hasOrphans && !object.ended) {
-      const attached = Promise.race([object.once("access"), object.once("synced"), this.ended]);
-      if (object.channel !== 0) object.replica.reopen();
+      const { replica } = object;
+      const attached = Promise.race([
+        object.once("access"),
+        object.once("synced"),
+        replica.attachment.once("turnedAway"),
+        this.ended,
+      ]);
+      if (object.channel !== 0) replica.reopen();
+      else replica.grant.retry();
       await attached;
     }
   }
@@ -95,9 +116,6 @@ export class Tabs {
     this.behind = true;
     this.rebuilt ||= key === REBUILT;
     this.catchUp();
-    if (!key.startsWith(EDIT) || this.isOffline()) return;
-    this.suspects.add(key);
-    this.search ??= setTimeout(() => void this.findOrphans());
   }
 
   /** While offline, shows what the other tabs have stored. Online, their edits arrive through the hub. */
@@ -106,7 +124,7 @@ export class Tabs {
     this.reading = true;
     queueMicrotask(async () => {
       this.behind = false;
-      const more = await this.journal.loadMore().catch(() => null);
+      const more = await this.loadMore();
       this.reading = false;
       if (more && this.isOffline() && !this.object.ended) this.object.replica.restore(more, false);
       this.catchUp();
@@ -116,19 +134,19 @@ export class Tabs {
   /** Brings all new records into the replica, and returns them. */
   private async pickUp(): Promise<StoredCopy | null> {
     this.behind = this.hasOrphans = this.rebuilt = false;
-    const more = await this.journal.loadMore().catch(() => null);
+    const more = await this.loadMore();
     if (!more || this.object.ended) return null;
     this.object.replica.restore(more, true);
     return more;
   }
 
-  private async findOrphans(): Promise<void> {
-    const { suspects, object } = this;
-    this.suspects = new Set();
-    await new Promise((resolve) => (this.search = setTimeout(resolve, ORPHAN_AGE)));
-    this.hasOrphans ||= await this.journal.hasAny(suspects).catch(() => false);
-    if (object.ended) return;
-    this.search = this.suspects.size > 0 ? setTimeout(() => void this.findOrphans()) : undefined;
-    if (this.hasOrphans && object.channel !== 0) object.replica.reopen();
+  private async loadMore(): Promise<StoredCopy | null> {
+    const more = await this.journal.loadMore().catch(() => null);
+    if (more?.isCancelled) this.endAsDeleted();
+    return more;
+  }
+
+  private endAsDeleted(): void {
+    this.object.end(new SynclineError(410, "gone", `${this.object.url} was deleted`));
   }
 }

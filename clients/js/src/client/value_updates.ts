@@ -68,6 +68,7 @@ export class ValueUpdates {
     while (
       wire.link.state === "connected" &&
       !object.ended &&
+      !object.waiting &&
       (!object.replica.hasReached(seq) || object.epoch < epoch)
     )
       await sleep(LOOK_EVERY);

@@ -259,6 +259,16 @@ export function encode(message: Message): Uint8Array {
   return encoding.toUint8Array(encoder);
 }
 
+/** A copy of `frame` with another request ID. */
+export function withRequest(frame: Uint8Array, request: number): Uint8Array {
+  const [decoder, encoder] = [decoding.createDecoder(frame), encoding.createEncoder()];
+  encoding.writeVarUint(encoder, decoding.readVarUint(decoder));
+  decoding.readVarUint(decoder);
+  encoding.writeVarUint(encoder, request);
+  encoding.writeUint8Array(encoder, frame.subarray(decoder.pos));
+  return encoding.toUint8Array(encoder);
+}
+
 /** Reads one frame completely; throws MalformedFrame. */
 export function decode(frame: Uint8Array): Message | UnknownMessage {
   const decoder = decoding.createDecoder(frame);

@@ -38,6 +38,8 @@ export interface ConnectionOptions {
   identity: string;
   token: string | (() => string | Promise<string>);
   appVersion: number;
+  /** Whether the hub is to end a subscription with "no_grant" when its backend denies it. */
+  wantsLostGrants?: boolean;
   /** The class, or why no connection can be made in this environment. */
   WebSocket: WebSocketConstructor | string;
 }
@@ -347,6 +349,7 @@ export class Connection {
     if (this.probe && !this.ready) this.awaitFrame();
     const { session } = this;
     const features = ["pieces", "partial", "warnings", "read_paths", `app_version=${appVersion}`];
+    if (this.options.wantsLostGrants) features.push("lost_grants");
     socket.send(encode({ type: "hello", request: HELLO, version: VERSION, token: word, identity, session, features }));
   }
 

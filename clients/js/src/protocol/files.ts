@@ -37,6 +37,7 @@ export interface FileUrlOptions {
 export interface FileOwner {
   readonly url: string;
   readonly ended: SynclineError | null;
+  readonly waiting: SynclineError | null;
   /** 0 until the hub has confirmed the object on this connection. */
   readonly channel: number;
 }
@@ -268,6 +269,8 @@ export class Files {
     };
     signal?.addEventListener("abort", cancel);
     this.calls.set(call, object);
+    // The call's requests are made later, when another user's object may have replaced this one.
+    this.requests.handlers.ahead(object.url, false)?.catch((error: unknown) => call.abort(error));
     try {
       const stopped = new Promise<never>((_, reject) =>
         stop.addEventListener("abort", () => reject(stop.reason as Error)),
@@ -290,7 +293,8 @@ export class Files {
       if (object.ended) throw object.ended;
       const { state } = this.hub;
       if (state !== "connected" && state !== "connecting") throw offline(`the syncer is ${state}`);
-      if (object.channel !== 0) return;
+      // The hub answers for a copy without a grant.
+      if (object.channel !== 0 || object.waiting?.reason === "not_found") return;
       if (performance.now() > until)
         throw new SynclineError(
           408,

@@ -2,7 +2,7 @@
 import { objectUrl } from "../base/address.js";
 import { monotonicNow } from "../base/clock.js";
 import { closedError, SynclineError } from "../base/error.js";
-import { encode } from "./codec.js";
+import { encode, withRequest } from "./codec.js";
 import type { Message, MessageName, MessageOf } from "./codec.js";
 import type { Connection } from "./connection.js";
 
@@ -18,8 +18,23 @@ const PER_CONNECTION: MessageName[] = [...ATTACHING, "unsubscribe", "watch_list"
 
 export type Request = { [N in MessageName]: Omit<MessageOf<N>, "request"> }[MessageName];
 
+/**
+ * Null if a request need not wait. Otherwise it resolves when the request may be sent, or to true if the
+ * request is done without the hub. A rejection is the request's error.
+ */
+export type Ahead = Promise<boolean> | null;
+
+/** @shortKeys */
+export interface RequestHandlers {
+  /** Gets the URL of a request that the hub has rejected because of a kick. */
+  kicked(url: string): void;
+  ahead(url: string, deletes: boolean): Ahead;
+}
+
 /** @shortKeys */
 export interface RequestOptions {
+  /** It does not wait for the creation of its object. */
+  overtakes?: boolean;
   /** It may be sent again on a new connection, because the hub carries it out at most once. */
   repeatable?: boolean;
   /** It has no timeout, and is repeated after a transient error. */
@@ -36,6 +51,10 @@ export interface RequestOptions {
 interface Waiting extends RequestOptions {
   message: Message;
   frame: Uint8Array;
+  /** The ID under which it was last sent, if a later request had overtaken it. */
+  alias?: number;
+  /** Whether it waits for the creation of its object. */
+  isHeld: boolean;
   sent: boolean;
   repeated: boolean;
   /** When its timeout ends, without extensions. */
@@ -49,11 +68,17 @@ export class Requests {
   private readonly waiting = new Map<number, Waiting>();
   /** The number of waiting requests, by type and URL. */
   private readonly counts = new Map<string, number>();
+  /** By URL: resolves when none of the requests so far is held any more. */
+  private readonly holds = new Map<string, Promise<unknown>>();
   private readonly pings = new Map<number, (error: SynclineError | null) => void>();
   /** Sends the pings that wait for the first connection attempt. Null once that has ended. */
   private earlyPings: (() => void)[] | null = [];
   /** Request 1 of every connection is its hello. */
   private nextId = 2;
+  /** The hub needs the IDs of a connection to rise. */
+  private lastSentId = 0;
+  /** The IDs of the waiting requests that have an alias, by alias. */
+  private readonly aliases = new Map<number, number>();
   private nextNonce = 1;
   /** Why the hub has rejected this client, or null. */
   private refusal: SynclineError | null = null;
@@ -61,8 +86,7 @@ export class Requests {
   constructor(
     private readonly link: Connection,
     readonly timeout: number,
-    /** Gets the URL of a request that the hub has rejected because of a kick. */
-    private readonly kicked: (url: string) => void,
+    readonly handlers: RequestHandlers,
   ) {}
 
   /** Sends a request now, or when there is a connection. */
@@ -76,6 +100,7 @@ export class Requests {
         ...options,
         message,
         frame: encode(message),
+        isHeld: false,
         sent: false,
         repeated: false,
         deadline: options.patient ? Infinity : monotonicNow() + this.timeout,
@@ -84,8 +109,15 @@ export class Requests {
       });
       this.count(message, 1);
       this.allow(id, this.timeout);
+      if ("url" in message && !options.overtakes && !ATTACHING.includes(message.type))
+        this.hold(id, message.url);
       this.dispatch(id);
     });
+  }
+
+  /** Resolves when the requests that are held for `url` now have gone on. */
+  heldFor(url: string): Promise<unknown> | undefined {
+    return this.holds.get(url);
   }
 
   /** Resolves to the round-trip time in milliseconds. It waits for the first connection attempt, and for no later one. */
@@ -136,6 +168,7 @@ export class Requests {
   /** Fails the requests that cannot wait for the next connection. `refused`: there will be none. */
   disconnected(error: SynclineError, refused: boolean): void {
     this.refusal = refused ? error : null;
+    this.lastSentId = 0;
     for (const [id, waiting] of [...this.waiting]) {
       if (refused || (waiting.sent && !waiting.repeatable)) this.settle(id, error);
       // Each connection extends the timeout while the answer arrives, but none may last long enough.
@@ -160,7 +193,7 @@ export class Requests {
 
   /** Handles a message that carries a request ID. */
   received(message: Message): void {
-    const id = message.request;
+    const id = this.aliases.get(message.request) ?? message.request;
     const waiting = this.waiting.get(id);
     if (message.type === "provisional") {
       this.allow(id, PROLONGED);
@@ -178,7 +211,8 @@ export class Requests {
         /^(upgrading|memory)$/.test(message.reason)
       )
         delete waiting.unknownOutcome;
-      if (message.reason === "kicked" && "url" in waiting.message) this.kicked(waiting.message.url);
+      if (message.reason === "kicked" && "url" in waiting.message)
+        this.handlers.kicked(waiting.message.url);
       const text =
         message.reason === "unknown_message" && waiting.feature
           ? `the hub does not support ${waiting.feature}: upgrade it`
@@ -200,14 +234,38 @@ export class Requests {
     for (const send of sends) send();
   }
 
+  /** Keeps a request behind its object's creation, and behind the earlier requests that wait for that. */
+  private hold(id: number, url: string): void {
+    const waiting = this.waiting.get(id)!;
+    const earlier = this.holds.get(url);
+    const ahead = this.handlers.ahead(url, waiting.message.type === "delete");
+    if (!ahead && !earlier) return;
+    waiting.isHeld = true;
+    const hold: Promise<unknown> = Promise.allSettled([ahead, earlier]).then(([outcome]) => {
+      if (this.holds.get(url) === hold) this.holds.delete(url);
+      waiting.isHeld = false;
+      if (outcome.status === "rejected") this.settle(id, outcome.reason as SynclineError);
+      else if (outcome.value) this.settle(id, { type: "done", request: id });
+      else this.dispatch(id);
+    });
+    this.holds.set(url, hold);
+  }
+
   private dispatch(id: number): void {
     const waiting = this.waiting.get(id);
-    if (!waiting || waiting.sent || this.link.state !== "connected") return;
+    if (!waiting || waiting.isHeld || waiting.sent || this.link.state !== "connected") return;
     // The others belong to this connection, which the hub may be about to end.
     if (this.link.renewal && !("channel" in waiting.message) && waiting.message.type !== "file")
       return;
+    let { frame } = waiting;
+    if (id > this.lastSentId) this.lastSentId = id;
+    else {
+      this.aliases.delete(waiting.alias ?? 0);
+      this.aliases.set((waiting.alias = this.lastSentId = this.nextId++), id);
+      frame = withRequest(frame, waiting.alias);
+    }
     try {
-      waiting.sent = this.link.sendFrame(waiting.message.type, waiting.frame);
+      waiting.sent = this.link.sendFrame(waiting.message.type, frame);
     } catch (error) {
       this.settle(id, error as SynclineError);
     }
@@ -229,6 +287,7 @@ export class Requests {
     const waiting = this.waiting.get(id);
     if (!waiting) return;
     this.waiting.delete(id);
+    this.aliases.delete(waiting.alias ?? 0);
     this.count(waiting.message, -1);
     clearTimeout(waiting.timer);
     if (answer instanceof SynclineError)

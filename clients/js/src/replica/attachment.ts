@@ -1,5 +1,6 @@
 // Gets a channel for a replica: subscribes to its object or creates it, on each connection and for each rebuild.
 import * as Y from "yjs";
+import { Emitter } from "../base/emitter.js";
 import type { SynclineError } from "../base/error.js";
 import type { Message, MessageOf } from "../protocol/codec.js";
 import type { ConnectionState } from "../protocol/connection.js";
@@ -9,8 +10,10 @@ import type { Creation } from "../document/creation.js";
 import { clocksOf } from "../document/incarnation.js";
 import { unitsOfView, viewOfDocument } from "../document/view_mark.js";
 import type { MapAnswer } from "../recovery/compaction.js";
+import { lacksGrant } from "./grant.js";
 import type { Want } from "./plan.js";
 import type { Replica } from "./replica.js";
+import type { Settings } from "./wire.js";
 
 type Phase =
   /** The storage is being read, so it is not known yet what to ask for. */
@@ -37,11 +40,19 @@ export interface AttachmentOwner {
   readonly fallback: Creation | null;
   /** Whether the program uses the object already. */
   readonly handedOut: boolean;
-  attached(): void;
   fail(error: SynclineError): void;
 }
 
-export class Attachment {
+type AttachmentEvents = {
+  /** The hub has answered a `subscribe` or a `create`, and the copy goes on. */
+  answered: null;
+  /** That answer has left the copy waiting without a channel. */
+  turnedAway: null;
+};
+
+export class Attachment extends Emitter<AttachmentEvents> {
+  /** Set if the hub has answered the last `create` of the program with 409. */
+  conflict: SynclineError | null = null;
   /** What the pending or the next request asks for. */
   want: Want = "changes";
   private phase: Phase = "opening";
@@ -51,7 +62,10 @@ export class Attachment {
   constructor(
     private readonly replica: Replica,
     private readonly owner: AttachmentOwner,
-  ) {}
+    private readonly settings: Settings,
+  ) {
+    super();
+  }
 
   /** Makes the first request of an object that cannot be used without the hub's answer. */
   open(options: RequestOptions): Promise<void> {
@@ -77,6 +91,8 @@ export class Attachment {
       await this.negotiate({});
     } catch (error) {
       this.phase = "idle";
+      if (lacksGrant(error as SynclineError) && replica.lineage.confirmed)
+        return this.loseGrant(error as SynclineError);
       const isLost = (error as SynclineError).code === 404 && replica.rights.metadata.durable;
       if (isLost && replica.lineage.confirmed && !owner.object.ended)
         replica.journal?.setLost(true);
@@ -89,6 +105,21 @@ export class Attachment {
     }
   }
 
+  /** Handles the hub's answer that no grant covers the object of a confirmed copy. */
+  loseGrant(error: SynclineError): void {
+    const { owner, replica } = this;
+    if (owner.object.ended) return;
+    const staysOpen = this.settings.outlivesGrants || owner.fallback !== null;
+    replica.grant.lose(error, staysOpen);
+    if (staysOpen) this.turnAway();
+    else owner.fail(error);
+  }
+
+  private turnAway(): void {
+    this.emit("answered", null);
+    this.emit("turnedAway", null);
+  }
+
   /** Creates or subscribes, whichever the object needs. The hub decides races. */
   private async negotiate(options: RequestOptions): Promise<void> {
     const mustCreate = this.replica.lineage.creation?.orOpen === false;
@@ -97,9 +128,14 @@ export class Attachment {
     } catch (error) {
       if (!this.proposeAfter(error as SynclineError)) throw error;
     }
+    this.conflict = null;
     await this.create(options).catch((error: SynclineError) => {
       // If the program already uses the object, it continues with the one that exists.
       if (error.code !== 409 || (mustCreate && !this.owner.handedOut)) throw error;
+      if (mustCreate) {
+        this.conflict = error;
+        this.emit("answered", null);
+      }
       return this.subscribe(options);
     });
   }
@@ -144,10 +180,13 @@ export class Attachment {
   }
 
   /** Returns whether the object is to be created, after the hub has answered a subscription with `error`. */
-  private proposeAfter({ code }: SynclineError): boolean {
+  private proposeAfter(error: SynclineError): boolean {
+    const { code } = error;
     const { object, fallback } = this.owner;
     const { replica } = this;
     if (object.ended || (code !== 404 && code !== 410)) return false;
+    if (lacksGrant(error) && replica.lineage.confirmed) return false;
+    replica.grant.regain();
     if (replica.lineage.creation) return true;
     // A deleted object is not revived from a copy, but one that the hub has lost is.
     if (!fallback || (replica.lineage.confirmed && code === 410)) return false;
@@ -164,6 +203,7 @@ export class Attachment {
       return false;
     const pause = ownerWait.note(error, rights.metadata.owner);
     if (!object.ended) channel.retryLater(pause);
+    this.turnAway();
     return true;
   }
 
@@ -194,8 +234,9 @@ export class Attachment {
   }
 
   private async ask(request: Request, options: RequestOptions): Promise<void> {
-    const { owner, replica, createSent } = this;
+    const { owner, replica } = this;
     const { object, session } = owner;
+    const createSent = this.createSent || replica.journal?.isSentElsewhere === true;
     if (object.ended) return;
     this.createSent ||= request.type === "create";
     // A callback, because the channel's first messages may arrive before a promise would settle.
@@ -206,8 +247,9 @@ export class Attachment {
         void this.attach();
       } else if (answer.type === "created") replica.created(answer, repeated || createSent);
       else if (answer.type === "subscribed") replica.subscribed(answer, owner.fallback);
-      owner.attached();
+      this.emit("answered", null);
       replica.ownerWait.end();
+      replica.grant.regain();
     };
     await session.requests.send(request, { ...options, answered });
   }

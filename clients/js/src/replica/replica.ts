@@ -44,6 +44,7 @@ import type { Rebased, Trial } from "../recovery/rebase.js";
 import type { Journal, StoredCopy } from "../storage/journal.js";
 import { Channel } from "./channel.js";
 import { findingsFor } from "./divergence.js";
+import { Grant, noGrantError } from "./grant.js";
 import { Inbox } from "./inbox.js";
 import { takeIn } from "./intake.js";
 import { Lineage } from "./lineage.js";
@@ -86,6 +87,7 @@ export class Replica {
   readonly lineage: Lineage;
   readonly selection = new Selection();
   readonly ownerWait: OwnerWait;
+  readonly grant: Grant;
 
   private readonly sender: Sender;
   private readonly outbox: Outbox;
@@ -103,9 +105,10 @@ export class Replica {
     owner: AttachmentOwner,
   ) {
     this.channel = new Channel(wire, this);
-    this.attachment = new Attachment(this, owner);
+    this.attachment = new Attachment(this, owner, wire.settings);
     this.trace = tracerFor(wire, url);
     this.ownerWait = new OwnerWait(url, (error) => host.emit("waiting", error));
+    this.grant = new Grant(this, host);
     this.sender = new Sender(this, {
       pending: () => host.emit("pending", this.pending),
       provisionalIsDue: () => this.rebuild({ wait: false }),
@@ -178,7 +181,8 @@ export class Replica {
       // The content of a document from elsewhere is queued only when the hub has said what it lacks.
       const known =
         this.position !== null || (this.doc.store.clients.size === 0 && !this.lineage.creation);
-      return known && !this.rebuilding && !this.compacted && this.outbox.first > last;
+      const isCurrent = known && !this.rebuilding && !this.compacted;
+      return (isCurrent || this.grant.error !== null) && this.outbox.first > last;
     };
   }
 
@@ -275,11 +279,11 @@ export class Replica {
     return isShutOut && this.wire.settings.rejectsDeniedEdits;
   }
 
-  /** Gives up an object that the hub will not create. `keep`: the program may have written to it. */
-  abandon(error: SynclineError, keep: boolean): void {
+  /** Gives up an object that the hub will not create. With `keptAs`, its content becomes a rejected edit. */
+  abandon(keptAs: SynclineError | null): void {
     this.host.seal();
     this.outbox.take(() => true);
-    if (keep) this.notices.addCopy(error, this.doc);
+    if (keptAs) this.notices.addCopy(keptAs, this.doc);
     this.journal?.clear();
   }
 
@@ -582,6 +586,7 @@ export class Replica {
     }
     if (reason === "view_changed" || reason === "schema_changed") return this.reopen();
     if (code === 503) return this.channel.retryLater();
+    if (reason === "no_grant") return this.attachment.loseGrant(noGrantError(this.url));
     const message = `the hub ended the subscription to ${this.url} (${reason})`;
     // An explanation may follow the reason: "kicked: be kind".
     this.host.end(new SynclineError(code, reason.replace(/:.*/s, ""), message));

@@ -17,6 +17,8 @@ export interface Settings {
   readonly rollsBack: boolean;
   /** Whether the stored edits of an object that the user may no longer open become rejected edits. */
   readonly rejectsDeniedEdits: boolean;
+  /** Whether every copy stays open when no grant covers its object any more. */
+  readonly outlivesGrants: boolean;
 }
 
 /** @shortKeys */

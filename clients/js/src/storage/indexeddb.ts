@@ -104,7 +104,7 @@ class IndexedDbStorage implements Storage {
     }
     transaction.commit(); // at once, since the page may be closing
     await completion(transaction);
-    const names = changes.map(({ url, key }) => ({ url, key }));
+    const names = changes.map(({ url, key, value }) => ({ url, key, ...(!value && { value }) }));
     this.channel()?.postMessage(names);
     this.notify(names);
   }

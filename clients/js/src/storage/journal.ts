@@ -2,6 +2,7 @@
 //
 //   object                 the metadata, incarnation, view and selected paths, once the hub has confirmed the object
 //   creation               the request that will create the object, until then
+//   draft                  the nonce of a `create` that no tab has sent. Without `creation`, a `delete` has cancelled it.
 //   lost                   the hub has answered that it does not know the object, and has not had it since
 //   rebuilt                "ID INCARNATION", with a new ID whenever a tab rebuilds the copy
 //   base/INCARNATION/ID    an update that the hub has (base.ts)
@@ -46,6 +47,7 @@ import { StorageBlocked, StorageFailure } from "./store.js";
 import type { Store } from "./store.js";
 
 const CROSSING = "crossing/";
+const DRAFT = "draft";
 const MAPS = "maps";
 const REPORTED = "reported";
 
@@ -80,6 +82,8 @@ export interface StoredCopy {
   maps: MapAnswers;
   /** The keys of the known edits that another tab has deleted. */
   gone: string[];
+  /** Whether another tab has cancelled the creation. */
+  isCancelled: boolean;
   /** If another tab has rebuilt the copy since: the ID of its last rebuild. */
   rebuilt: string | null;
 }
@@ -102,6 +106,10 @@ export const precedes = (key: string, edit: Edit, otherKey: string, other: Edit)
 
 export class Journal {
   readonly reported = new ReportedUnits((record) => this.put(REPORTED, record));
+  /** Whether another tab may have sent the `create` that was a draft here. */
+  isSentElsewhere = false;
+  /** The nonce in the record `draft`, if it is that of this copy's creation. */
+  private draft: string | null = null;
   private incarnation = "";
   private view = "";
   private only: Only = null;
@@ -132,6 +140,8 @@ export class Journal {
     const copy = await this.read((records, incarnation, view) => {
       Object.assign(this, { incarnation, view });
       this.store.unread.delete(this.url);
+      if (records.has(DRAFT) && records.has(CREATION) && !records.has(OBJECT))
+        this.draft = decodeRecord<Creation>(records.get(CREATION)!).nonce;
       // A tab has written these to a copy that was already replaced.
       for (const key of records.keys())
         if (key.startsWith(BASE) && !key.startsWith(`${BASE}${baseName(incarnation, view)}/`))
@@ -157,6 +167,7 @@ export class Journal {
   concerns(key: string): boolean {
     return (
       key === REBUILT ||
+      (key === CREATION && this.isDraft) ||
       ([EDIT, BASE].some((prefix) => key.startsWith(prefix)) && writerOf(key) !== this.writer)
     );
   }
@@ -164,13 +175,6 @@ export class Journal {
   /** Whether the record `key` is another tab's edit that the replica has not queued. */
   lacks(key: string): boolean {
     return key.startsWith(EDIT) && !this.edits.has(key) && writerOf(key) !== this.writer;
-  }
-
-  /** Whether the storage still has one of these edits, and the replica has not queued it. */
-  async hasAny(keys: Set<string>): Promise<boolean> {
-    return (await this.store.keys()).some(
-      ([url, key]) => url === this.url && keys.has(key) && !this.edits.has(key),
-    );
   }
 
   /** Notes that the document has the base of `copy`. */
@@ -186,7 +190,12 @@ export class Journal {
 
   /** Keeps other tabs from sending the same edits at the same time, unless one of them blocks the lock. */
   lock(): Promise<() => void> {
-    return this.store.lock(this.url).catch(() => () => {});
+    return this.tryLock().then((release) => release ?? (() => {}));
+  }
+
+  /** Resolves to null if another tab blocks the lock. */
+  tryLock(): Promise<(() => void) | null> {
+    return this.store.lock(this.url).catch(() => null);
   }
 
   save(): Promise<void> {
@@ -203,6 +212,23 @@ export class Journal {
 
   proposed(creation: Creation): void {
     this.put(CREATION, creation);
+  }
+
+  /** Whether the copy is to be created, and no tab had sent that request at the last read. */
+  get isDraft(): boolean {
+    return this.draft !== null;
+  }
+
+  drafted({ nonce }: Creation): void {
+    this.put(DRAFT, (this.draft = nonce));
+  }
+
+  /** Must resolve before the draft is sent. Unless the storage `wasRead` under the lock, it does not wait for it. */
+  async endDraft(wasRead: boolean): Promise<void> {
+    this.draft = null;
+    this.isSentElsewhere = !wasRead;
+    this.delete(DRAFT);
+    if (wasRead) await this.save().catch(() => {}); // the store reports that itself
   }
 
   /** Notes which part of the object the records from now on have. */
@@ -376,6 +402,10 @@ export class Journal {
       ? rebuiltAt.split("~")
       : [described, describedView];
     prepare?.(records, incarnation, view);
+    if (this.draft && this.draft !== optional<string>(DRAFT)) {
+      this.draft = null;
+      this.isSentElsewhere = true;
+    }
     const isNew = (key: string): boolean => !known.has(key) && this.lacks(key);
     const edits = [...records.keys()]
       .filter(isNew)
@@ -400,6 +430,7 @@ export class Journal {
       ),
       maps: optional<MapAnswers>(MAPS) ?? [],
       gone: [...known].filter((key) => this.edits.has(key) && !records.has(key)),
+      isCancelled: this.isDraft && !records.has(CREATION) && !metadata,
       rebuilt: rebuilt === this.rebuilt ? null : rebuilt,
     };
   }

@@ -9,6 +9,9 @@ export interface RecordChange {
   value: Uint8Array | null;
 }
 
+/** A record that was written or deleted. A `value` of null says that it was deleted, which spares a read. */
+export type RecordNotice = Pick<RecordChange, "url" | "key"> & { value?: unknown };
+
 /** The `storage` option of a Syncer. `indexedDbStorage()` and `fileStorage()` implement it. */
 export interface Storage {
   /** Optional. Why the storage cannot work in this environment. Its syncer then never connects, and fails each request with this text. */
@@ -30,7 +33,7 @@ export interface Storage {
    * Optional. Calls `listener` after each write of any user of the storage, until the returned function
    * is called. Without it, a tab sees the others' edits only when it connects.
    */
-  watch?(listener: (records: Pick<RecordChange, "url" | "key">[]) => void): () => void;
+  watch?(listener: (records: RecordNotice[]) => void): () => void;
   /**
    * Optional. Keeps, synchronously, the changes that a closing page has not finished writing, in place
    * of those of an earlier call. The storage must make them before it next answers any user's read.

@@ -1,12 +1,15 @@
 // Writes to a Storage in the background, with group commit. The changes of one turn are atomic.
 import { SynclineError } from "../base/error.js";
-import type { RecordChange, Storage } from "./storage.js";
+import type { RecordChange, RecordNotice, Storage } from "./storage.js";
 import { protect, replacesCopy } from "./unread_copy.js";
+import { UnsentIndex } from "./unsent_index.js";
 import { Cleared } from "./users.js";
 import type { Watchdog } from "./watchdog.js";
 
 /** Milliseconds until a failed write is tried again. */
 const RETRY_PAUSE = 5000;
+/** A URL without records. */
+const NOTHING = "syncline://storage/nothing";
 const PAGE_EVENTS = ["pagehide", "pageshow", "visibilitychange"];
 
 /** The storage itself has failed, as opposed to holding what this client cannot use. The client works on without it. */
@@ -37,6 +40,7 @@ const REPEATS_MAX = 2;
 export class Store {
   /** The URLs of the objects that were opened while the storage was blocked, until their records are read. */
   readonly unread = new Set<string>();
+  readonly unsent: UnsentIndex;
   /** The changes that are not being written yet, by URL and key. */
   private waiting = new Map<string, RecordChange>();
   private writing = new Map<string, RecordChange>();
@@ -57,16 +61,24 @@ export class Store {
 
   /** `failed` receives the error of each write that fails. `backgrounded` is called when the user turns to another page. */
   constructor(
-    private readonly storage: Storage,
+    private readonly storage: Storage & { readonly hasNotices: boolean },
     private readonly watchdog: Watchdog,
     readonly failed: (error: SynclineError) => void,
     private readonly backgrounded: () => void,
   ) {
+    this.unsent = new UnsentIndex({
+      keys: () => this.keys(),
+      read: (url) => this.read(url),
+      poll: storage.hasNotices
+        ? () => watchdog.optional(() => repeated(() => storage.read(NOTHING)))
+        : null,
+    });
     for (const name of PAGE_EVENTS) globalThis.addEventListener?.(name, this.pageChanged);
   }
 
   /** Sets a record, or deletes it if `value` is null. */
   put(url: string, key: string, value: Uint8Array | null): void {
+    this.unsent.note(url, key, !value);
     const earlier = this.waiting.get(`${url} ${key}`);
     if (!value && earlier && this.additions.has(earlier)) this.waiting.delete(`${url} ${key}`);
     else this.waiting.set(`${url} ${key}`, { url, key, value });
@@ -126,8 +138,11 @@ export class Store {
     return records;
   }
 
-  watch(listener: Parameters<NonNullable<Storage["watch"]>>[0]): void {
-    this.unwatch = this.storage.watch?.(listener);
+  watch(listener: (records: RecordNotice[]) => void): void {
+    this.unwatch = this.storage.watch?.((records) => {
+      for (const { url, key, value } of records) this.unsent.note(url, key, value === null);
+      listener(records);
+    });
   }
 
   /** A storage that fails has nothing to guard. Throws only StorageBlocked. */
@@ -159,6 +174,8 @@ export class Store {
   private readonly pageChanged = ({ type }: Event): void => {
     if (type === "visibilitychange")
       return void (document.hidden && !this.hidden && this.backgrounded());
+    // A page in the back/forward cache gets no notices.
+    if (this.hidden) this.unsent.invalidate();
     this.hidden = type === "pagehide";
     this.rescueSoon();
   };

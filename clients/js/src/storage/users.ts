@@ -22,7 +22,7 @@ import {
   prefixOf,
   urlIn,
 } from "./parts.js";
-import type { RecordChange, Storage } from "./storage.js";
+import type { RecordChange, RecordNotice, Storage } from "./storage.js";
 import { tokenlessEdits } from "./tokenless.js";
 import { authorOf, isSameUser, lacksToken } from "./user_list.js";
 import type { Entry, User } from "./user_list.js";
@@ -180,8 +180,13 @@ export class UserStorage implements Storage {
     return this.storage.lock((await this.part()).prefix + url);
   }
 
-  watch(listener: (records: Pick<RecordChange, "url" | "key">[]) => void): () => void {
-    const forward = (records: Pick<RecordChange, "url" | "key">[]): void => {
+  /** Whether `watch` gives any notices. */
+  get hasNotices(): boolean {
+    return this.storage.watch !== undefined;
+  }
+
+  watch(listener: (records: RecordNotice[]) => void): () => void {
+    const forward = (records: RecordNotice[]): void => {
       const { chosen } = this;
       if (!chosen) return;
       if (records.some(({ url, key }) => url === chosen.list && key === chosen.id))
@@ -190,7 +195,7 @@ export class UserStorage implements Storage {
           .catch(() => {});
       listener(
         records
-          .map(({ url, key }) => ({ url: urlIn(chosen.prefix, url), key }))
+          .map(({ url, key, value }) => ({ url: urlIn(chosen.prefix, url), key, value }))
           .filter(({ url }) => url),
       );
     };
