@@ -187,9 +187,12 @@ bool Router::route(const std::string& url, bus::Message& message) {
       ports_.bus.refuse(message, room::unsubscribed(url));
     return true;
   }
-  const Result<void> seen = is_internal(message) ? Result<void>() : room::seen(message);
-  if (!seen.ok() || view_->failure) {
-    reject(std::move(message), seen.ok() ? *view_->failure : seen.error());
+  if (const auto seen = is_internal(message) ? Result<void>() : room::seen(message); !seen.ok()) {
+    ports_.bus.refuse(message, seen.error(), room::rule_of_unseen(message));
+    return true;
+  }
+  if (view_->failure) {
+    reject(std::move(message), *view_->failure);
     return true;
   }
   const bool create = needs_claim(message);

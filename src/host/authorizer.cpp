@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "bus/address.hpp"
+#include "bus/grants.hpp"
 #include "room/gate.hpp"
 
 namespace syncline::host {
@@ -78,8 +79,12 @@ void Authorizer::hold(const Key& key, bus::Message message) {
 }
 
 bool Authorizer::apply(const Answer& answer, bus::Message& message) {
-  if (!answer.role.ok() || *answer.role == Role::kNone) {
-    bus_.refuse(message, answer.role.ok() ? room::seen(message).error() : answer.role.error());
+  if (!answer.role.ok()) {
+    bus_.refuse(message, answer.role.error());
+    return false;
+  }
+  if (*answer.role == Role::kNone) {
+    bus_.refuse(message, room::seen(message).error(), room::rule_of_unseen(message));
     return false;
   }
   const Key key{message.from, message.to};
@@ -124,10 +129,11 @@ void Authorizer::checked(const Key& key, const Answer& answer) {
                        .plain = subscription.plain,
                        .body = bus::Unsubscribe{}};
   if (!answer.role.ok() || *answer.role == Role::kNone) {
+    const char* const denial = subscription.plain ? "denied" : bus::kNoGrant;
     subscriptions_.erase(found);
     bus_.send(std::move(to_room));
     // After a failure the client subscribes again, and keeps its unsent edits.
-    const Error why = answer.role.ok() ? Error(Code::kDenied, "denied", "") : answer.role.error();
+    const Error why = answer.role.ok() ? Error(Code::kDenied, denial, "") : answer.role.error();
     return bus_.send(
         {.from = url,
          .to = session,

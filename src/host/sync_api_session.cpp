@@ -11,6 +11,7 @@
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
 #include "bus/codec.hpp"
+#include "bus/grants.hpp"
 #include "bus/maintenance.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/lib0.hpp"
@@ -200,6 +201,7 @@ void SyncApiSession::greet(bus::Body body) {
   takes_partial_ = std::ranges::find(hello->features, bus::kPartial) != hello->features.end();
   takes_warnings_ = std::ranges::find(hello->features, bus::kWarnings) != hello->features.end();
   takes_read_paths_ = std::ranges::find(hello->features, bus::kReadPaths) != hello->features.end();
+  takes_lost_grants_ = std::ranges::count(hello->features, bus::kLostGrants) > 0;
   app_version_ = bus::app_version_in(hello->features);
   connection_->let_in();
   expiry_.watch(who_.until_ms);
@@ -536,9 +538,12 @@ void SyncApiSession::deliver_news(bus::Message message) {
     log_rejection("left out a message of a sync-api client", refused->message);
   if (auto* asked = std::get_if<bus::Asked>(&message.body); asked != nullptr && !takes_deadlines_)
     asked->deadline_ms = 0;
-  const bool ends = std::holds_alternative<bus::Unsubscribed>(message.body) ||
-                    std::holds_alternative<bus::Deleted>(message.body);
-  if (ends) {
+  auto* const ended = std::get_if<bus::Unsubscribed>(&message.body);
+  if (ended != nullptr && ended->reason == bus::kNoGrant) {
+    ended->code = takes_lost_grants_ ? Code::kNotFound : Code::kDenied;
+    if (!takes_lost_grants_) ended->reason = "denied";
+  }
+  if (ended != nullptr || std::holds_alternative<bus::Deleted>(message.body)) {
     end_channel(message.from);
     // The room knows, but an Authorizer on the way would go on checking the subscription.
     leave(message.from);

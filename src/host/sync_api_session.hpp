@@ -128,6 +128,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   std::uint64_t app_version_ = 0;
   bool takes_warnings_ = false;
   bool takes_read_paths_ = false;
+  bool takes_lost_grants_ = false;
   bool has_lists_ = false;
   bool closed_ = false;
   /// When it was told last that its message is coming.

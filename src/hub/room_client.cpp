@@ -4,6 +4,7 @@
 
 #include "bus/app_version.hpp"
 #include "bus/files.hpp"
+#include "bus/grants.hpp"
 
 namespace syncline::hub {
 
@@ -51,9 +52,11 @@ void RoomClient::receive(bus::Body body) {
     subscribed_ = false;
     return finish(Error(refused->code, refused->reason, refused->message));
   }
-  if (const auto* ended = std::get_if<bus::Unsubscribed>(&body))
+  if (auto* ended = std::get_if<bus::Unsubscribed>(&body)) {
+    if (ended->reason == bus::kNoGrant) ended->reason = "denied";
     return finish(Error(ended->code, ended->reason,
                         "the request to " + url_ + " was interrupted: " + ended->reason));
+  }
   if (std::holds_alternative<bus::Deleted>(body))
     return finish(Error(Code::kGone, url_ + " was deleted"));
   if (bus::request_of(body) != 0 && !std::holds_alternative<bus::Provisional>(body))

@@ -5,6 +5,7 @@
 
 #include "access/may_write.hpp"
 #include "bus/files.hpp"
+#include "bus/grants.hpp"
 #include "bus/maintenance.hpp"
 #include "room/members/people.hpp"
 
@@ -29,6 +30,10 @@ Result<void> seen(const bus::Message& message) {
                      std::string(access::name(role)) + " there");
   if (role == access::Role::kNone) return missing(message.to);
   return {};
+}
+
+std::string rule_of_unseen(const bus::Message& message) {
+  return std::string(std::holds_alternative<bus::Create>(message.body) ? "" : bus::kGrantRule);
 }
 
 Error missing(const std::string& url) { return {Code::kNotFound, "there is no object at " + url}; }
@@ -258,9 +263,9 @@ Result<void> RoomGate::judge(const bus::Message& message, const Question& asked)
 }
 
 std::string RoomGate::rule(const bus::Message& message) const {
+  if (!seen(message).ok()) return rule_of_unseen(message);
   const Question asked = question(message);
-  // Of what is not seen, no rule is told.
-  if (!asked.known || asked.free || !seen(message).ok()) return {};
+  if (!asked.known || asked.free) return {};
   return decide(message, asked).rule;
 }
 

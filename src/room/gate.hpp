@@ -15,6 +15,8 @@ namespace syncline::room {
 /// sender's token covers it, the answer is missing(), whether it is there or not. Creating takes a
 /// grant of `writer` or more: kDenied.
 Result<void> seen(const bus::Message& message);
+/// The `rule` of the answer to a message that seen() rejects.
+std::string rule_of_unseen(const bus::Message& message);
 /// What is answered where there is no object.
 Error missing(const std::string& url);
 /// The error for a session that must be subscribed for its request.

@@ -229,7 +229,7 @@ void RoomTable::resolve(bus::Message message) {
         message,
         Error(Code::kMalformed, "the URL " + url + " is not in canonical form; use " + *canonical));
   if (const Result<void> sees = room::seen(message); !sees.ok())
-    return refuse(message, sees.error());
+    return refuse(message, sees.error(), room::rule_of_unseen(message));
   if (bus::is_for_operators(message.body)) return maintenance_.receive(message);
   const bool first = !loading_.contains(url);
   Waiting& waiting = loading_[url].waiting;

@@ -186,9 +186,9 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
   // At table_address().
   void receive(const bus::Message& message);
 
-  void refuse(const bus::Message& message, const Error& error) {
+  void refuse(const bus::Message& message, const Error& error, std::string rule = {}) {
     ports_.counters.rejected(error.reason());
-    ports_.bus.refuse(message, error);
+    ports_.bus.refuse(message, error, std::move(rule));
   }
 
   const room::Ports ports_;
