@@ -14,6 +14,8 @@ namespace {
 
 constexpr const char* kCorruptReason = "corrupt";
 
+std::string code_text(int code) { return " (SQLite error " + std::to_string(code) + ")"; }
+
 /// Makes a checkpoint while a second connection reads. SQLite before 3.51.3 loses commits if
 /// another process resets the log as a checkpoint starts. A reader prevents either that reset or
 /// the checkpoint's copying. See docs/internals/decisions/0156-checkpoints-beside-litestream.md.
@@ -34,6 +36,11 @@ int checkpoint_beside_reader(const Database& database, sqlite3* handle, int mode
 
 bool is_corruption(const Error& error) { return error.reason() == kCorruptReason; }
 
+bool lacks_log_index(const Error& error) {
+  return error.message().ends_with(code_text(SQLITE_IOERR_SHMSIZE)) ||
+         error.message().ends_with(code_text(SQLITE_IOERR_SHMOPEN));
+}
+
 Error port_error(const Error& error) {
   return is_corruption(error) ? storage::storage_error(error.message()) : error;
 }
@@ -44,8 +51,7 @@ Error Connection::error() {
   const int code = sqlite3_extended_errcode(handle);
   const int primary = code & 0xff;
   if (code == SQLITE_IOERR_FSYNC || code == SQLITE_IOERR_DIR_FSYNC) sync_failed = true;
-  std::string message = "storage: " + path + ": " + sqlite3_errmsg(handle) + " (SQLite error " +
-                        std::to_string(code) + ")";
+  std::string message = "storage: " + path + ": " + sqlite3_errmsg(handle) + code_text(code);
   // Our statements violate a constraint, or read an oversized value, only in a damaged file. Newer
   // versions of SQLite report a file that ends inside a page as a short read.
   if (code == SQLITE_IOERR_SHORT_READ || primary == SQLITE_CORRUPT || primary == SQLITE_NOTADB ||

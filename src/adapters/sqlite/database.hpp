@@ -20,6 +20,8 @@ namespace syncline::adapters {
 
 /// Whether SQLite met a damaged page or an inconsistent index.
 bool is_corruption(const Error& error);
+/// Whether SQLite could not create its `-shm` file, as on a full disk.
+bool lacks_log_index(const Error& error);
 /// `error` as the storage port reports it: corruption becomes {kInternal, "storage"}.
 Error port_error(const Error& error);
 

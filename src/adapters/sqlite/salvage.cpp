@@ -13,6 +13,7 @@
 #include "adapters/sqlite/tuning.hpp"
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
+#include "storage/copy_index_key.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -148,7 +149,7 @@ class Salvage {
         SYNCLINE_TRY_ASSIGN(object, read({id, url}));
         if (!best || object.damage.problem.empty()) best = std::move(object);
       }
-      if (!best) continue;
+      if (!best || best->damage.url == storage::kCopyIndexKey) continue;
       SYNCLINE_TRY(visit(*best));
       const bool damaged = !best->damage.problem.empty();
       if (damaged || !storage::is_attachment_key(best->damage.url)) ++findings_.objects;

@@ -23,6 +23,10 @@ using storage::Ticket;
 
 namespace {
 
+/// Keeps the index of the write-ahead log in memory, where it needs no disk space, and therefore
+/// locks other processes out (https://www.sqlite.org/vfs.html). Windows has no such VFS.
+constexpr const char* kExclusiveVfs = "unix-excl";
+
 /// A full XFS has no space even for an empty lock file.
 Result<FileLock> lock_using_reserve(const std::string& database) {
   Result<FileLock> lock = FileLock::acquire(database + ".lock");
@@ -77,17 +81,23 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
   };
   if (lacks_space()) remove_reserve_file(file);
   SYNCLINE_TRY(finish_drain(file));
-  const SchemaOptions schema{.vfs = options.vfs,
-                             .pages_max = options.pages_max,
-                             .value_bytes_max = options.value_bytes_max};
+  SchemaOptions schema{.vfs = options.vfs,
+                       .pages_max = options.pages_max,
+                       .value_bytes_max = options.value_bytes_max};
   const auto start_writer = [&]() -> Result<std::unique_ptr<Writer>> {
     SYNCLINE_TRY_ASSIGN(database, open_for_writing(file, schema));
     return Writer::start(std::move(database), threads->fresh, threads->progress,
                          {.repairs = options.repairs,
                           .paces_commits = options.paces_commits,
-                          .keeps_reserve = options.keeps_reserve});
+                          .keeps_reserve = options.keeps_reserve,
+                          .starts_quickly = options.starts_quickly});
   };
   Result<std::unique_ptr<Writer>> writer = start_writer();
+  if (!writer.ok() && lacks_log_index(writer.error()) && schema.vfs.empty()) {
+    schema.vfs = kExclusiveVfs;
+    if (auto exclusive = start_writer(); exclusive.ok()) writer = std::move(exclusive);
+    if (!writer.ok()) schema.vfs.clear();
+  }
   if (!writer.ok() && is_corruption(writer.error())) {
     SYNCLINE_TRY_ASSIGN(database, open_for_repair(file, schema));
     if (!options.repairs) return port_error(writer.error());

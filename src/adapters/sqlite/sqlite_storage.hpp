@@ -33,6 +33,9 @@ class SqliteStorage : public storage::Storage, private storage::HeadSource {
     bool keeps_reserve = false;
     /// Whether a failed append takes only the writes to its own keys with it, as in a cluster.
     bool fails_by_key = false;
+    /// Whether to index the newest rows when opening and closing, so that no later start reads
+    /// them.
+    bool starts_quickly = false;
     int value_bytes_max = 0;  ///< lowers SQLite's limit for one row, for tests
     /// Gets the size of a snapshot before a load reads it, on any thread. An error fails the load.
     std::function<Result<void>(std::uint64_t bytes)> check_snapshot = {};

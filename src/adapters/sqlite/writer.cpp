@@ -62,7 +62,8 @@ Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, P
   writer->repairs_left_ = options.repairs ? kRepairsMax : 0;
   if (options.paces_commits) writer->pacer_.emplace();
   writer->handle_upkeep(writer->upkeep_.on_open());
-  writer->thread_ = std::thread([self = writer.get()] { self->run(); });
+  writer->thread_ =
+      std::thread([self = writer.get(), options] { self->run(options.starts_quickly); });
   return writer;
 }
 
@@ -149,7 +150,14 @@ Result<void> Writer::find_fresh_rows() {
   return {};
 }
 
-void Writer::run() {
+void Writer::index_fresh_rows() {
+  if (distrusted_ || fresh_.rows <= kFreshRowsAtRest) return;
+  if (const Result<void> indexed = drop_superseded(storage::Scrub::kContent); !indexed.ok())
+    roll_back(indexed.error());
+}
+
+void Writer::run(bool starts_quickly) {
+  if (starts_quickly) index_fresh_rows();
   for (;;) {
     const bool stopping = calls_.stopped();
     std::optional<Upkeep::Time> due = upkeep_.due();
@@ -170,6 +178,7 @@ void Writer::run() {
     if (next_commit) std::this_thread::sleep_until(*next_commit);
   }
   if (!distrusted_ && scrubs_.due()) scrub();
+  if (starts_quickly) index_fresh_rows();
   if (!distrusted_) handle_upkeep(upkeep_.on_close());
 }
 

@@ -33,6 +33,7 @@ class Writer {
     bool repairs;
     bool paces_commits;
     bool keeps_reserve;
+    bool starts_quickly;
   };
 
   static Result<std::unique_ptr<Writer>> start(Database database, Fresh& fresh, Progress& progress,
@@ -68,7 +69,9 @@ class Writer {
 
   Result<void> prepare();
   Result<void> find_fresh_rows();
-  void run();
+  void run(bool starts_quickly);
+  /// Indexes the fresh rows, unless they are few. A failure changes nothing.
+  void index_fresh_rows();
   /// Returns the time that the commit after that of `calls` has to wait for, if any.
   std::optional<CommitPacer::Time> pace(const std::vector<WriteCall>& calls);
   void carry_out(std::vector<WriteCall>& calls);
