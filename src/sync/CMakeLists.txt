@@ -5,6 +5,7 @@ syncline_layer(sync SOURCES
   queue/journal.cpp
   queue/kept.cpp
   closed_copies.cpp
+  copy_index.cpp
   flushes.cpp
   link.cpp
   losses.cpp

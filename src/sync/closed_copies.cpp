@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "object/client_id.hpp"
-#include "storage/contents.hpp"
 
 namespace syncline::sync {
 
@@ -27,8 +26,7 @@ void ClosedCopies::load(const std::string& url, Callback done) {
   std::vector<Callback>& waiting = loading_[url];
   waiting.push_back(std::move(done));
   if (waiting.size() == 1)
-    store_.journal(url)->recall(
-        scope_.bind([this, url](const Result<Kept>& kept) { loaded(url, kept); }));
+    store_.load(url, scope_.bind([this, url](const Result<Kept>& kept) { loaded(url, kept); }));
 }
 
 void ClosedCopies::loaded(const std::string& url, const Result<Kept>& kept) {
@@ -39,8 +37,7 @@ void ClosedCopies::loaded(const std::string& url, const Result<Kept>& kept) {
     if (context_.up()) replica.on_up();
     unload_later();
   }
-  for (const Callback& done : waiting)
-    done(kept.ok() ? Result<void>() : storage::storage_error(url + ": " + kept.error().message()));
+  for (const Callback& done : waiting) done(kept.ok() ? Result<void>() : kept.error());
 }
 
 void ClosedCopies::close(Replica& replica, const Error& why) {
@@ -77,6 +74,7 @@ void ClosedCopies::fail_all(const Error& why) {
 }
 
 bool ClosedCopies::is_idle(const Replica& replica) const {
+  if (replica.lacks_grant()) return !replica.has_unsent();
   const Result<bool> in_step = replica.in_step(replica.edits().made());
   if (!in_step.ok() || replica.is_missing()) return false;
   return context_.up() ? *in_step : replica.confirmed() && !replica.has_unsent();

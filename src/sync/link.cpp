@@ -11,6 +11,7 @@
 #include "base/log.hpp"
 #include "bus/app_version.hpp"
 #include "bus/codec.hpp"
+#include "bus/grants.hpp"
 #include "bus/tuning.hpp"
 #include "sync/token_subject.hpp"
 #include "sync/tuning.hpp"
@@ -63,6 +64,7 @@ void Link::stop() {
   state_ = State::kStopped;
   attempt_.reset();
   timer_.reset();
+  probe_timer_.reset();
   token_timer_.reset();
   token_request_.cancel();
   renewal_timer_.reset();
@@ -84,6 +86,7 @@ void Link::connect_now() {
 }
 
 void Link::reconnect(Reconnects::Done done) {
+  if (up()) probe();
   if (up() && !options_.new_token) return done({});
   reconnects_.add(std::move(done));
   if (!options_.new_token) reconnects_.note_token_request();
@@ -154,22 +157,24 @@ void Link::greet_first(const Result<std::string>& token) {
 
 void Link::greet(const std::string& token) {
   if (!up()) grants_ = access::grants_of(token);
-  connection_->send(share(
-      bus::encode(bus::Hello{.request = kHello,
-                             .version = bus::kProtocolVersion,
-                             .token = token,
-                             .identity = options_.identity,
-                             .session = session_,
-                             .features = {std::string(bus::kPieces), std::string(bus::kDeadlines),
-                                          std::string(bus::kPartial), std::string(bus::kWarnings),
-                                          std::string(bus::kReadPaths),
-                                          bus::app_version_feature(options_.app_version)}})));
+  bus::Hello hello{
+      .request = kHello,
+      .version = bus::kProtocolVersion,
+      .token = token,
+      .identity = options_.identity,
+      .session = session_,
+      .features = {std::string(bus::kPieces), std::string(bus::kDeadlines),
+                   std::string(bus::kPartial), std::string(bus::kWarnings),
+                   std::string(bus::kReadPaths), bus::app_version_feature(options_.app_version)}};
+  if (options_.takes_lost_grants) hello.features.emplace_back(bus::kLostGrants);
+  connection_->send(share(bus::encode(std::move(hello))));
 }
 
 void Link::on_message(ByteView message) {
   if (state_ == State::kAwaitingToken) return;
   heard_ = clock_.now();
   pings_ = 0;
+  probe_timer_.reset();
   if (up()) count(message.size());
   Result<bus::Body> body = bus::decode(message);
   if (const auto* piece = body.ok() ? std::get_if<bus::Piece>(&*body) : nullptr) {
@@ -310,6 +315,22 @@ void Link::watch() {
   });
 }
 
+void Link::probe() {
+  if (probe_timer_) return;
+  ping();
+  await_sign_of_life(left_by_, tuning::kProbeSeconds);
+}
+
+/// Counts timers instead of time, because a thread that was held up has not read the answer yet.
+void Link::await_sign_of_life(Duration left_by, int seconds_left) {
+  const Duration wait = std::max(left_by - clock_.now(), Duration{0}) + std::chrono::seconds(1);
+  probe_timer_ = executor_.after(wait, [this, left_by, seconds_left] {
+    if (seconds_left > 1 || events_.has_unrepeatable_request())
+      return await_sign_of_life(left_by, std::max(seconds_left - 1, 1));
+    down({Code::kUnavailable, "the host fell silent"});
+  });
+}
+
 void Link::on_drained() {
   if (up()) events_.on_sent();
 }
@@ -335,6 +356,7 @@ void Link::down(const Error& why, bool final) {
   asked_.reset();
   carried_ = 0;
   timer_.reset();
+  probe_timer_.reset();
   token_timer_.reset();
   token_request_.cancel();
   renewal_timer_.reset();

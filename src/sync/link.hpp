@@ -33,6 +33,8 @@ struct LinkOptions {
   /// there is. Called on the executor.
   TokenSource new_token = {};
   std::uint64_t app_version = 0;
+  /// Whether to ask for bus::kLostGrants.
+  bool takes_lost_grants = false;
 };
 
 /// Hears of a link. A handler may send, but not destroy the link.
@@ -44,6 +46,8 @@ class LinkEvents {
   virtual void on_body(bus::Body body) = 0;
   /// What was queued has left.
   virtual void on_sent() = 0;
+  /// Whether a request waits that the next connection cannot repeat.
+  virtual bool has_unrepeatable_request() const { return false; }
   /// The line is down, or the attempt failed; the next one is on its way, unless `final`: the host
   /// itself said that it does not want this identity, and asking again would not change that. Not
   /// once it was up.
@@ -68,7 +72,8 @@ class Link final : public transport::ConnectionEvents {
   void connect_now();
   /// Connects now, or shows the host a new token. `done` runs once the link is up with a token that
   /// was requested after this call, or with the error of that attempt. A rejected token leaves a
-  /// live connection as it is. REQUIRES: it is started, and has not ended for good.
+  /// live connection as it is, but one that stays silent for tuning::kProbeSeconds is replaced.
+  /// REQUIRES: it is started, and has not ended for good.
   void reconnect(Reconnects::Done done);
 
   bool up() const { return state_ == State::kUp; }
@@ -97,6 +102,7 @@ class Link final : public transport::ConnectionEvents {
   enum class State { kStopped, kWaiting, kConnecting, kAwaitingToken, kGreeting, kUp };
 
   void on_message(ByteView message) override;
+  void on_part() override { probe_timer_.reset(); }
   void on_drained() override;
   void on_closed(const transport::Close& close) override;
 
@@ -112,6 +118,8 @@ class Link final : public transport::ConnectionEvents {
   void ping();
   void count(std::size_t bytes);
   void watch();
+  void probe();
+  void await_sign_of_life(Duration left_by, int seconds_left);
   void down(const Error& why, bool final = false);
   Duration next_delay();
 
@@ -152,6 +160,8 @@ class Link final : public transport::ConnectionEvents {
   Handle attempt_;
   Handle timer_;
   Handle token_timer_;
+  /// Runs from a probe() until any bytes arrive.
+  Handle probe_timer_;
   CallbackScope token_request_;
   /// Whether a live connection waits for a new token, or for the host's answer to it.
   bool is_renewing_ = false;

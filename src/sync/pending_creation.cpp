@@ -20,6 +20,7 @@ bool PendingCreation::began_like(const crdt::Doc& remote) const {
 
 bus::Create PendingCreation::send(const std::string& url, const Value* schema) {
   state_ = State::kSent;
+  creation_.is_unsent = false;
   return {.url = url,
           .nonce = creation_.nonce,
           .schema = schema != nullptr ? *schema : Value(),

@@ -23,6 +23,9 @@ class PendingCreation {
   bool is_open() const { return state_ == State::kUnsent || state_ == State::kSent; }
   /// Whether the hub may have the request already.
   bool was_sent() const { return state_ == State::kSent; }
+  /// Whether no run has sent it. A crash just after sending can leave this wrong, so only the
+  /// decision to cancel it may depend on it.
+  bool is_cancellable() const { return is_open() && creation_.is_unsent; }
   /// Whether the content is becoming an edit of an existing object, whose room has not answered.
   bool is_joining() const { return state_ == State::kJoining; }
   /// What the data file keeps. It stays while joining, so that the next run decides again.

@@ -8,6 +8,7 @@
 #include "access/view_mark.hpp"
 #include "base/check.hpp"
 #include "base/log.hpp"
+#include "bus/grants.hpp"
 #include "bus/incarnation.hpp"
 #include "crdt/harmful_removals.hpp"
 #include "sync/absent_parts.hpp"
@@ -121,6 +122,7 @@ void Replica::follow(bus::Channel channel, std::string incarnation, std::uint64_
   position_ = bus::Position{.incarnation = std::move(incarnation), .seq = seq};
   phase_ = Phase::kLive;
   unwelcome_.reset();
+  lacks_grant_ = false;
   context_->on_open(*this, channel);
 }
 
@@ -141,12 +143,12 @@ void Replica::created(const bus::Created& created, bool lacks) {
   room_lacks_ = lacks;
   follow(created.channel, created.position.incarnation, created.position.seq);
   edits_.confirm(std::move(first), position_->seq);
-  settle();
   if (lacks || !selection_.wanted.is_null()) {
     subscribe(Want::kDiff);
   } else {
     pump();
   }
+  settle();
 }
 
 bool Replica::select(Value only) {
@@ -202,6 +204,7 @@ void Replica::refresh() {
 
 void Replica::on_up() {
   unwelcome_.reset();
+  lacks_grant_ = false;
   resume();  // Whoever did not decide is asked again.
 }
 
@@ -282,6 +285,11 @@ void Replica::answered(Want asked, Result<Answer> answer) {
     recovery_.require_download();
     return subscribe(Want::kRebuild);
   }
+  if (!answer.ok() && answer.error().reason() == bus::kNoGrant) {
+    const bool waits = edits_.is_durable() || context_->options().outlives_grants;
+    if (waits && !creation_.is_joining()) return lose_grant();
+    answer = Error(Code::kNotFound, answer.error().message());
+  }
   if (!answer.ok()) {
     if (answer.error().reason() == bus::kUpgradeRequired) return end(answer.error());
     const bool gone = answer.error().code() == Code::kNotFound;
@@ -307,6 +315,21 @@ void Replica::answered(Want asked, Result<Answer> answer) {
     recovery_.require_download();
     subscribe_later(Want::kRebuild);
   }
+}
+
+void Replica::lose_grant() {
+  phase_ = Phase::kDown;
+  retry_.reset();
+  ++attempt_;
+  leave_channel();
+  unwelcome_ = Error(Code::kNotFound, url_ + ": no grant of " + context_->identity() +
+                                          " covers this object any more. Its edits are kept "
+                                          "here, and are sent when the grant returns");
+  lacks_grant_ = true;
+  missing_ = false;
+  rights_.restore(true);
+  edits_.store({});
+  settle();
 }
 
 Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
@@ -543,6 +566,7 @@ void Replica::on_changed(const bus::Changed& changed) {
 
 void Replica::on_unsubscribed(const bus::Unsubscribed& unsubscribed) {
   if (phase_ == Phase::kEnded) return;
+  if (unsubscribed.reason == bus::kNoGrant) return lose_grant();
   // What somebody said may follow the word: "kicked: be kind".
   const Error why(unsubscribed.code, unsubscribed.reason.substr(0, unsubscribed.reason.find(':')),
                   url_ + ": the room ended the subscription (" + unsubscribed.reason + ")");

@@ -44,6 +44,8 @@ struct ReplicaOptions {
   bool has_strict_defaults = false;
   bool has_strict_resume = false;
   bool exceptions_roll_back = false;
+  /// Whether a copy without a journal stays open when its grant is lost.
+  bool outlives_grants = false;
   bool merges_when_slow = false;
   /// False if journals are only in memory.
   bool has_data_file = false;
@@ -133,6 +135,7 @@ class Replica final : public object::LiveObjectEvents,
 
   const PendingEdits& edits() const { return edits_; }
   const ConflictResolver& resolver() const { return resolver_; }
+  const PendingCreation& creation() const { return creation_; }
   /// Whether the first `made` local changes are settled, and the room has what it was found to
   /// lack.
   bool settled(std::uint64_t made) const { return edits_.has_settled(made) && !room_lacks_; }
@@ -143,6 +146,12 @@ class Replica final : public object::LiveObjectEvents,
 
   /// Whether the hub did not know the object when it last answered, in this run or an earlier one.
   bool is_missing() const { return missing_; }
+  /// Whether the hub's last answer was that no grant covers the object.
+  bool lacks_grant() const { return lacks_grant_; }
+  /// Asks again in that case. Otherwise only a new connection does.
+  void ask_for_grant() {
+    if (lacks_grant_) on_up();
+  }
 
   /// Whether it is the same here and in the room, with the first `made` local changes settled.
   /// Errors: why it will not be for now: it is followed no more, waits for a decision, or the host
@@ -267,6 +276,7 @@ class Replica final : public object::LiveObjectEvents,
   /// `accepted`: the clocks up to which the room is known to have the queued updates.
   Result<bool> apply(const std::vector<bus::Part>& parts, const crdt::StateVector& accepted = {},
                      bool is_log = true);
+  void lose_grant();
   void watch_acks();
   void all_acknowledged();
   void settle();
@@ -322,6 +332,7 @@ class Replica final : public object::LiveObjectEvents,
   /// The host did not know the object any more, and nobody had deleted it: the only copy may be the
   /// one that is here.
   bool missing_ = false;
+  bool lacks_grant_ = false;
   /// The room did not know the position: an old backup may have been put back under it, which lacks
   /// deletions that its clocks do not tell. Until everything is acknowledged.
   bool room_went_back_ = false;

@@ -170,7 +170,9 @@ void Replica::send_create() {
   retry_.reset();
   ++attempt_;
   const bool lacks = creation_.was_sent();
-  context_->request(creation_.send(url_, schema_.get()), Repeat::kNo,
+  bus::Create request = creation_.send(url_, schema_.get());
+  edits_.store({});
+  context_->request(std::move(request), Repeat::kNo,
                     [weak = weak_from_this(), attempt = attempt_, lacks](Result<Answer> answer) {
                       const auto self = weak.lock();
                       if (!self || self->attempt_ != attempt) return;

@@ -1,10 +1,13 @@
 #include "sync/replica_store.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "base/check.hpp"
 #include "base/log.hpp"
 #include "encoding/lib0.hpp"
 #include "storage/contents.hpp"
+#include "storage/copy_index_key.hpp"
 #include "sync/damaged_copy.hpp"
 #include "sync/tuning.hpp"
 
@@ -77,6 +80,12 @@ void read_owner(storage::Storage& storage,
   });
 }
 
+ReplicaStore::~ReplicaStore() {
+  if (!index_->is_stored()) return;
+  for (const auto& [url, journal] : journals_) index(*journal);
+  index_->write();
+}
+
 void ReplicaStore::open(std::string identity, Visit visit, std::function<void(Result<void>)> done) {
   auto opening = std::make_shared<Opening>();
   opening->visit = std::move(visit);
@@ -84,14 +93,33 @@ void ReplicaStore::open(std::string identity, Visit visit, std::function<void(Re
   read_owner(ports_.storage, scope_.bind([this, identity,
                                           opening](Result<std::optional<StoreOwner>> found) {
     if (!found.ok()) return opening->done(found.error());
-    if (!*found) return write_owner({.identity = identity}, opening->done);
+    if (!*found)
+      return write_owner({.identity = identity}, [this, opening](const Result<void>& written) {
+        written.ok() ? finish(*opening) : opening->done(written);
+      });
     owner_ = **found;
     if (owner_.identity != identity)
       return opening->done(Error(Code::kConflict, "other_identity",
                                  "the data file belongs to " + owner_.identity + ", not to " +
                                      identity + ": use that identity, or choose another file"));
-    list_next(opening);
+    read_index(opening);
   }));
+}
+
+void ReplicaStore::read_index(const std::shared_ptr<Opening>& opening) {
+  index_->read([this, opening](const Result<void>& read) {
+    if (!read.ok()) return opening->done(read);
+    opening->is_indexed = is_on_demand_ && index_->is_stored();
+    if (!opening->is_indexed) return list_next(opening);
+    load_next(opening, index_->urls(CopyIndex::State::kActive));
+  });
+}
+
+void ReplicaStore::finish(const Opening& opening) {
+  // The URL of a damaged object may be unknown, and each start must report it.
+  if (is_on_demand_ && !index_->is_stored() && damaged_.empty()) index_->create();
+  index_->write();
+  opening.done({});
 }
 
 void ReplicaStore::note_subject(const std::string& subject) {
@@ -121,10 +149,11 @@ void ReplicaStore::list_next(std::shared_ptr<Opening> opening) {
       "", opening->after, tuning::kStoredListed,
       scope_.bind([this, opening](const Result<std::vector<storage::ListEntry>>& entries) {
         if (!entries.ok()) return opening->done(entries.error());
-        if (entries->empty()) return opening->done({});
+        if (entries->empty()) return finish(*opening);
         std::vector<std::string> urls;
         for (auto entry = entries->rbegin(); entry != entries->rend(); ++entry)
-          if (entry->object != kOwnerRecord) urls.push_back(entry->object);
+          if (entry->object != kOwnerRecord && entry->object != storage::kCopyIndexKey)
+            urls.push_back(entry->object);
         opening->after = entries->back().object;
         load_next(opening, std::move(urls));
       }));
@@ -132,42 +161,83 @@ void ReplicaStore::list_next(std::shared_ptr<Opening> opening) {
 
 /// Loads the last of `urls`, then the rest.
 void ReplicaStore::load_next(std::shared_ptr<Opening> opening, std::vector<std::string> urls) {
-  if (urls.empty()) return list_next(opening);
-  std::string url = std::move(urls.back());
+  if (urls.empty()) return opening->is_indexed ? finish(*opening) : list_next(opening);
+  const std::string url = std::move(urls.back());
   urls.pop_back();
-  ports_.storage.load(
-      url, scope_.bind([this, opening, url, urls](Result<std::optional<storage::Stored>> stored) {
-        if (stored.ok() && !stored->has_value())
-          stored = storage::storage_error(
-              "the data file lists this object but cannot find it; run `syncline check FILE`");
-        Result<Kept> kept =
-            stored.ok() ? read_kept(**stored, skips_settled_) : load_error(stored.error());
-        if (!kept.ok()) {
-          std::string message = url + ": " + kept.error().message();
-          if (is_damaged_copy(stored)) message += "; " + remedy_for_damage(url);
-          const Error error(kept.error().code(), std::string(kept.error().reason()), message);
-          // A newer version wrote it: that one has to read all of it.
-          if (error.code() == Code::kUnavailable) return opening->done(error);
-          log::error("sync", error.message());
-          damaged_.emplace(stored_name_of(ports_.hooks, url), error);
-          return load_next(opening, urls);
-        }
-        share_schema(kept->facts, opening->schema);
-        journals_[url] = std::make_shared<Journal>(ports_, url, *kept, **stored);
-        opening->visit(url, *kept);
-        load_next(opening, urls);
-      }));
+  auto loaded = [this, opening, url,
+                 urls = std::move(urls)](Result<std::optional<storage::Stored>> stored) mutable {
+    const Result<Kept> kept = adopt(url, std::move(stored), is_on_demand_);
+    // A newer version wrote it: that one has to read all of it.
+    if (!kept.ok() && kept.error().code() == Code::kUnavailable) return opening->done(kept.error());
+    if (kept.ok()) opening->visit(url, *kept);
+    load_next(opening, std::move(urls));
+  };
+  ports_.storage.load(url, scope_.bind(std::move(loaded)));
+}
+
+Result<Kept> ReplicaStore::adopt(const std::string& url,
+                                 Result<std::optional<storage::Stored>> stored,
+                                 bool skips_settled) {
+  if (stored.ok() && !stored->has_value())
+    stored = storage::storage_error(
+        "the data file lists this object but cannot find it; run `syncline check FILE`");
+  Result<Kept> kept = stored.ok() ? read_kept(**stored, skips_settled) : load_error(stored.error());
+  if (!kept.ok()) {
+    std::string message = url + ": " + kept.error().message();
+    if (is_damaged_copy(stored)) message += "; " + remedy_for_damage(url);
+    const Error error(kept.error().code(), std::string(kept.error().reason()), message);
+    if (error.code() != Code::kUnavailable) log::error("sync", error.message());
+    damaged_.emplace(stored_name_of(ports_.hooks, url), error);
+    if (index_->is_resting(url)) index_->set(url, CopyIndex::State::kActive);
+    return error;
+  }
+  share_schema(kept->facts, schema_);
+  index(*add(std::make_unique<Journal>(ports_, url, *kept, **stored)));
+  return kept;
+}
+
+const std::shared_ptr<Journal>& ReplicaStore::add(std::unique_ptr<Journal> journal) {
+  std::shared_ptr<Journal>& added = journals_[journal->url()];
+  // A pending task can hold a journal for longer than the store lives, and that writes to the
+  // index.
+  added.reset(journal.release(), [index = index_](const Journal* ended) { delete ended; });
+  return added;
+}
+
+void ReplicaStore::index(const Journal& journal) {
+  // A discarded object of an encrypted file may have only its stored name.
+  if (journal.url().find("://") == std::string::npos) return;
+  using enum CopyIndex::State;
+  index_->set(journal.url(), !journal.is_at_rest() ? kActive
+                             : journal.has_copy()  ? kResting
+                                                   : kAbsent);
+}
+
+void ReplicaStore::load(const std::string& url, std::function<void(Result<Kept>)> done) {
+  if (const auto found = journals_.find(url); found != journals_.end())
+    return found->second->recall([url, done = std::move(done)](Result<Kept> kept) {
+      done(kept.ok() ? std::move(kept)
+                     : storage::storage_error(url + ": " + kept.error().message()));
+    });
+  auto loaded = [this, url, done = std::move(done)](Result<std::optional<storage::Stored>> stored) {
+    // The next attempt may be able to read the disk.
+    if (!stored.ok() && !is_damaged_copy(stored)) return done(stored.error());
+    done(adopt(url, std::move(stored), false));
+  };
+  ports_.storage.load(url, scope_.bind(std::move(loaded)));
 }
 
 bool ReplicaStore::has_copy(const std::string& url) const {
   const auto found = journals_.find(url);
-  return found != journals_.end() && found->second->has_copy();
+  return found != journals_.end() ? found->second->has_copy() : index_->is_resting(url);
 }
 
 std::vector<std::string> ReplicaStore::copies() const {
-  std::vector<std::string> urls;
+  std::vector<std::string> urls = index_->urls(CopyIndex::State::kResting);
+  std::erase_if(urls, [this](const std::string& url) { return journals_.contains(url); });
   for (const auto& [url, journal] : journals_)
     if (journal->has_copy()) urls.push_back(url);
+  std::ranges::sort(urls);
   return urls;
 }
 
@@ -177,11 +247,10 @@ const Error* ReplicaStore::damaged(const std::string& url) const {
 }
 
 std::shared_ptr<Journal> ReplicaStore::journal(const std::string& url) {
-  std::shared_ptr<Journal>& journal = journals_[url];
-  if (journal) return journal;
+  if (const auto found = journals_.find(url); found != journals_.end()) return found->second;
+  SYNCLINE_CHECK(!index_->is_resting(url), "a journal is begun over a copy that was not read");
   damaged_.erase(stored_name_of(ports_.hooks, url));  // It follows discard_damaged_copy().
-  journal = std::make_shared<Journal>(ports_, url);
-  return journal;
+  return add(std::make_unique<Journal>(ports_, url));
 }
 
 void ReplicaStore::saved(std::function<void(Result<void>)> done) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/callback_scope.hpp"
+#include "sync/copy_index.hpp"
 #include "sync/queue/journal.hpp"
 
 namespace syncline::sync {
@@ -37,9 +38,14 @@ void read_owner(storage::Storage& storage,
 /// Identity. Thread: the executor.
 class ReplicaStore {
  public:
-  /// With `skips_settled`, open() reads as read_kept() does with it.
-  explicit ReplicaStore(JournalPorts ports, bool skips_settled = false)
-      : ports_(std::move(ports)), skips_settled_(skips_settled) {}
+  /// With `is_on_demand`, open() skips the copies that the file's index lists as resting, gives a
+  /// file without an index one, and reads as read_kept() does with `skips_settled`.
+  explicit ReplicaStore(const JournalPorts& ports, bool is_on_demand = false)
+      : index_(std::make_shared<CopyIndex>(ports.storage)),
+        ports_{ports.executor, ports.clock, *index_, ports.hooks},
+        is_on_demand_(is_on_demand) {}
+  /// Updates the index.
+  ~ReplicaStore();
 
   using Visit = std::function<void(const std::string& url, const Kept& kept)>;
   /// Shows `visit` everything that is kept, but for what is damaged(), and makes the storage
@@ -50,6 +56,11 @@ class ReplicaStore {
   /// Whether a copy of the object is stored, and the sorted URLs of all such objects.
   bool has_copy(const std::string& url) const;
   std::vector<std::string> copies() const;
+  /// Reads a copy, in a later turn. It may turn out to be damaged(). REQUIRES: has_copy(), and one
+  /// call at a time for each URL.
+  void load(const std::string& url, std::function<void(Result<Kept>)> done);
+  /// The storage, for writes that bypass the journals.
+  storage::Storage& storage() { return *index_; }
 
   /// Stores the owner's subject, unless it is empty. If that fails, the next call tries again.
   void note_subject(const std::string& subject);
@@ -58,7 +69,7 @@ class ReplicaStore {
   const Error* damaged(const std::string& url) const;
 
   /// The object's journal, begun where there is none.
-  /// REQUIRES: !damaged(), or discard_damaged_copy() has just ended.
+  /// REQUIRES: !damaged(), or discard_damaged_copy() has just ended; a stored copy has been read.
   std::shared_ptr<Journal> journal(const std::string& url);
 
   /// Calls `done` once everything written so far, for any object, would survive power loss; or with
@@ -68,17 +79,27 @@ class ReplicaStore {
  private:
   struct Opening {
     std::string after;
-    /// That of the last object with one.
-    std::shared_ptr<const Value> schema;
+    /// Whether the index names all objects that have to be read.
+    bool is_indexed = false;
     Visit visit;
     std::function<void(Result<void>)> done;
   };
   void write_owner(const StoreOwner& owner, std::function<void(Result<void>)> done);
+  void read_index(const std::shared_ptr<Opening>& opening);
   void list_next(std::shared_ptr<Opening> opening);
   void load_next(std::shared_ptr<Opening> opening, std::vector<std::string> urls);
+  void finish(const Opening& opening);
+  /// Gives a loaded object its journal, or notes its damage.
+  Result<Kept> adopt(const std::string& url, Result<std::optional<storage::Stored>> stored,
+                     bool skips_settled);
+  const std::shared_ptr<Journal>& add(std::unique_ptr<Journal> journal);
+  void index(const Journal& journal);
 
+  const std::shared_ptr<CopyIndex> index_;
   const JournalPorts ports_;
-  const bool skips_settled_;
+  const bool is_on_demand_;
+  /// That of the last loaded object with one.
+  std::shared_ptr<const Value> schema_;
   /// As it is stored.
   StoreOwner owner_;
   std::map<std::string, std::shared_ptr<Journal>> journals_;

@@ -1,6 +1,7 @@
 // Open requests by id. Callbacks may ask again, so nothing is iterated while one runs.
 #include "sync/requests.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,24 +19,59 @@ Result<Answer> result_of(bus::Body body, bool repeated) {
   return Answer{.body = std::move(body), .repeated = repeated};
 }
 
+/// Replicas make these requests again on the next connection, and events are not reliable.
+bool is_expendable(const bus::Body& body) {
+  return std::holds_alternative<bus::Subscribe>(body) ||
+         std::holds_alternative<bus::Create>(body) ||
+         std::holds_alternative<bus::Unsubscribe>(body) ||
+         std::holds_alternative<bus::IdMapRequest>(body) ||
+         std::holds_alternative<bus::Describe>(body) || std::holds_alternative<bus::Event>(body);
+}
+
 }  // namespace
 
-void Requests::add(bus::Body body, Repeat repeat, Done done,
-                   std::shared_ptr<Withdrawal> withdrawal) {
-  const bus::RequestId id = ++last_id_;
-  bus::set_request(body, id);
-  Open& open = open_[id];
+void Requests::add(bus::Body body, Repeat repeat, Done done, std::shared_ptr<Withdrawal> withdrawal,
+                   const std::string& held_by) {
+  Open open;
   open.body = std::move(body);
   open.repeat = repeat;
   open.done = std::move(done);
-  open.bound = up_;
-  if (withdrawal) {
+  open.held_by = held_by;
+  open.withdrawal = std::move(withdrawal);
+  enqueue(std::move(open));
+}
+
+void Requests::enqueue(Open request) {
+  const bus::RequestId id = ++last_id_;
+  Open& open = open_.emplace(id, std::move(request)).first->second;
+  bus::set_request(open.body, id);
+  open.bound = up_ && open.held_by.empty();
+  if (!open.held_by.empty()) held_.emplace(open.held_by, id);
+  if (const std::shared_ptr<Withdrawal> withdrawal = open.withdrawal) {
+    open.withdrawable = Handle([withdrawal] { withdrawal->disarm(); });
     withdrawal->arm([this, id](const Error& why) { finish(id, why); });
-    open.withdrawable = Handle([withdrawal = std::move(withdrawal)] { withdrawal->disarm(); });
   }
   send_next();
   if (const auto found = open_.find(id); found != open_.end() && !found->second.sent)
     arm(id, found->second, tuning::kRequestTimeout);
+}
+
+/// Each gets a new ID, since a session's IDs must increase.
+void Requests::release(const std::string& url) {
+  for (auto held = held_.lower_bound(url); held != held_.end() && held->first == url;) {
+    Open open = std::move(open_.extract(held->second).mapped());
+    held = held_.erase(held);
+    open.held_by.clear();
+    open.withdrawable.reset();
+    enqueue(std::move(open));
+  }
+}
+
+bool Requests::has_unrepeatable() const {
+  return std::ranges::any_of(open_, [](const auto& entry) {
+    const Open& open = entry.second;
+    return open.sent && open.repeat != Repeat::kYes && !is_expendable(open.body);
+  });
 }
 
 void Requests::on_up() {
@@ -50,6 +86,7 @@ void Requests::send_next() {
     if (next == open_.end()) return;
     auto& [id, open] = *next;
     unsent_ = id + 1;
+    if (!open.held_by.empty()) continue;
     open.sent = true;
     open.withdrawable.reset();
     if (++open.times_sent == 1) open.first_sent = clock_.now();
@@ -130,10 +167,14 @@ void Requests::time_out(bus::RequestId id) {
   if (found == open_.end()) return;
   if (found->second.sent && busy_()) return arm(id, found->second, found->second.time);
   // It waits for its turn.
-  if (!found->second.sent && up_) return arm(id, found->second, found->second.time);
+  if (!found->second.sent && up_ && (found->second.held_by.empty() || busy_()))
+    return arm(id, found->second, found->second.time);
   const std::string seconds =
       std::to_string(std::chrono::duration_cast<std::chrono::seconds>(found->second.time).count());
-  if (!found->second.sent) {
+  if (!found->second.sent && up_) {
+    finish(id, Error(Code::kUnavailable, "the hub did not create " + found->second.held_by +
+                                             " within " + seconds + " s"));
+  } else if (!found->second.sent) {
     finish(id, Error(Code::kUnavailable, "not connected for " + seconds + " s" +
                                              (down_ ? ": " + down_->message() : std::string())));
   } else {
@@ -155,6 +196,8 @@ void Requests::finish(bus::RequestId id, Result<Answer> result) {
   if (found == open_.end()) return;
   const Done done = std::move(found->second.done);
   if (found->second.sent) --on_their_way_;
+  if (const auto [first, end] = held_.equal_range(found->second.held_by); first != end)
+    held_.erase(std::find_if(first, end, [id](const auto& held) { return held.second == id; }));
   open_.erase(found);
   send_next();
   done(std::move(result));

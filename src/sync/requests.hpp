@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "base/executor.hpp"
@@ -56,8 +57,15 @@ class Requests {
 
   /// Asks the host, in order, and as many at a time as that takes; without a connection once there
   /// is one. `done` is called once, never from inside this call. `withdrawal`, if any, is armed
-  /// until the request is first sent.
-  void add(bus::Body body, Repeat repeat, Done done, std::shared_ptr<Withdrawal> withdrawal = {});
+  /// until the request is first sent. With `held_by`, it waits for release() of that URL, within
+  /// its timeout.
+  void add(bus::Body body, Repeat repeat, Done done, std::shared_ptr<Withdrawal> withdrawal = {},
+           const std::string& held_by = {});
+  /// Queues the requests that `url` holds, behind all others.
+  void release(const std::string& url);
+  /// Whether the end of this connection would fail a call of the program that may have had an
+  /// effect.
+  bool has_unrepeatable() const;
   /// There is a connection.
   void on_up();
   /// Takes an answer. False when nobody waits for it (any more).
@@ -80,14 +88,18 @@ class Requests {
     Done done;
     bool sent = false;   // on this connection
     bool bound = false;  // asked on this connection, whose channels it may name
+    /// The URL whose release() it waits for, or empty.
+    std::string held_by;
     int times_sent = 0;
     Duration first_sent{};
     Duration time{};
     Handle timeout;
-    /// Disarms the request's withdrawal.
+    std::shared_ptr<Withdrawal> withdrawal;
+    /// Disarms it.
     Handle withdrawable;
   };
 
+  void enqueue(Open request);
   void send_next();
   void arm(bus::RequestId id, Open& open, Duration time);
   void time_out(bus::RequestId id);
@@ -100,6 +112,7 @@ class Requests {
   const Send send_;
   const std::function<bool()> busy_;
   std::map<bus::RequestId, Open> open_;
+  std::multimap<std::string, bus::RequestId> held_;
   bool up_ = false;
   /// How many of them were sent on this connection, and the first that was not.
   std::size_t on_their_way_ = 0;

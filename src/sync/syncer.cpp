@@ -2,9 +2,11 @@
 // replica it is about.
 #include "sync/syncer.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/log.hpp"
+#include "bus/grants.hpp"
 #include "sync/own_url.hpp"
 #include "sync/tuning.hpp"
 
@@ -26,6 +28,11 @@ bool is_storage_error(const bus::Body& body) {
   return says_so(std::get_if<bus::Unsubscribed>(&body)) ||
          says_so(std::get_if<bus::UpdateRefused>(&body)) ||
          says_so(std::get_if<bus::Refused>(&body));
+}
+
+bool is_being_created(const Replica& replica) {
+  return (!replica.confirmed() || replica.creation().is_joining()) && !replica.resolver().held() &&
+         !replica.ended();
 }
 
 /// What a host answers that does not want the message.
@@ -77,6 +84,7 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
           .has_strict_defaults = options_.strict_defaults,
           .has_strict_resume = options_.strict_resume,
           .exceptions_roll_back = options_.exceptions_roll_back,
+          .outlives_grants = options_.link.takes_lost_grants,
           .merges_when_slow = options_.merge_when_slow,
           .has_data_file = options_.storage != nullptr && !options_.is_storage_volatile,
           .app_version = options_.link.app_version,
@@ -138,6 +146,10 @@ void Syncer::reconnect(Done<void> done) {
   when_ready([this, done = std::move(done)](const Result<void>& ready) {
     if (!ready.ok()) return done(ready);
     if (final_) return done(*final_);
+    if (std::ranges::any_of(replicas_, [](const auto& one) { return one.second->lacks_grant(); }))
+      grant_timer_ = executor_.after(tuning::kCachedDenial, [this] {
+        for (const auto& [url, replica] : replicas_) replica->ask_for_grant();
+      });
     link_.reconnect([this, done](const Result<void>& accepted) {
       accepted.ok() ? await_subscriptions(done) : done(accepted);
     });
@@ -146,7 +158,10 @@ void Syncer::reconnect(Done<void> done) {
 
 void Syncer::await_subscriptions(Done<void> done) {
   const auto left = std::make_shared<std::vector<std::shared_ptr<Replica>>>();
-  for (const auto& [url, replica] : replicas_) left->push_back(replica);
+  for (const auto& [url, replica] : replicas_) {
+    replica->ask_for_grant();
+    left->push_back(replica);
+  }
   await_each(flushes_, link_, left, std::move(done));
 }
 
@@ -228,6 +243,11 @@ void Syncer::on_answer(bus::Body body) {
   const auto* asked = std::get_if<bus::Subscribe>(requests_.find(bus::request_of(body)));
   const auto known = asked != nullptr && asked->live ? replica(asked->url) : nullptr;
   const bool displaced = known && known->listens();
+  // Only a replica sees this reason. Programs get "not_found".
+  if (auto* refused = std::get_if<bus::Refused>(&body); known && refused != nullptr &&
+                                                        refused->code == Code::kNotFound &&
+                                                        refused->rule == bus::kGrantRule)
+    refused->reason = bus::kNoGrant;
   requests_.answer(std::move(body));
   loaded_ = {};
   // Whoever asked has given up the request, or the object, meanwhile.
@@ -347,7 +367,13 @@ Done<void> Syncer::withdrawable(Done<void> next) {
 
 void Syncer::request_for_caller(bus::Body body, Repeat repeat, Requests::Done done) {
   if (hopeless() != nullptr) return request(std::move(body), repeat, std::move(done));
-  requests_.add(std::move(body), repeat, std::move(done), std::move(withdrawal_));
+  std::string held_by;
+  if (const std::string* const url = store_ ? bus::url_in(body) : nullptr) {
+    const Result<std::string> canonical = own_url(*url, identity_);
+    const auto known = canonical.ok() ? replica(*canonical) : nullptr;
+    if (known && is_being_created(*known)) held_by = *canonical;
+  }
+  requests_.add(std::move(body), repeat, std::move(done), std::move(withdrawal_), held_by);
 }
 
 void Syncer::request(bus::Body body, Repeat repeat, Requests::Done done) {
@@ -427,7 +453,8 @@ void Syncer::on_close(bus::Channel channel) {
   if (const auto replica = node.mapped().lock()) talks_.follow(replica->url(), 0);
 }
 
-void Syncer::on_settled(Replica&) {
+void Syncer::on_settled(Replica& replica) {
+  if (!is_being_created(replica)) requests_.release(replica.url());
   flushes_.finish_later();
   if (closed_) closed_->unload_later();
 }

@@ -109,6 +109,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     bool strict_resume = false;
     /// Whether any exception undoes a transaction of the program.
     bool exceptions_roll_back = false;
+    /// Whether remove() fails rather than leave an object that the hub may have.
+    bool removes_at_hub = false;
     /// Whether `storage` is lost when the program ends.
     bool is_storage_volatile = false;
     /// Whether updates wait behind one that is unacknowledged for tuning::kSlowAck, and are merged.
@@ -179,8 +181,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Ends the program's object, and leaves its copy in the storage. Its edits are still sent.
   /// Answered once they are stored. Errors: kNotFound; kMalformed without a data file.
   void close(const std::string& url, Done<void> done);
-  /// Deletes the object everywhere. One that began here, and that no host has confirmed, is
-  /// forgotten where none can be reached.
+  /// Deletes the object everywhere, or cancels a create() that was never sent. Any other object
+  /// that no hub has confirmed is only forgotten while that cannot happen, with a warning, unless
+  /// `removes_at_hub` is set.
   void remove(const std::string& url, Done<void> done);
 
   // Whom it is about, and who answers for it (syncer_talks.cpp).
@@ -292,6 +295,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void on_up(const bus::Welcome& welcome) override;
   void on_body(bus::Body body) override;
   void on_sent() override;
+  bool has_unrepeatable_request() const override { return requests_.has_unrepeatable(); }
   void on_down(const Error& why, bool final) override;
 
   // ReplicaContext
@@ -342,7 +346,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Returns the name under which `url` is listed as damaged, if it is.
   std::optional<std::string> damaged_name(const std::string& url) const;
   void discard_damaged(const std::string& name, Done<void> done);
-  void forget_now(const std::string& url, const Done<void>& done);
+  void forget_now(const std::string& name, const Done<void>& done);
   void create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc, bus::Create create,
                    Done<Object> done);
   /// Nobody answers now: the objects begin as local ones.
@@ -378,7 +382,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Gets the copy that is here, or else a new one with the paths `only`.
   void get_copy(const std::string& url, const Value& only, Done<Object> done);
   void subscribed(const std::string& url, const Value& only, Result<Answer> answer);
-  /// As request(), for the program's own requests, which it can withdraw.
+  /// As request(), for the program's own requests, which it can withdraw. They wait behind the
+  /// creation of their object.
   void request_for_caller(bus::Body body, Repeat repeat, Requests::Done done);
   /// Wraps the next step of such a request, which stays withdrawable while it waits for that step.
   Done<void> withdrawable(Done<void> next);
@@ -442,6 +447,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::map<std::string, Error> denied_;
   std::map<std::string, std::vector<Done<Object>>> subscribing_;
   Flushes flushes_;
+  /// Repeats the questions of reconnect() about lost grants once.
+  Handle grant_timer_;
   /// Whether the last prepare_sign_out() has left no copy behind, until take_losses().
   bool was_in_step_ = false;
   WatchedLists lists_{

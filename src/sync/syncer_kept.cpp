@@ -67,10 +67,10 @@ bool Syncer::load_first(const std::string& url, std::function<void()> retry,
                         const Done<void>& fail) {
   const Result<std::string> canonical = own_url(url, identity_);
   if (!canonical.ok() || !is_closed(*canonical)) return false;
-  closed_->load(*canonical,
-                withdrawable([retry = std::move(retry), fail](const Result<void>& loaded) {
-                  loaded.ok() ? retry() : fail(loaded);
-                }));
+  closed_->load(*canonical, withdrawable([this, url = *canonical, retry = std::move(retry),
+                                          fail](const Result<void>& loaded) {
+    loaded.ok() || damaged(url) != nullptr ? retry() : fail(loaded);
+  }));
   return true;
 }
 
@@ -116,7 +116,7 @@ void Syncer::discard_damaged(const std::string& name, Done<void> done) {
     const Error* const damage = damaged(name);
     if (damage == nullptr) return done({});
     if (!is_damaged_copy(stored)) return done(*damage);
-    discard_damaged_copy(*options_.storage, name, scope_.bind(discarded));
+    discard_damaged_copy(store_->storage(), name, scope_.bind(discarded));
     if (options_.storage_hooks.hurry) options_.storage_hooks.hurry();
   };
   options_.storage->load(name, scope_.bind(loaded));
@@ -126,16 +126,16 @@ void Syncer::forget(const std::string& url, Done<void> done) {
   // In a turn of its own, since the caller may be in a transaction or an observer.
   when_ready([this, url, done = std::move(done)](const Result<void>& ready) {
     if (!ready.ok()) return done(ready);
-    if (const auto name = damaged_name(url)) return discard_damaged(*name, done);
-    const Result<std::string> canonical = own_url(url, identity_);
-    if (!canonical.ok()) return done(canonical.error());
-    if (!load_first(url, [=, this] { forget_now(*canonical, done); }, done))
-      forget_now(*canonical, done);
+    if (!load_first(url, [=, this] { forget_now(url, done); }, done)) forget_now(url, done);
   });
 }
 
-void Syncer::forget_now(const std::string& url, const Done<void>& done) {
+void Syncer::forget_now(const std::string& name, const Done<void>& done) {
+  if (const auto damaged = damaged_name(name)) return discard_damaged(*damaged, done);
+  const Result<std::string> canonical = own_url(name, identity_);
+  if (!canonical.ok()) return done(canonical.error());
   {
+    const std::string& url = *canonical;
     // On disk, the copy and its rejected edits go in one step.
     const std::shared_ptr<Journal> stored = store_ ? journal(url) : nullptr;
     const Journal::Batch batch(stored);
@@ -172,7 +172,8 @@ void Syncer::create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc,
     made->begin({.nonce = create.nonce,
                  .access = create.access,
                  .invite = create.invite,
-                 .durable = create.durable},
+                 .durable = create.durable,
+                 .is_unsent = !link_.up()},
                 share(create.state), create.schema);
     if (!link_.up() && link_.tried()) create_offline(url);
   }));
@@ -228,6 +229,7 @@ void Syncer::on_renamed(Replica& replica, const std::string& from) {
   replicas_[replica.url()] = replica.shared_from_this();
   replicas_.erase(from);
   talks_.rename(from, replica.url());
+  requests_.release(from);
   log::info("sync", from + " was renamed to " + replica.url());
 }
 
@@ -271,6 +273,8 @@ void Syncer::prepare_sign_out(Duration timeout, Done<void> done) {
   when_ready([this, timeout, done = std::move(done)](const Result<void>& ready) {
     if (!ready.ok()) return done({});
     link_.connect_now();
+    for (const auto& [url, replica] : replicas_)
+      if (replica->has_unsent()) replica->ask_for_grant();
     const auto closed = std::make_shared<std::vector<std::string>>();
     if (closed_) *closed = closed_->urls();
     continue_sign_out({.timeout = timeout,

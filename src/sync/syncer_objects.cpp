@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "access/sight.hpp"
+#include "base/last_resort.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/pending_structs.hpp"
 #include "encoding/base64.hpp"
@@ -160,6 +161,7 @@ void Syncer::get_copy(const std::string& url, const Value& only, Done<Object> do
   if (const auto known = replica(*canonical)) {
     if (known->ended()) return later([done, why = *known->ended()] { done(why); });
     leaving_.erase(known.get());
+    known->ask_for_grant();
     later([done, live = known->live()] { done(live); });
     return;
   }
@@ -280,10 +282,18 @@ void Syncer::remove(const std::string& url, Done<void> done) {
   const Result<std::string> canonical = own_url(url, identity_);
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   if (known && closed_) closed_->keep_open(*canonical);
-  // It is not the one that the host has at this URL.
   if (known && !known->confirmed() && (!link_.up() || known->resolver().held())) {
-    known->forget({Code::kGone, url + " was deleted"});
-    return save(std::move(done));
+    // An object that has taken the URL of a create() is not the one that the program means.
+    const bool is_only_here = !known->creation().merges() &&
+                              (known->creation().is_cancellable() || known->resolver().held());
+    if (is_only_here || !options_.removes_at_hub) {
+      if (!is_only_here)
+        log::warn_anyway("sync", "remove() has discarded only the local copy of " + known->url() +
+                                     ", and the hub may still have the object; with edition 1, "
+                                     "it deletes that or fails");
+      known->forget({Code::kGone, url + " was deleted"});
+      return save(std::move(done));
+    }
   }
   request_of_shared(bus::Delete{.url = url}, Repeat::kNo,
                     [known, done = std::move(done)](const Result<void>& deleted) {
@@ -444,7 +454,11 @@ void Syncer::warn_of_pending() {
   if (options_.hooks.on_warning) options_.hooks.on_warning(crdt::kTrimmedWarning);
 }
 
-void Syncer::flush(Done<void> done) { flushes_.add(replicas_, std::move(done)); }
+void Syncer::flush(Done<void> done) {
+  for (const auto& [url, replica] : replicas_)
+    if (replica->has_unsent()) replica->ask_for_grant();
+  flushes_.add(replicas_, std::move(done));
+}
 
 std::vector<std::string> Syncer::urls() const {
   std::vector<std::string> urls = closed_ ? closed_->urls() : std::vector<std::string>();
@@ -458,6 +472,7 @@ void Syncer::catch_up(const std::string& url, std::optional<std::uint64_t> seq, 
     const Result<std::string> canonical = own_url(url, identity_);
     if (!ready.ok() || !canonical.ok()) return done(ready.ok() ? canonical.error() : ready.error());
     auto known = replica(*canonical);
+    if (known) known->ask_for_grant();
     if (const auto denied = denied_.find(*canonical); !known && denied != denied_.end())
       return done(denied->second);
     if (const auto last = last_copies_.find(*canonical); !known && last != last_copies_.end())

@@ -42,12 +42,19 @@ inline constexpr Duration kReconnectMost = seconds(10);
 inline constexpr Duration kRetryFirst = milliseconds(200);
 inline constexpr Duration kRetryMost = seconds(10);
 
+/// A little longer than a hub caches a denial of its authorization backend. reconnect() asks about
+/// lost grants once more after it.
+inline constexpr Duration kCachedDenial = milliseconds(3500);
+
 /// A connection that was silent for this long is asked (ping), and asked again after as much.
 /// WebSockets have pings of their own; this one also crosses transports that have none, and finds a
 /// host that hangs.
 inline constexpr Duration kQuiet = seconds(10);
 /// Pings in a row without a word in between. Past it: the connection is given up.
 inline constexpr int kPingsMax = 2;
+/// Silence after the ping of reconnect() has left, even on a slow line. Past it: the connection is
+/// replaced, unless a request waits on it that cannot be repeated.
+inline constexpr int kProbeSeconds = 5;
 /// Updates sent and none acknowledged for this long, though the host is alive: something was lost.
 /// Past it, after twice as long at the latest: the connection is given up, and everything is sent
 /// again on the next.

@@ -29,7 +29,7 @@ class WriteRights {
   /// Records this client as the author of what it wrote in `doc`, which is being replaced.
   void note_own(const crdt::Doc& doc);
   void forget_authors() { authors_ = {}; }
-  /// Takes the verdict of an earlier run, as a hint until the next learn().
+  /// Takes the verdict of an earlier run, or a lost grant, as a hint until the next learn().
   void restore(bool was_read_only) { was_read_only_ = was_read_only; }
 
   bool is_read_only() const { return is_read_only_; }

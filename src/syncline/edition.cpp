@@ -11,7 +11,9 @@ detail::EditionSettings settings_of_edition(const Value& edition) {
           .strict_defaults = true,
           .strict_resume = true,
           .exceptions_roll_back = true,
-          .unsubscribe_keeps = true};
+          .unsubscribe_keeps = true,
+          .removes_at_hub = true,
+          .outlives_grants = true};
 }
 
 detail::EditionSettings settings_of(const SyncerOptions& options) {

@@ -15,6 +15,10 @@ struct EditionSettings {
   bool exceptions_roll_back = false;
   /// Whether Syncer::unsubscribe() without options leaves the copy in the data file.
   bool unsubscribe_keeps = false;
+  /// Whether Syncer::remove() fails rather than leave an object that the hub may have.
+  bool removes_at_hub = false;
+  /// Whether every copy stays open when its grant is lost.
+  bool outlives_grants = false;
 };
 
 /// Starts a syncer with `settings` in place of the edition and the strict fields of `options`. A

@@ -118,7 +118,8 @@ void Syncer::Impl::open_data(SyncerOptions& options) {
     const Executor::Guard guard = runtime->executor().enter();
     const auto open =
         options.peer ? adapters::SqliteStorage::open_directory : adapters::SqliteStorage::open_file;
-    storage = open(options.data, runtime->executor(), {}).take_or_throw();
+    storage = open(options.data, runtime->executor(), {.starts_quickly = options.load_on_demand})
+                  .take_or_throw();
     storage = with_encryption(std::move(storage), cipher);
     if (cipher) storage_hooks_.stored_name = std::bind_front(&DataCipher::name_of, cipher);
     if (options.save_interval.count() > 0) {
@@ -149,8 +150,7 @@ void Syncer::Impl::open_data(SyncerOptions& options) {
   std::optional<sync::ReplicaStore> store;
   wait_for<Unit>(*runtime, [&](auto done) {
     store.emplace(
-        sync::JournalPorts{runtime->executor(), runtime->executor(), *storage, storage_hooks_},
-        true);
+        sync::JournalPorts{runtime->executor(), runtime->executor(), *storage, storage_hooks_});
     store->open(identity, [](const auto&...) {}, unit(std::move(done)));
   });
   const Executor::Guard guard = runtime->enter();
@@ -221,7 +221,8 @@ void Syncer::Impl::open(const SyncerOptions& options) {
                    .identity = identity,
                    .token = options.token,
                    .new_token = token_source(*runtime, options, token_wait),
-                   .app_version = options.app_version},
+                   .app_version = options.app_version,
+                   .takes_lost_grants = settings.outlives_grants},
           .wait_for_host = true,
           .hooks = std::move(hooks),
           .storage = host ? nullptr : storage.get(),
@@ -232,6 +233,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .strict_defaults = settings.strict_defaults,
           .strict_resume = settings.strict_resume,
           .exceptions_roll_back = settings.exceptions_roll_back,
+          .removes_at_hub = settings.removes_at_hub,
           .is_storage_volatile = options.data.empty(),
           .merge_when_slow = options.merge_when_slow,
           .load_on_demand = options.load_on_demand,

@@ -26,9 +26,17 @@ Journal::Journal(JournalPorts ports, std::string url, const Kept& kept,
       seq_(kept.seq),
       last_parked_(kept.last_parked),
       known_(true),
+      last_queued_(kept.queue.empty() ? 0 : kept.queue.back().number),
+      position_(kept.position),
       snapshot_bytes_(stored.snapshot.size()),
       document_bytes_(kept.document_bytes) {
   for (const storage::Record& record : stored.tail) tail_bytes_ += record.bytes.size() + kRowBytes;
+  for (const auto& [id, edit] : kept.parked) parked_.insert(id);
+}
+
+bool Journal::is_at_rest() const {
+  if (failing_ || appended_ < unsaved_.size() || !parked_.empty()) return false;
+  return !has_copy() || (last_queued_ == 0 && facts_.is_settled_at(position_));
 }
 
 // ---- writing ----
@@ -74,7 +82,9 @@ void Journal::write_both(Writing one, Writing other) {
 }
 
 void Journal::stage(std::vector<JournalEntry> entries, Facts facts) {
+  if (!std::exchange(known_, true)) stage_head(storage::RecordKind::kReset, facts);
   for (const JournalEntry& entry : entries) {
+    track(entry);
     storage::Record record{.object = url_,
                            .seq = ++seq_,
                            .kind = storage::RecordKind::kUpdate,
@@ -89,15 +99,32 @@ void Journal::stage(std::vector<JournalEntry> entries, Facts facts) {
     unsaved_.push_back(std::move(record));
     ++written_;
   }
-  if (std::exchange(known_, true) && facts == facts_) return;
+  if (facts != facts_) stage_head(storage::RecordKind::kHead, std::move(facts));
+}
+
+void Journal::stage_head(storage::RecordKind kind, Facts facts) {
   facts_ = std::move(facts);
   unsaved_.push_back({.object = url_,
                       .seq = seq_,
-                      .kind = storage::RecordKind::kHead,
+                      .kind = kind,
                       .author = {},
                       .time_ms = ports_.clock.wall_ms(),
                       .bytes = facts_.encode()});
   ++written_;
+}
+
+void Journal::track(const JournalEntry& entry) {
+  std::visit(
+      [this](const auto& one) {
+        if constexpr (requires { one.position; }) position_ = one.position;
+      },
+      entry);
+  if (const auto* made = std::get_if<Made>(&entry)) last_queued_ = made->number;
+  const auto* const settled = std::get_if<Settled>(&entry);
+  if (std::holds_alternative<Reset>(entry) || (settled != nullptr && settled->upto >= last_queued_))
+    last_queued_ = 0;
+  if (const auto* edit = std::get_if<ParkedEdit>(&entry)) parked_.insert(edit->id);
+  if (const auto* released = std::get_if<Released>(&entry)) parked_.erase(released->id);
 }
 
 /// A reset makes all earlier bytes obsolete. Its state counts as the snapshot that it replaces, so

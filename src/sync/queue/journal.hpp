@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -40,7 +41,7 @@ struct JournalPorts {
 /// Identity; owned by shared_ptr, since storage and timers call back. Thread: the executor.
 class Journal : public std::enable_shared_from_this<Journal> {
  public:
-  /// Of an object that is not kept yet.
+  /// Of an object without a copy or a rejected edit. Its first write replaces what is stored.
   Journal(JournalPorts ports, std::string url);
   /// Of one that was loaded: `kept` was read from `stored`.
   Journal(JournalPorts ports, std::string url, const Kept& kept, const storage::Stored& stored);
@@ -50,7 +51,10 @@ class Journal : public std::enable_shared_from_this<Journal> {
   /// Whether it holds a copy, and not only the rejected edits of one that has ended.
   bool has_copy() const { return known_ && facts_.followed; }
 
-  /// Folds the journal of a copy that is being closed, if that makes later starts read much less.
+  /// Whether a start has nothing to send or report, once the appends that were made are stored.
+  bool is_at_rest() const;
+
+  /// Folds the journal of a copy that is being closed, if that makes it much shorter.
   void fold_if_loose();
 
   /// Appends the entries.
@@ -93,6 +97,8 @@ class Journal : public std::enable_shared_from_this<Journal> {
 
  private:
   void stage(std::vector<JournalEntry> entries, Facts facts);
+  void stage_head(storage::RecordKind kind, Facts facts);
+  void track(const JournalEntry& entry);
   void count_reset(std::size_t state_bytes);
   void append();
   /// What is staged and not on its way, now counted as on its way.
@@ -112,6 +118,10 @@ class Journal : public std::enable_shared_from_this<Journal> {
   std::uint64_t seq_ = 0;
   std::uint64_t last_parked_ = 0;
   bool known_ = false;
+  /// What the entries amount to: the newest queued update or 0, the rejected edits, the position.
+  std::uint64_t last_queued_ = 0;
+  std::set<std::uint64_t> parked_;
+  std::uint64_t position_ = 0;
 
   /// Not durable yet, the first `appended_` of them on their way.
   std::deque<storage::Record> unsaved_;

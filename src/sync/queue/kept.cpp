@@ -37,6 +37,7 @@ constexpr std::uint64_t kUndoFormat = 9;
 
 constexpr std::string_view kMissing = "missing";
 constexpr std::string_view kReadOnly = "read_only";
+constexpr std::string_view kUnsent = "unsent";
 
 enum EntryKind : std::uint64_t {
   kBegan = 1,
@@ -85,9 +86,12 @@ Result<void> known_format(Reader& reader, std::uint64_t format, std::uint64_t ne
 /// Earlier releases compare the whole string with kMissing, and ignore any other.
 std::string encode_status(const Facts& facts) {
   if (facts.missing) return std::string(kMissing);
-  std::string words(facts.read_only ? kReadOnly : "");
-  if (facts.schema_app_version == 0) return words;
-  return (words.empty() ? "" : words + " ") + bus::app_version_feature(facts.schema_app_version);
+  std::string words;
+  const auto add = [&](std::string_view word) { (words += words.empty() ? "" : " ") += word; };
+  if (facts.read_only) add(kReadOnly);
+  if (facts.schema_app_version != 0) add(bus::app_version_feature(facts.schema_app_version));
+  if (facts.creation && facts.creation->is_unsent) add(kUnsent);
+  return words;
 }
 
 void decode_status(std::string_view status, Facts& facts) {
@@ -97,6 +101,7 @@ void decode_status(std::string_view status, Facts& facts) {
   facts.missing = status == kMissing;
   facts.read_only = std::ranges::find(words, kReadOnly) != words.end();
   facts.schema_app_version = bus::app_version_in(words);
+  if (facts.creation) facts.creation->is_unsent = std::ranges::count(words, kUnsent) > 0;
 }
 
 // ---- changes ----
@@ -373,7 +378,7 @@ Result<Facts> Facts::decode(ByteView bytes) {
   Facts facts;
   facts.owner = reader.var_string();
   facts.epoch = reader.var_uint();
-  decode_status(reader.var_string(), facts);
+  const std::string status(reader.var_string());
   facts.incarnation = reader.var_string();
   facts.followed = read_flag(reader);
   if (read_flag(reader)) {
@@ -386,6 +391,7 @@ Result<Facts> Facts::decode(ByteView bytes) {
     creation.durable = read_flag(reader);
     facts.creation = std::move(creation);
   }
+  decode_status(status, facts);
   if (format >= 2)
     if (Value schema = reader.any(); !schema.is_null())
       facts.schema = std::make_shared<const Value>(std::move(schema));
@@ -440,14 +446,18 @@ Bytes encode_entry(const JournalEntry& entry) {
   return writer.take();
 }
 
-bool Kept::is_settled() const {
+bool Facts::is_settled_at(std::uint64_t position) const {
   // That position marks a copy whose deletions a restored hub may lack.
-  return queue.empty() && !facts.creation && !facts.incarnation.empty() && !facts.missing &&
-         !parked.contains(0) && position != encoding::kMaxSafeInteger;
+  return !creation && !incarnation.empty() && !missing && position != encoding::kMaxSafeInteger;
+}
+
+bool Kept::is_settled() const {
+  return queue.empty() && !parked.contains(0) && facts.is_settled_at(position);
 }
 
 Result<void> Kept::replay(const storage::Record& record) {
-  if (record.kind == storage::RecordKind::kHead) {
+  if (record.kind == storage::RecordKind::kReset) *this = {};
+  if (record.kind != storage::RecordKind::kUpdate) {
     SYNCLINE_TRY_ASSIGN(decoded, Facts::decode(record.bytes));
     facts = std::move(decoded);
     return {};

@@ -35,6 +35,8 @@ struct Creation {
   Value access = "owner";
   std::vector<std::string> invite;
   bool durable = true;
+  /// Whether the request has certainly not been sent.
+  bool is_unsent = false;
 
   /// Whether it came from open().
   bool merges() const { return nonce.starts_with(kMergingNonce); }
@@ -63,6 +65,9 @@ struct Facts {
   bool read_only = false;
   /// The version of the program that received `schema`.
   std::uint64_t schema_app_version = 0;
+
+  /// Whether a copy at `position` needs nothing from the hub, apart from its queue.
+  bool is_settled_at(std::uint64_t position) const;
 
   Bytes encode() const;
   /// kMalformed for damaged bytes, kUnavailable for a format that a newer version wrote.

@@ -177,7 +177,8 @@ TEST_F(TokensTest, WhatNoGrantCoversDoesNotExist) {
     request.url = nothing;
     EXPECT_EQ(ask(*bob, request), there);
     EXPECT_EQ(answer.reason, last_refusal_.reason);
-    EXPECT_EQ(answer.rule, last_refusal_.rule);
+    EXPECT_EQ(answer.rule, "grant");
+    EXPECT_EQ(last_refusal_.rule, "grant");
     EXPECT_EQ(answer.message, "there is no object at " + std::string(kBoard));
     EXPECT_EQ(last_refusal_.message, "there is no object at " + nothing);
     return there;
@@ -195,6 +196,97 @@ TEST_F(TokensTest, WhatNoGrantCoversDoesNotExist) {
   EXPECT_EQ(create(*bob, "open", nothing), Code::kDenied);
   ASSERT_EQ(ask(*alice, bus::Delete{.url = kBoard}), kYes);
   EXPECT_EQ(same(bus::Read{}), Code::kNotFound) << "and not 410";
+  EXPECT_EQ(ask(*alice, bus::Read{.url = nothing}), Code::kNotFound);
+  EXPECT_EQ(last_refusal_.rule, "") << "her grant covers it";
+}
+
+/// Alice's grant for the board comes and goes with her tokens.
+class LostGrantTest : public TokensTest {
+ protected:
+  void start(Syncer::Options options) {
+    options.link.url = "loopback:";
+    options.link.identity = kAlice;
+    options.link.new_token = [this](const TokenAnswer& answer) {
+      answer(token(kAlice, {{has_grant_ ? "**" : "comm://example.org/other/**", Role::kWriter}}));
+    };
+    syncer_.reset();
+    syncer_ = std::make_unique<Syncer>(executor_, executor_, random_, connector_, options);
+    subscriptions_ = 0;
+    syncer_->trace_messages([this](bool, std::string_view message, const std::string&) {
+      if (message == "subscribe") ++subscriptions_;
+    });
+    executor_.advance(seconds(1));
+  }
+  void start_with_file() { start({.storage = &file_, .load_on_demand = true}); }
+  DataObject open() {
+    std::optional<DataObject> board;
+    syncer_->open(kBoard, {{"x", 0}}, {}, [&](Result<Syncer::Object> one) { board.emplace(*one); });
+    executor_.advance(seconds(1));
+    return board.value();
+  }
+  void set_grant(bool has_grant) {
+    has_grant_ = has_grant;
+    syncer_->reconnect([](const Result<void>&) {});
+    executor_.advance(seconds(1));
+  }
+  std::string flush() {
+    std::string reason = "no answer";
+    syncer_->flush([&](const Result<void>& one) { reason = one.ok() ? "" : one.error().reason(); });
+    executor_.advance(seconds(1));
+    return reason;
+  }
+  bool may_sign_out() {
+    syncer_->prepare_sign_out(seconds(5), [](const Result<void>&) {});
+    executor_.advance(seconds(1));
+    return syncer_->take_losses().require_none().ok();
+  }
+
+  bool has_grant_ = true;
+  int subscriptions_ = 0;
+  storage::MemoryStorage file_{executor_};
+  std::unique_ptr<Syncer> syncer_;
+};
+
+TEST_F(LostGrantTest, ACopyWithoutEditsRests) {
+  start_with_file();
+  const DataObject board = open();
+  set_grant(false);
+  EXPECT_FALSE(board.may_write() || board.ended());
+  const int asked = subscriptions_;
+  executor_.advance(seconds(600));
+  EXPECT_EQ(subscriptions_, asked);
+  EXPECT_EQ(flush(), "");
+  start_with_file();
+  EXPECT_EQ(subscriptions_, 0);
+  EXPECT_TRUE(may_sign_out());
+  EXPECT_FALSE(open().may_write());
+}
+
+TEST_F(LostGrantTest, EditsWaitForTheGrantAndBlockASignOut) {
+  start_with_file();
+  const DataObject board = open();
+  set_grant(false);
+  board["x"] = 1;
+  EXPECT_EQ(flush(), "not_found");
+  start_with_file();
+  EXPECT_FALSE(may_sign_out());
+  set_grant(true);
+  EXPECT_TRUE(syncer_->unacknowledged().empty() && syncer_->parked().empty());
+  EXPECT_TRUE(open().may_write());
+  start({});
+  EXPECT_EQ(open()["x"], 1);
+}
+
+TEST_F(LostGrantTest, WithoutADataFileOnlyTheOptionKeepsTheCopy) {
+  for (const bool outlives : {false, true}) {
+    has_grant_ = true;
+    start({.link = {.takes_lost_grants = outlives}});
+    const DataObject board = open();
+    set_grant(false);
+    EXPECT_EQ(board.ended() ? board.ended()->reason() : "", outlives ? "" : "not_found");
+    set_grant(true);
+    EXPECT_EQ(board.may_write(), outlives);
+  }
 }
 
 TEST_F(TokensTest, NobodyIsToldOfAnObjectThatDoesNotExistForThem) {
