@@ -2,6 +2,7 @@
 #include <ctime>
 #include <fstream>
 #include <iostream>
+#include <random>
 #include <stdexcept>
 #include <string>
 #include <syncline/syncline.hpp>
@@ -40,13 +41,17 @@ double cpu_ms(const auto& body) {
   return 1000.0 * static_cast<double>(std::clock() - start) / CLOCKS_PER_SEC;
 }
 
-double resident_mib() {
-  std::ifstream status("/proc/self/status");
-  for (std::string word; status >> word && word != "VmRSS:";) continue;
-  double kibibytes = 0;
-  status >> kibibytes;
-  return kibibytes / 1024;
+/// Returns the number after `label` in a file of /proc.
+double figure(const char* path, const std::string& label) {
+  std::ifstream file(path);
+  for (std::string word; file >> word && word != label;) continue;
+  double number = 0;
+  file >> number;
+  return number;
 }
+
+double resident_mib() { return figure("/proc/self/status", "VmRSS:") / 1024; }
+double read_kib() { return figure("/proc/self/io", "rchar:") / 1024; }
 
 void expect(const char* what, std::size_t count, std::size_t wanted) {
   if (count != wanted) throw std::runtime_error(std::string(what) + ": " + std::to_string(count));
@@ -114,6 +119,37 @@ void show(const Setup& setup) {
     after = resident_mib();
   });
   std::cout << after - before << ' ' << cpu;
+}
+
+/// The names are random, so that they do not compress.
+std::string report_url(int number) {
+  std::mt19937_64 random(static_cast<std::uint64_t>(number));
+  return "comm://bench/reports/" + std::to_string(random());
+}
+
+/// The variant is the number of reports, a space, and the bytes of each one's thumbnails.
+void store_reports(const Setup& setup) {
+  Syncer editor = setup.editor(setup.hub);
+  std::independent_bits_engine<std::mt19937, 8, unsigned> random(std::random_device{}());
+  Value::Binary thumbnails(std::stoul(setup.variant.substr(setup.variant.find(' '))));
+  for (int number = 0; number < std::stoi(setup.variant); ++number) {
+    for (auto& byte : thumbnails) byte = static_cast<std::uint8_t>(random());
+    Value findings = Value::object();
+    for (int id = 0; id < 20; ++id) findings.set(std::to_string(id), shape(id));
+    editor.create(report_url(number), {{"findings", findings}, {"thumbnails", thumbnails}}).get();
+    editor.unsubscribe(report_url(number), {.keep = true}).get();
+  }
+}
+
+/// Prints the bytes that a run reads to show one report, and its CPU time.
+void show_report(const Setup& setup) {
+  const double before = read_kib();
+  const double cpu = cpu_ms([&] {
+    Syncer editor = setup.editor(setup.hub);
+    expect("findings", editor.subscribe(report_url(0)).get()["findings"].size(), 20);
+    editor.catch_up(report_url(0)).get();
+  });
+  std::cout << read_kib() - before << ' ' << cpu;
 }
 
 /// Every second of 200 new rows has a member that a new schema forbids.
@@ -214,6 +250,8 @@ int main(int count, char** values) try {
   const Setup setup{arguments.at(2), arguments.at(3), arguments.at(4), arguments.at(5)};
   if (job == "store") store(setup);
   if (job == "show") show(setup);
+  if (job == "store_reports") store_reports(setup);
+  if (job == "show_report") show_report(setup);
   if (job == "reject") reject(setup);
   if (job == "resume") resume(setup);
   if (job == "undo") undo(setup);

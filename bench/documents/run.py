@@ -66,6 +66,17 @@ def compare_starts(program: str, rounds: int) -> None:
     report("CPU for that start", f"{cpu:.0f} ms", against, cpu / least_cpu, 1.5)
 
 
+def compare_report_starts(program: str, rounds: int, kilobytes: int) -> None:
+    with device(program) as few, device(program) as many:
+        few("store_reports", f"1 {kilobytes * 1000}")
+        many("store_reports", f"1000 {kilobytes * 1000}")
+        starts = [[*many("show_report", ""), *few("show_report", "")] for _ in range(5 * rounds)]
+    read, cpu, least_read, least_cpu = medians(starts)
+    title = f"bytes read to show one of 1,000 reports with {kilobytes} kB of thumbnails"
+    report(title, f"{read:.0f} KiB", "the only one", read / least_read, 2)
+    report("CPU for that start", f"{cpu:.1f} ms", "the only one", cpu / least_cpu, 1.5)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=5)
@@ -82,6 +93,8 @@ def main() -> None:
     for job in options.jobs:
         if job == "start":
             compare_starts(program, options.rounds)
+            for kilobytes in (0, 100):
+                compare_report_starts(program, options.rounds, kilobytes)
             continue
         against, target, variants = JOBS[job]
         for variant, title in variants.items():
