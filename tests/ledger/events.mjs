@@ -15,10 +15,12 @@ import { canClose, closeCopy, reopenCopy } from "./closed_copies.mjs";
 import { withValue } from "./edit.mjs";
 import { forget, keepsCopy, unsubscribe } from "./editions.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
+import { GRANT_EVENTS } from "./lost_grants.mjs";
 import { loseObject } from "./lost_objects.mjs";
 import { Fault } from "./model.mjs";
 import { someMigration } from "./releases.mjs";
 import { signOut } from "./sign_outs.mjs";
+import { SILENT_LINK_EVENTS } from "./silent_links.mjs";
 import { clock } from "./world/clock.mjs";
 
 const isClient = (writer) => writer.link;
@@ -376,4 +378,6 @@ export const EVENTS = {
   },
 
   ...BLOCKED_TAB_EVENTS,
+  ...GRANT_EVENTS,
+  ...SILENT_LINK_EVENTS,
 };

@@ -34,7 +34,10 @@ if (without.some((kind) => kind && !["c", "cpp", "python"].includes(kind))) {
 
 // Most of a run's time would be spent in fsync.
 if (existsSync("/dev/shm")) process.env.TMPDIR = "/dev/shm";
-const hub = await new Hub().start();
+const runs = profile
+  ? Array.from({ length: count }, (_, n) => ({ setup: setupOf(profile, first + n, without) }))
+  : readFileSync(profileName, "utf8").trim().split("\n").map((line) => JSON.parse(line));
+const hub = await new Hub({ hasTokens: runs.some(({ setup }) => setup.features.includes("lost grants")) }).start();
 const processes = new Map();
 
 const COMMANDS = {
@@ -81,9 +84,6 @@ async function report(found) {
   if (SYNCLINE_LEDGER_KEEP) appendFileSync(SYNCLINE_LEDGER_KEEP, `${JSON.stringify({ setup, script })}\n`);
 }
 
-const runs = profile
-  ? Array.from({ length: count }, (_, n) => ({ setup: setupOf(profile, first + n, without) }))
-  : readFileSync(profileName, "utf8").trim().split("\n").map((line) => JSON.parse(line));
 const failed = [];
 for (const { setup, script } of runs) {
   const found = await findFault(setup, script ? ATTEMPTS : SYNCLINE_SEED ? ATTEMPTS * 3 : 1, script);

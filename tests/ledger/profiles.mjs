@@ -81,7 +81,7 @@ export const PROFILES = {
   stuck: {
     steps: 60,
     writers: { ann: ["javascript", 1], ann2: ["second tab", 0.8], bob: ["javascript", 0.3], ...WRITERS },
-    features: { ...FEATURES, "blocked tabs": 0.9, offline: 0.8, reloads: 0.4, restarts: 0.4, compaction: 0.4, schema: 0.3, rules: 0.3, resuming: 0.3 },
+    features: { ...FEATURES, "blocked tabs": 0.6, "lost grants": 0.6, "silent links": 0.6, "silent links of programs": 0.1, "closed copies": 0.4, offline: 0.8, reloads: 0.4, restarts: 0.4, compaction: 0.4, schema: 0.3, rules: 0.3, resuming: 0.3 },
     members: ALL_MEMBERS,
   },
   devices: {

@@ -9,6 +9,7 @@ import { reopenCopy } from "./closed_copies.mjs";
 import { chooseEdit, EDITS_MAX, halvesOf, performEdit } from "./edit.mjs";
 import { EVENTS } from "./events.mjs";
 import { Files } from "./files.mjs";
+import { returnGrant } from "./lost_grants.mjs";
 import { OWNING_WRITER } from "./lost_objects.mjs";
 import { Fault, Ledger, userOf } from "./model.mjs";
 import { auditPresence } from "./presence.mjs";
@@ -17,6 +18,7 @@ import { Restores } from "./restores.mjs";
 import { Roles } from "./roles.mjs";
 import { describeStep } from "./script.mjs";
 import { Secrets } from "./secrets.mjs";
+import { replaceSilentLink } from "./silent_links.mjs";
 import { clock, realNow } from "./world/clock.mjs";
 import { Disk } from "./world/disk.mjs";
 import { JavaScriptWriter } from "./writers/javascript.mjs";
@@ -95,6 +97,8 @@ export class Run {
     for (const [name, kind] of Object.entries(writers)) {
       const strictness = editions[name] ? { edition: editions[name] } : { strictLists: this.ledger.isStrict, strictDefaults: features.includes("defaults"), strictResume: this.ledger.isStrict };
       const writer = Object.assign(this.#newWriter(name, kind), { ...strictness, isDevice: features.includes("device options"), loadsOnDemand: features.includes("closed copies") });
+      // Without an edition, a copy from JavaScript's `subscribe` ends with its grant.
+      if (features.includes("lost grants") && writer.disk) writer.edition = 1;
       this.writers.push(writer);
       if (!writer.link) continue;
       await this.open(writer, { online: true });
@@ -163,6 +167,7 @@ export class Run {
 
   /** Starts a client, or calls `start`. Unless it may go `online`, it must open the object from its storage. */
   async open(writer, { online = false, start = () => writer.open() } = {}) {
+    if (online) await returnGrant(this, writer);
     let isOpen = false;
     const opening = Promise.resolve(start()).finally(() => (isOpen = true));
     opening.catch(() => {}); // awaited below
@@ -213,6 +218,8 @@ export class Run {
   /** Lets a writer's traffic flow until it and the hub have the same content, or until a closed copy is flushed. */
   async sync(writer) {
     await clock.endTurn();
+    await returnGrant(this, writer);
+    await replaceSilentLink(this, writer);
     // A closed copy without unsent edits does not learn that the hub has lost the object.
     if (this.ledger.basisOf(writer.name) < this.lostAt) await reopenCopy(this, writer);
     let own, stored;

@@ -188,6 +188,11 @@ class Session {
     if (op == "sign out") return sign_out(request["value"].as<std::int64_t>());
     if (op == "catch up") return catch_up();
     if (op == "end reason") return end_reason();
+    if (op == "may write") return object_.may_write();
+    if (op == "reconnect") {
+      (void)syncer_.reconnect();  // It waits for frames that the script holds back.
+      return {};
+    }
     if (op == "read") return object_.get();
     if (op == "undo") return history_->undo();
     if (op == "redo") return history_->redo();

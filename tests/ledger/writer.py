@@ -62,6 +62,12 @@ class Session:
                 return self.catch_up()
             case "end reason":
                 return self.board and self.board.ended and self.board.ended.reason
+            case "may write":
+                return self.board.may_write
+            case "reconnect":
+                # It waits for frames that the script holds back.
+                self.reconnecting = asyncio.ensure_future(self.syncer.reconnect())
+                return await asyncio.sleep(0)
             case "read":
                 return self.board.to_py()
             case "undo" | "redo":

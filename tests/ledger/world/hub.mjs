@@ -1,5 +1,6 @@
 // The real hub, and requests to the object of the current run.
 import assert from "node:assert/strict";
+import { createHmac } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import { Agent, request } from "node:http";
 import { join } from "node:path";
@@ -9,6 +10,7 @@ import { run, Running, startHub, temporaryDirectory } from "../../e2e/support.mj
 import { withoutSecrets } from "../secrets.mjs";
 
 const OWNER = "hyperty://owners.example.org/olga";
+const SECRET = "the key that signs the tokens of the ledger";
 
 export class Hub {
   #agent = new Agent({ keepAlive: true });
@@ -21,6 +23,21 @@ export class Hub {
   epoch = 0;
   /** Set in a run with hidden paths. */
   secrets = null;
+  /** The users whose next token does not cover the object. */
+  withoutGrant = new Set();
+
+  constructor({ hasTokens = false } = {}) {
+    this.hasTokens = hasTokens;
+  }
+
+  /** The headers with which a request shows its identity. */
+  credentials(identity) {
+    if (!this.hasTokens) return {};
+    const object = this.withoutGrant.has(identity.split("/").at(-1)) ? "elsewhere/**" : "**";
+    const claims = { sub: identity, exp: 2 ** 32, syncline: { grants: [{ object, role: "writer" }] } };
+    const text = [{ alg: "HS256" }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
+    return { Authorization: `Bearer ${text}.${createHmac("sha256", SECRET).update(text).digest("base64url")}` };
+  }
 
   get url() {
     return this.#process.url;
@@ -29,8 +46,10 @@ export class Hub {
   async start() {
     const config = join(this.#folder, "hub.json");
     writeFileSync(config, JSON.stringify({ history: ["**"], groups: { writers: ["hyperty://example.org/*"] } }));
+    const key = join(this.#folder, "key.json");
+    writeFileSync(key, JSON.stringify({ kty: "oct", k: Buffer.from(SECRET).toString("base64url") }), { mode: 0o600 });
     // With one thread, a reply leaves after the effects of everything that the hub read before.
-    this.#process = await startHub({ data: this.#data, port: 0, more: ["--config", config, "--threads", "1"] });
+    this.#process = await startHub({ data: this.#data, port: 0, more: ["--config", config, "--threads", "1", ...(this.hasTokens ? ["--auth", key] : [])] });
     return this;
   }
 
@@ -81,6 +100,7 @@ export class Hub {
   /** Chooses the room of a new run. */
   async nextRoom() {
     if (this.room) await this.request("DELETE", "");
+    this.withoutGrant.clear();
     this.room = `board-${++this.#rooms}`;
   }
 
@@ -95,7 +115,7 @@ export class Hub {
     if (method !== "GET") this.touch();
     const path = `/api/v1/objects${objects}${route}${route.includes("?") ? "&" : "?"}identity=${identity}`;
     return new Promise((resolve, reject) => {
-      const options = { host: "127.0.0.1", port: this.#process.port, agent: this.#agent, method, path, headers };
+      const options = { host: "127.0.0.1", port: this.#process.port, agent: this.#agent, method, path, headers: { ...headers, ...this.credentials(identity) } };
       request(options, (response) => {
         const chunks = [];
         response.on("data", (chunk) => chunks.push(chunk));

@@ -15,13 +15,14 @@ export function roundTrip(socket) {
 }
 
 export class Link {
-  /** The client's current connection: `{ client, up, down, socket, epoch }`, or null. */
+  /** The client's current connection: `{ client, up, down, socket, epoch, isSilent }`, or null. */
   #connection = null;
   /** How many connections the client has made. */
   connections = 0;
 
-  constructor(hub) {
-    this.hub = hub;
+  /** `user` gets a token with each connection, if the hub needs one. */
+  constructor(hub, user) {
+    Object.assign(this, { hub, user });
   }
 
   get isAttached() {
@@ -30,7 +31,16 @@ export class Link {
 
   /** Whether the client will catch up before it sends its next edit. */
   get isOffline() {
-    return !this.#connection?.socket;
+    return !this.#connection?.socket || this.isSilent || this.hub.withoutGrant.has(this.user);
+  }
+
+  get isSilent() {
+    return Boolean(this.#connection?.isSilent);
+  }
+
+  /** The current connection passes no more frames, and stays open. */
+  silence() {
+    this.#connection.isSilent = true;
   }
 
   /**
@@ -50,7 +60,7 @@ export class Link {
   /** Passes up to `count` held frames to the hub, and waits until it has stored them. Returns whether there were any. */
   async push(count = Infinity) {
     const connection = this.#connection;
-    if (!connection) return false;
+    if (!connection || connection.isSilent) return false;
     if (!connection.socket) await this.#dial(connection);
     const frames = connection.up.splice(0, count);
     if (frames.length === 0 || connection.socket.readyState !== WebSocket.OPEN) return false;
@@ -64,7 +74,7 @@ export class Link {
   /** Passes up to `count` held events to the client. Returns whether there were any. */
   async pull(count = Infinity) {
     const connection = this.#connection;
-    if (!connection) return false;
+    if (!connection || connection.isSilent) return false;
     if (connection.epoch !== this.hub.epoch) await roundTrip(connection.socket);
     connection.epoch = this.hub.epoch;
     const events = connection.down.splice(0, count);
@@ -86,7 +96,8 @@ export class Link {
 
   async #dial(connection) {
     const { client, down } = connection;
-    const socket = (connection.socket = new WebSocket(this.hub.url + client.path, client.protocols, { perMessageDeflate: false }));
+    const headers = this.hub.credentials(`hyperty://example.org/${this.user}`);
+    const socket = (connection.socket = new WebSocket(this.hub.url + client.path, client.protocols, { perMessageDeflate: false, headers }));
     socket.on("error", () => {}); // "close" follows
     socket.on("message", (frame) => down.push(() => client.received(frame)));
     socket.on("message", (frame) => this.hub.secrets?.inspect(frame));

@@ -4,6 +4,7 @@ import { Syncer } from "@syncline/client";
 import { useUndo } from "@syncline/client/react";
 import { nodeOf } from "../../../clients/js/dist/view/node.js";
 import { IDIOMS } from "../idioms/javascript.mjs";
+import { userOf } from "../model.mjs";
 import { AwarenessWatcher } from "../presence.mjs";
 import { clock, turn } from "../world/clock.mjs";
 import { Link } from "../world/link.mjs";
@@ -32,7 +33,7 @@ export class JavaScriptWriter {
   #snapshot;
 
   constructor(name, hub, disk) {
-    Object.assign(this, { name, hub, disk, link: new Link(hub) });
+    Object.assign(this, { name, hub, disk, link: new Link(hub, userOf(name)) });
   }
 
   /** Loads the page. The promise needs the network unless the object is stored. A blocked tab goes on first, unless `isBlocked`. */
@@ -164,6 +165,14 @@ export class JavaScriptWriter {
 
   forget() {
     return this.#syncer.forget(this.hub.room);
+  }
+
+  reconnect() {
+    this.#syncer.reconnect();
+  }
+
+  mayWrite() {
+    return this.object.mayWrite !== "none";
   }
 
   endReason() {

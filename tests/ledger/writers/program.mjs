@@ -71,7 +71,7 @@ class ProgramWriter {
   #reports = [];
 
   constructor(name, hub, process, { hasFile = true } = {}) {
-    Object.assign(this, { name, hub, link: new Link(hub) });
+    Object.assign(this, { name, hub, link: new Link(hub, name) });
     this.#process = process;
     this.file = hasFile ? join(process.folder, "data.db") : "";
     for (const suffix of hasFile ? ["", "-wal", "-shm"] : []) rmSync(this.file + suffix, { force: true });
@@ -163,6 +163,14 @@ class ProgramWriter {
 
   async presence() {
     return { states: await this.call("presence") };
+  }
+
+  reconnect() {
+    return this.call("reconnect");
+  }
+
+  mayWrite() {
+    return this.call("may write");
   }
 
   endReason() {
