@@ -12,6 +12,9 @@ endif()
 add_library(port_source_path STATIC ../support/source_path.cpp)
 target_compile_definitions(port_source_path PRIVATE SYNCLINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
+# The folders that are added below name it.
+add_custom_target(basic_tests)
+
 # As in tests/CMakeLists.txt, but one ctest test per binary, because an emulator starts slowly. Under QEMU, a death
 # test cannot start its child.
 function(syncline_test name)
