@@ -1,4 +1,5 @@
 // What the benchmark needs from Node or a browser, and how it measures.
+import type { Storage } from "@syncline/client";
 
 export interface Options {
   hub: string;
@@ -25,6 +26,8 @@ export interface Host {
   stop(): Promise<Cost>;
   /** In a browser: makes the next measurement find the longest task, which slows it. */
   traceNext?(): Promise<void>;
+  /** In Node: a storage in a temporary file. */
+  fileStorage?: (name: string) => Storage;
 }
 
 export const { host } = globalThis as unknown as { host: Host };

@@ -14,6 +14,7 @@ import type { Cost, Options } from "./host.js";
 import { rollbackJobs, rollingBack } from "./rollback.js";
 import { local, reconnecting } from "./rows.js";
 import type { Row } from "./rows.js";
+import { storedJobs } from "./stored.js";
 
 type Side = () => Promise<Cost>;
 
@@ -240,6 +241,7 @@ export function jobsFor({ hub, records }: Options): Record<string, Job> {
     nested: { title: "the same beside nested records", against: "opening", target: 1, sides: () => rejectionInUse(hub, { nestedTasks: half }, (board) => board) },
     resume: { title: `resume 250 rejected edits among ${shown(records)} records`, against: "opening", target: 20, sides: () => resuming(hub, records, 250) },
     tree: { title: `100 renames among ${shown(records)} tree nodes in React`, against: `${shown(records / 10)} nodes`, target: 2, sides: () => each([records, records / 10], (size) => renaming(hub, size)) },
+    ...storedJobs(hub),
     ...rollbackJobs(hub, records),
     "rollback-thrown": { title: `roll back one write among ${shown(records)} records`, against: "opening", sides: async () => [await rollingBack(hub, records), opening(await Author.create(hub, { tasks: records }))] },
   };

@@ -1,9 +1,11 @@
 // Bundles the benchmark with a client, and runs it in Node or Chromium against a new hub.
 import "fake-indexeddb/auto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { fileStorage } from "@syncline/client/file-storage";
 import { build } from "esbuild";
 import { WebSocket } from "ws";
 import { withHub } from "../lib/hub_process.js";
@@ -48,9 +50,12 @@ function threadTime(): number {
 
 async function runInNode(code: string, options: Options): Promise<void> {
   let start = 0;
+  const folder = mkdtempSync(join(tmpdir(), "syncline-bench-"));
+  process.on("exit", () => rmSync(folder, { recursive: true }));
   const host: Host = {
     print: console.log,
     nextTurn,
+    fileStorage: (name) => fileStorage(join(folder, name)),
     collectGarbage: async () => gc!(),
     start: async () => void (start = threadTime()),
     stop: async () => ({ time: threadTime() - start }),
