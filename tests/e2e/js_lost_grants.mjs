@@ -175,8 +175,9 @@ test("the backend's denial ends a copy only without an edition, and the others g
   for (const { value } of copies) value.lines.push("typed");
 
   withdrawn.clear();
-  for (const { url } of reports) while (!(await older.can(url, "read").catch(() => false))) await sleep(50);
+  // The hub still has the denial in its cache.
   anns[0].reconnect();
+  for (const { url } of reports) while (!(await older.can(url, "read").catch(() => false))) await sleep(50);
   await anns[1].subscribe(reports[1].url);
   await copies[2].flush();
   await Promise.all(reports.map(arrives));

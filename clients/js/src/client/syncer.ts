@@ -138,6 +138,8 @@ const READS: MessageName[] = ["subscribe", "partial_subscribe", "read", "describ
 const LIST_PAGE = 1000;
 /** Milliseconds that a connection attempt may delay an object that the storage could open. */
 const CONNECT_WAIT = 3000;
+/** Milliseconds: a little longer than a hub caches a denial of its authorization backend. */
+const CACHED_DENIAL = 3500;
 
 /**
  * Opens shared objects through a hub and keeps them in sync. It connects at once and reconnects by
@@ -168,6 +170,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   private wasRefused = false;
   /** Why the last connection or attempt has ended. Null while connected. */
   private failure: SynclineError | null = null;
+  /** Repeats the retry of `reconnect`, which a cached denial may have answered. */
+  private secondRetry: ReturnType<typeof setTimeout> | undefined;
 
   /**
    * Throws 400 for an invalid or unknown option. Without a WebSocket class or with an unavailable storage,
@@ -229,6 +233,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   reconnect(): void {
     this.link.reconnect();
     this.retry();
+    clearTimeout(this.secondRetry);
+    if (this.state === "connected") this.secondRetry = setTimeout(() => this.retry(), CACHED_DENIAL);
   }
 
   /**
@@ -734,6 +740,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       this.requests.disconnected(why, state === "refused");
       this.lists.disconnected(why);
       this.subscriptions.disconnected();
+      clearTimeout(this.secondRetry);
     }
     this.emit("state", { state, error });
   }
