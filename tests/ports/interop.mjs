@@ -146,6 +146,8 @@ test("a database that ends inside a page is repaired", async (t) => {
   await ok(native, hub, ["create", large, "--data", "-"], JSON.stringify({ text: randomBytes(100_000).toString("hex") }));
   await interrupt(hub);
   const file = join(hub.data, "syncline.db");
+  // Otherwise the last page may be a free one.
+  execFileSync("python3", ["-c", "import sqlite3, sys; db = sqlite3.connect(sys.argv[1]); db.execute('VACUUM'); db.close()", file]);
   truncateSync(file, statSync(file).size - 100);
   const { stderr } = await run(ported, OFFLINE, ["check", "--repair", "--data", hub.data]);
   assert.match(stderr, /1 of 2 objects damaged/);
