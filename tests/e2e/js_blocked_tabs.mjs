@@ -95,6 +95,34 @@ for (const hold of [{ mode: "readwrite" }, { lock: "syncline://storage/users" }]
   });
 }
 
+test("the edit that a tab was saving when its dialog appeared arrives once", async (t) => {
+  const board = await create();
+  const { first, second } = await twoTabs(t, board.url);
+  await second.run(() => globalThis.start().save());
+  await storedList(first, board.url);
+  const shown = first.page.waitForEvent("dialog");
+  const saved = first.run(async (client, url) => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (...given) {
+      IDBObjectStore.prototype.put = put;
+      confirm("Go on?");
+      return put.apply(this, given);
+    };
+    (await client.subscribe(url)).value.list.push("saving");
+    await client.save();
+    return globalThis.errors;
+  }, board.url);
+  const dialog = await shown;
+  await second.run(async (client, url) => void (await client.subscribe(url)).value.list.push("online"), board.url);
+  await holds(board, ({ list }) => list.includes("online"), "the second tab's edit");
+  assert.equal(await hasReported(second), true);
+  await dialog.accept();
+  assert.deepEqual(await saved, []);
+  await holds(board, ({ list }) => list.includes("saving"), "the first tab's edit");
+  await first.run((client) => client.close().then(() => globalThis.start().flush()));
+  assert.deepEqual(await listAt(board.url), ["first", "online", "saving", "stored"]);
+});
+
 test("offline, calls beside a blocked tab fail, and a closed syncer still writes its edits", async (t) => {
   const { url } = await create();
   const { database, first, second } = await twoTabs(t, url);

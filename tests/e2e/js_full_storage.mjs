@@ -33,24 +33,39 @@ async function visit({ Syncer, storage, WebSocket }, { hubUrl, url, online, item
   return [list, saved];
 }
 
+/** Calls `body` in a process that has a fileStorage on `volume`. */
+async function runOn({ options }, body, argument) {
+  const program = `import { Syncer } from "@syncline/client"; import { fileStorage } from "@syncline/client/file-storage"; import { WebSocket } from "ws";
+    const storage = fileStorage(${JSON.stringify(`${options.data}/ann.db`)});
+    console.log(JSON.stringify(await (${body})({ Syncer, storage, WebSocket }, ${JSON.stringify(argument)})));`;
+  const [command, ...words] = [...options.through, process.execPath, "--input-type=module", "-e", program];
+  return JSON.parse((await promisify(execFile)(command, words)).stdout);
+}
+
+test("a file that has no room for its rewrite still accepts a small write", async (t) => {
+  const volume = await mountVolume(4 * MIB);
+  t.after(volume.close);
+  async function write({ storage }, sizes) {
+    for (const [key, size] of sizes) await storage.write([{ url: "a://b", key, value: new Uint8Array(size) }]);
+    return (await storage.keys()).length;
+  }
+  await runOn(volume, write, [["kept", 200_000], ["shrunk", MIB], ["shrunk", 1]]);
+  volume.fill(64 * 1024);
+  assert.equal(await runOn(volume, write, [["new", 10_000]]), 3);
+  assert.equal(existsSync(`${volume.path}/ann.db.new`), false);
+});
+
 test("a program with a fileStorage starts on a full disk", async (t) => {
   const volume = await mountVolume(4 * MIB);
   t.after(volume.close);
   const { url } = await owner.create(unique(), { list: [] }, { access: "open" });
-  async function run(options) {
-    const program = `import { Syncer } from "@syncline/client"; import { fileStorage } from "@syncline/client/file-storage"; import { WebSocket } from "ws";
-      const storage = fileStorage(${JSON.stringify(`${volume.options.data}/ann.db`)});
-      console.log(JSON.stringify(await (${visit})({ Syncer, storage, WebSocket }, ${JSON.stringify({ hubUrl: hub.url, url, ...options })})));`;
-    const [command, ...words] = [...volume.options.through, process.execPath, "--input-type=module", "-e", program];
-    return JSON.parse((await promisify(execFile)(command, words)).stdout);
-  }
+  const run = (options) => runOn(volume, visit, { hubUrl: hub.url, url, ...options });
   await run({ online: true });
   await run({ item: "stored" });
   volume.fill();
   assert.deepEqual((await run({}))[0], ["stored"]);
   assert.deepEqual(await run({ online: true, item: "online" }), [["stored"], 500]);
   assert.deepEqual(await owner.read(url, "/list"), ["stored", "online"]);
-  assert.equal(existsSync(`${volume.path}/ann.db.new`), false);
 
   volume.vacate();
   await run({ online: true });

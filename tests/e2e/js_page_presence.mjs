@@ -92,8 +92,9 @@ test("a background tab stays present, and keeps seeing the others", { skip: HIDD
   const { board, views, origin } = await scene(t);
   // Playwright keeps every page in the foreground.
   const flags = ["--headless", "--disable-gpu", "--disable-background-networking", "--remote-debugging-port=0", "--enable-features=IntensiveWakeUpThrottling:grace_period_seconds/5"];
-  const browser = spawn(chromiumPath(), [...flags, ...(process.getuid() === 0 ? ["--no-sandbox"] : []), `--user-data-dir=${temporaryDirectory()}`, origin]);
-  t.after(() => browser.kill() && once(browser, "exit"));
+  const browser = spawn(chromiumPath(), [...flags, ...(process.getuid() === 0 ? ["--no-sandbox"] : []), `--user-data-dir=${temporaryDirectory()}`, origin], { detached: true });
+  // The whole group, since the command may be a script that starts the browser.
+  t.after(() => process.kill(-browser.pid, "SIGKILL") && once(browser, "close"));
   let log = "";
   browser.stderr.on("data", (text) => (log += text));
   await until(() => views() === "true,true" && /ws:.*\n/.test(log), "Ann");
