@@ -105,8 +105,8 @@ test("the edit that a tab was saving when its dialog appeared arrives once", asy
     const { put } = IDBObjectStore.prototype;
     IDBObjectStore.prototype.put = function (...given) {
       IDBObjectStore.prototype.put = put;
+      put.apply(this, given);
       confirm("Go on?");
-      return put.apply(this, given);
     };
     (await client.subscribe(url)).value.list.push("saving");
     await client.save();
@@ -115,12 +115,30 @@ test("the edit that a tab was saving when its dialog appeared arrives once", asy
   const dialog = await shown;
   await second.run(async (client, url) => void (await client.subscribe(url)).value.list.push("online"), board.url);
   await holds(board, ({ list }) => list.includes("online"), "the second tab's edit");
-  assert.equal(await hasReported(second), true);
+  await until(() => hasReported(second), "a storageError");
   await dialog.accept();
   assert.deepEqual(await saved, []);
   await holds(board, ({ list }) => list.includes("saving"), "the first tab's edit");
   await first.run((client) => client.close().then(() => globalThis.start().flush()));
   assert.deepEqual(await listAt(board.url), ["first", "online", "saving", "stored"]);
+});
+
+test("a page that ends beside a blocked tab keeps the edit of an object that it could not read", async (t) => {
+  const { url } = await create();
+  const database = unique("database");
+  const [first, second] = [await newTab(t, database), await newTab(t, database)];
+  await second.run(() => globalThis.start().save());
+  const answer = await block(first, database, { mode: "readwrite" });
+  await second.run(async (client, url) => {
+    const { value } = await client.subscribe(url);
+    WebSocket.prototype.send = () => {};
+    value.list.push("last");
+  }, url);
+  await second.page.reload();
+  await answer();
+  await first.page.waitForFunction((database) => Object.keys(localStorage).some((name) => name.includes(database)), database, { polling: 50 });
+  assert.equal(await first.run(() => globalThis.start().flush()), undefined);
+  assert.deepEqual(await listAt(url), ["first", "last"]);
 });
 
 test("offline, calls beside a blocked tab fail, and a closed syncer still writes its edits", async (t) => {

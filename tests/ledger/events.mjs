@@ -61,6 +61,7 @@ async function undo(run, writer, direction) {
 
 /** Resuming is a new edit. It restores all of the rejected one, or fails and changes nothing. */
 async function resume(run, writer) {
+  writer.disk?.unblock();
   await run.sync(writer);
   const before = await run.read(writer);
   const writes = await writer.resume().catch((error) => {

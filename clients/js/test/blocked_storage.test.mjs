@@ -76,7 +76,8 @@ for (const [name, mayBlock, pause, jump] of [
       ({ list } = board.toJSON());
     });
     while (!list) await clock.tickAsync(pause);
-    assert.deepEqual([list, errors], [["stored", "slow"], []]);
+    assert.deepEqual(list, ["stored", "slow"]);
+    assert.equal(errors.length > 0, mayBlock && pause > 10_000);
   });
 }
 

@@ -23,6 +23,7 @@ export class JavaScriptWriter {
   only = null;
   appVersion = 0;
   #endReason = "";
+  #beganBlocked = false;
   #syncer;
   #storage;
   #window;
@@ -38,6 +39,7 @@ export class JavaScriptWriter {
 
   /** Loads the page. The promise needs the network unless the object is stored. A blocked tab goes on first, unless `isBlocked`. */
   async open({ isBlocked = false } = {}) {
+    this.#beganBlocked = isBlocked;
     if (!isBlocked) this.disk.unblock();
     const storage = (this.#storage = this.disk.open());
     const identity = `hyperty://example.org/${this.name.replace(/\d$/, "")}`;
@@ -64,6 +66,11 @@ export class JavaScriptWriter {
 
   /** Ends the page without giving it time to finish anything. After a `crash` it does not even get "pagehide". */
   async close({ crash = true } = {}) {
+    // A page that has never reached its storage cannot keep its last edits.
+    if (!crash && this.#beganBlocked) {
+      this.disk.unblock();
+      await turn();
+    }
     if (!crash) this.#window.dispatchEvent(new Event("pagehide"));
     await turn();
     this.disk.end(this.#storage);
@@ -145,8 +152,6 @@ export class JavaScriptWriter {
 
   /** Resumes the newest rejected edit, if there is one, and returns its writes. */
   async resume() {
-    this.disk.unblock();
-    await turn();
     const newest = this.object.rejected.slice(-1);
     for (const edit of newest) await this.#syncer.resume(edit);
     return newest.flatMap(describe);

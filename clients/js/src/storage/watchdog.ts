@@ -15,6 +15,8 @@ const TICK_MAX = 1000;
 /** A connected syncer waits for a third of its timeout, within these bounds. */
 const PATIENCE_MIN = 1500;
 const PATIENCE_MAX = 3000;
+/** After this, or the timeout, the program is told even if no caller has stopped waiting. Its edits are not being saved. */
+const REPORT_AFTER = 10_000;
 /** The wait for a lock. It exceeds the time for which a tab holds one while it sends the stored edits. */
 const LOCK_WAIT_MAX = 12_000;
 
@@ -22,7 +24,7 @@ const LOCK_WAIT_MAX = 12_000;
 export interface WatchdogOwner {
   /** Whether the hub can answer in place of the storage. */
   isConnected(): boolean;
-  /** The first caller has stopped waiting. */
+  /** The storage is silent for too long. */
   blocked(error: StorageBlocked): void;
   /** The storage has answered again after that. */
   unblocked(): void;
@@ -62,7 +64,10 @@ export class Watchdog {
     if (!this.isActive) return work();
     const waitMax = (): number => (this.owner.isConnected() ? 0 : this.timeout);
     // A caller that repeats its read must not pile them up.
-    return this.guard(async () => (this.isOver(waitMax()) ? this.fail() : work()), waitMax);
+    return this.guard(
+      async () => (this.isOver(waitMax()) ? Promise.reject(this.report()) : work()),
+      waitMax,
+    );
   }
 
   /** Waits for a lock. If that fails, the lock is released when it is granted. */
@@ -104,7 +109,7 @@ export class Watchdog {
       const check = (): void => {
         if (!this.isOver(waitMax())) return;
         this.checks.delete(check);
-        this.fail().catch(reject);
+        reject(this.report());
       };
       this.checks.add(check);
       work()
@@ -117,13 +122,13 @@ export class Watchdog {
     return this.silence >= Math.max(waitMax - TICK_MAX, this.patience);
   }
 
-  private fail(): Promise<never> {
+  private report(): StorageBlocked {
     const error = new StorageBlocked(this.silence, this.owner.isConnected());
     if (!this.isReported) {
       this.isReported = true;
       this.owner.blocked(error);
     }
-    return Promise.reject(error);
+    return error;
   }
 
   private watched(storage: Storage): Storage {
@@ -145,6 +150,7 @@ export class Watchdog {
       this.stopTimer = countTime((elapsed) => {
         this.silence += elapsed;
         for (const check of this.checks) check();
+        if (!this.isReported && this.isOver(Math.min(this.timeout, REPORT_AFTER))) this.report();
       });
     try {
       return await call;
