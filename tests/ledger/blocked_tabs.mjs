@@ -5,6 +5,15 @@ import { Fault } from "./model.mjs";
 const isTab = (writer) => writer.disk;
 const someHold = (chance) => chance.pick(["transaction", "transaction", "locks"]);
 
+/** Virtual milliseconds. */
+const BRIEF = 20_000;
+
+/** A rebuild of edits from before the block waits for its end. So it ends by itself if there are some. */
+function block(run, { disk }, hold) {
+  const hasUnsent = run.writers.some((tab) => tab.disk === disk && tab.object.pending > 0);
+  disk.block(hold, hasUnsent ? BRIEF : Infinity);
+}
+
 /** The new page cannot read the storage, which may have unsent edits of the user's other tab. */
 async function openBeside(run, writer, hold) {
   writer.disk.unblock();
@@ -13,13 +22,13 @@ async function openBeside(run, writer, hold) {
   await run.save(writer);
   await writer.close();
   run.copies.delete(writer);
-  writer.disk.block(hold);
+  block(run, writer, hold);
   await run.open(writer, { online: true, start: () => writer.open({ isBlocked: true }) });
   if (writer.storageErrors === 0) throw new Fault("no storage error", `${writer.name} has opened the object beside a blocked tab`);
 }
 
 export const BLOCKED_TAB_EVENTS = {
-  "block a tab": { needs: "blocked tabs", isLocal: true, weight: 15, for: isTab, choose: someHold, perform: (_run, writer, hold) => writer.disk.block(hold) },
+  "block a tab": { needs: "blocked tabs", isLocal: true, weight: 15, for: isTab, choose: someHold, perform: block },
   "open beside a blocked tab": { needs: "blocked tabs", weight: 15, for: isTab, choose: someHold, perform: openBeside },
   "let the blocked tab go on": { needs: "blocked tabs", isLocal: true, weight: 10, for: isTab, perform: (_run, writer) => writer.disk.unblock() },
 };

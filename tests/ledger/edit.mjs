@@ -188,7 +188,7 @@ export async function performEdit(run, writer, step) {
     ({ token: edit.replaces, by: `t${step.number}`, inPlace: idiom?.byIndex || !edit.layout.of.name }));
   const effects = effectsOf(before, after, { moved, declared, destroyed: overwrote });
   if (current) effects.takes.push(...overwrittenAtIndex(current, edit));
-  const recorded = run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent, turn, isStock: writer.isStock, isCompound: halves.length > 1 });
+  const recorded = run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent || writer.disk?.isBlocked, turn, isStock: writer.isStock, isCompound: halves.length > 1 });
   recorded.defaults = halves.filter(({ step }) => step.change === "add the default").map(({ edit }) => edit.place);
   Object.assign(recorded, { moved, overwrote, fromCopy: idiom.fromCopy, isOffline: run.ledger.hasHub && run.isOffline(writer), connection: writer.link?.connections });
 

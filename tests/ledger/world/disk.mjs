@@ -12,19 +12,27 @@ export class Disk {
   #stalled = false;
   /** What a blocked tab holds: "transaction", "locks" or null. */
   #hold = null;
+  #timer;
 
   /** With `mayBlock`, the clients stop waiting for it. */
   constructor({ mayBlock = false } = {}) {
     this.mayBlock = mayBlock;
   }
 
-  /** Unlike a stall, this outlasts `resume`. */
-  block(hold) {
-    this.#hold ??= hold;
+  get isBlocked() {
+    return this.#hold !== null;
+  }
+
+  /** Unlike a stall, this outlasts `resume`. It ends after `ms`. */
+  block(hold, ms) {
+    if (this.#hold) return;
+    this.#hold = hold;
+    if (ms < Infinity) this.#timer = setTimeout(() => this.unblock(), ms);
   }
 
   unblock() {
     if (!this.#hold) return;
+    clearTimeout(this.#timer);
     this.#hold = null;
     this.resume();
     for (const url of this.#locks.keys()) this.#grant(url);

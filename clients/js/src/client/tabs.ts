@@ -3,6 +3,7 @@ import { SynclineError } from "../base/error.js";
 import { REBUILT } from "../base/records.js";
 import { atMost } from "../protocol/requests.js";
 import type { Journal, StoredCopy } from "../storage/journal.js";
+import { StorageBlocked } from "../storage/store.js";
 import type { DataObject } from "./data_object.js";
 
 /** Milliseconds that a tab may keep others waiting while it sends the stored edits. */
@@ -19,6 +20,10 @@ export class Tabs {
   private rebuilt = false;
   private reading = false;
   private hasOrphans = false;
+  /** Whether the storage was blocked at the last read. */
+  private wasBlocked = false;
+  /** Whether the next turn must wait for the storage. */
+  private needsStorage = false;
 
   constructor(
     private readonly object: DataObject,
@@ -33,12 +38,21 @@ export class Tabs {
     return this.rebuilt && this.object.pending > 0;
   }
 
+  /**
+   * Returns true if a rebuild must wait for the next turn, because the storage is blocked. Another tab
+   * may reapply the same edits, and would give other positions the same IDs.
+   */
+  postponesRebuild(): boolean {
+    return (this.needsStorage = this.wasBlocked && this.journal.hasSharedEdits);
+  }
+
   /** Whether the next subscription must take its turn. `reconnected`: it is the first on a connection. */
   needsTurn(reconnected: boolean): boolean {
     const { replica } = this.object;
     return (
       reconnected ||
       this.hasOrphans ||
+      this.needsStorage ||
       this.journal.isDraft ||
       this.isOvertaken ||
       replica.compacted ||
@@ -49,6 +63,8 @@ export class Tabs {
   /** Waits until no other tab is sending the stored edits, and picks up those that are left. */
   async takeTurn(): Promise<void> {
     const { object, journal } = this;
+    if (this.needsStorage) await journal.unblocked();
+    this.needsStorage = false;
     const release = this.hasTurn ? null : await journal.lock();
     const more = await this.pickUp();
     if (journal.isDraft && !object.ended) await journal.endDraft(more !== null);
@@ -141,7 +157,11 @@ export class Tabs {
   }
 
   private async loadMore(): Promise<StoredCopy | null> {
-    const more = await this.journal.loadMore().catch(() => null);
+    this.wasBlocked = false;
+    const more = await this.journal.loadMore().catch((error: unknown) => {
+      this.wasBlocked = error instanceof StorageBlocked;
+      return null;
+    });
     if (more?.isCancelled) this.endAsDeleted();
     return more;
   }

@@ -35,6 +35,7 @@ export interface AttachmentOwner {
     readonly isOvertaken: boolean;
     needsTurn(reconnected: boolean): boolean;
     takeTurn(): Promise<void>;
+    postponesRebuild(): boolean;
   } | null;
   /** Creates the object if the hub does not have it. */
   readonly fallback: Creation | null;
@@ -118,6 +119,11 @@ export class Attachment extends Emitter<AttachmentEvents> {
   private turnAway(): void {
     this.emit("answered", null);
     this.emit("turnedAway", null);
+  }
+
+  /** Returns true if the replica must subscribe again before it rebuilds. */
+  postponesRebuild(): boolean {
+    return this.owner.tabs?.postponesRebuild() ?? false;
   }
 
   /** Creates or subscribes, whichever the object needs. The hub decides races. */

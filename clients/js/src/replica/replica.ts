@@ -446,6 +446,7 @@ export class Replica {
   }
 
   private rebase(message: Subscribed, copy: Pick<Copy, "doc" | "creation" | "compaction">): void {
+    if (this.attachment.postponesRebuild()) return this.reopen();
     const { mayWrite, channel } = this;
     const hasStorage = this.journal !== null;
     const isNew = this.position === null && !hasStorage;

@@ -117,6 +117,8 @@ export class Journal {
   private readonly base: Base;
   /** The stored edits that the replica has queued, by key. */
   private readonly edits = new Map<string, Uint8Array>();
+  /** The updates of the edits that were merged from some which had reached the storage. */
+  private readonly storedInParts = new WeakSet<Uint8Array>();
   private order = 0;
   /** Whether the storage was blocked at `load`. It may have a copy that this journal has not seen. */
   private isUnread = false;
@@ -175,6 +177,16 @@ export class Journal {
   /** Whether the record `key` is another tab's edit that the replica has not queued. */
   lacks(key: string): boolean {
     return key.startsWith(EDIT) && !this.edits.has(key) && writerOf(key) !== this.writer;
+  }
+
+  /** Whether another tab may have read one of the queued edits. */
+  get hasSharedEdits(): boolean {
+    return [...this.edits.keys()].some((key) => this.isShared(key));
+  }
+
+  /** Resolves when the storage is no longer blocked. */
+  unblocked(): Promise<void> {
+    return this.store.answered();
   }
 
   /** Notes that the document has the base of `copy`. */
@@ -270,6 +282,7 @@ export class Journal {
   /** Replaces the records of an edit that was merged from several by one. Its key is new, since another tab may delete those that it has read. */
   merged(item: Queued, doc: Y.Doc): void {
     const { keys } = item;
+    if (keys.some((key) => this.isShared(key))) this.storedInParts.add(item.update);
     this.forget(keys);
     this.queued(item, doc, `${keys[0]!.slice(0, EDIT.length + ORDER_DIGITS)}-${this.nextId()}`);
   }
@@ -372,6 +385,10 @@ export class Journal {
     this.store
       .deleteAll(this.url, (keys) => keys.filter((key) => key.startsWith(prefix)))
       .catch(this.store.failed);
+  }
+
+  private isShared(key: string): boolean {
+    return !this.store.isUnwritten(this.url, key) || this.storedInParts.has(this.edits.get(key)!);
   }
 
   private get ownsCopy(): boolean {

@@ -138,6 +138,16 @@ export class Store {
     return records;
   }
 
+  /** Whether the last change of this record has not reached the storage. */
+  isUnwritten(url: string, key: string): boolean {
+    return this.waiting.has(`${url} ${key}`) || this.writing.has(`${url} ${key}`);
+  }
+
+  /** Resolves when the storage answers or fails, however long that takes. */
+  async answered(): Promise<void> {
+    await Promise.allSettled([this.written(), this.storage.read(NOTHING)]);
+  }
+
   watch(listener: (records: RecordNotice[]) => void): void {
     this.unwatch = this.storage.watch?.((records) => {
       for (const { url, key, value } of records) this.unsent.note(url, key, value === null);
