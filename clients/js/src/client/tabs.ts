@@ -19,11 +19,13 @@ export class Tabs {
   /** Whether a tab has rebuilt the copy since the last turn began. */
   private rebuilt = false;
   private reading = false;
-  private hasOrphans = false;
   /** Whether the storage was blocked at the last read. */
   private wasBlocked = false;
   /** Whether the next turn must wait for the storage. */
   private needsStorage = false;
+  /** The calls of `collect` so far, and how many of them a finished read has served. */
+  private collects = 0;
+  private collected = 0;
 
   constructor(
     private readonly object: DataObject,
@@ -51,8 +53,8 @@ export class Tabs {
     const { replica } = this.object;
     return (
       reconnected ||
-      this.hasOrphans ||
       this.needsStorage ||
+      this.collected < this.collects ||
       this.journal.isDraft ||
       this.isOvertaken ||
       replica.compacted ||
@@ -111,8 +113,8 @@ export class Tabs {
   /** Resolves when the replica has queued the edits that the other tabs have stored so far, or has ended. */
   async collect(): Promise<void> {
     const { object } = this;
-    this.hasOrphans = true;
-    while (this.hasOrphans && !object.ended) {
+    const number = ++this.collects;
+    while (this.collected < number && !object.ended) {
       const { replica } = object;
       const attached = Promise.race([
         object.once("access"),
@@ -149,8 +151,10 @@ export class Tabs {
 
   /** Brings all new records into the replica, and returns them. */
   private async pickUp(): Promise<StoredCopy | null> {
-    this.behind = this.hasOrphans = this.rebuilt = false;
+    const { collects } = this;
+    this.behind = this.rebuilt = false;
     const more = await this.loadMore();
+    this.collected = Math.max(this.collected, collects);
     if (!more || this.object.ended) return null;
     this.object.replica.restore(more, true);
     return more;
