@@ -650,9 +650,15 @@ export class Replica {
     const isKept = baseOf(this.compactions.stored.incarnation) === baseOf(position.incarnation);
     if (isKept || !hasMore(this.confirmedDoc, state_vector, [])) return;
     const message = `the hub had lost ${url}, and another object has since been created at that URL`;
+    const error = new SynclineError(410, "lost", message);
+    this.notices.addLostCopy(error, doc);
+    // The document lacks those edits of other tabs that did not fit it.
+    this.notices.addLost(
+      error,
+      recovery.abandon(doc, ({ unapplied }) => unapplied !== undefined),
+    );
     recovery.abandon(doc);
     this.unqueued.stored = null;
-    this.notices.addLostCopy(new SynclineError(410, "lost", message), doc);
     recovery.begin({ wait: false });
   }
 
