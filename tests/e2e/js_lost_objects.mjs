@@ -276,6 +276,39 @@ for (const how of ["in memory", "stored", "reloaded", "in two tabs"]) {
   });
 }
 
+// The first tab cannot apply what the second one has stored: it is of a later object, or collides with an unsent edit.
+for (const [obstacle, returns] of [["later object", false], ["later object", true], ["collision", false], ["collision", true]]) {
+  test(`a tab keeps the stored copy that it replaces (${obstacle}; the object ${returns ? "returns from its copy" : "is created afresh"})`, async (t) => {
+    const { site, restore } = await backedUpSite(t);
+    const createAfresh = (title) => site.ask("ann", (device) => device.create(URL, { title }));
+    await createAfresh("first");
+    const [ann, second] = [await site.tab("ann"), await site.tab("ann")];
+    const [hers, seconds] = [await ann.open(URL), await second.open(URL)];
+    await ann.goOffline();
+    if (obstacle === "later object") {
+      await restore();
+      await createAfresh("later");
+      await connect(second);
+      await until(() => seconds.value.title === "later", "the later object");
+    }
+    hers.value.notes = ["offline"];
+    seconds.value.notes = ["acknowledged"];
+    await second.flush();
+    await second.close();
+    await restore();
+    if (!returns) await createAfresh("last");
+    const reported = [];
+    hers.on("rejected", ({ edit }) => reported.push(edit));
+    await connect(ann);
+    await ann.flush();
+    const has = (token) => ({ writes }) => JSON.stringify(writes).includes(token);
+    for (const edits of [reported, await ann.rejected()])
+      assert.deepEqual(edits.filter(has("acknowledged")).map(({ error }) => error.reason), ["lost"]);
+    if (returns) assert.deepEqual(await ann.read(URL), { title: "first", notes: ["offline"] });
+    else assert.ok(reported.some(has("offline")));
+  });
+}
+
 test("a member's waiting copy is kept with its unsent edits, if the lost object is created afresh", async (t) => {
   const { site, restore } = await backedUpSite(t);
   const share = (content) => site.ask("ann", (ann) => ann.open(URL, { initial: content, access: "members" }).then(() => ann.setMember(URL, id("bob"), "editor")));

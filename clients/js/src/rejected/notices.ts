@@ -1,6 +1,6 @@
 // The `refused` events of an object that wait until its document no longer has their edits.
 import type * as Y from "yjs";
-import type { SynclineError } from "../base/error.js";
+import { SynclineError } from "../base/error.js";
 import { stateOf } from "../document/incarnation.js";
 import type { Refusal } from "./events.js";
 import { movedMeanwhile } from "./overtaken.js";
@@ -25,6 +25,8 @@ function pointerOf({ root, path }: TracedWrite): string {
 
 export class Notices {
   private waiting: Notice[] = [];
+  /** The error of a lost copy that was another tab's. It does not affect this tab's document. */
+  private ofOtherTab: SynclineError | null = null;
 
   constructor(
     readonly url: string,
@@ -36,7 +38,10 @@ export class Notices {
 
   /** Whether the document is being replaced by another object at the same URL. */
   get replacing(): boolean {
-    return this.waiting.some(({ error }) => ["recreated", "exists", "lost"].includes(error.reason));
+    return this.waiting.some(
+      ({ error }) =>
+        error !== this.ofOtherTab && ["recreated", "exists", "lost"].includes(error.reason),
+    );
   }
 
   /** Keeps `writes` for the program, and queues their event. */
@@ -103,8 +108,12 @@ export class Notices {
   }
 
   /** Keeps all of `doc` as one edit, which can be resumed in another object. */
-  addLostCopy(error: SynclineError, doc: Y.Doc): void {
+  addLostCopy(doc: Y.Doc, isOfOtherTab = false): SynclineError {
+    const message = `the hub had lost ${this.url}, and another object has since been created at that URL`;
+    const error = new SynclineError(410, "lost", message);
+    if (isOfOtherTab) this.ofOtherTab = error;
     this.keep(error, [], describeContent(doc));
+    return error;
   }
 
   /** Queues the events for the edits that other tabs have kept as rejected. */

@@ -96,6 +96,8 @@ export class Replica {
   private readonly unqueued: UnqueuedContent;
   private readonly notices: Notices;
   private readonly recovery: Recovery;
+  /** The last read of the storage, while a rebuild is due because it did not fit the document. */
+  private unapplied: StoredCopy | null = null;
 
   constructor(
     private readonly wire: Wire,
@@ -210,7 +212,9 @@ export class Replica {
     const { recovery, doc } = this;
     const { incarnation } = this.lineage;
     const recipient = { outbox, recovery, journal: this.journal!, doc, incarnation, apply };
-    if (takeIn(copy, recipient, all)) recovery.begin({ wait: false });
+    const needsRebuild = takeIn(copy, recipient, all);
+    if (all) this.unapplied = needsRebuild ? copy : null;
+    if (needsRebuild) recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
   }
 
@@ -298,7 +302,7 @@ export class Replica {
     this.rights.learn({ owner, access, epoch, mayWrite: "all" }, !this.wire.link.privileged);
     const { state } = this.lineage.creation!;
     if (this.lineage.confirmed) {
-      this.continueAs(position.incarnation);
+      this.continueAs(position.incarnation, Y.encodeStateVector(this.doc));
       // The subscription shows what else the hub lacks.
       earlier = true;
     } else {
@@ -315,8 +319,9 @@ export class Replica {
   }
 
   /** Makes this a copy of the object that has replaced the lost one with the same IDs. */
-  private continueAs(incarnation: string): void {
+  private continueAs(incarnation: string, hubStateVector: Uint8Array): void {
     const { doc, rights, outbox } = this;
+    if (rights.metadata.durable) this.keepStoredCopy(incarnation, hubStateVector);
     this.lineage.mark(doc, incarnation);
     this.journal?.replace(
       { metadata: rights.metadata, incarnation, state: stateOf(doc), maps: [] },
@@ -337,7 +342,7 @@ export class Replica {
     const to = message.position.incarnation;
     if (this.lineage.hasReturned(message, clocks)) {
       this.lineage.creation = null;
-      this.continueAs(to);
+      this.continueAs(to, message.state_vector);
     }
     const from = this.lineage.incarnationAt(to);
     const isReplaced = this.lineage.isReplacedBy(to);
@@ -644,14 +649,12 @@ export class Replica {
 
   /** Keeps the document as a rejected edit, because the hub has lost its object and has another one at that URL. */
   private keepLostCopy({ position, state_vector }: Subscribed): void {
-    const { doc, lineage, recovery, url } = this;
+    const { doc, lineage, recovery } = this;
     if (!lineage.yieldsToNewObject()) return;
     // Another tab has kept it, or the new object was created from a copy with all that was acknowledged.
     const isKept = baseOf(this.compactions.stored.incarnation) === baseOf(position.incarnation);
     if (isKept || !hasMore(this.confirmedDoc, state_vector, [])) return;
-    const message = `the hub had lost ${url}, and another object has since been created at that URL`;
-    const error = new SynclineError(410, "lost", message);
-    this.notices.addLostCopy(error, doc);
+    const error = this.notices.addLostCopy(doc);
     // The document lacks those edits of other tabs that did not fit it.
     this.notices.addLost(
       error,
@@ -660,6 +663,19 @@ export class Replica {
     recovery.abandon(doc);
     this.unqueued.stored = null;
     recovery.begin({ wait: false });
+  }
+
+  /**
+   * Keeps the stored copy of a lost object as a rejected edit, if it has more than the document and the
+   * hub's `incarnation`. Call it before replacing that copy, since the other tabs then take it for kept.
+   */
+  private keepStoredCopy(incarnation: string, hubStateVector: Uint8Array): void {
+    const { unapplied } = this;
+    this.unapplied = null;
+    if (!unapplied || baseOf(unapplied.incarnation) === baseOf(incarnation)) return;
+    const stored = documentOf(unapplied.latest());
+    if (hasMore(stored, hubStateVector, [{ update: stateOf(this.doc) }]))
+      this.notices.addLostCopy(stored, true);
   }
 
   /** Nothing of a deleted object may be mixed into the new one at its URL. */
@@ -709,6 +725,9 @@ export class Replica {
     const { journal, compactions } = this;
     const { doc, state, merged, crossings } = rebuilt;
     const cause = this.recovery.finish(rebuilt, position);
+    if (compactions.get(this.lineage.incarnation, incarnation)?.answer.lost)
+      this.keepStoredCopy(incarnation, Y.encodeStateVector(doc));
+    this.unapplied = null;
     if (incarnation) this.lineage.mark(doc, incarnation);
     journal?.keepPast(merged, crossings);
     journal?.replace(

@@ -43,10 +43,10 @@ export class Base {
     return new Map(keys.map((key) => [key, decodeRecord(records.get(key)!)]));
   }
 
-  /** All updates among `records`. */
-  all(records: Map<string, Uint8Array>): Uint8Array[] {
+  /** All updates among `records`, of this base or the one with `prefix`. */
+  all(records: Map<string, Uint8Array>, prefix = this.prefix()): Uint8Array[] {
     return [...records]
-      .filter(([key]) => key.startsWith(this.prefix()))
+      .filter(([key]) => key.startsWith(prefix))
       .map(([, bytes]) => decodeRecord(bytes));
   }
 

@@ -76,6 +76,8 @@ export interface StoredCopy {
   base: Map<string, Uint8Array>;
   /** Returns the whole base, also what the replica has seen. */
   confirmed(): Uint8Array[];
+  /** Returns the base of `incarnation` and `view`. It is not the replica's if another tab has changed those. */
+  latest(): Uint8Array[];
   edits: StoredEdit[];
   merged: StoredEdit[];
   crossings: Crossing[];
@@ -439,6 +441,7 @@ export class Journal {
       creation: metadata ? null : optional<Creation>(CREATION),
       base: this.base.read(records),
       confirmed: () => this.base.all(records),
+      latest: () => this.base.all(records, `${BASE}${baseName(incarnation, view)}/`),
       edits,
       merged:
         edits.length > 0 ? merged.map((key) => ({ key, ...decodeEdit(records.get(key)!) })) : [],
