@@ -57,10 +57,15 @@ void Requests::enqueue(Open request) {
 }
 
 /// Each gets a new ID, since a session's IDs must increase.
-void Requests::release(const std::string& url) {
+void Requests::release(const std::string& url, const std::optional<Error>& failure) {
   for (auto held = held_.lower_bound(url); held != held_.end() && held->first == url;) {
-    Open open = std::move(open_.extract(held->second).mapped());
+    const bus::RequestId id = held->second;
     held = held_.erase(held);
+    if (failure && open_.at(id).repeat != Repeat::kYes) {
+      open_.at(id).timeout = executor_.after({}, [this, id, why = *failure] { finish(id, why); });
+      continue;
+    }
+    Open open = std::move(open_.extract(id).mapped());
     open.held_by.clear();
     open.withdrawable.reset();
     enqueue(std::move(open));
@@ -196,8 +201,9 @@ void Requests::finish(bus::RequestId id, Result<Answer> result) {
   if (found == open_.end()) return;
   const Done done = std::move(found->second.done);
   if (found->second.sent) --on_their_way_;
-  if (const auto [first, end] = held_.equal_range(found->second.held_by); first != end)
-    held_.erase(std::find_if(first, end, [id](const auto& held) { return held.second == id; }));
+  const auto [first, end] = held_.equal_range(found->second.held_by);
+  const auto held = std::find_if(first, end, [id](const auto& one) { return one.second == id; });
+  if (held != end) held_.erase(held);
   open_.erase(found);
   send_next();
   done(std::move(result));

@@ -61,8 +61,9 @@ class Requests {
   /// its timeout.
   void add(bus::Body body, Repeat repeat, Done done, std::shared_ptr<Withdrawal> withdrawal = {},
            const std::string& held_by = {});
-  /// Queues the requests that `url` holds, behind all others.
-  void release(const std::string& url);
+  /// Queues the requests that `url` holds, behind all others. With `failure`, those that cannot
+  /// be repeated fail with it instead, in a later turn.
+  void release(const std::string& url, const std::optional<Error>& failure);
   /// Whether the end of this connection would fail a call of the program that may have had an
   /// effect.
   bool has_unrepeatable() const;

@@ -35,6 +35,13 @@ bool is_being_created(const Replica& replica) {
          !replica.ended();
 }
 
+/// Returns nothing if the object at the replica's URL is the one that the program means.
+std::optional<Error> why_not_created(const Replica& replica) {
+  if (replica.ended()) return replica.ended();
+  return replica.confirmed() || replica.creation().merges() ? std::nullopt
+                                                            : replica.resolver().held();
+}
+
 /// What a host answers that does not want the message.
 bus::Body refusal_of(const bus::Body& body, const Error& why) {
   const std::string reason(why.reason());
@@ -454,7 +461,7 @@ void Syncer::on_close(bus::Channel channel) {
 }
 
 void Syncer::on_settled(Replica& replica) {
-  if (!is_being_created(replica)) requests_.release(replica.url());
+  if (!is_being_created(replica)) requests_.release(replica.url(), why_not_created(replica));
   flushes_.finish_later();
   if (closed_) closed_->unload_later();
 }

@@ -229,7 +229,7 @@ void Syncer::on_renamed(Replica& replica, const std::string& from) {
   replicas_[replica.url()] = replica.shared_from_this();
   replicas_.erase(from);
   talks_.rename(from, replica.url());
-  requests_.release(from);
+  requests_.release(from, Error(Code::kConflict, "exists", from + " is another object"));
   log::info("sync", from + " was renamed to " + replica.url());
 }
 

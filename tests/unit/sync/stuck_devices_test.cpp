@@ -101,13 +101,15 @@ TEST_F(StuckDevicesTest, ARequestBehindACreationKeepsItsTimeout) {
   EXPECT_EQ(results_, (Results{"unavailable", "Leak"}));
 }
 
-TEST_F(StuckDevicesTest, AReadShowsTheObjectThatHasTakenTheUrl) {
+TEST_F(StuckDevicesTest, AWaitingEditNeverChangesTheObjectThatHasTakenTheUrl) {
   create(*hyperty(kAlice), {{"title", "Hers"}}, {.access = "open"});
   go_offline();
   create(*bob_, {{"title", "His"}});
+  edit("Overwritten");
   read();
   go_online();
-  EXPECT_EQ(results_, Results{"Hers"});
+  std::ranges::sort(results_);
+  EXPECT_EQ(results_, (Results{"Hers", "exists"}));
 }
 
 TEST_F(StuckDevicesTest, RemovingCancelsACreationThatNoRunHasSent) {
