@@ -25,7 +25,8 @@ class Syncline(ConanFile):
         self.version = re.findall(r"project\(Syncline VERSION (\S+)", project)[0]
 
     def export_sources(self) -> None:
-        for pattern in ("CMakeLists.txt", "LICENSE", "cmake/*", "include/*", "src/*"):
+        files = ("CMakeLists.txt", "LICENSE", "tools/cached_compile.sh")
+        for pattern in (*files, "cmake/*", "include/*", "src/*"):
             copy(self, pattern, str(self._checkout), self.export_sources_folder)
 
     def validate(self) -> None:
