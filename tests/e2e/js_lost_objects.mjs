@@ -309,6 +309,36 @@ for (const [obstacle, returns] of [["later object", false], ["later object", tru
   });
 }
 
+for (const fate of ["lost", "deleted", "created offline"]) {
+  for (const compacts of [false, true]) {
+    test(`an outdated tab sends another tab's edit of the new object (the old one was ${fate}${compacts ? "; after a compaction" : ""})`, async (t) => {
+      const { site, restore } = await backedUpSite(t);
+      const ann = await site.tab("ann", { offline: fate === "created offline" });
+      const hers = await ann.create(URL, { title: "old" });
+      if (fate !== "created offline") await ann.goOffline();
+      await ann.save();
+      const second = await site.tab("ann", { offline: true });
+      const seconds = await second.open(URL);
+      if (fate === "lost") await restore();
+      if (fate === "deleted") await site.ask("ann", (device) => device.delete(URL));
+      await site.ask("ann", (device) => device.create(URL, { title: "new", notes: ["stays", "goes"] }));
+      await connect(second);
+      await until(() => seconds.value.title === "new", "the new object");
+      await second.goOffline();
+      // The old document cannot describe this removal.
+      seconds.value.notes.pop();
+      await second.close();
+      if (compacts) await site.ask("ann", (device) => device.compact(URL));
+      hers.value.title = "outdated";
+      await connect(ann);
+      await until(() => hers.value.title === "new", "the new object");
+      await hers.flush();
+      assert.deepEqual(await ann.read(URL), { title: "new", notes: ["stays"] });
+      assert.match(JSON.stringify((await ann.rejected()).map(({ writes }) => writes)), /outdated/);
+    });
+  }
+}
+
 test("a member's waiting copy is kept with its unsent edits, if the lost object is created afresh", async (t) => {
   const { site, restore } = await backedUpSite(t);
   const share = (content) => site.ask("ann", (ann) => ann.open(URL, { initial: content, access: "members" }).then(() => ann.setMember(URL, id("bob"), "editor")));

@@ -1,4 +1,5 @@
 // A local edit, from its capture until the hub acknowledges it.
+import { baseOf } from "../document/incarnation.js";
 import type { Places } from "../document/paths.js";
 import { deletionsFrom, updateOf } from "../document/updates.js";
 import type { Units, Whole } from "../document/updates.js";
@@ -146,3 +147,9 @@ export const otherIncarnation = (item: Queued): string | undefined => item.unapp
 /** The same for the next rebuild, which starts from the original of a provisional edit. */
 export const incarnationOf = (item: Queued): string | undefined =>
   item.original?.incarnation ?? otherIncarnation(item);
+
+/** Selects the edits that end with a replaced document: all but those that other tabs have made in the hub's object. */
+export const endsWithDocument =
+  (hubIncarnation: string) =>
+  (item: Queued): boolean =>
+    baseOf(otherIncarnation(item) ?? "") !== baseOf(hubIncarnation);

@@ -10,7 +10,7 @@ import type { Creation } from "../document/creation.js";
 import { baseOf, unmarked } from "../document/incarnation.js";
 import { documentOf, standsOn } from "../document/updates.js";
 import { viewOf, viewOfDocument } from "../document/view_mark.js";
-import { incarnationOf, otherIncarnation } from "../queue/edit.js";
+import { endsWithDocument, incarnationOf, otherIncarnation } from "../queue/edit.js";
 import type { Edit, Queued } from "../queue/edit.js";
 import type { Outbox } from "../queue/outbox.js";
 import { beyond, clocksAfter, hasMore } from "../queue/queue.js";
@@ -167,7 +167,7 @@ export class Recovery {
   /** Asks for the ID maps that lead the document and the queue to `to`. Returns whether any is missing. */
   wantIdMaps(from: string, to: string): boolean {
     // A paused attempt has its maps, and its queue has gained only edits of the document.
-    if (this.notices.replacing || (from === to && this.rebaseIn("paused"))) return false;
+    if (from === to && this.rebaseIn("paused")) return false;
     const ofEdits = this.outbox.items
       .filter(incarnationOf)
       .flatMap((item) => [otherIncarnation(item) ?? to, incarnationOf(item) ?? to]);
@@ -412,8 +412,9 @@ export class Recovery {
       );
       return { ...origin, initial: documentOf([creation.state]), whyLost };
     }
+    const ends = endsWithDocument(message.position.incarnation);
     if (creation && !notices.replacing) {
-      outbox.replace([]);
+      outbox.take(ends);
       notices.addCopy(
         conflict(
           "exists",
@@ -426,7 +427,7 @@ export class Recovery {
       // Writes made since the object was found to be replaced belong to the old one.
       notices.addLost(
         new SynclineError(410, "recreated", `${url} was replaced during a write, which was undone`),
-        this.abandon(doc),
+        this.abandon(doc, ends),
       );
       return origin;
     }

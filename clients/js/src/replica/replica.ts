@@ -28,6 +28,7 @@ import { viewOf, viewOfDocument } from "../document/view_mark.js";
 import { DoublingWarning } from "../writing/peers/doubling_warning.js";
 import { editOf } from "../queue/capture.js";
 import type { Capture } from "../queue/capture.js";
+import { endsWithDocument } from "../queue/edit.js";
 import type { Queued } from "../queue/edit.js";
 import type { Outbox } from "../queue/outbox.js";
 import { hasMore } from "../queue/queue.js";
@@ -367,7 +368,7 @@ export class Replica {
       needsRebuild: this.rebuilding || changesView,
     });
     if (plan === "ask for maps") return this.reopen();
-    if (plan === "recreated") return this.recreated();
+    if (plan === "recreated") return this.recreated(to);
 
     this.rights.subscribed(message);
     this.attachment.want = "changes";
@@ -481,7 +482,7 @@ export class Replica {
     // A persistence provider may apply its content at any time.
     const clients = capture.clients.map(({ client }) => client);
     if (this.position && isOfAnother(clients, this.url, this.position.incarnation))
-      return this.recreated();
+      return this.recreated(this.position.incarnation);
     const edit = editOf(update, this.doc, capture, this.selection.view !== "");
     if (!edit.relayed) this.rights.foresight.noteAuthor(update, this.wire.identity, this.doc);
     this.doubling?.check(edit, this.doc);
@@ -655,12 +656,13 @@ export class Replica {
     const isKept = baseOf(this.compactions.stored.incarnation) === baseOf(position.incarnation);
     if (isKept || !hasMore(this.confirmedDoc, state_vector, [])) return;
     const error = this.notices.addLostCopy(doc);
+    const ends = endsWithDocument(position.incarnation);
     // The document lacks those edits of other tabs that did not fit it.
     this.notices.addLost(
       error,
-      recovery.abandon(doc, ({ unapplied }) => unapplied !== undefined),
+      recovery.abandon(doc, (item) => item.unapplied !== undefined && ends(item)),
     );
-    recovery.abandon(doc);
+    recovery.abandon(doc, ends);
     this.unqueued.stored = null;
     recovery.begin({ wait: false });
   }
@@ -679,13 +681,13 @@ export class Replica {
   }
 
   /** Nothing of a deleted object may be mixed into the new one at its URL. */
-  private recreated(): void {
+  private recreated(hubIncarnation: string): void {
     if (!this.notices.replacing) {
       const message = `${this.url} was deleted and created again; local changes to the old object were undone`;
       this.notices.add(
         new SynclineError(410, "recreated", message),
         [],
-        this.recovery.abandon(this.doc),
+        this.recovery.abandon(this.doc, endsWithDocument(hubIncarnation)),
       );
     }
     this.rebuild({ wait: false });
