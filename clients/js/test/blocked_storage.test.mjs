@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import FakeTimers from "@sinonjs/fake-timers";
+import { WebSocket } from "ws";
 import { Syncer } from "../dist/index.js";
 import { memoryStorage } from "../dist/storage/memory.js";
 import { ALICE, BOARD, BOB, connected, scenario, until } from "./scenario.mjs";
@@ -151,3 +152,51 @@ scenario("a rejected edit is not resumed while the storage is blocked", async (h
     assert.rejects(alice.resume({ id: "1", url: BOARD }), { code: 500 }),
   );
 });
+
+for (const blocked of [["write"], ["keys", "read", "write"]]) {
+  scenario(
+    `an offline create is sent, and no other tab cancels it, while the storage blocks ${blocked}`,
+    async (hub, syncer) => {
+      const storage = memoryStorage();
+      let block, unblock;
+      let isOnline = false;
+      const late = delayed(storage, () => block);
+      const alice = syncer(ALICE, {
+        storage: {
+          ...storage,
+          mayBlock: true,
+          ...Object.fromEntries(blocked.map((name) => [name, late[name]])),
+        },
+        timeout: 3_600_000,
+        WebSocket: function (...given) {
+          return new (isOnline ? WebSocket : NoNetwork)(...given);
+        },
+      });
+      alice.on("storageError", () => {});
+      const board = await alice.create(BOARD, { list: [] }, { access: "open" });
+      await alice.save();
+      block = new Promise((resolve) => (unblock = resolve));
+      isOnline = true;
+      alice.reconnect();
+      const other = new Syncer({
+        url: hub.url,
+        identity: ALICE,
+        storage: { ...storage, mayBlock: true },
+        WebSocket: NoNetwork,
+        timeout: 2000,
+      });
+      other.on("storageError", () => {});
+      try {
+        await alice.flush();
+        await assert.rejects(other.delete(BOARD), { code: 408 });
+      } finally {
+        unblock();
+        await other.close();
+      }
+      board.value.list.push("once");
+      await alice.flush();
+      await alice.save();
+      assert.deepEqual((await syncer(BOB).subscribe(BOARD)).toJSON(), { list: ["once"] });
+    },
+  );
+}

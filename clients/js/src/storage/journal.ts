@@ -204,6 +204,8 @@ export class Journal {
 
   /** Keeps other tabs from sending the same edits at the same time, unless one of them blocks the lock. */
   lock(): Promise<() => void> {
+    // No other tab may find the record `draft` under the lock once this one has sent the creation.
+    if (this.isDraft) return this.store.lockUntilWritten(this.url);
     return this.tryLock().then((release) => release ?? (() => {}));
   }
 
@@ -240,9 +242,8 @@ export class Journal {
   /** Must resolve before the draft is sent. Unless the storage `wasRead` under the lock, it does not wait for it. */
   async endDraft(wasRead: boolean): Promise<void> {
     this.draft = null;
-    this.isSentElsewhere = !wasRead;
     this.delete(DRAFT);
-    if (wasRead) await this.save().catch(() => {}); // the store reports that itself
+    this.isSentElsewhere = !wasRead || !(await this.store.trySave());
   }
 
   /** Notes which part of the object the records from now on have. */

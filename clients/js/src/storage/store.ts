@@ -107,6 +107,16 @@ export class Store {
     return this.watchdog.required(() => this.written());
   }
 
+  /** As `save`, but a connected syncer gives up sooner on a blocked storage. Resolves to whether the changes are durable. */
+  trySave(): Promise<boolean> {
+    return this.watchdog
+      .optional(() => this.written())
+      .then(
+        () => true,
+        () => false, // `failed` or the watchdog has reported it
+      );
+  }
+
   /** As `save`, and also makes sure that the storage still has the earlier changes. */
   verify(): Promise<void> {
     if (!this.next) this.schedule();
@@ -158,6 +168,13 @@ export class Store {
   /** A storage that fails has nothing to guard. Throws only StorageBlocked. */
   lock(url: string): Promise<() => void> {
     return this.watchdog.lock(() => this.storage.lock(url).catch(() => () => {}));
+  }
+
+  /** As `lock`, but it stays in line if the wait is given up. The release waits until the changes before it are written. */
+  async lockUntilWritten(url: string): Promise<() => void> {
+    const granted = this.storage.lock(url).catch(() => () => {});
+    await this.watchdog.lock(() => granted.then(() => () => {})).catch(() => {});
+    return () => void Promise.allSettled([this.written()]).then(async () => (await granted)());
   }
 
   /** If the storage is blocked, the writes go on after this has resolved. */
