@@ -1,7 +1,7 @@
 // A JavaScript program starts on a full disk, or over its IndexedDB quota, shows its stored objects and sends its edits.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import test from "node:test";
 import { promisify } from "node:util";
@@ -72,6 +72,34 @@ test("a program with a fileStorage starts on a full disk", async (t) => {
   assert.deepEqual(await run({}), [["stored", "online"], "saved"]);
   assert.deepEqual(await owner.read(url, "/list"), ["stored", "online"]);
 });
+
+/** Stores the objects at `urls` for the user `name`, and calls the method `end`. Returns how that has ended. */
+async function useAs({ Syncer, storage, WebSocket }, { hubUrl, name, urls = [], end = "close" }) {
+  const client = new Syncer({ url: hubUrl, identity: `hyperty://example.org/${name}`, WebSocket, storage });
+  client.on("storageError", () => {});
+  for (const url of urls) await client.subscribe(url);
+  const outcome = await client[end]().then(() => "done", ({ code, message }) => `${code} ${message}`);
+  await client.close();
+  return outcome;
+}
+
+// The deletions of one object fit into the file's last block, and those of 40 do not.
+for (const [end, count, other] of [["signOut", 40], ["wipe", 40], ["signOut", 1], ["signOut", 40, "bob"]]) {
+  test(`on a full disk, ${end} with ${count} stored objects ${other ? "fails beside another user's" : "deletes them"}`, async (t) => {
+    const volume = await mountVolume(4 * MIB);
+    t.after(volume.close);
+    const create = async () => (await owner.create(`${unique()}-${"x".repeat(60)}`, { text: "private" }, { access: "open" })).url;
+    const urls = await Promise.all(Array.from({ length: count }, create));
+    const run = (name, options) => runOn(volume, useAs, { hubUrl: hub.url, name, ...options });
+    if (other) await run(other, { urls: urls.slice(0, 1) });
+    await run("ann", { urls });
+    volume.fill();
+    assert.match(await run("ann", { end }), other ? /^500 .*ENOSPC/ : /^done$/);
+    assert.equal(/private|example.org\/ann/.test(readFileSync(`${volume.path}/ann.db`, "latin1")), !!other);
+    const countObjects = async ({ storage }) => (await storage.keys()).filter(([, key]) => key === "object").length;
+    assert.equal(await runOn(volume, countObjects), other ? count + 1 : 0);
+  });
+}
 
 test("a page starts over its quota, also with the edits that the last page could not write", async (t) => {
   const browser = await startBrowser();

@@ -15,6 +15,7 @@ import * as encoding from "lib0/encoding";
 import { SynclineError } from "../base/error.js";
 import { OBJECT } from "../base/records.js";
 import { EARLIER_LIST, LIST } from "./parts.js";
+import { isDiskFull } from "./process_lock.js";
 import type { RecordChange } from "./storage.js";
 
 const HEADER = Buffer.from("syncline-js 1\n");
@@ -56,10 +57,30 @@ export class LogFile {
   async write(changes: RecordChange[]): Promise<void> {
     // A disk without room for a second file may still have room for the frame.
     if (this.size > 2 * this.recordBytes + SLACK_BYTES && this.size >= this.nextRewriteSize)
-      await this.rewrite().catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== "ENOSPC") throw error;
+      await this.rewrite().catch((error: unknown) => {
+        if (!isDiskFull(error)) throw error;
         this.nextRewriteSize = this.size + SLACK_BYTES;
       });
+    await this.append(changes).catch((error: unknown) => this.startOver(error, changes));
+  }
+
+  async close(): Promise<void> {
+    if (this.hasRemains || this.size > 1.25 * this.recordBytes + CLOSING_SLACK_BYTES) {
+      // No record is lost by a failure, and the next closing tries again.
+      await this.rewrite()
+        .catch((error: unknown) => this.startOver(error, []))
+        .catch(
+          (error) =>
+            this.hasRemains &&
+            console.warn(
+              `syncline: ${this.path} still has the bytes of deleted objects: ${String(error)}`,
+            ),
+        );
+    }
+    await this.handle.close();
+  }
+
+  private async append(changes: RecordChange[]): Promise<void> {
     const frame = frameOf(changes);
     await this.handle.truncate(this.size); // drops what a crash or a failed write left behind
     for (let done = 0; done < frame.length;)
@@ -70,18 +91,30 @@ export class LogFile {
     changes.forEach((change) => this.apply(change));
   }
 
-  async close(): Promise<void> {
-    if (this.hasRemains || this.size > 1.25 * this.recordBytes + CLOSING_SLACK_BYTES) {
-      // No record is lost by a failure, and the next closing tries again.
-      await this.rewrite().catch(
-        (error) =>
-          this.hasRemains &&
-          console.warn(
-            `syncline: ${this.path} still has the bytes of deleted objects: ${String(error)}`,
-          ),
-      );
-    }
-    await this.handle.close();
+  /**
+   * Writes `changes` without free space, if they leave only the list of users: it empties the file first.
+   * A crash in between leaves a valid file without records. In any other case it throws `error`.
+   */
+  private async startOver(error: unknown, changes: RecordChange[]): Promise<void> {
+    if (!isDiskFull(error)) throw error;
+    const after = new LogFile(this.path);
+    for (const change of [...this.byUrl().flat(), ...changes]) after.apply(change);
+    const left = after.byUrl().flat();
+    if (left.some(({ url }) => !USER_LISTS.includes(url))) throw error;
+    if (HEADER.length + frameOf(left).length > this.size) throw error;
+    await this.handle.truncate(HEADER.length);
+    this.records.clear();
+    this.size = HEADER.length;
+    this.recordBytes = this.nextRewriteSize = 0;
+    this.hasRemains = false;
+    await this.handle.datasync();
+    await this.append(left);
+  }
+
+  private byUrl(): RecordChange[][] {
+    return [...this.records].map(([url, records]) =>
+      [...records].map(([key, value]) => ({ url, key, value })),
+    );
   }
 
   private replay(bytes: Buffer): void {
@@ -130,10 +163,7 @@ export class LogFile {
 
   /** Replaces the file atomically by one that holds only the current records. */
   private async rewrite(): Promise<void> {
-    const frames = [...this.records].map(([url, records]) =>
-      frameOf([...records].map(([key, value]) => ({ url, key, value }))),
-    );
-    const bytes = Buffer.concat([HEADER, ...frames]);
+    const bytes = Buffer.concat([HEADER, ...this.byUrl().map(frameOf)]);
     const handle = await open(`${this.path}.new`, "w", 0o600);
     try {
       await handle.writeFile(bytes);

@@ -44,12 +44,16 @@ function create(lock: string, hasSocket: boolean): boolean {
     writeFileSync(lock, `${process.pid}${hasSocket ? "\n" : ""}`, { flag: "wx" });
     return true;
   } catch (error) {
-    const { code, errno = 0 } = error as NodeJS.ErrnoException;
-    if (code === "EEXIST") return false;
-    // Node has no code for an exceeded quota.
-    if (hasSocket && (code === "ENOSPC" || -errno === constants.errno.EDQUOT)) return true;
+    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
+    if (hasSocket && isDiskFull(error)) return true;
     throw error;
   }
+}
+
+export function isDiskFull(error: unknown): boolean {
+  const { code, errno = 0 } = error as NodeJS.ErrnoException;
+  // Node has no code for an exceeded quota.
+  return code === "ENOSPC" || -errno === constants.errno.EDQUOT;
 }
 
 function holderIn(lock: string): string {
