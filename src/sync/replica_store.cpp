@@ -185,7 +185,7 @@ Result<Kept> ReplicaStore::adopt(const std::string& url,
   if (!kept.ok()) {
     std::string message = url + ": " + kept.error().message();
     if (is_damaged_copy(stored)) message += "; " + remedy_for_damage(url);
-    const Error error(kept.error().code(), std::string(kept.error().reason()), message);
+    Error error(kept.error().code(), std::string(kept.error().reason()), message);
     if (error.code() != Code::kUnavailable) log::error("sync", error.message());
     damaged_.emplace(stored_name_of(ports_.hooks, url), error);
     if (index_->is_resting(url)) index_->set(url, CopyIndex::State::kActive);
