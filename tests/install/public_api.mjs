@@ -26,6 +26,7 @@ export function isPublic(symbol) {
 
 /** The demangled names that `nm` lists with `args`, of the symbol types that `kinds` matches. */
 export function symbols(args, kinds) {
-  const lines = output("nm", ["--defined-only", "--demangle", ...args]).matchAll(/^[0-9a-f]+ (\w) (.*)$/gm);
-  return new Set([...lines].filter(([, kind]) => kinds.test(kind)).map(([, , name]) => name));
+  // The weak symbols of an unoptimized build are more than a string can hold.
+  const script = 'set -o pipefail; nm --defined-only --demangle "${@:2}" | sed -nE "s/^[0-9a-f]+ ($1) //p"';
+  return new Set(output("bash", ["-c", script, "-", kinds.source, ...args]).split("\n").filter(Boolean));
 }
