@@ -14,6 +14,10 @@ set(SYNCLINE_LEVEL_engine -O3)
 set(SYNCLINE_LEVEL_hot -O2)
 set(SYNCLINE_LEVEL_warm -Os)
 set(SYNCLINE_LEVEL_cold -O0)
+# Without inlining, the names of a large unit's sections pass the 10 MB that MinGW's assembler can address.
+if(MINGW)
+  set(SYNCLINE_LEVEL_cold -O1)
+endif()
 # One level for all, such as -O0. That is the quickest build, because its units are larger than a Debug build's.
 set(SYNCLINE_OPTIMIZE "$ENV{SYNCLINE_OPTIMIZE}" CACHE STRING "The optimization flag for all of a Release build; empty: by part")
 if(SYNCLINE_OPTIMIZE)
@@ -108,7 +112,7 @@ set_target_properties(syncline_crdt PROPERTIES UNITY_BUILD_BATCH_SIZE 12)
 syncline_optimize_sources(hot syncline_crdt "redo|relative_position|snapshot|undo_manager|xml")
 syncline_optimize_sources(warm syncline_crdt "awareness|id_map|reapply|rewrite|squash|tentative")
 syncline_optimize_sources(hot syncline_content
-                          "alignment|content_node|diff|json_fidelity|likeness|list_plan|record_match|sequence_.*|stored_kind")
+                          "alignment|content_node|diff|equal_parts|grid_match|json_fidelity|likeness|list_plan|record_match|sequence_.*|stored_kind")
 syncline_optimize_sources(warm syncline_content "assign|assignment_records|baseline|cursor|rich_values|rival|tree_xml|typed_form")
 syncline_optimize_sources(warm syncline_stored "compaction_history|history/(archive|check|index|settings)|stored_codec")
 syncline_optimize_sources(warm syncline_room
