@@ -31,4 +31,6 @@ syncline_layer(content SOURCES
   place_errors.cpp
   source.cpp
   strict_lists.cpp
-  value_checks.cpp)
+  value_checks.cpp
+  equal_parts.cpp
+  grid_match.cpp)

@@ -238,8 +238,12 @@ Result<void> Diff::plan_members(SharedType& type, Wanted wanted, Seen seen) {
       SYNCLINE_TRY(plan_member(map, entry.key, Wanted(entry), {}));
     }
   } else {
+    const EqualParts::InContainer equal = equal_in(type, wanted);
+    std::size_t index = 0;
     for (const auto& [key, member] : wanted.json->members()) {
-      if (map.has(key)) ++stored_count;
+      const bool is_stored = equal.has(index++);
+      if (is_stored || map.has(key)) ++stored_count;
+      if (is_stored && !seen.has_baseline) continue;
       if (is_unread_default(map, key, member, *wanted.shape, read[key], writer_)) continue;
       Seen part = read[key];
       // The writer has edited a default, and another client has stored the member since.
@@ -280,7 +284,7 @@ Result<void> Diff::plan_element(Array list, std::size_t index, Wanted wanted, Se
   const bool is_other =
       is_type(stored, TypeKind::kMap) && differs_in(kKeyMembers, *type_in(stored), wanted);
   const bool may_stay =
-      !is_record || grain_ != Grain::kFine || names_kind(*wanted.json, writer_.typed_forms()) ||
+      !is_record || !is_fine(grain_) || names_kind(*wanted.json, writer_.typed_forms()) ||
       (is_same_record && !is_other) || continues_element(list, index, *wanted.json, *wanted.shape);
   const bool carries_members = wanted.shape->kind == Shape::Kind::kStruct && !is_other;
   if (!may_stay && !carries_members) return plan_replacement(list, index, wanted, seen);
@@ -299,9 +303,9 @@ Result<void> Diff::plan_replacement(Array list, std::size_t index, Wanted wanted
 void Diff::plan_replacement(Array list, std::size_t index, Insertion made) {
   touches_.push_back({.kind = Touch::kRemove, .type = &list.type(), .index = index, .count = 1});
   touches_.push_back({.kind = Touch::kAdd, .type = &list.type()});
-  edits_.emplace_back([this, list, index, made = std::move(made)]() mutable {
+  edits_.emplace_back([this, writer = writer_, list, index, made = std::move(made)]() mutable {
     copy_moved(made);
-    writer_.replace(list, index, std::move(made.input));
+    writer.replace(list, index, std::move(made.input));
     complete(made, list.type().doc(), [&] { return element_id(list.type(), index); });
   });
 }
@@ -317,11 +321,20 @@ Result<void> Diff::plan_by_index(Array list, Wanted wanted, Seen seen) {
   return {};
 }
 
+template <typename Plan>
+auto Diff::exempting(bool is_exempt, const Plan& plan) {
+  has_matched_grid_ = has_matched_grid_ || is_exempt;
+  const Writer outer = std::exchange(writer_, is_exempt ? writer_.exempt() : writer_);
+  auto planned = plan();
+  writer_ = outer;
+  return planned;
+}
+
 Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
   const auto has_length = [&](const Value* json) {
     return json != nullptr && json->is_array() && json->items().size() == Array(type).size();
   };
-  if (has_length(wanted.json) && wanted.shape->is_fixed && grain_ == Grain::kFine &&
+  if (has_length(wanted.json) && wanted.shape->is_fixed && is_fine(grain_) &&
       (seen.json == nullptr || has_length(seen.json)))
     return plan_by_index(Array(type), wanted, seen);
   std::vector<Value> values;
@@ -333,12 +346,20 @@ Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
     }
   }
   const std::span<const Value> items = wanted.node != nullptr ? values : wanted.json->items();
+  const ListPlan plan = plan_list({type, items, ids, wanted.shape->element(), seen, grain_,
+                                   likeness_, wanted.node != nullptr, equal_in(type, wanted)},
+                                  writer_);
+  return exempting(plan.is_redrawn,
+                   [&] { return plan_steps(type, plan, wanted, items, !ids.empty()); });
+}
+
+Result<void> Diff::plan_steps(SharedType& type, const ListPlan& plan, Wanted wanted,
+                              std::span<const Value> items, bool has_ids) {
   const Shape& shape = wanted.shape->element();
-  const ListPlan plan = plan_list(
-      {type, items, ids, shape, seen, grain_, likeness_, wanted.node != nullptr}, writer_);
+  const EqualParts::InContainer equal = equal_in(type, wanted);
   note_moves(type, plan, wanted, items);
   // Equal numbers say nothing about a move, unless the writer has named them or only reorders.
-  const bool moves_numbers = !ids.empty() || plan.is_permutation();
+  const bool moves_numbers = has_ids || plan.is_permutation();
   const Array list(type);
   std::map<std::size_t, Splice> splices;  // by the index at which they end
   std::size_t next = plan.first + plan.stored.size();
@@ -346,9 +367,14 @@ Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
     const std::size_t index = plan.first + n;
     const Wanted item =
         wanted.node != nullptr ? Wanted(wanted.node->children[index]) : Wanted(items[index], shape);
-    SYNCLINE_TRY_ASSIGN(made, plan_step(list, plan, n, item, next, moves_numbers));
-    if (made) splices[next].insertions.push_back(*std::move(made));
     const ListPlan::Step& step = plan.steps[n];
+    if (step.kind != StepKind::kRevise || step.seen.has_baseline ||
+        !equal.has(index, plan.first + step.from)) {
+      SYNCLINE_TRY_ASSIGN(made, exempting(step.is_found_row, [&] {
+                            return plan_step(list, plan, n, item, next, moves_numbers);
+                          }));
+      if (made) splices[next].insertions.push_back(*std::move(made));
+    }
     if (step.kind == StepKind::kRevise || step.kind == StepKind::kReplace)
       next = plan.first + step.from;
   }
@@ -366,7 +392,8 @@ Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
 
 void Diff::note_moves(SharedType& list, const ListPlan& plan, Wanted wanted,
                       std::span<const Value> items) {
-  if (!writer_.has_strict_lists() || grain_ != Grain::kFine) return;
+  if (writer_.is_exempt()) planned_moves_.exempt(list);
+  if (!writer_.has_strict_lists() || !is_fine(grain_)) return;
   const bool is_position = wanted.json != nullptr && is_tuple(*wanted.json, *wanted.shape);
   const bool is_permutation = plan.is_permutation();
   bool has_match = false;
@@ -390,7 +417,7 @@ void Diff::note_moves(SharedType& list, const ListPlan& plan, Wanted wanted,
 }
 
 void Diff::note_copies(const Copy& copy, const Place& place) {
-  if (!writer_.has_strict_lists() || grain_ != Grain::kFine) return;
+  if (!writer_.has_strict_lists() || !is_fine(grain_)) return;
   const auto* const index = std::get_if<std::size_t>(&place.step);
   for (const Copy::Part& part : copy.parts) {
     const std::optional<ID> source = part.source->element;
@@ -421,9 +448,14 @@ Result<std::optional<Diff::Insertion>> Diff::plan_step(Array list, const ListPla
   const Element& stored = plan.stored[step.from];
   const std::size_t index = plan.first + step.from;
   const std::size_t touches = touches_.size();
+  // The new version of a point gets the members that a struct does not have.
+  const bool carries_members = step.kind == StepKind::kReplace &&
+                               wanted.shape->kind == Shape::Kind::kStruct &&
+                               is_type(stored, TypeKind::kMap);
   bool stays = false;
   // A string edits the live text at its position.
-  if (step.kind != StepKind::kReplace || (wanted.json != nullptr && !wanted.json->is_array())) {
+  if (step.kind != StepKind::kReplace || carries_members ||
+      (wanted.json != nullptr && !wanted.json->is_array() && !wanted.json->is_object())) {
     SYNCLINE_TRY_ASSIGN(revised, revise(stored, wanted, step.seen, place));
     stays = revised ||
             (step.kind == StepKind::kRevise && is_unchanged(wanted, step.seen) &&
@@ -431,6 +463,8 @@ Result<std::optional<Diff::Insertion>> Diff::plan_step(Array list, const ListPla
   }
   if (step.kind != StepKind::kMove && step.kind != StepKind::kCarry) {
     if (!stays) SYNCLINE_TRY(plan_replacement(list, index, wanted, step.seen));
+    if (stays && carries_members && wanted.json->is_object())
+      plan_replacement(list, index, Insertion{.moved = type_in(stored)});
     return Planned();
   }
   Result<Insertion> made = !stays ? replacement(stored, wanted, step.seen, place)
@@ -469,7 +503,7 @@ void Diff::plan_splices(Array list, std::map<std::size_t, Splice> splices) {
   }
   if (splices.empty()) return;
   if (removed > 0 && inserted > 0) edits_.emplace_back([this] { writer_.note_replacement(); });
-  edits_.emplace_back([this, list, splices = std::move(splices)]() mutable {
+  edits_.emplace_back([this, writer = writer_, list, splices = std::move(splices)]() mutable {
     for (auto& [end, splice] : splices)
       for (Insertion& made : splice.insertions) copy_moved(made);
     for (auto at = splices.rbegin(); at != splices.rend(); ++at) {
@@ -478,7 +512,7 @@ void Diff::plan_splices(Array list, std::map<std::size_t, Splice> splices) {
       std::vector<Input> inputs;
       for (Insertion& made : insertions) inputs.push_back(std::move(made.input));
       const std::size_t index = at->first - count;
-      writer_.splice(list, index, count, std::move(inputs));
+      writer.splice(list, index, count, std::move(inputs));
       for (std::size_t i = 0; i < insertions.size(); ++i)
         complete(insertions[i], list.type().doc(),
                  [&] { return element_id(list.type(), index + i); });

@@ -45,9 +45,10 @@ using RecordsByText = std::map<Path, TextRecords>;
 /// types that nest too deep. Identity.
 class Diff {
  public:
-  /// `copier`, if any, must outlive it.
-  Diff(Writer writer, Grain grain, Likeness likeness, const Copier* copier = nullptr)
-      : writer_(writer), grain_(grain), likeness_(likeness), copier_(copier) {}
+  /// `copier` and `equal`, if any, must outlive it.
+  Diff(Writer writer, Grain grain, Likeness likeness, const Copier* copier = nullptr,
+       const EqualParts* equal = nullptr)
+      : writer_(writer), grain_(grain), likeness_(likeness), copier_(copier), equal_(equal) {}
   Diff(const Diff&) = delete;
   Diff& operator=(const Diff&) = delete;
 
@@ -65,6 +66,8 @@ class Diff {
   const std::vector<TreeTouch>& touches() const { return touches_; }
   /// The objects and arrays that the edits insert without a source.
   const std::vector<const Value*>& inserted() const { return inserted_; }
+  /// Whether Grain::kNoGrids might give other edits.
+  bool has_matched_grid() const { return has_matched_grid_; }
   /// Fails if the writer has strict lists, and the edits would move an element.
   Result<void> check_order() const { return planned_moves_.check(touches_); }
   /// Makes the edits in one transaction. REQUIRES: `doc` has not changed since the edits were
@@ -98,8 +101,16 @@ class Diff {
   Result<bool> revise(const Element& stored, Wanted wanted, Seen seen, const Place& place);
   Result<bool> revise_as_node(const Element& stored, const ContentNode& wanted);
   Result<void> plan_members(SharedType& type, Wanted wanted, Seen seen);
+  EqualParts::InContainer equal_in(const SharedType& type, Wanted wanted) const {
+    return equal_ != nullptr ? equal_->in(wanted.json, &type) : EqualParts::InContainer();
+  }
   Result<void> plan_by_index(Array list, Wanted wanted, Seen seen);
   Result<void> plan_elements(SharedType& type, Wanted wanted, Seen seen);
+  Result<void> plan_steps(SharedType& type, const ListPlan& plan, Wanted wanted,
+                          std::span<const Value> items, bool has_ids);
+  /// Returns `plan()`, whose edits are exempt from strict lists if `is_exempt`.
+  template <typename Plan>
+  auto exempting(bool is_exempt, const Plan& plan);
   Result<std::optional<Insertion>> plan_step(Array list, const ListPlan& plan, std::size_t n,
                                              Wanted wanted, std::size_t next, bool moves_numbers);
   /// Both tell `planned_moves_`, if the writer has strict lists.
@@ -117,10 +128,13 @@ class Diff {
   Result<Insertion> replacement(const Element& stored, Wanted wanted, Seen seen,
                                 const Place& place);
 
-  const Writer writer_;
+  /// That of the part which is being planned.
+  Writer writer_;
   const Grain grain_;
   const Likeness likeness_;
   const Copier* const copier_;
+  const EqualParts* const equal_;
+  bool has_matched_grid_ = false;
   std::vector<TreeTouch> touches_;
   PlannedMoves planned_moves_;
   std::vector<const Value*> inserted_;

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "content/content_node.hpp"
-#include "content/record_match.hpp"
+#include "content/grid_match.hpp"
 #include "content/tuning.hpp"
 #include "crdt/inspect.hpp"
 
@@ -33,11 +33,8 @@ class ListPlanner {
         take(i, {StepKind::kRevise, i});
       return std::move(plan_);
     }
-    if (given_.grain != Grain::kFine) return std::move(plan_);
-    for (const Element& element : plan_.stored) values_.push_back(value_of(element));
-    stored_ = listed(values_);
-    for (std::size_t i = 0; i < stored_.size(); ++i)
-      stored_[i].is_plain = std::holds_alternative<Value>(plan_.stored[i]);
+    if (!is_fine(given_.grain)) return std::move(plan_);
+    list_stored();
     if (given_.seen.has_baseline || !given_.ids.empty()) {
       const std::vector<ID> ids = element_ids(given_.list);
       for (std::size_t i = 0; i < stored_.size() && plan_.first + i < ids.size(); ++i)
@@ -50,13 +47,17 @@ class ListPlanner {
  private:
   /// Leaves out the start and end that are equal everywhere. Most assignments change little.
   void trim() {
-    std::vector<Element> all = Array(given_.list).elements();
+    std::span<const Element> all = given_.equal.elements();
+    const std::vector<Element> listed_now =
+        all.empty() ? Array(given_.list).elements() : std::vector<Element>();
+    if (all.empty()) all = listed_now;
     const bool has_read = given_.seen.has_baseline;
     const bool may_trim = given_.ids.empty() && given_.grain != Grain::kReplace;
     const std::size_t most =
         may_trim ? std::min({all.size(), wanted_.size(), has_read ? read_.size() : all.size()}) : 0;
     const auto is_equal = [&](std::size_t stored, std::size_t wanted, std::size_t read) {
-      return shows(all[stored], wanted_[wanted], given_.likeness) &&
+      return (given_.equal.has(wanted, stored) ||
+              shows(all[stored], wanted_[wanted], given_.likeness)) &&
              (!has_read || read_[read] == wanted_[wanted]);
     };
     std::size_t first = 0;
@@ -73,10 +74,31 @@ class ListPlanner {
     const auto middle = [&](auto whole) {
       return whole.subspan(first, whole.size() - first - last);
     };
-    std::ranges::move(middle(std::span(all)), std::back_inserter(plan_.stored));
+    std::ranges::copy(middle(all), std::back_inserter(plan_.stored));
     plan_.first = first;
     wanted_ = middle(wanted_);
     if (has_read) read_ = middle(read_);
+  }
+
+  void list_stored() {
+    values_.reserve(plan_.stored.size());
+    for (std::size_t i = 0; i < plan_.stored.size(); ++i) {
+      const Element& element = plan_.stored[i];
+      const bool is_wanted = i < wanted_.size() && &given_.shape == &Shape::value() &&
+                             given_.equal.has(plan_.first + i, plan_.first + i);
+      stored_.push_back(
+          {.value = is_wanted ? &wanted_[i] : &values_.emplace_back(value_of(element)),
+           .is_plain = std::holds_alternative<Value>(element)});
+    }
+  }
+
+  GridMatch match(std::span<const Listed> from, std::span<const Listed> to) const {
+    if (given_.grain == Grain::kNoGrids)
+      return {match_records(from, to, others_), std::vector<bool>(to.size())};
+    // Among peers, two replacements of a point would both stay.
+    const bool replaces = writer_.replaces_once() && !writer_.has_path_rules();
+    return match_grid(from, to, others_,
+                      replaces ? SimilarPoints::kReplaced : SimilarPoints::kEdited);
   }
 
   /// Returns a stored element in the form that the wanted ones have.
@@ -96,7 +118,7 @@ class ListPlanner {
   StepKind step_for(Pairing pairing, const Value& old, const Value& wanted) const {
     if (pairing.kind == Pairing::Kind::kStays) return StepKind::kRevise;
     if (pairing.kind == Pairing::Kind::kMoved) return StepKind::kMove;
-    if (is_one_value(old) && is_one_value(wanted)) return StepKind::kReplace;
+    if (plan_.is_redrawn || (is_one_value(old) && is_one_value(wanted))) return StepKind::kReplace;
     // A copy gets the members that the struct does not have, but no concurrent edits.
     const bool carries_members = given_.shape.kind == Shape::Kind::kStruct && old.is_object() &&
                                  wanted.is_object() && !has_other_key(old, wanted);
@@ -106,10 +128,14 @@ class ListPlanner {
   void match_directly() {
     std::vector<Listed> wanted = listed(wanted_);
     for (std::size_t j = 0; j < given_.ids.size(); ++j) wanted[j].id = given_.ids[j];
-    const std::vector<Pairing> pairings = match_records(stored_, wanted, others_);
-    for (std::size_t j = 0; j < pairings.size(); ++j)
-      if (const Pairing pairing = pairings[j]; pairing.kind != Pairing::Kind::kNew)
-        take(j, {step_for(pairing, values_[pairing.from], wanted_[j]), pairing.from});
+    const auto [pairings, is_found_row, is_redrawn] = match(stored_, wanted);
+    plan_.is_redrawn = is_redrawn;
+    for (std::size_t j = 0; j < pairings.size(); ++j) {
+      const Pairing pairing = pairings[j];
+      if (pairing.kind == Pairing::Kind::kNew) continue;
+      const StepKind kind = step_for(pairing, *stored_[pairing.from].value, wanted_[j]);
+      take(j, {kind, pairing.from, {}, is_found_row[j]});
+    }
   }
 
   Seen seen_at(std::size_t index) const {
@@ -121,11 +147,12 @@ class ListPlanner {
     std::vector<Value> projected;
     for (const Value& item : read_) projected.push_back(project(item, given_.shape));
     std::vector<Listed> read = listed(projected);
-    const std::vector<Pairing> changes = match_records(read, listed(wanted_), others_);
+    const auto [changes, is_found_row, is_redrawn] = match(read, listed(wanted_));
+    plan_.is_redrawn = is_redrawn;
     for (std::size_t i = 0; i < read.size(); ++i)
       if (const std::optional<ID> id = seen_at(i).id(); id && crdt::unit_at(given_.list.doc(), *id))
         read[i].id = id;
-    const std::vector<Pairing> now = match_records(stored_, read, others_);
+    const std::vector<Pairing> now = match(stored_, read).pairings;
     std::vector<bool> unread(stored_.size(), true);
     for (const Pairing pairing : now) {
       if (!pairing.is_same()) continue;
@@ -142,7 +169,7 @@ class ListPlanner {
         const std::size_t from =
             both_replace ? written_behind(read[i].id, unread).value_or(now[i].from) : now[i].from;
         if (both_replace && !unread[from]) continue;
-        take(j, {kind, from, kind == StepKind::kCarry ? Seen() : seen_at(i)});
+        take(j, {kind, from, kind == StepKind::kCarry ? Seen() : seen_at(i), is_found_row[j]});
         unread[from] = false;
       } else if (changes[j].is_same() && !writer_.has_removed(seen_at(i).id())) {
         plan_.steps[j].kind = StepKind::kSkip;
@@ -201,7 +228,7 @@ class ListPlanner {
   std::span<const Value> wanted_;
   std::span<const Value> read_;
   std::vector<const Value*> others_;
-  /// The JSON of the stored elements, which `stored_` lists.
+  /// The JSON of the stored elements, except those for which `stored_` lists a wanted one.
   std::vector<Value> values_;
   std::vector<Listed> stored_;
   /// Of the first `indexed_` stored elements.

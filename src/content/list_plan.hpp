@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "content/baseline.hpp"
+#include "content/equal_parts.hpp"
 #include "content/grain.hpp"
 #include "content/stored_kind.hpp"
 #include "content/writer.hpp"
@@ -23,6 +24,7 @@ struct ListAssignment {
   Likeness likeness = Likeness::kExact;
   /// Whether `wanted` stands for content with its own kinds, as opposed to JSON.
   bool has_kinds = false;
+  EqualParts::InContainer equal = {};
 };
 
 /// Covers the part of both lists between their equal start and end.
@@ -41,6 +43,8 @@ struct ListPlan {
     /// The index in `stored`.
     std::size_t from = 0;
     Seen seen = {};
+    /// As in GridMatch.
+    bool is_found_row = false;
   };
 
   /// The index of the part in both lists.
@@ -50,6 +54,8 @@ struct ListPlan {
   std::vector<bool> removed;
   /// For each wanted element of the part.
   std::vector<Step> steps;
+  /// As in GridMatch.
+  bool is_redrawn = false;
 
   /// Whether no element is added, replaced or dropped.
   bool is_permutation() const;

@@ -103,6 +103,7 @@ Result<void> PlannedMoves::check(std::span<const TreeTouch> touches) const {
 }
 
 bool PlannedMoves::is_moved(SharedType& list, std::size_t index) const {
+  if (exempt_.contains(&list)) return false;
   if (copied_.contains(element_id(list, index))) return true;
   const std::optional<std::string> text = string_shown_by(Array(list).get(index));
   const auto found = text ? strings_.find(*text) : strings_.end();

@@ -33,6 +33,8 @@ class PlannedMoves {
   void note_copy(ID source) { copied_.insert(source); }
   /// Notes that `list` gets a new string.
   void note_string(const SharedType& list, const std::string& text) { strings_[text] = &list; }
+  /// Notes that the removals from `list` are no moves.
+  void exempt(const SharedType& list) { exempt_.insert(&list); }
   /// Fails if an element changes its place. `touches` are all edits of the assignment.
   Result<void> check(std::span<const TreeTouch> touches) const;
 
@@ -41,6 +43,7 @@ class PlannedMoves {
 
   SharedType* reordered_ = nullptr;
   std::set<ID> copied_;
+  std::set<const SharedType*> exempt_;
   std::map<std::string, const SharedType*> strings_;
 };
 

@@ -268,12 +268,15 @@ Result<void> Tree::set(const Path& path, const Value& value, const AssignOptions
   Slot slot;
   if (!path.empty()) SYNCLINE_TRY(reach(path, slot));
   Path at = path.empty() ? path : slot.path();
-  SYNCLINE_TRY(check_storable(value, at, !path.empty() && slot.in_list()));
-  // A large map is not copied only to be compared.
-  if (value.is_object() && slot.old && type_in(*slot.old) != nullptr && is_sorted_utf8(value))
-    return assign(&slot, value, options);
+  SharedType* const type = path.empty() ? root_ : slot.old ? type_in(*slot.old) : nullptr;
+  const EqualParts compared(options.equal == nullptr ? type : nullptr, value, options.grain);
+  const EqualParts& equal = options.equal != nullptr ? *options.equal : compared;
+  SYNCLINE_TRY(check_storable(value, at, !path.empty() && slot.in_list(), equal));
+  // A large value is not copied only to be compared.
+  if (type != nullptr && is_wire_value(value, equal))
+    return assign(path.empty() ? nullptr : &slot, value, options, equal);
   Value stored = wire_value(value);
-  if (path.empty()) return assign(nullptr, stored, options);
+  if (path.empty()) return assign(nullptr, stored, options, {});
   if (slot.in_list() && !slot.old) {
     const Found list = find(slot.above);
     if (slot.append) return splice(list, slot.index(), 0, {std::move(stored)}, options.sources);
@@ -295,7 +298,7 @@ Result<void> Tree::set(const Path& path, const Value& value, const AssignOptions
   const bool is_scalar = !stored.is_object() && !stored.is_array() && options.sources.empty() &&
                          (!slot.old || std::holds_alternative<Value>(*slot.old));
   return is_scalar ? set_scalar(std::move(slot), std::move(stored))
-                   : assign(&slot, stored, options);
+                   : assign(&slot, stored, options, {});
 }
 
 /// A number, or the like, in the place of another, where only maps lead there, as most changes are:
@@ -361,7 +364,8 @@ static bool is_other_string_over_xml(const Element& stored, const Value& value) 
          to_json(stored) != value;
 }
 
-Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOptions& options) {
+Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOptions& options,
+                          const EqualParts& equal) {
   const TypeKind kind = root_->kind();
   const bool fits_root = (kind == TypeKind::kMap && value.is_object()) ||
                          (kind == TypeKind::kArray && value.is_array()) ||
@@ -371,14 +375,14 @@ Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOpti
                             is_other_string_over_xml(*slot->old, value);
   const Grain grain = discards_xml ? Grain::kReplace : options.grain;
   Wanted wanted(value, *options.shape);
-  if (options.grain == Grain::kFine) wanted.element_ids = options.element_ids;
-  const Seen seen = Seen::of(options.grain == Grain::kFine ? options.baseline : nullptr);
+  if (is_fine(options.grain)) wanted.element_ids = options.element_ids;
+  const Seen seen = Seen::of(is_fine(options.grain) ? options.baseline : nullptr);
   Copier copier(writer_, options.likeness);
   copier.add(value, options.sources);
   std::optional<Diff> planned;
   const auto plan = [&] {
     Diff& diff = planned.emplace(options.is_draft ? writer_.of_draft() : writer_, grain,
-                                 options.likeness, &copier);
+                                 options.likeness, &copier, &equal);
     return slot == nullptr   ? diff.plan_content(*root_, wanted, seen)
            : slot->in_list() ? diff.plan_element(Array(*slot->holder), slot->index(), wanted, seen,
                                                  options.is_same_record)
@@ -400,6 +404,11 @@ Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOpti
   for (const TreeTouch& touch : diff.touches()) {
     const Result<void> allowed = ask(touch);
     if (allowed.ok()) continue;
+    if (diff.has_matched_grid()) {
+      AssignOptions plainer = options;
+      plainer.grain = Grain::kNoGrids;
+      return assign(slot, value, plainer, equal).ok() ? Result<void>() : allowed;
+    }
     // A coarser write has no baseline, and would undo the changes of others.
     if (options.is_draft) return allowed.error();
     if (options.coarse() == Grain::kWhole) {
@@ -410,7 +419,7 @@ Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOpti
     }
     AssignOptions coarser = options;
     coarser.grain = options.coarse();
-    return options.grain == Grain::kFine && assign(slot, value, coarser).ok() ? Result<void>()
+    return is_fine(options.grain) && assign(slot, value, coarser, equal).ok() ? Result<void>()
                                                                               : allowed;
   }
   if (slot != nullptr && !slot->old && !options.is_same_record && options.sources.empty() &&

@@ -27,6 +27,8 @@
 
 namespace syncline::content {
 
+class EqualParts;
+
 /// Where a path led.
 struct Found {
   enum class Outcome {
@@ -73,7 +75,8 @@ struct AssignOptions {
   bool is_draft = false;
   /// The value is an edited copy of the list element at this path.
   bool is_same_record = false;
-  /// Grain::kFine falls back to `coarse()` if the gate denies an edit.
+  /// Grain::kFine falls back to Grain::kNoGrids, and then to `coarse()`, if the gate denies an
+  /// edit.
   Grain grain = Grain::kFine;
   /// kJson for a value that came as JSON text, which cannot say all that is stored.
   Likeness likeness = Likeness::kExact;
@@ -82,6 +85,8 @@ struct AssignOptions {
   /// The parts of the value that were read from stored ones. Where they are new, they keep those
   /// kinds.
   std::span<const SourceAt> sources = {};
+  /// The result of comparing the value with what is stored, if the caller has done that.
+  const EqualParts* equal = nullptr;
 
   Grain coarse() const {
     return shape->kind == Shape::Kind::kValue ? Grain::kWhole : Grain::kIndexes;
@@ -170,7 +175,8 @@ class Tree {
   Result<void> reach(const Path& path, Slot& slot) const;
   bool overwrite(const Path& path, const Value& value) const;
   Result<void> set_scalar(Slot&& slot, Value&& value);
-  Result<void> assign(const Slot* slot, const Value& value, const AssignOptions& options);
+  Result<void> assign(const Slot* slot, const Value& value, const AssignOptions& options,
+                      const EqualParts& equal);
   Result<void> edit_plain(Change change);
   Result<void> edit_text(const Path& path, FunctionRef<Result<void>(const Path&, Text)> edit);
   Result<void> put(const Slot& slot, Input&& input);

@@ -18,6 +18,14 @@ inline constexpr std::ptrdiff_t kMatchEditsMax = 256;
 /// Up to so many numbers or booleans, such as a position or a colour, can be one value. A longer
 /// list is compared element by element.
 inline constexpr std::size_t kTupleSizeMax = 16;
+/// More numbers than this may as well be the row of a table, so they are never replaced if most of
+/// them stay.
+inline constexpr std::size_t kCoordinatesMax = 3;
+/// Levels of lists inside a row that are compared by likeness; the polygons of a GeoJSON
+/// MultiPolygon need one. Past it, only equal elements count.
+inline constexpr int kRowLevelsMax = 2;
+/// Parts that an assigned object or array must have for EqualParts to note the equal ones.
+inline constexpr std::size_t kComparedPartsMin = 16;
 /// Siblings that are searched for the stored kinds of a new value. Past it: the default kinds.
 inline constexpr std::size_t kModelsMax = 16;
 /// Members of a map that have to be all maps, or all plain, for a new one to take their kinds.

@@ -9,8 +9,24 @@
 #include "encoding/utf16.hpp"
 
 namespace syncline::content {
+namespace {
 
-Result<void> check_storable(const Value& value, Path& path, bool in_list) {
+bool has_distinct_names(const Value::Object& members) {
+  // Those of a std::map ascend.
+  if (std::ranges::adjacent_find(members, std::greater_equal<>(), &Value::Member::first) ==
+      members.end())
+    return true;
+  std::vector<std::string_view> names;
+  names.reserve(members.size());
+  for (const Value::Member& member : members) names.emplace_back(member.first);
+  std::ranges::sort(names);
+  return std::ranges::adjacent_find(names) == names.end();
+}
+
+}  // namespace
+
+Result<void> check_storable(const Value& value, Path& path, bool in_list,
+                            const EqualParts& skipped) {
   if (path.size() > encoding::kMaxDepth)
     return Error(Code::kTooLarge, "the value nests deeper than " +
                                       std::to_string(encoding::kMaxDepth) +
@@ -19,15 +35,19 @@ Result<void> check_storable(const Value& value, Path& path, bool in_list) {
     return Error(Code::kSchema, to_pointer(path) + " cannot be " + describe(value) +
                                     ": in a list, use null, a string or a number");
   if (value.is_object()) {
-    for (const Value::Member& member : value.members()) {
-      path.emplace_back(member.first);
-      SYNCLINE_TRY(check_storable(member.second, path, false));
+    const EqualParts::InContainer equal = skipped.in(&value);
+    for (std::size_t i = 0; i < value.members().size(); ++i) {
+      if (equal.has(i)) continue;
+      path.emplace_back(value.members()[i].first);
+      SYNCLINE_TRY(check_storable(value.members()[i].second, path, false, skipped));
       path.pop_back();
     }
   } else if (value.is_array()) {
+    const EqualParts::InContainer equal = skipped.in(&value);
     for (std::size_t i = 0; i < value.items().size(); ++i) {
+      if (equal.has(i)) continue;
       path.emplace_back(i);
-      SYNCLINE_TRY(check_storable(value.items()[i], path, true));
+      SYNCLINE_TRY(check_storable(value.items()[i], path, true, skipped));
       path.pop_back();
     }
   }
@@ -42,18 +62,21 @@ bool is_ordinary_json(const Value& value) {
   return value.is_null() || value.is_bool() || value.is_number() || value.is_string();
 }
 
-bool is_sorted_utf8(const Value& value) {
+bool is_wire_value(const Value& value, const EqualParts& skipped) {
   if (value.is_string()) return encoding::is_utf8(value.string());
-  if (value.is_array()) return std::ranges::all_of(value.items(), is_sorted_utf8);
-  if (!value.is_object()) return true;
-  const std::string* before = nullptr;
-  for (const auto& [name, member] : value.members()) {
-    if ((before != nullptr && *before >= name) || !encoding::is_utf8(name) ||
-        !is_sorted_utf8(member))
-      return false;
-    before = &name;
+  if (!value.is_array() && !value.is_object()) return true;
+  const EqualParts::InContainer equal = skipped.in(&value);
+  if (value.is_array()) {
+    for (std::size_t i = 0; i < value.items().size(); ++i)
+      if (!equal.has(i) && !is_wire_value(value.items()[i], skipped)) return false;
+    return true;
   }
-  return true;
+  for (std::size_t i = 0; i < value.members().size(); ++i) {
+    const auto& [name, member] = value.members()[i];
+    if (!encoding::is_utf8(name) || (!equal.has(i) && !is_wire_value(member, skipped)))
+      return false;
+  }
+  return has_distinct_names(value.members());
 }
 
 }  // namespace syncline::content

@@ -6,8 +6,8 @@
 
 #include "content/baseline.hpp"
 #include "content/errors.hpp"
+#include "content/grid_match.hpp"
 #include "content/node_merge.hpp"
-#include "content/record_match.hpp"
 #include "content/source.hpp"
 
 namespace syncline::content {
@@ -35,7 +35,7 @@ ContentNode text_node(const Value& text) {
 struct ListVersion {
   ListVersion(const Value::Array& base, const Value& list)
       : items(list.items()),
-        pairings(match_records(listed(base), listed(items))),
+        pairings(match_grid(listed(base), listed(items), {}, SimilarPoints::kEdited).pairings),
         indexes(base.size(), kGone) {
     for (std::size_t i = 0; i < items.size(); ++i)
       if (!is_new(i)) indexes[pairings[i].from] = i;

@@ -83,9 +83,9 @@ void Writer::replace(Array list, std::size_t index, Input value) const {
       log_->removed->add(replaced.client, replaced.clock, 1);
     }
     const SplitMoves::Range range{.list = &list.type(), .index = index, .is_overwritten = true};
-    if (log_->split_moves != nullptr) log_->split_moves->note_removal(range);
+    if (split_moves() != nullptr) split_moves()->note_removal(range);
     list.replace(index, std::move(value));
-    if (log_->split_moves != nullptr) log_->split_moves->note_insertion(range);
+    if (split_moves() != nullptr) split_moves()->note_insertion(range);
     const ID made = element_id(list.type(), index);
     log_->tentative.units.add(made.client, made.clock, 1);
     SharedType* const text = is_text ? type_in(list.get(index)) : nullptr;
@@ -102,8 +102,7 @@ void Writer::splice(Array list, std::size_t index, std::size_t count,
   }
   if (moves_ != nullptr && count > 0) moves_->note_removal(list, index, count);
   if (count > 0 && !values.empty()) note_replacement();
-  SplitMoves* const split_moves = log_ != nullptr ? log_->split_moves : nullptr;
-  if (split_moves != nullptr) split_moves->note_removal({&list.type(), index, count});
+  if (split_moves() != nullptr) split_moves()->note_removal({&list.type(), index, count});
   const std::size_t added = values.size();
   const bool at_end = index + count == list.size();
   list.type().doc().transact([&](Transaction&) {
@@ -114,7 +113,7 @@ void Writer::splice(Array list, std::size_t index, std::size_t count,
         at_end ? list.push(std::move(values)) : list.insert(index, std::move(values));
     SYNCLINE_CHECK(inserted.ok(), "the values were checked");
   });
-  if (split_moves != nullptr) split_moves->note_insertion({&list.type(), index, added});
+  if (split_moves() != nullptr) split_moves()->note_insertion({&list.type(), index, added});
 }
 
 void Writer::mark_initial_content(const crdt::Doc& doc, crdt::Clock since) const {

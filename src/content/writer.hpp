@@ -44,6 +44,8 @@ struct WriteLog {
   std::optional<crdt::IdSet> removed;
   /// False among peers, where nothing makes a tentative unit yield.
   bool has_hub = true;
+  /// Whether rules may allow the change of a value, but not its replacement.
+  bool has_path_rules = false;
   /// See Writer::first_use().
   bool is_first_use = false;
   bool has_replaced_element = false;
@@ -72,7 +74,8 @@ class Writer {
       : log_(log), moves_(moves), typed_forms_(typed_forms) {}
 
   MoveLog* moves() const { return moves_; }
-  bool has_strict_lists() const { return log_ != nullptr && log_->has_strict_lists; }
+  bool has_strict_lists() const { return log_ != nullptr && log_->has_strict_lists && !is_exempt_; }
+  bool has_path_rules() const { return log_ != nullptr && log_->has_path_rules; }
   TypedForms typed_forms() const { return typed_forms_; }
   Writer with(TypedForms typed_forms) const { return Writer(log_, typed_forms, moves_); }
   /// Returns the writer of a draft. It keeps all changes since its baseline, also this client's.
@@ -81,6 +84,13 @@ class Writer {
     writer.is_draft_ = true;
     return writer;
   }
+  /// Returns a writer to whose edits strict lists do not apply.
+  Writer exempt() const {
+    Writer writer = *this;
+    writer.is_exempt_ = true;
+    return writer;
+  }
+  bool is_exempt() const { return is_exempt_; }
   bool is_draft() const { return is_draft_; }
 
   /// While the handle lives, set() is given what the library makes at a member's first use: an
@@ -112,12 +122,16 @@ class Writer {
   }
 
  private:
+  SplitMoves* split_moves() const {
+    return log_ != nullptr && !is_exempt_ ? log_->split_moves : nullptr;
+  }
   void note_creation(SharedType& made, crdt::Clock since, const Value* old) const;
 
   WriteLog* log_;
   MoveLog* moves_;
   TypedForms typed_forms_;
   bool is_draft_ = false;
+  bool is_exempt_ = false;
 };
 
 /// REQUIRES: the element exists.

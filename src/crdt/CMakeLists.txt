@@ -65,6 +65,7 @@ syncline_layer(crdt SOURCES
   succession.cpp
   copy.cpp
   unchanged.cpp
+  json_comparison.cpp
   footprint.cpp
   shrinking_update.cpp
   LINK SynclineDependency::lz4 SynclineDependency::zstd)

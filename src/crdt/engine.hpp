@@ -34,6 +34,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "base/compiler.hpp"
 #include "base/seldom.hpp"
 #include "crdt/doc.hpp"
 #include "crdt/event.hpp"
@@ -88,6 +89,10 @@ class Engine {
   // Types and keys.
   TypeState& type(TypeIndex index) { return *types_[index]; }
   const TypeState& type(TypeIndex index) const { return *types_[index]; }
+  /// Starts to load the type of that index into the cache, if there is one.
+  void prefetch_type(std::size_t index) const {
+    if (index < types_.size()) SYNCLINE_PREFETCH(types_[index].get());
+  }
   /// Returns nullptr if the type was freed. Its index may have been given to another one.
   TypeState* find_type(TypeIndex index) { return types_[index].get(); }
   /// The root of that name, made untyped if needed.

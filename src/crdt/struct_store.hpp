@@ -259,6 +259,9 @@ class StructStore {
   Value value(const Item& item, std::uint64_t offset) const {
     return clients_[item.client()].values[item.content() + offset];
   }
+  bool has_value(const Item& item, std::uint64_t offset, const Value& value) const {
+    return clients_[item.client()].values.has_at(item.content() + offset, value);
+  }
   template <typename Visit>
   void each_value(const Item& item, std::uint64_t offset, const Visit& visit) const {
     clients_[item.client()].values.each(item.content() + offset, item.length() - offset, visit);

@@ -288,6 +288,38 @@ Value Reader::any_at(int depth) {
   }
 }
 
+bool Reader::any_equals(const Value& value) {
+  const auto is_number = [&](double number) {
+    return value.is_number() &&
+           (std::bit_cast<std::uint64_t>(value.number()) == std::bit_cast<std::uint64_t>(number) ||
+            value == Value(number));
+  };
+  const std::uint8_t tag = u8();
+  switch (tag) {
+    case kNull:
+      return value.is_null();
+    case kFalse:
+    case kTrue:
+      return value.is_bool() && value.boolean() == (tag == kTrue);
+    case kInteger: {
+      const SignedVar number = var_int();
+      const auto magnitude = static_cast<double>(number.magnitude);
+      return is_number(number.negative ? -magnitude : magnitude);
+    }
+    case kFloat32:
+      return is_number(std::bit_cast<float>(static_cast<std::uint32_t>(big_endian(4))));
+    case kFloat64:
+      return is_number(std::bit_cast<double>(big_endian(8)));
+    case kString: {
+      const std::string_view text = text_of(var_bytes());
+      return value.is_string() && value.string() == text;
+    }
+    default:
+      --position_;
+      return any() == value;
+  }
+}
+
 void Reader::skip_any() {
   switch (u8()) {
     case kInteger:

@@ -252,6 +252,8 @@ class Reader {
   /// Fails past kMaxDepth, on unknown tags and on claimed counts larger than the bytes left. Of
   /// members with one name the last value wins, at the first one's place, as in JavaScript.
   Value any();
+  /// Returns `any() == value`, without making a scalar. REQUIRES: of_own().
+  bool any_equals(const Value& value);
   /// Passes one. REQUIRES: of_own().
   void skip_any();
   /// Passes one value if it is valid and Writer::any() would write the same bytes for it, so that

@@ -82,6 +82,15 @@ Value PackedValues::operator[](std::size_t index) const {
   return Reader::of_own(view().subspan(offset_of(index))).any();
 }
 
+bool PackedValues::has_at(std::size_t index, const Value& value) const {
+  SYNCLINE_CHECK(index < size_, "a value that is there");
+  const std::size_t offset = index == found_.index ? found_.offset : offset_of(index);
+  Reader reader = Reader::of_own(view().subspan(offset));
+  const bool is_equal = reader.any_equals(value);
+  found_ = {index + 1, offset + reader.position()};
+  return is_equal;
+}
+
 void PackedValues::write(Writer& out, std::size_t first, std::size_t count) const {
   if (has_halves_) return each(first, count, [&](const Value& value) { out.any(value); });
   out.raw(written(first, count));

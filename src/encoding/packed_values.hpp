@@ -36,6 +36,8 @@ class PackedValues {
   void shrink_to_fit();
 
   Value operator[](std::size_t index) const;
+  /// Whether the value at `index` equals `value`. It is quickest for ascending indexes.
+  bool has_at(std::size_t index, const Value& value) const;
   /// Calls `visit(Value)` with each of some values.
   template <typename Visit>
   void each(std::size_t first, std::size_t count, const Visit& visit) const {

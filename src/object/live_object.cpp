@@ -409,7 +409,13 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
 Result<void> LiveObject::assign(content::Tree& tree, const detail::Target& target, const Path& path,
                                 const Value& value, content::AssignOptions options,
                                 const void* holder) {
-  SYNCLINE_TRY(check_size(tree, path, value));
+  const bool has_parts = value.is_array() || value.is_object();
+  const content::EqualParts equal(has_parts ? tree.find(path).type() : nullptr, value,
+                                  options.grain);
+  options.equal = &equal;
+  if (events_ != nullptr)
+    SYNCLINE_TRY(check_value_size(tree, path, value, events_->value_bytes_max(), equal));
+  log_.has_path_rules = events_ != nullptr && events_->may_deny_edits();
   if (options.grain == content::Grain::kFine && !options.is_draft && events_ != nullptr &&
       events_->forbids_fine_edits()) {
     if (log_.has_strict_lists)

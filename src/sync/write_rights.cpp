@@ -47,7 +47,7 @@ void WriteRights::learn(const Value& access, const std::string& may_write, const
   is_read_only_ = may_write == "none";
   was_read_only_ = false;
   foresight_.reset();
-  forbids_fine_edits_ = false;
+  forbids_fine_edits_ = may_deny_edits_ = false;
   access_ = access;
   // As Head::subject has it: without tokens, what nobody owns is everybody's.
   owns_ = identity_ == owner || role == access::Role::kOwner ||
@@ -56,6 +56,8 @@ void WriteRights::learn(const Value& access, const std::string& may_write, const
   if (!is_judged_by_path_) return;
   foresight_ = access::Foresight::of(access, identity_, owns_);
   forbids_fine_edits_ = !foresight_ && access::tells_change_from_removal(access);
+  const Result<access::Rules> rules = access::Rules::parse(access);
+  may_deny_edits_ = !rules.ok() || rules->needs_paths();
 }
 
 void WriteRights::note_authors(const crdt::Doc& doc, const std::vector<bus::Part>& parts) {
@@ -72,12 +74,6 @@ void WriteRights::note_authors(const crdt::Doc& doc, const std::vector<bus::Part
 
 void WriteRights::note_own(const crdt::Doc& doc) {
   if (foresight_) authors_.record(doc.client(), 0, doc.state_vector().get(doc.client()), identity_);
-}
-
-bool WriteRights::may_deny_edits() const {
-  if (!is_judged_by_path_) return false;
-  const Result<access::Rules> rules = access::Rules::parse(access_);
-  return !rules.ok() || rules->needs_paths();
 }
 
 Result<void> WriteRights::check(const content::TreeTouch& touch, crdt::ID since,

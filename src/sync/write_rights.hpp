@@ -37,7 +37,7 @@ class WriteRights {
   bool has_path_rules() const { return foresight_.has_value(); }
   bool forbids_fine_edits() const { return forbids_fine_edits_; }
   /// Whether path rules apply to this writer, also those that only the hub can evaluate.
-  bool may_deny_edits() const;
+  bool may_deny_edits() const { return may_deny_edits_; }
   /// As Foresight::judge(). `own` is the replica's document.
   Result<void> check(const content::TreeTouch& touch, crdt::ID since, const crdt::Doc& own,
                      const std::string& url) const;
@@ -59,6 +59,7 @@ class WriteRights {
   bool is_read_only_ = false;
   bool was_read_only_ = false;
   bool forbids_fine_edits_ = false;
+  bool may_deny_edits_ = false;
   std::optional<access::Foresight> foresight_;
   access::Authorship authors_;
 };

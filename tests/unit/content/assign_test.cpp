@@ -6,6 +6,7 @@
 #include <random>
 #include <sstream>
 
+#include "content/equal_parts.hpp"
 #include "content/tree.hpp"
 #include "content/typed_form.hpp"
 #include "support/seeds.hpp"
@@ -46,8 +47,10 @@ TEST(Assign, FollowsTheSharedTable) {
   std::stringstream text;
   text << std::ifstream(syncline::test::source_path("tests/conformance/assignments.json")).rdbuf();
   const Value table = Value::parse(text.str());
-  ASSERT_GE(table["cases"].items().size(), 10U);
-  for (const Value& example : table["cases"].items()) {
+  Value::Array examples = table["cases"].items();
+  std::ranges::copy(table["grids"].items(), std::back_inserter(examples));
+  ASSERT_GE(examples.size(), 50U);
+  for (const Value& example : examples) {
     SCOPED_TRACE(example["name"].string());
     Document document(Value::object({{"list", example["before"]}}).to_json());
     const std::vector<ID> before = element_ids(document.type("/list"));
@@ -133,6 +136,65 @@ TEST(Assign, AmongPeersAnyChangeReplacesATuple) {
         .or_throw();
   ann.receive(bea);
   EXPECT_EQ(ann.type("/position").to_json(), Value::array({2, 0, 0}));
+}
+
+TEST(Assign, RowsAreReplacedWhereTheRulesForbidEditingThem) {
+  Document document(R"({"rows": [["a", "b"], ["c", "d"]]})");
+  const SharedType* const rows = &document.type("/rows");
+  const Tree::Gate gate = [&](const TreeTouch& touch) -> Result<void> {
+    return touch.type == rows ? Result<void>() : Error(Code::kDenied, "a row is sealed");
+  };
+  const Value wider = Value::parse(R"([["a", "b", ""], ["c", "d", ""]])");
+  Tree(document.root, nullptr, gate).set({"rows"}, wider).or_throw();
+  EXPECT_EQ(document.type("/rows").to_json(), wider);
+}
+
+TEST(Assign, PointsAreEditedWhereTheRulesForbidReplacingThem) {
+  Document document(R"({"line": [{"x": 0, "y": 1}, {"x": 2, "y": 3}]})");
+  const std::vector<ID> before = element_ids(document.type("/line"));
+  const Tree::Gate gate = [](const TreeTouch& touch) -> Result<void> {
+    return touch.kind != TreeTouch::Kind::kRemove ? Result<void>()
+                                                  : Error(Code::kDenied, "no removals");
+  };
+  const Value dragged = Value::parse(R"([{"x": 5, "y": 1}, {"x": 7, "y": 3}])");
+  WriteLog log;
+  Tree(document.root, nullptr, gate, Writer(&log)).set({"line"}, dragged).or_throw();
+  EXPECT_EQ(document.type("/line").to_json(), dragged);
+  EXPECT_EQ(element_ids(document.type("/line")), before);
+}
+
+Value shapes(int count) {
+  Value::Array list;
+  for (int id = 0; id < count; ++id)
+    list.push_back(Value::object({{"id", id}, {"x", 0}, {"tags", Value::array({"new"})}}));
+  return list;
+}
+
+TEST(EqualParts, AreFoundAroundAChangeOrAnInsertion) {
+  Document document(Value::object({{"shapes", shapes(40)}}).to_json());
+  const auto differing = [&](const Value& list) {
+    const EqualParts equal(&document.type("/shapes"), list);
+    std::vector<std::size_t> indexes;
+    for (std::size_t i = 0; i < list.items().size(); ++i)
+      if (!equal.in(&list).has(i)) indexes.push_back(i);
+    return indexes;
+  };
+  Value changed = shapes(40);
+  changed.items()[3]["x"] = 1;
+  changed.items()[30]["tags"] = Value::array({"old"});
+  EXPECT_EQ(differing(changed), (std::vector<std::size_t>{3, 30}));
+  Value longer = shapes(40);
+  longer.items().insert(longer.items().begin() + 20, Value::object({{"id", 99}}));
+  EXPECT_EQ(differing(longer), std::vector<std::size_t>{20});
+}
+
+TEST(Assign, ChecksThePartsThatDifferInALongList) {
+  Document document(Value::object({{"shapes", shapes(40)}}).to_json());
+  Value list = shapes(40);
+  list.items()[7]["tags"].items().emplace_back(Value::BigInt{1});
+  const Bytes before = document.state();
+  EXPECT_EQ(document.tree.set({"shapes"}, list).error().code(), Code::kSchema);
+  EXPECT_EQ(document.state(), before);
 }
 
 TEST(Assign, AMovedElementKeepsItsKindsAndFormats) {

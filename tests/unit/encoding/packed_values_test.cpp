@@ -92,6 +92,11 @@ TEST(PackedValues, HoldWhatAVectorWould) {
     std::size_t at = 0;
     packed.each(0, packed.size(), [&](const Value& value) { ASSERT_EQ(value, plain[at++]); });
     ASSERT_EQ(at, plain.size());
+    for (std::size_t i = 0; i < plain.size(); ++i) {
+      const Value& other = plain[random() % plain.size()];
+      ASSERT_EQ(packed.has_at(i, other), plain[i] == other);
+      ASSERT_TRUE(packed.has_at(i, plain[i]));
+    }
     ASSERT_EQ(packed.bytes(0, packed.size()), packed.bytes());
   }
 }

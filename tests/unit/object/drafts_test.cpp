@@ -151,5 +151,31 @@ TEST_F(Drafts, AValueThatNamesAKindConvertsThePlainValueThatItReplaces) {
   EXPECT_TRUE(plain["note"].is_text());
 }
 
+TEST_F(Drafts, ANewColumnKeepsACellThatChangedSinceTheRead) {
+  using Rows = std::vector<std::vector<std::string>>;
+  const View<Rows> rows(alice_.object["rows"]);
+  rows.set({{"Mon", "saw"}, {"Tue", "dig"}});
+  ship(alice_, bob_);
+  Draft<Rows> draft = rows.draft();
+  bob_.object["rows"][1][1] = "drill";
+  ship(bob_, alice_);
+  for (auto& row : *draft) row.emplace_back();
+  draft.commit();
+  EXPECT_EQ(rows.get(), (Rows{{"Mon", "saw", ""}, {"Tue", "drill", ""}}));
+}
+
+struct Corner {
+  int x = 0;
+  int y = 0;
+};
+BOOST_DESCRIBE_STRUCT(Corner, (), (x, y))
+
+TEST_F(Drafts, DraggedPointsKeepTheMembersThatTheirStructLacks) {
+  const Node line = alice_.object["line"];
+  line = Value::parse(R"([{"x": 0, "y": 0, "label": "start"}, {"x": 1, "y": 4}])");
+  View<std::vector<Corner>>(line).set({{5, 5}, {6, 9}});
+  EXPECT_EQ(line.get(), Value::parse(R"([{"x": 5, "y": 5, "label": "start"}, {"x": 6, "y": 9}])"));
+}
+
 }  // namespace
 }  // namespace syncline::test
