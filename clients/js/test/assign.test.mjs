@@ -27,11 +27,11 @@ function stays(object, write) {
   return ids().map((id) => (before.includes(id) ? before.indexOf(id) : null));
 }
 
-const { cases } = JSON.parse(
+const { cases, grids } = JSON.parse(
   readFileSync(new URL("../../../tests/conformance/assignments.json", import.meta.url)),
 );
 pair("the shared table of assignments holds", {}, ({ alice, mine }) => {
-  for (const { name, before, after, stays: expected } of cases) {
+  for (const { name, before, after, stays: expected } of [...cases, ...grids]) {
     replace(mine, "list", before);
     assert.deepEqual(
       [stays(alice, () => (mine.list = after)), mine.list, alice.toJSON().list],

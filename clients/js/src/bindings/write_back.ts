@@ -12,6 +12,7 @@ import type { TextEdit } from "../document/words.js";
 import { divergence, nameOf, rebased } from "../view/assign/base.js";
 import { isTypedOver, open } from "../view/assign/kinds.js";
 import type { ListSplice } from "../view/assign/list_plan.js";
+import { WholeLists } from "../view/assign/whole_list.js";
 import type { ListNode } from "../view/list_node.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
@@ -64,6 +65,10 @@ function conflict(node: ViewNode, key?: string | number): SynclineError {
 class Merge {
   readonly steps: (() => void)[] = [];
   private names: Set<string> | undefined;
+  /** Replacing a point would conflict with a later change of its other coordinate. */
+  private readonly lists = new WholeLists(true);
+  /** As in a Plan. */
+  private isExempt = false;
 
   constructor(
     private readonly root: ViewNode,
@@ -107,7 +112,9 @@ class Merge {
   }
 
   private list(node: ListNode, base: ListReading, given: unknown[]): void {
-    const { sources, places, moved } = divergence(node, given, base, true);
+    const { sources, places, moved } = divergence(node, given, base, this.lists, true);
+    const outer = this.isExempt;
+    const isExempt = (this.isExempt ||= this.lists.rows.has(given));
     const current = places.slice();
     moved.forEach((from, at) => (current[from] = at));
     const [chain, kept] = [longestChain(sources), new Set(sources)];
@@ -117,6 +124,7 @@ class Merge {
       if (current[from]! >= 0) this.member(node, current[from]!, base.values[from], given[to]);
       else if (!equal(base.values[from], given[to], open)) throw conflict(node);
     });
+    this.isExempt = outer;
     forEachGap(chain, places.length, (from, fromEnd, to, toEnd) => {
       for (; from < fromEnd; ++from) {
         const [at, removed] = [current[from]!, base.values[from]];
@@ -129,8 +137,8 @@ class Merge {
       }
     });
     if (given.length === places.length && sources.every((from, to) => from === to)) return;
-    const { items, known } = rebased(node, given, base, true);
-    this.steps.push(() => node.spliceBy(() => spliceTo(node, items, known!)));
+    const { items, known } = rebased(node, given, base, this.lists, true);
+    this.steps.push(() => node.spliceBy(() => ({ ...spliceTo(node, items, known!), isExempt })));
   }
 
   /** Returns false if both sides have changed the same characters. */

@@ -130,7 +130,8 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
   load(source: Y.Array<unknown> | object, given: unknown[] | undefined): void {
     const live = source instanceof Y.Array;
     const planned = live ? this.tree.plan?.lists.get(source) : undefined;
-    this.ids = planned?.ids ?? (live ? elementIds(source) : []);
+    this.ids =
+      planned?.ids ?? this.tree.plan?.unchanged.ids.get(source) ?? (live ? elementIds(source) : []);
     this.texts = this.reading = null;
     const values = this.mirrorAll(
       0,

@@ -12,6 +12,7 @@ import { ProxySubject } from "./observe/proxy_subject.js";
 import { Subject } from "./observe/subject.js";
 import { readings } from "./readings.js";
 import type { ViewTree } from "./tree.js";
+import type { Unread } from "./unread.js";
 
 /** The node behind a view, or undefined for any other value. */
 export function nodeOf(value: unknown): ViewNode | undefined {
@@ -55,6 +56,10 @@ export abstract class ViewNode<
   element: { doc: Y.Doc; id: Y.ID } | null = null;
   /** Marks the last assignment that left this node in its place. */
   keptBy: symbol | null = null;
+  /** Set while the reads of this node's parts are watched. */
+  unread: Unread | null = null;
+  /** Whether the program may have got a view at or below this node other than by reading, or a live text is there. */
+  isExposed = false;
   /** The writes that last removed this node, and that last inserted a copy of it. */
   removedBy: ViewWrite | null = null;
   copiedBy: ViewWrite | null = null;
@@ -235,6 +240,12 @@ export abstract class ViewNode<
     return this.parent ? `${this.parent.pointer}/${this.parent.keyOf(this)}` : "";
   }
 
+  /** Sets `isExposed`, here and above. */
+  expose(): void {
+    this.isExposed = true;
+    if (this.parent && !this.parent.isExposed) this.parent.expose();
+  }
+
   /** This node's proxy and those of its ancestors. */
   lineage(): object[] {
     return [this.object, ...(this.parent?.lineage() ?? [])];
@@ -261,6 +272,7 @@ export abstract class ViewNode<
   /** Drops the snapshots that contain this node, and calls their watchers. */
   private changedWithin(): void {
     this.frozen = undefined;
+    this.isExposed = true;
     if (this.parent) this.parent.changedWithin();
     else if (displaced.size > 0)
       for (const watcher of [...displaced]) if (displaced.delete(watcher)) undisturbed(watcher);

@@ -29,6 +29,7 @@ import type { ViewNode } from "./node.js";
 import { readings } from "./readings.js";
 import type { Reordering } from "./reordering.js";
 import { StrictLists } from "./strict_lists.js";
+import { Unread } from "./unread.js";
 import { editText, Plan } from "./assign/plan.js";
 
 /**
@@ -209,6 +210,7 @@ export class ViewTree {
           assignment.report(Assigned.of(openTransaction(this.doc)!), planned);
         plan.orderKeys();
         this.strict?.note(plan);
+        plan.unchanged.handOver();
         assignment.commit(planned);
       });
     if (plan.isQuiet(node.type!)) this.replace(node.type!, change, commit, "several");
@@ -373,14 +375,18 @@ export class ViewTree {
     key: string | number = 0,
   ): unknown {
     if (typeof shared !== "object" || shared === null) return shared;
-    if (isText(shared)) return units(shared);
     const live = shared instanceof Y.Map || shared instanceof Y.Array;
+    if (!live && shared instanceof Y.AbstractType) parent?.expose();
+    if (isText(shared)) return units(shared);
     if (!live && !isContainer(shared)) return shared;
 
     const original = nodeOf(given);
-    if (live && original?.type === shared) {
-      original.parent = parent;
-      return original.object;
+    const kept = live && original?.type === shared ? original : this.plan?.unchanged.take(shared);
+    if (kept) {
+      kept.parent = parent;
+      kept.lastKey = key;
+      original?.expose();
+      return kept.object;
     }
     const source = sourceOf(given);
     if (source) this.edits.inserted(source);
@@ -395,12 +401,15 @@ export class ViewTree {
     if (original?.attached) noteCopy(original, node);
     node.lastKey = key;
     this.attach(node, shared, parent, guide);
+    if (original) for (const each of [original, node]) each.expose();
+    else if (this.plan) Unread.watch(node);
     return node.object;
   }
 
   /** Makes a new or detached node show `shared`. `guide` is as `given` in `mirror`. */
   attach(node: ViewNode, shared: object, parent: ViewNode | null, guide?: object): void {
     ++node.revision;
+    node.unread?.stop();
     node.tree = this;
     node.parent = parent;
     node.former = node.lastType = null;

@@ -7,7 +7,8 @@ import { forEachGap, longestChain, pairInOrder, unpaired } from "../../document/
 import type { Pairing } from "../../document/sequence.js";
 import { open } from "./kinds.js";
 import type { ListSplice } from "./list_plan.js";
-import { areCells, matchLists } from "./match.js";
+import { areCells } from "./match.js";
+import { WholeLists } from "./whole_list.js";
 import type { ListNode } from "../list_node.js";
 import { nodeOf } from "../node.js";
 import { readings } from "../readings.js";
@@ -57,13 +58,16 @@ export function nameOf(element: unknown): string {
 
 /** `keepsOwn`: this client's changes since `base` count like those of others. */
 export function divergence(
-  { ids, target }: ListNode,
+  node: ListNode,
   given: readonly unknown[],
   base: ListReading,
+  lists: WholeLists,
   keepsOwn: boolean,
 ): Divergence {
+  const { ids, target } = node;
   const now = new Map(ids.map((id, at) => [id, at]));
-  const sources = matchLists(base.values, given, open, pairByIdentity(base.values, given));
+  const known = pairByIdentity(base.values, given);
+  const { sources, isRedrawn } = lists.match(node, base.values, given, known);
   const places = Int32Array.from(base.ids, (id) => now.get(id) ?? -1);
   const moved = new Map<number, number>();
   const isGone = (from: number): boolean =>
@@ -71,11 +75,12 @@ export function divergence(
   const gone = base.series ? [...places.keys()].filter(isGone) : [];
   if (gone.length === 0) return { sources, places, moved };
 
-  if (
+  const hasCells =
     areCells(base.values, given) ||
-    (readings.aligned.has(given) && given.length === places.length && given.every(isScalar))
-  ) {
+    (readings.aligned.has(given) && given.length === places.length && given.every(isScalar));
+  if (hasCells)
     given.forEach((value, at) => (sources[at] = Object.is(value, base.values[at]) ? at : -1));
+  if (hasCells || isRedrawn) {
     forEachGap(longestChain(places), ids.length, (at, atEnd, from, fromEnd) => {
       if (atEnd - at === fromEnd - from)
         for (; at < atEnd; ++at, ++from) if (sources[from]! < 0) places[from] = at;
@@ -97,12 +102,13 @@ export function rebased(
   node: ListNode,
   given: unknown[],
   base: ListReading,
+  lists: WholeLists,
   keepsOwn = false,
 ): Pick<ListSplice, "items" | "known" | "bases"> {
   const { ids, target } = node;
   if (!base.series && ids.length === base.ids.length && ids.every((id, at) => id === base.ids[at]))
     return { items: given };
-  const { sources, places, moved } = divergence(node, given, base, keepsOwn);
+  const { sources, places, moved } = divergence(node, given, base, lists, keepsOwn);
   const isGone = (from: number): boolean =>
     keepsOwn ? places[from]! < 0 : readings.removedByOthers.has(base.ids[from]!);
   const identical = pairByIdentity(target, given);
@@ -159,7 +165,13 @@ function withChanges(current: unknown, read: unknown, given: unknown): unknown {
     !(isTuple(given) && given.length === base.values.length) &&
     !equal(read, current, open)
   ) {
-    const { items, known, bases } = rebased(list as ListNode, given, base, true);
+    const { items, known, bases } = rebased(
+      list as ListNode,
+      given,
+      base,
+      new WholeLists(true),
+      true,
+    );
     return items.map((item, n) =>
       bases![n] ? withChanges(current[known![n]!], bases![n], item) : item,
     );

@@ -7,6 +7,7 @@ import { forEachGap, longestChain, unpaired } from "../../document/sequence.js";
 import type { Pairing } from "../../document/sequence.js";
 import type { ListEdit } from "../../writing/list_edits.js";
 import { identityOf, pairByIdentity } from "./base.js";
+import { isRedrawn } from "./grids.js";
 import { isXml, modelsForElement, open, SIBLINGS_MAX } from "./kinds.js";
 import { matchLists } from "./match.js";
 import type { Plan } from "./plan.js";
@@ -33,6 +34,8 @@ export interface ListSplice extends Splice {
   all?: boolean;
   /** `known` has all pairs. After a filter, no new element replaces an old one. */
   exact?: "filtered" | "mapped";
+  /** Strict lists do not apply. */
+  isExempt?: boolean;
 }
 
 /** An element that a splice removes or inserts, and has not paired with another of its own. */
@@ -55,7 +58,10 @@ export class ListPlan {
   private readonly sources: Pairing;
   private readonly paired: Uint8Array;
   private readonly isPermutation: boolean;
+  private readonly isStrict: boolean;
   private isDistinct: boolean | undefined;
+  /** Whether the new elements are new versions of the points at their indexes. */
+  private isRedrawn = false;
 
   constructor(
     private readonly plan: Plan,
@@ -66,6 +72,7 @@ export class ListPlan {
     const { count, items } = splice;
     this.sources =
       count === 0 || items.length === 0 || plan.explicit ? unpaired(items.length) : this.match();
+    this.isStrict = !!node.tree.strict && !plan.isExempt && !splice.isExempt && !this.isRedrawn;
     this.paired = new Uint8Array(count);
     for (const from of this.sources) if (from >= 0) this.paired[from] = 1;
     this.isPermutation = !plan.replaces && count === items.length && !this.sources.includes(-1);
@@ -101,7 +108,30 @@ export class ListPlan {
     const { index, count, items } = this.splice;
     const old = node.target.slice(index, index + count);
     const known = this.splice.known ?? pairByIdentity(old, items);
-    if (this.splice.exact || known.every((from) => from >= 0)) return known;
+    if (known.every((from) => from >= 0)) return known;
+    if (this.splice.exact) {
+      const { target } = node;
+      const after = target.slice(0, index).concat(items, target.slice(index + count));
+      this.isRedrawn = isRedrawn(target, after, open);
+      return known;
+    }
+    let sources;
+    if (this.splice.all)
+      ({ sources, isRedrawn: this.isRedrawn } = this.plan.wholeLists.match(
+        node,
+        old,
+        items,
+        known,
+      ));
+    else sources = this.matchRange(old, known);
+    // Another element of this list is another record, however similar it is.
+    return sources.map((from, to) => (known[to]! < 0 && this.isSibling(items[to]) ? -1 : from));
+  }
+
+  /** Matches a part of the list as if its neighbours were assigned too. */
+  private matchRange(old: unknown[], known: Pairing): Pairing {
+    const { node } = this;
+    const { index, count, items } = this.splice;
     const reach = items.every(isScalar) ? 0 : NEIGHBOURS_MAX;
     const [left, right] = [
       node.target.slice(Math.max(0, index - reach), index),
@@ -113,14 +143,9 @@ export class ListPlan {
     known.forEach((from, to) => from >= 0 && (pairs[left.length + to] = left.length + from));
     for (let back = 1; back <= right.length; ++back)
       pairs[after.length - back] = before.length - back;
-    const sources = matchLists(before, after, open, pairs).subarray(
-      left.length,
-      left.length + items.length,
-    );
-    // Another element of this list is another record, however similar it is.
-    return sources.map((from, to) =>
-      from < 0 || (known[to]! < 0 && this.isSibling(items[to])) ? -1 : from - left.length,
-    );
+    return matchLists(before, after, open, pairs)
+      .subarray(left.length, left.length + items.length)
+      .map((from) => (from < 0 ? -1 : from - left.length));
   }
 
   /** The pairs that stay in place. Plain values that change are rewritten anyway, so they only fill the gaps. */
@@ -185,7 +210,8 @@ export class ListPlan {
     const [item, index] = [splice.items[to], splice.index + from];
     const unrelated = !splice.moves && !this.paired[from] && this.sources[to]! < 0;
     const single = !splice.all && splice.count === 1 && !this.isSibling(item);
-    const replaces = unrelated && (single || (isScalar(item) && isScalar(node.target[index])));
+    const replaces =
+      unrelated && (single || this.isRedrawn || (isScalar(item) && isScalar(node.target[index])));
     const overText =
       replaces &&
       !this.plan.replaces &&
@@ -228,11 +254,10 @@ export class ListPlan {
     for (let at = to; at < toEnd; ++at) {
       const source = replaces && this.sources[at] === from ? null : this.sourceOf(at);
       if (source) this.plan.kinds.copies.push([source, this.ids[at]!]);
-      if (source && this.sources[at]! >= 0 && this.node.tree.strict && this.isReordered(at))
+      if (source && this.sources[at]! >= 0 && this.isStrict && this.isReordered(at))
         this.plan.reordered = this.node;
     }
-    if (this.splice.moves || this.node.tree.strict)
-      this.noteUnpaired(from, fromEnd, to, toEnd, replaces);
+    if (this.splice.moves || this.isStrict) this.noteUnpaired(from, fromEnd, to, toEnd, replaces);
   }
 
   /** Whether the program has moved an item. In a position, or where elements repeat, it may equal an old one by chance. */

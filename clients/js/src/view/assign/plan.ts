@@ -22,6 +22,8 @@ import type { Kinds } from "./kinds.js";
 import { ListPlan } from "./list_plan.js";
 import type { ListElement, ListSplice } from "./list_plan.js";
 import type { AssignedRecord } from "./swaps.js";
+import { Unchanged } from "./unchanged.js";
+import { WholeLists } from "./whole_list.js";
 import type { ListNode } from "../list_node.js";
 import type { MapNode } from "../map_node.js";
 import { nodeOf } from "../node.js";
@@ -67,6 +69,10 @@ export class Plan {
   reordered: ListNode | null = null;
   /** Whether the program only adds one element to a list. */
   addsOneElement = false;
+  /** Whether the part that is being planned is exempt from strict lists. */
+  isExempt = false;
+  readonly wholeLists = new WholeLists();
+  readonly unchanged: Unchanged;
 
   private readonly token = Symbol("plan");
   private readonly steps: Step[] = [];
@@ -77,7 +83,9 @@ export class Plan {
     readonly kinds: Kinds,
     readonly replaces: boolean,
     readonly explicit: boolean,
-  ) {}
+  ) {
+    this.unchanged = new Unchanged(kinds.ancestors, this.token);
+  }
 
   /** Whether the view `node` was assigned to its own place, so that it stays attached. */
   keeps(node: ViewNode): boolean {
@@ -176,6 +184,7 @@ export class Plan {
       if (node?.type) node.keptBy = this.token;
       return stored;
     }
+    if (node && this.unchanged.skips(node, given, base)) return stored;
     if (isTypedOver(given, stored)) return this.typed(stored, shown, given, at);
     if (mergesInto(node, given)) this.map(node as MapNode, given as Members, at, base);
     else if (node?.type instanceof Y.Array && Array.isArray(given))
@@ -298,6 +307,8 @@ export class Plan {
   }
 
   private list(node: ListNode, given: unknown[], at: string, read: unknown): void {
+    const { isExempt } = this;
+    this.isExempt ||= this.wholeLists.rows.has(given);
     const view = nodeOf(given);
     const base = view
       ? undefined
@@ -313,9 +324,12 @@ export class Plan {
       index: 0,
       count: node.target.length,
       all: true,
-      ...(base && !known ? rebased(node, given, base) : { items: items.slice(), ...known }),
+      ...(base && !known
+        ? rebased(node, given, base, this.wholeLists)
+        : { items: items.slice(), ...known }),
     };
     this.lists.set(node.type!, this.splice(node, splice, at));
+    this.isExempt = isExempt;
   }
 
   private text(text: Y.Text, value: string, then = (): void => {}): void {
