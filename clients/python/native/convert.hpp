@@ -26,9 +26,10 @@ nb::object string_to_python(std::string_view text);
 
 /// Copies `object`, and adds the views in it to `views`, and where they and popped values were
 /// stored to `sources`. Throws TypeError; ValueError for NaN, an
-/// infinity, a lone surrogate or a cycle; OverflowError; kTooLarge.
+/// infinity, a lone surrogate or a cycle; OverflowError; kTooLarge. The result uses the memory of
+/// `spare` where it has the same shape.
 Value from_python(nb::handle object, std::vector<Occurrence>* views = nullptr,
-                  std::vector<content::SourceAt>* sources = nullptr);
+                  std::vector<content::SourceAt>* sources = nullptr, Value spare = {});
 
 /// Returns the str that an Enum stands for, and any other key unchanged.
 nb::object key_of(nb::handle key);

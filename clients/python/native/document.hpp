@@ -11,6 +11,7 @@
 
 #include "object/live_object.hpp"
 #include "session.hpp"
+#include "spare_value.hpp"
 #include "swaps.hpp"
 #include "syncline/data_object.hpp"
 
@@ -46,6 +47,7 @@ class Document {
   /// The places of the roots, by name and by whether they are lists.
   std::map<std::pair<std::string, bool>, std::weak_ptr<Place>> roots;
   Swaps swaps;
+  SpareValue spare;
   /// With strict lists: the last removal from a list outside a transaction.
   struct Removal {
     /// MoveLog::edit() after it.

@@ -18,9 +18,9 @@ using ElementIds = std::vector<std::optional<crdt::ID>>;
 
 /// A value to write, and the views that Python has in it.
 struct Incoming {
-  static Incoming of(nb::handle object) {
+  static Incoming of(nb::handle object, Value spare = {}) {
     Incoming incoming;
-    incoming.value = from_python(object, &incoming.views, &incoming.sources);
+    incoming.value = from_python(object, &incoming.views, &incoming.sources, std::move(spare));
     return incoming;
   }
   /// Returns the view that is the whole value, or null.
@@ -164,7 +164,7 @@ bool would_confuse_records(Place& list, const Step& step, const Incoming& incomi
                                     incoming.value, detail::Shape::value());
 }
 
-void assign(Place& container, const Step& step, Incoming incoming, bool is_whole) {
+void assign(Place& container, const Step& step, Incoming& incoming, bool is_whole) {
   object::LiveObject& live = container.document()->live();
   const Value& value = incoming.value;
   const std::shared_ptr<Place> old = container.find_child(step);
@@ -314,11 +314,13 @@ void reject_if_moved(Place& list, std::size_t to, const Incoming& item) {
 }  // namespace
 
 void assign(Place& container, const Step& step, nb::handle value, bool is_whole) {
-  Incoming incoming = Incoming::of(value);
+  const std::shared_ptr<Document> document = container.document();
+  Incoming incoming = Incoming::of(value, document->spare.take_for(value));
   // The conversion may have run Python code.
   if (container.is_list() && std::get<std::size_t>(step) >= container.size())
     throw nb::index_error("list assignment index out of range");
-  assign(container, step, std::move(incoming), is_whole);
+  assign(container, step, incoming, is_whole);
+  document->spare.keep(std::move(incoming.value));
 }
 
 void update(Place& dict, nb::handle members) {
@@ -328,7 +330,7 @@ void update(Place& dict, nb::handle members) {
   std::vector<Incoming> parts = std::move(incoming).parts();
   dict.target();
   dict.document()->batch([&] {
-    for (std::size_t i = 0; i < keys.size(); ++i) assign(dict, keys[i], std::move(parts[i]), false);
+    for (std::size_t i = 0; i < keys.size(); ++i) assign(dict, keys[i], parts[i], false);
   });
 }
 

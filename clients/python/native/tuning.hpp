@@ -17,6 +17,9 @@ inline constexpr std::chrono::milliseconds kCallbackPatience(1000);
 /// small in Python but would fill the memory here. More is kTooLarge.
 inline constexpr std::size_t kValuesMax = 10'000'000;
 
+/// The elements or members that an assigned value must have for SpareValue to keep it.
+inline constexpr std::size_t kSparePartsMin = 64;
+
 /// The log records that wait for Python's logging module. Further ones are dropped.
 inline constexpr std::size_t kLogRecordsMax = 1000;
 

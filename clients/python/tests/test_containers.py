@@ -192,3 +192,17 @@ def test_an_unused_local_object_is_freed_with_its_observers():
     del board
     gc.collect()
     assert reference() is None
+
+
+def test_large_values_that_are_assigned_in_turn_leave_nothing_of_each_other():
+    board = local(value=[])
+    parts = [0.0, -0.0, 1, 2**60, "a", "é", None, True, False, b"x", [], [1, 2], {}, {"a": [3]}]
+    chance = random.Random(1)
+    for _ in range(60):
+        records = [
+            {key: chance.choice(parts) for key in chance.sample("abcd", chance.randint(0, 4))}
+            for _ in range(chance.randint(64, 70))
+        ]
+        value = chance.choice([records, {str(n): record for n, record in enumerate(records)}])
+        board["value"] = value
+        assert board["value"] == value
