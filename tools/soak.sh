@@ -50,6 +50,7 @@ printf 'RulesModel build/release/tests/unit/room/unit_room --gtest_filter=RulesM
 printf 'durability env SYNCLINE_DURABILITY_UPDATES=1000000 SYNCLINE_DURABILITY_KILLS=50 node tests/e2e/durability.mjs build/release/syncline\n' >>"$plan"
 printf 'recoveries env SYNCLINE_SEEDS=%d node tests/conformance/random_recoveries.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
 printf 'undo env SYNCLINE_SEEDS=%d node tests/conformance/random_undo.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
+printf 'assignments env SYNCLINE_SEEDS=%d node tests/conformance/assignments.mjs build/release/syncline --driver build/dev/tests/crossings/crossings_driver\n' $(((seeds + 9) / 10)) >>"$plan"
 printf 'ledger_writes node tests/ledger/ledger.mjs build/release/syncline writes build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_partial node tests/ledger/ledger.mjs build/release/syncline partial build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_recovery node tests/ledger/ledger.mjs build/release/syncline recovery build/dev/tests/ledger/ledger_writer\n' >>"$plan"
@@ -113,7 +114,7 @@ if planned build/dev; then
   python3 tools/select_tests.py build/dev --compiled
 fi
 # These jobs have Python clients.
-if planned 'build/dev/selected| tests/(conformance/random_|crossings/|docs/|ledger/|release/)'; then packaging/wheel.sh build/release; fi
+if planned 'build/dev/selected| tests/(conformance/(random_|assignments)|crossings/|docs/|ledger/|release/)'; then packaging/wheel.sh build/release; fi
 if planned 'build/release/tests|^repeated_threads '; then
   # A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
   cmake --preset test >/dev/null

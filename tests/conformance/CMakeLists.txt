@@ -22,3 +22,9 @@ add_test(NAME conformance.recovery_table
          COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/recoveries.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(conformance.recovery_table PROPERTIES LABELS e2e TIMEOUT 600
                      FIXTURES_REQUIRED "client_js;client_python")
+
+add_test(NAME conformance.assignments
+         COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/assignments.mjs ${SYNCLINE_RELEASE_TREE}/syncline
+                 --driver $<TARGET_FILE:crossings_driver>)
+set_tests_properties(conformance.assignments PROPERTIES LABELS e2e TIMEOUT 600
+                     FIXTURES_REQUIRED "client_js;client_python")

@@ -28,10 +28,21 @@ const KINDS = {
   "Tree": { initial: {}, add: (work) => ["tree add", record(work)], read: "tree read", shows: (works) => works.map(record) },
 };
 
+/** A kind whose work is an assignment that adds `item(work)` to each inner list of `initial`. */
+const nested = (name, initial, item) => ({
+  name,
+  initial,
+  add: (work) => ["inner add", item(work)],
+  shows: (works) => initial.map((list) => [...list, ...works.map(item)]),
+  lost: (work) => JSON.stringify(item(work)),
+});
+
 export const ROWS = [
   ...Object.entries(KINDS).flatMap(([name, kind]) => [{ ...kind, name }, { ...kind, name: `missing ${name}`, initial: undefined }]),
   // A string becomes a live text with its first edit.
   { ...KINDS.text, name: "string", initial: "Plan", shows: (works) => [{ insert: "Plan" }, ...works.map(run)], inC: plainText("Plan") },
+  nested("grid", [["Mon", "saw"], ["Tue", "dig"]], word),
+  nested("polygon", [[[0, 0], [9, 0], [0, 9]]], (work) => [work, 50]),
 ];
 
 const OTHER = { id: "other" };

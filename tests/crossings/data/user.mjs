@@ -142,8 +142,8 @@ export class User {
 
   /** Checks that `work` is listed as lost. A counter's share includes the user's `earlier` works. */
   hasLost(work, earlier = []) {
-    const { add, shows } = this.cell.row;
-    const word = /work\d/.exec(JSON.stringify(add(work)))?.[0];
+    const { add, shows, lost } = this.cell.row;
+    const word = lost?.(work) ?? /work\d/.exec(JSON.stringify(add(work)))?.[0];
     return this.hasLostJson(word ?? `:${JSON.stringify(shows([...earlier, work]))}`);
   }
 

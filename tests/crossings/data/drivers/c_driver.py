@@ -37,6 +37,8 @@ def write(board, op, path, value):
             call("set", board, [*path, "copy"], text)
         case "list add" | "list paste":
             call("insert", board, path, END, text)
+        case "inner add":
+            call("set", board, path, json.dumps([[*inner, value] for inner in read(board, path)]))
         case "list move":
             first = json.dumps(read(board, [*path, 0]))
             transact(board, [("remove", [*path, 0]), ("insert", path, END, first)])

@@ -38,6 +38,11 @@ struct Write {
     if (!node.exists()) node = Value::object();
     node[value.string()] = true;
   }
+  void extend_inner_lists() const {
+    Value lists = node.get();
+    for (Value& list : lists.items()) list.items().push_back(value);
+    node = lists;
+  }
   void append_text() const {
     const syncline::LiveText text = node.text();
     text.insert(text.size(), value["insert"].string(), value["attributes"]);
@@ -61,6 +66,7 @@ const std::map<std::string, void (*)(const Write&)> kWrites{
     {"map add", [](const Write& w) { w.set_member(); }},
     {"map paste", [](const Write& w) { w.node["copy"] = w.source(); }},
     {"list add", [](const Write& w) { w.node.push_back(w.value); }},
+    {"inner add", [](const Write& w) { w.extend_inner_lists(); }},
     {"list paste", [](const Write& w) { w.node.push_back(w.source()); }},
     {"list move", [](const Write& w) { w.move_first_to_end(); }},
     {"text add", [](const Write& w) { w.append_text(); }},

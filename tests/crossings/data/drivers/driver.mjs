@@ -23,6 +23,7 @@ const WRITES = {
   "map add": ({ parent, key, value }) => ((parent[key] ??= {})[value] = true),
   "map paste": ({ parent, key, source }) => (parent[key].copy = source()),
   "list add": ({ parent, key, value }) => (parent[key] ??= []).push(value),
+  "inner add": ({ parent, key, value }) => (parent[key] = parent[key].map((list) => [...list, value])),
   "list paste": ({ parent, key, source }) => parent[key].push(source()),
   "list move": ({ parent, key }) => parent[key].push(parent[key].shift()),
   "list move in a transaction": (target) => target.object.transact(() => WRITES["list move"](target)),

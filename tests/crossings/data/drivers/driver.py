@@ -60,6 +60,9 @@ WRITES: dict[str, Callable[[Target], object]] = {
     "map add": lambda t: operator.setitem(t.parent.setdefault(t.key, {}), t.value, True),
     "map paste": lambda t: operator.setitem(t.parent[t.key], "copy", t.source),
     "list add": lambda t: t.parent.setdefault(t.key, []).append(t.value),
+    "inner add": lambda t: operator.setitem(
+        t.parent, t.key, [[*inner, t.value] for inner in t.parent[t.key]]
+    ),
     "list paste": lambda t: t.parent[t.key].append(t.source),
     "list move": Target.move_first_to_end,
     "text add": lambda t: t.parent.text(t.key).append(t.value["insert"], t.value["attributes"]),
