@@ -58,7 +58,8 @@ const programs = {
   },
   table: { file: 'table/run.ts' },
   js_client: { file: 'js_client/run.ts', nodeFlags: ['--expose-gc'] },
-  assign: { file: 'assign/run.ts', nodeFlags: ['--expose-gc'] }
+  assign: { file: 'assign/run.ts', nodeFlags: ['--expose-gc'] },
+  drawing: { file: 'drawing/run.ts' }
 }
 const jobNames = [...Object.keys(jobs), ...Object.keys(programs)]
 // Nobody waits longer for one answer.
