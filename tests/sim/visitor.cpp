@@ -241,19 +241,19 @@ void Visitor::kick(const std::string& guest) {
 // ---- events and methods -------------------------------------------------------------------------
 
 void Visitor::send_event() {
-  calls_.make<void>("event at " + url_, kRefusals,
+  calls_.make<void>("event at " + url_, kOwnersRefusals,
                     [&](auto done) { syncer_.send_event(url_, "now", chronicle_.now(), done); });
 }
 
 void Visitor::execute() {
   const std::size_t number = chronicle_.executions().size();
   chronicle_.executions().push_back({.by = me_, .called = chronicle_.now()});
-  std::set<Code> errors = kRefusals;
+  std::set<Code> errors = kOwnersRefusals;
   errors.insert(Code::kSchema);  // The method's own.
   calls_.make<Value>(
       "execute " + std::to_string(number) + " at " + url_, errors,
       [&](auto done) { syncer_.execute(url_, "echo", number, done); },
-      [this, number](const Result<Value>& result) {
+      [this, number, endings = endings_](const Result<Value>& result) {
         Chronicle::Execution& execution = chronicle_.executions()[number];
         if (result.ok() || result.error().code() == Code::kSchema) {
           EXPECT_EQ(result.ok() ? result->to_json() : result.error().message(),
@@ -261,7 +261,8 @@ void Visitor::execute() {
           return;
         }
         const Error& error = result.error();
-        check_refusal(execution.called, error);
+        // A call that waits for a creation fails if the program cancels that.
+        if (endings == endings_) check_refusal(execution.called, error);
         execution.refused = kRefusals.contains(error.code()) || error.reason() == "no_handler";
         EXPECT_FALSE(execution.refused && execution.runs > 0) << "and yet it was carried out";
       });
