@@ -58,14 +58,38 @@ bool has_few_coordinates(const Value* value) {
   return count > 0 && count <= tuning::kCoordinatesMax;
 }
 
-/// Whether two lists of points have one length, and at least two and most of the points are new.
+/// Returns how far each coordinate of a point has moved, by its index or name.
+Value offset_between(const Value& from, const Value& to) {
+  Value offset = to;
+  if (to.is_array() && from.is_array() && from.items().size() == to.items().size()) {
+    for (std::size_t i = 0; i < to.items().size(); ++i)
+      offset.items()[i] = to.items()[i].number() - from.items()[i].number();
+  } else if (to.is_object() && from.is_object()) {
+    for (auto& [name, number] : offset.members())
+      if (const Value* const old = from.find(name)) number = number.number() - old->number();
+  }
+  return offset;
+}
+
+/// Whether all points have moved by one offset. On a grid, some then land where others were.
+bool is_translated(const Values& from, const Values& to) {
+  const Value offset = offset_between(*from.front(), *to.front());
+  return std::ranges::equal(from, to, [&](const Value* old, const Value* point) {
+    return offset_between(*old, *point) == offset;
+  });
+}
+
+/// Whether two lists of points have one length, and at least two points are new: most of them, or
+/// all have moved alike.
 bool is_redrawn(const Values& from, const Values& to, std::span<const Value* const> others = {}) {
   const auto are_most = [&](std::size_t count) {
     return count >= 2 && 2 * count > to.size() + others.size();
   };
-  return from.size() == to.size() && are_most(to.size()) && std::ranges::all_of(to, is_any_point) &&
-         std::ranges::all_of(from, is_any_point) && std::ranges::all_of(others, is_any_point) &&
-         are_most(to.size() - count_common(sorted_hashes(from), sorted_hashes(to)));
+  if (from.size() != to.size() || !are_most(to.size()) || !std::ranges::all_of(to, is_any_point) ||
+      !std::ranges::all_of(from, is_any_point) || !std::ranges::all_of(others, is_any_point))
+    return false;
+  const std::size_t added = to.size() - count_common(sorted_hashes(from), sorted_hashes(to));
+  return are_most(added) || (added >= 2 && others.empty() && is_translated(from, to));
 }
 
 /// An inner list, with the sorted hashes of its elements.

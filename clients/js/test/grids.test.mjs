@@ -186,3 +186,13 @@ scenario("a rollback restores a list whose equal shapes were skipped", async (_h
   board.value.shapes[6].x = 3;
   assert.equal(board.toJSON().shapes[6].x, 3);
 });
+
+pair("the snapshots of equal shapes keep their identity", { shapes: [] }, ({ mine }) => {
+  const shapes = shapesOf(40);
+  mine.shapes = shapes;
+  const before = snapshotOf(mine).shapes;
+  shapes[7].x = 5;
+  mine.shapes = shapes;
+  const changed = snapshotOf(mine).shapes.filter((shape, at) => shape !== before[at]);
+  assert.deepEqual(json(changed), [shapes[7]]);
+});

@@ -84,7 +84,7 @@ export class GridMatch {
   }
 }
 
-/** Whether two lists of points have one length, and at least two and most of the points are new. */
+/** Whether two lists of points have one length, and at least two points are new: most of them, or all have moved alike. */
 export function isRedrawn(
   before: readonly unknown[],
   after: readonly unknown[],
@@ -92,12 +92,22 @@ export function isRedrawn(
 ): boolean {
   const areMost = (count: number): boolean => count >= 2 && 2 * count > after.length;
   const isPoint = (value: unknown): boolean => countCoordinates(open(value)) > 0;
-  return (
+  const haveChanged =
     before.length === after.length &&
     after.every(isPoint) &&
     areMost(after.filter((value, at) => !equal(before[at], value, open)).length) &&
-    before.every(isPoint) &&
-    areMost(after.length - new Row(before, open).countKeptIn(new Row(after, open)))
+    before.every(isPoint);
+  if (!haveChanged) return false;
+  const added = after.length - new Row(before, open).countKeptIn(new Row(after, open));
+  return areMost(added) || (added >= 2 && isTranslated(before.map(open), after.map(open)));
+}
+
+/** Whether all points have moved by one offset. On a grid, some then land where others were. */
+function isTranslated(before: unknown[], after: unknown[]): boolean {
+  const [old, points] = [before, after] as Record<string, number>[][];
+  const offset = (at: number, key: string): number => points![at]![key]! - old![at]![key]!;
+  return points!.every((point, at) =>
+    Object.keys(point).every((key) => offset(at, key) === offset(0, key)),
   );
 }
 
