@@ -27,6 +27,20 @@ export const LIMITS = [
       await bob.sees([1, 2]);
     },
   },
+  {
+    cells: /^(hub|host)\/.*\/a late default with work in it\/.*\/(grid|polygon)$/,
+    reason: "two users' defaults share only their equal rows, so a row that either has changed stays twice",
+    options: { strict_defaults: true },
+    async *play({ ann, bob, row }) {
+      yield "disconnect";
+      for (const [user, work] of [[ann, 1], [bob, 2]]) {
+        await user.addDefault();
+        await user.inDefault.add(work);
+      }
+      yield "reconnect";
+      await bob.inDefault.seesValue(...[[1, 2], [2, 1]].map((works) => works.flatMap((work) => row.shows([work]))));
+    },
+  },
   ...["value", "card"].map((part) => ({
     cells: new RegExp(`^peers/.*/delete the ${part} and undo offline/`),
     reason: "the local peer accepts a removal at once, so its undo restores a copy; both users are warned",

@@ -120,6 +120,10 @@ export class User {
     this.#expect("sees", value ?? null, ...alternatives.map(shows), ...(mayBeMissing ? [null] : []));
   }
 
+  async seesValue(...alternatives) {
+    this.#expect("sees", await this.#send({ op: "read", path: await this.#path("value") }), ...alternatives);
+  }
+
   async seesNotes(...notes) {
     this.#expect("has the notes", (await this.content()).log, notes);
   }

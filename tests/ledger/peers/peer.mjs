@@ -113,7 +113,8 @@ export class Peer {
     this.object = null;
     if (!["owner", "writer", "reader"].includes((await this.status(url)).role)) return false;
     this.object = (await unlessRefused(this.syncer.subscribe(url))) ?? null;
-    return this.object !== null;
+    // A kick can arrive together with the answer.
+    return this.object !== null && !this.object.ended;
   }
 
   /** The client's copy, or null while the peer has none of the content. */
