@@ -23,6 +23,10 @@ std::optional<adapters::NatsOptions> cluster_to_maintain(const ClusterAccess& ar
   return nats_options_of(arguments);
 }
 
+std::optional<adapters::NatsOptions> cluster_to_join(const ClusterAccess& arguments) {
+  return nats_options_of(arguments);
+}
+
 void warn_of_unused_data(const Hub&) { reject("--cluster"); }
 void use_cluster(const adapters::NatsOptions&, server::HubProcessOptions&) { reject("--cluster"); }
 std::string describe_cluster(const adapters::NatsOptions&) { reject("--cluster"); }

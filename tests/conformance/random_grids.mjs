@@ -123,7 +123,7 @@ function drawing(chance) {
     assert.equal(line.points.length, before[0].points.length, "the length of the line");
     assert.deepEqual(area.rings.map((ring) => ring.length), [corners], "the corners of each ring");
     const drawn = new Set([first, second].flatMap((values) => values.at(-1).flatMap((shape) => shape.points ?? shape.rings[0])).map(textOf));
-    for (const one of [...line.points, ...area.rings[0]]) assert.ok(drawn.has(textOf(one)), `nobody has drawn ${textOf(one)}`);
+    for (const one of [...line.points, ...area.rings[0]]) assert.ok(drawn.has(textOf(one)), `neither user has drawn ${textOf(one)}`);
   }
   return { before, first, second, check };
 }
