@@ -16,7 +16,7 @@ int main(int argc, char** argv) {
       std::ifstream file(entry.path(), std::ios::binary);
       const std::vector<char> bytes{std::istreambuf_iterator<char>(file), {}};
       // Named first: when the target aborts, this line says on what.
-      std::printf("%s\n", entry.path().filename().c_str());
+      std::printf("%s\n", entry.path().filename().string().c_str());
       std::fflush(stdout);
       const std::vector<std::uint8_t> input(bytes.begin(), bytes.end());
       LLVMFuzzerTestOneInput(input.data(), input.size());
