@@ -85,7 +85,7 @@ function spreadsheet(chance) {
     assert.equal(result.length, sheets[0].rows.length + sheets[1].rows.length - rows.length, "the number of rows");
     const texts = result.flat().filter(Boolean);
     assert.equal(new Set(texts).size, texts.length, "a cell has doubled");
-    for (const [own, other] of [sheets, sheets.toReversed()]) {
+    for (const [own, other] of [sheets, [...sheets].reverse()]) {
       const stays = (name, kind) => own[kind].includes(name) && (!start[kind].includes(name) || other[kind].includes(name));
       for (const [cell, text] of own.typed) {
         const [row, column] = cell.split(" ");
@@ -115,7 +115,11 @@ function drawing(chance) {
       const operation = chance.pick(["drag the line", "drag the area", "add a corner"]);
       if (operation === "drag the line") points = dragged(points);
       else if (operation === "drag the area") ring = dragged(ring);
-      else [ring, corners] = [ring.toSpliced(chance.from(0, ring.length), 0, newPoint()), corners + 1];
+      else {
+        ring = [...ring];
+        ring.splice(chance.from(0, ring.length), 0, newPoint());
+        ++corners;
+      }
       return [{ id: "line", points }, { id: "area", rings: [ring] }];
     });
   });

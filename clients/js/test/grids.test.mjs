@@ -177,7 +177,7 @@ scenario("a rollback restores a list whose equal shapes were skipped", async (_h
   board.value.shapes = shapes;
   const old = board.value.shapes;
   const abandon = () => {
-    board.value.shapes = shapes.with(5, { ...shapes[5], x: 1 });
+    board.value.shapes = shapes.map((shape) => (shape.id === 5 ? { ...shape, x: 1 } : shape));
     board.value.shapes[6].x = 2;
     throw new Error("planned");
   };

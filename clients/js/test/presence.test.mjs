@@ -5,7 +5,9 @@ import test from "node:test";
 // Before the imports: lib0 keeps the Date.now that it finds.
 let now = 0;
 const timers = new Set();
-Date.now = performance.now = () => now;
+Date.now = () => now;
+// Node 18 forbids assigning it.
+Object.defineProperty(performance, "now", { value: Date.now, writable: true, configurable: true });
 globalThis.setInterval = (tick) => (timers.add(tick), tick);
 globalThis.clearInterval = (tick) => timers.delete(tick);
 function pass(seconds) {

@@ -15,7 +15,9 @@ function schedule(run, ms, period) {
 /** Real milliseconds, for the test's own deadlines. */
 export const realNow = performance.now.bind(performance);
 
-Date.now = performance.now = () => now;
+Date.now = () => now;
+// Node 18 forbids assigning it.
+Object.defineProperty(performance, "now", { value: Date.now, writable: true, configurable: true });
 globalThis.setTimeout = (run, ms, ...args) => schedule(() => run(...args), ms);
 globalThis.setInterval = (run, ms, ...args) => schedule(() => run(...args), ms, Math.max(ms, 1));
 globalThis.clearTimeout = globalThis.clearInterval = (timer) => timers.delete(timer);
