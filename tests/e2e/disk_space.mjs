@@ -83,8 +83,13 @@ test("an upload gets the space of a failed upload or a deletion right before it"
 const FILLERS = {
   "another program": (hub, volume) => volume.fill(),
   async edits(hub, volume) {
+    // The hub is ready again when its largest failed write would fit. One object's snapshot could need more than a deletion frees.
+    const pages = Array.from({ length: 16 }, (_, n) => `page${n}`);
+    for (const url of pages) await succeeds(hub, "POST", "", { url });
     volume.fill(2 * MIB);
-    for (const size of [200_000, 10_000]) while ((await request(hub, "PUT", `/board/data/${randomBytes(8).toString("hex")}`, noise(size))).status < 300);
+    let count = 0;
+    const edit = (size) => request(hub, "PUT", `/${pages[count++ % pages.length]}/data/${randomBytes(8).toString("hex")}`, noise(size));
+    for (const size of [200_000, 10_000]) while ((await edit(size)).status < 300);
     assert.equal(await isReady(hub), false);
   },
 };
