@@ -230,7 +230,7 @@ test("typing in a paragraph that the other side has split is a conflict", async 
   const { url } = await create({});
   const write = (value, base) => alice.edit(url, [{ op: "set", pointer: "", value, base }], { as: "markdown", editor: "tiptap" });
   const versions = ["Printer broken. Call Bob today", "Printer broken.\n\nCall Bob"];
-  for (const [theirs, ours] of [versions, versions.toReversed()]) {
+  for (const [theirs, ours] of [versions, [...versions].reverse()]) {
     await write(theirs);
     await assert.rejects(write(ours, "Printer broken. Call Bob"), { reason: "base_conflict" });
   }

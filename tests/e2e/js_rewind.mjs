@@ -65,7 +65,7 @@ for (const guard of ["schema", "rule"]) {
 
   test(`${guard}: undo restores a removed record with the value that a rejected write has left`, async () => {
     const apart = [turn("title b - badt1.0"), turn("move b done -"), turn("remove b - -")];
-    for (const turns of [apart, apart.toSpliced(1, 1), [turn("title b - badt1.0", "remove b - -", "push - done badt1.1")]]) {
+    for (const turns of [apart, apart.filter((_, at) => at !== 1), [turn("title b - badt1.0", "remove b - -", "push - done badt1.1")]]) {
       const { content } = await runScript({ guard, theirs: [], turns, laterUndos: 1 }, hub, owner);
       assert.equal(titlesIn(content.todo), "a b c d");
     }
