@@ -32,7 +32,7 @@ async function join(url, objectUrl) {
     doc.getText("text").insert(0, "typed");
     awareness.setLocalStateField("cursor", null);
   });
-  addEventListener("pageshow", ({ persisted }) => (globalThis.wasCached = persisted));
+  addEventListener("pageshow", ({ persisted }) => (board.value.wasCached = persisted));
   document.addEventListener("visibilitychange", () => (board.value.isHidden = document.hidden));
   awareness.on("change", ({ removed }) => removed.length > 0 && (board.value.hasLostOthers = true));
   awareness.setLocalState({ name: "Ann" });
@@ -85,8 +85,7 @@ test("a page in the back/forward cache is absent, and its last edits arrive", as
 
   await page.evaluate(() => history.back());
   await until(() => views() === "true,true", "Ann's return");
-  // Chromium may evict a cached page at any time, and then loads it again.
-  if (!(await page.evaluate(() => globalThis.wasCached))) t.diagnostic("the browser did not keep the page in its cache");
+  await holds(board, ({ wasCached }) => wasCached, "the cached page");
 });
 
 test("a background tab stays present, and keeps seeing the others", { skip: HIDDEN_SECONDS === 0 }, async (t) => {
