@@ -53,7 +53,7 @@ TextDelta to_delta(const Change& change) {
   return delta;
 }
 
-// src/object/record_marks.hpp describes the marks.
+// src/object/resume/record_marks.hpp describes the marks.
 std::optional<RecordPath> record_of(const Change& change) {
   const Value* const marks = change.context.find("records");
   if (marks == nullptr || !marks->is_array()) return std::nullopt;

@@ -8,11 +8,8 @@ syncline_layer(object SOURCES
   delivery.cpp
   difference.cpp
   draft_base.cpp
-  element_index.cpp
   hierarchy.cpp
   initial.cpp
-  key_index.cpp
-  list_place.cpp
   live_object.cpp
   live_text.cpp
   live_xml.cpp
@@ -25,12 +22,17 @@ syncline_layer(object SOURCES
   places.cpp
   positioned_map.cpp
   positions.cpp
-  reapply.cpp
-  record_finder.cpp
-  record_marks.cpp
+  resume/apply.cpp
+  resume/element_index.cpp
+  resume/keyed_records.cpp
+  resume/record_marks.cpp
+  resume/remake.cpp
+  resume/removed_elements.cpp
+  resume/replacements.cpp
+  resume/target.cpp
+  resume/text_place.cpp
   roots.cpp
   schema_guard.cpp
-  text_place.cpp
   value_size.cpp
   invalid_members.cpp
 )

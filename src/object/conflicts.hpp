@@ -1,5 +1,4 @@
-// Where two histories of one object meet, and how changes made on one of them are made anew on the
-// other. Pure functions of trees; who decides, and when, is the syncer's business.
+// Finds the paths at which two histories of one object meet, for the conflict hook.
 #pragma once
 
 #include <optional>
@@ -22,18 +21,5 @@ std::vector<Path> common_places(const Changes& ours, const Changes& theirs);
 
 /// What is there; nullopt for nothing. REQUIRES: a map.
 std::optional<Value> value_at(crdt::SharedType& root, const Path& path);
-
-/// Joins each removal of list elements with the insertion in its place. If those elements have
-/// changed, remake() then overwrites the numbers of a position, and otherwise fails with kNotFound.
-/// REQUIRES: `edit` has all its removals before its insertions.
-void mark_replacements(Changes& edit);
-/// Joins only those of scalars, so that remake() puts each in the slot of the one that it replaces.
-void join_replaced_scalars(Changes& edit);
-
-/// Makes a change on a tree that may have moved on since: a splice goes to where what it removed is
-/// now, nearest to where it was, or stays at its index where that is gone. Errors as Tree's: the
-/// place, or what held it, is no longer there. `index`, if given, receives where a list's splice
-/// went. reapply() adds rich text and XML.
-Result<void> remake(const Change& change, content::Tree& tree, std::size_t* index = nullptr);
 
 }  // namespace syncline::object

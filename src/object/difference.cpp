@@ -12,9 +12,9 @@
 #include "crdt/inspect.hpp"
 #include "crdt/unchanged.hpp"
 #include "encoding/utf16.hpp"
-#include "object/list_place.hpp"
-#include "object/record_marks.hpp"
 #include "object/records.hpp"
+#include "object/resume/record_marks.hpp"
+#include "object/resume/removed_elements.hpp"
 #include "object/roots.hpp"
 
 namespace syncline::object {

@@ -6,7 +6,7 @@
 #include "crdt/engine.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/redo.hpp"
-#include "object/element_index.hpp"
+#include "object/resume/element_index.hpp"
 #include "syncline/shared_records.hpp"
 
 namespace syncline {

@@ -7,7 +7,7 @@
 #include "content/typed_form.hpp"
 #include "content/writer.hpp"
 #include "crdt/inspect.hpp"
-#include "object/record_marks.hpp"
+#include "object/resume/record_marks.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 

@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "object/conflicts.hpp"
-#include "object/reapply.hpp"
+#include "object/difference.hpp"
 #include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_moves.hpp"
 #include "sync/recovery/overtaken_writes.hpp"

@@ -3,8 +3,8 @@
 #include <map>
 
 #include "crdt/inspect.hpp"
-#include "object/record_finder.hpp"
-#include "object/record_marks.hpp"
+#include "object/resume/record_marks.hpp"
+#include "object/resume/target.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "crdt/inspect.hpp"
-#include "object/record_marks.hpp"
+#include "object/resume/record_marks.hpp"
 #include "object/roots.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"

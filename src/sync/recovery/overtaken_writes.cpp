@@ -6,7 +6,7 @@
 #include <ranges>
 
 #include "crdt/inspect.hpp"
-#include "object/element_index.hpp"
+#include "object/resume/element_index.hpp"
 #include "object/roots.hpp"
 #include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_removals.hpp"

@@ -8,7 +8,7 @@
 
 #include "access/view_mark.hpp"
 #include "crdt/inspect.hpp"
-#include "object/element_index.hpp"
+#include "object/resume/element_index.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <cmath>
 
-#include "object/conflicts.hpp"
+#include "object/resume/remake.hpp"
 #include "object_support.hpp"
 #include "syncline/counter.hpp"
 #include "syncline/set.hpp"

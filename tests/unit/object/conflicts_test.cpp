@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "object/difference.hpp"
+#include "object/resume/remake.hpp"
+#include "object/resume/replacements.hpp"
 #include "object_support.hpp"
 
 namespace syncline::object {

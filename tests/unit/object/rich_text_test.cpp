@@ -4,7 +4,7 @@
 #include "content/rich_values.hpp"
 #include "content/typed_form.hpp"
 #include "object/difference.hpp"
-#include "object/reapply.hpp"
+#include "object/resume/apply.hpp"
 #include "object_support.hpp"
 #include "support/seeds.hpp"
 

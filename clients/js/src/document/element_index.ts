@@ -1,5 +1,5 @@
 // Finds list elements by what a move keeps: a record's key, or else the whole value.
-// src/object/element_index.hpp has the same rules.
+// src/object/resume/element_index.hpp has the same rules.
 import * as Y from "yjs";
 import { KEY_NAMES, keyOf } from "./content.js";
 import { isPlain } from "./json.js";

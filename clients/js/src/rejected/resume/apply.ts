@@ -169,7 +169,7 @@ const appends = (edit: TextEdit, all: TextEdit[]): boolean =>
 const isAlone = (edit: TextEdit, all: TextEdit[]): boolean =>
   all.every((other) => other === edit || other.index !== edit.index);
 
-/** `all` are the edits of this text. src/object/text_place.cpp has the rules for a text with other IDs. */
+/** `all` are the edits of this text. src/object/resume/text_place.cpp has the rules for a text with other IDs. */
 function editText(edit: TextEdit, all: TextEdit[], target: Target): void {
   const text = target.require() as Y.Text;
   if ("inserted" in edit) {

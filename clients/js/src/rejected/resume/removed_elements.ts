@@ -1,5 +1,5 @@
 // Finds the elements that a rejected splice removes, in a list that may have changed since.
-// src/object/list_place.cpp has the same rules.
+// src/object/resume/removed_elements.cpp has the same rules.
 import * as Y from "yjs";
 import { isTuple, TUPLE_MAX } from "../../document/content.js";
 import { keyMemberOf } from "../../document/element_index.js";

@@ -1,4 +1,4 @@
-// Finds the shared types of a patch in the current document. src/object/record_finder.cpp has the same rules.
+// Finds the shared types of a patch in the current document. src/object/resume/target.cpp has the same rules.
 import * as Y from "yjs";
 import { SynclineError } from "../../base/error.js";
 import { ElementIndex, hasMembers } from "../../document/element_index.js";

@@ -1,4 +1,4 @@
-#include "object/record_marks.hpp"
+#include "object/resume/record_marks.hpp"
 
 #include <algorithm>
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "content/tree.hpp"
-#include "object/key_index.hpp"
+#include "object/resume/keyed_records.hpp"
 
 namespace syncline::object {
 

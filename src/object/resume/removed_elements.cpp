@@ -1,4 +1,4 @@
-#include "object/list_place.hpp"
+#include "object/resume/removed_elements.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -10,8 +10,8 @@
 #include "content/tuning.hpp"
 #include "content/writer.hpp"
 #include "crdt/inspect.hpp"
-#include "object/element_index.hpp"
-#include "object/record_marks.hpp"
+#include "object/resume/element_index.hpp"
+#include "object/resume/record_marks.hpp"
 
 namespace syncline::object {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "content/tree.hpp"
-#include "object/record_finder.hpp"
+#include "object/resume/target.hpp"
 #include "syncline/changes.hpp"
 
 namespace syncline::object {

@@ -15,7 +15,7 @@
 #include <span>
 
 #include "content/tree.hpp"
-#include "object/element_index.hpp"
+#include "object/resume/element_index.hpp"
 
 namespace syncline::object {
 

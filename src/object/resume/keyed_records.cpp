@@ -1,4 +1,4 @@
-#include "object/key_index.hpp"
+#include "object/resume/keyed_records.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,5 @@
 // KeyIndex against a walk of the whole object.
-#include "object/key_index.hpp"
+#include "object/resume/keyed_records.hpp"
 
 #include <random>
 #include <set>

@@ -1,4 +1,4 @@
-#include "object/text_place.hpp"
+#include "object/resume/text_place.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -7,7 +7,7 @@
 #include "crdt/doc.hpp"
 #include "crdt/relative_position.hpp"
 #include "encoding/utf16.hpp"
-#include "object/record_marks.hpp"
+#include "object/resume/record_marks.hpp"
 
 namespace syncline::object {
 namespace {

@@ -1,4 +1,4 @@
-#include "object/reapply.hpp"
+#include "object/resume/apply.hpp"
 
 #include <algorithm>
 
@@ -7,11 +7,12 @@
 #include "crdt/relative_position.hpp"
 #include "encoding/utf16.hpp"
 #include "object/conflicts.hpp"
-#include "object/list_place.hpp"
-#include "object/record_marks.hpp"
 #include "object/records.hpp"
+#include "object/resume/record_marks.hpp"
+#include "object/resume/remake.hpp"
+#include "object/resume/removed_elements.hpp"
+#include "object/resume/text_place.hpp"
 #include "object/roots.hpp"
-#include "object/text_place.hpp"
 
 namespace syncline::object {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "crdt/doc.hpp"
 #include "crdt/inspect.hpp"
-#include "object/element_index.hpp"
+#include "object/resume/element_index.hpp"
 
 namespace syncline::object {
 

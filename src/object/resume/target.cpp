@@ -1,13 +1,13 @@
-#include "object/record_finder.hpp"
+#include "object/resume/target.hpp"
 
 #include <algorithm>
 #include <iterator>
 
 #include "content/record_match.hpp"
 #include "crdt/inspect.hpp"
-#include "object/list_place.hpp"
-#include "object/record_marks.hpp"
 #include "object/records.hpp"
+#include "object/resume/record_marks.hpp"
+#include "object/resume/removed_elements.hpp"
 
 namespace syncline::object {
 namespace {

@@ -1,4 +1,4 @@
-#include "object/element_index.hpp"
+#include "object/resume/element_index.hpp"
 
 #include <algorithm>
 
