@@ -1,24 +1,11 @@
-// Change records as JSON and as a line of text.
+// Change records as a delta and as a line of text.
 #include "syncline/changes.hpp"
 
-#include <algorithm>
 #include <ostream>
 
 #include "encoding/utf16.hpp"
-#include "syncline/record_path.hpp"
 
 namespace syncline {
-namespace {
-
-Value to_value(const Path& path) {
-  Value::Array steps;
-  steps.reserve(path.size());
-  for (const Step& step : path)
-    steps.push_back(std::visit([](const auto& named) { return Value(named); }, step));
-  return steps;
-}
-
-}  // namespace
 
 std::string_view name(Change::Type type) {
   switch (type) {
@@ -51,42 +38,6 @@ TextDelta to_delta(const Change& change) {
   if (const std::size_t removed = encoding::utf16_length(change.removed.string()); removed > 0)
     delta.emplace_back().erase = removed;
   return delta;
-}
-
-// src/object/resume/record_marks.hpp describes the marks.
-std::optional<RecordPath> record_of(const Change& change) {
-  const Value* const marks = change.context.find("records");
-  if (marks == nullptr || !marks->is_array()) return std::nullopt;
-  std::optional<RecordPath> record;
-  for (const Value& mark : marks->items()) {
-    const Value* const key = mark.find("key");
-    if (key == nullptr) continue;
-    const auto depth =
-        static_cast<std::ptrdiff_t>(std::min(mark["depth"].as<std::size_t>(), change.path.size()));
-    record = RecordPath{*key, Path(change.path.begin() + depth, change.path.end())};
-  }
-  return record;
-}
-
-Value to_value(const Change& change) {
-  Value::Object members{{"type", name(change.type)}, {"path", to_value(change.path)}};
-  if (change.type == Change::Type::kSplice) {
-    members.emplace_back("index", change.index);
-    members.emplace_back("removed", change.removed);
-    members.emplace_back("inserted", change.inserted);
-  }
-  if (change.type == Change::Type::kFormat) members.emplace_back("index", change.index);
-  if (!change.delta.empty()) members.emplace_back("delta", delta_to_value(change.delta));
-  if (change.root != "data") members.emplace_back("root", change.root);
-  if (change.old_value) members.emplace_back("old", *change.old_value);
-  if (change.new_value) members.emplace_back("new", *change.new_value);
-  members.emplace_back("by", change.by ? Value(*change.by) : Value());
-  members.emplace_back("local", change.local);
-  if (!change.cause.empty()) members.emplace_back("cause", change.cause);
-  if (const std::optional<RecordPath> record = record_of(change))
-    members.emplace_back("record",
-                         Value::object({{"key", record->key}, {"path", to_value(record->path)}}));
-  return members;
 }
 
 std::ostream& operator<<(std::ostream& out, const Change& change) {

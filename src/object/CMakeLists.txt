@@ -1,6 +1,7 @@
 syncline_layer(object SOURCES
   anchor.cpp
   authors.cpp
+  change_json.cpp
   collections.cpp collection_map.cpp
   conflicts.cpp
   copies.cpp
@@ -23,12 +24,14 @@ syncline_layer(object SOURCES
   positioned_map.cpp
   positions.cpp
   resume/apply.cpp
+  resume/context.cpp
   resume/element_index.cpp
   resume/keyed_records.cpp
   resume/record_marks.cpp
   resume/remake.cpp
   resume/removed_elements.cpp
   resume/replacements.cpp
+  resume/resume.cpp
   resume/target.cpp
   resume/text_place.cpp
   roots.cpp

@@ -5,7 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "content/cursor.hpp"
 #include "content/text_difference.hpp"
 #include "content/typed_form.hpp"
 #include "content/writer.hpp"
@@ -202,10 +201,10 @@ class Comparison {
         may_differ_(std::move(may_differ)) {}
 
   /// REQUIRES: both have one kind.
-  Changes compare(SharedType& from, SharedType& to) && {
+  Writes compare(SharedType& from, SharedType& to) && {
     if (detail_ == Detail::kRestorable) marker_.emplace(from);
     types(from, to);
-    for (Change& change : changes_) change.root = root_;
+    for (Write& change : changes_) change.root = root_;
     return std::move(changes_);
   }
 
@@ -243,7 +242,7 @@ class Comparison {
   }
 
   /// Notes what it takes to repeat `changes` in a copy of `type`, which is at `path_`.
-  void add_context(std::span<Change> changes, SharedType& type) {
+  void add_context(std::span<Write> changes, SharedType& type) {
     const TypeKind holder = type.parent()->kind();
     if (is_xml(holder)) return;
     const bool is_gone = is_gone_ && is_gone_(type.id());
@@ -252,9 +251,8 @@ class Comparison {
     };
     const bool is_text = type.kind() != TypeKind::kMap && type.kind() != TypeKind::kArray;
     if (is_text && (is_gone || std::ranges::any_of(path_, is_index)))
-      set_context(changes.front(), "base",
-                  Value::object({{"up", changes.front().path.size() - path_.size()},
-                                 {"content", content::to_typed(&type)}}));
+      changes.front().notes.text.base = {changes.front().path.size() - path_.size(),
+                                         content::to_typed(&type)};
     if (holder == TypeKind::kArray || type.kind() == TypeKind::kMap) {
       marker_->mark(changes, type, path_.size(), is_gone);
     } else if (is_gone && (path_.size() == 1 || !is_gone_(type.parent()->id()))) {
@@ -277,7 +275,7 @@ class Comparison {
         within.push_back(std::move(key));
         continue;
       }
-      Change change = change_at(below(path_, key), Change::Type::kUpdate);
+      Write change(change_at(below(path_, key), Change::Type::kUpdate));
       if (before) change.old_value = xml ? content::to_typed(*before) : to_json(*before);
       if (after) change.new_value = xml ? content::to_typed(*after) : to_json(*after);
       if (change.old_value == change.new_value) continue;
@@ -286,7 +284,7 @@ class Comparison {
       change.rich = xml;
       if (xml) anchor(change, from.type(), 0);
       if (!xml && after && detail_ == Detail::kRestorable && holds_text(*after))
-        change.context = Value::object({{"content", content::to_typed(*after)}});
+        change.notes.typed = content::to_typed(*after);
       changes_.push_back(std::move(change));
     }
     for (const std::string& key : within) descend(key, *from.get(key), *to.get(key));
@@ -326,11 +324,11 @@ class Comparison {
     }
     element_splices(std::span(old_elements).subspan(i), std::span(elements).subspan(j), j);
     if (changes_.size() > first && holds_text(&to.type())) {
-      for (Change& splice : std::span(changes_).subspan(first)) {
+      for (Write& splice : std::span(changes_).subspan(first)) {
         Value::Array typed;
         for (std::size_t n = 0; n < splice.inserted.items().size(); ++n)
           typed.push_back(content::to_typed(elements[splice.index + n]));
-        splice.context = Value::object({{"content", std::move(typed)}});
+        splice.notes.typed = std::move(typed);
       }
     }
     note_removed(std::span(changes_).subspan(first), from);
@@ -382,8 +380,8 @@ class Comparison {
     if (!splices_by_id(from, to)) splices_by_characters(from, to);
     std::size_t added = 0;
     std::size_t removed = 0;
-    for (Change& splice : std::span(changes_).subspan(first)) {
-      anchor(splice, from.type(), splice.index + removed - added, "after");
+    for (Write& splice : std::span(changes_).subspan(first)) {
+      anchor(splice, from.type(), splice.index + removed - added, &TextNotes::plain_anchor);
       note_bound(splice, to.type());
       added += encoding::utf16_length(splice.inserted.string());
       removed += encoding::utf16_length(splice.removed.string());
@@ -437,7 +435,7 @@ class Comparison {
       unit_splices(units_of(before), units_of(after));
     const std::vector<const Value*> old_formats = attributes_by_unit(before);
     const std::vector<const Value*> formats = attributes_by_unit(after);
-    Changes restyled;
+    Writes restyled;
     std::size_t i = 0;
     std::size_t j = 0;
     const auto keep_until = [&](std::size_t end) {
@@ -447,7 +445,7 @@ class Comparison {
                formats[j + length] == formats[j])
           ++length;
         if (Value changed = attribute_changes(*old_formats[i], *formats[j]); !changed.is_null()) {
-          Change& change = restyled.emplace_back(change_at(path_, Change::Type::kFormat));
+          Write& change = restyled.emplace_back(change_at(path_, Change::Type::kFormat));
           change.index = j;
           change.delta = {{.retain = length, .attributes = std::move(changed)}};
           change.rich = true;
@@ -457,7 +455,7 @@ class Comparison {
         j += length;
       }
     };
-    for (Change& change : std::span(changes_).subspan(first)) {
+    for (Write& change : std::span(changes_).subspan(first)) {
       keep_until(change.index);
       const std::size_t length = encoding::utf16_length(change.inserted.string());
       if (TextDelta inserted = content::slice(after, j, length); content::is_rich(inserted))
@@ -473,9 +471,9 @@ class Comparison {
   }
 
   /// Notes where `change` applies in terms of IDs, which other clients' edits do not shift.
-  /// text_place.hpp lists the members.
-  void anchor(Change& change, SharedType& from, std::size_t index,
-              const char* name = "anchor") const {
+  void anchor(
+      Write& change, SharedType& from, std::size_t index,
+      std::optional<crdt::RelativePosition> TextNotes::* member = &TextNotes::anchor) const {
     if (detail_ != Detail::kRestorable) return;
     const bool removes = (change.removed.is_string() && !change.removed.string().empty()) ||
                          (change.removed.is_array() && !change.removed.items().empty());
@@ -485,30 +483,28 @@ class Comparison {
                                change.inserted.string().starts_with(crdt::Text(from).slice(0, 1));
     const std::int64_t side =
         removes || repeats_start || change.type == Change::Type::kFormat ? 0 : -1;
-    set_context(change, name, content::cursor_json(crdt::RelativePosition::at(from, index, side)));
+    TextNotes& notes = change.notes.text;
+    notes.*member = crdt::RelativePosition::at(from, index, side);
     if (change.type == Change::Type::kFormat) {
-      set_context(change, "formatted", crdt::Text(from).slice(index, change.delta.front().retain));
+      notes.formatted = crdt::Text(from).slice(index, change.delta.front().retain);
     } else if (change.inserted.is_string() && !removes) {
-      set_context(change, "right", content::cursor_json(crdt::RelativePosition::at(from, index)));
+      notes.right = crdt::RelativePosition::at(from, index);
     } else if (change.removed.is_string() &&
                index + encoding::utf16_length(change.removed.string()) == crdt::Text(from).size()) {
-      set_context(change, "last", true);
+      notes.takes_end = true;
     }
   }
 
   /// Notes what was behind an insertion when it was made. Unlike its right neighbour in `to`, that
   /// is never a key that was typed later.
-  void note_bound(Change& splice, SharedType& to) const {
+  void note_bound(Write& splice, SharedType& to) const {
     const auto length_of = [](const Value& units) {
       return units.is_string() ? encoding::utf16_length(units.string()) : units.items().size();
     };
     if (detail_ != Detail::kRestorable || length_of(splice.removed) > 0) return;
     const std::size_t end = splice.index + length_of(splice.inserted);
     const std::optional<crdt::ID> last = crdt::RelativePosition::at(to, end, -1).item;
-    if (!last) return;
-    crdt::RelativePosition bound;
-    bound.item = crdt::origins_at(to.doc(), *last).right_origin;
-    set_context(splice, "bound", bound.item ? bound.to_json() : Value("end"));
+    if (last) splice.notes.text.bound = {crdt::origins_at(to.doc(), *last).right_origin};
   }
 
   /// `index`: where the first element of `after` is in its list.
@@ -579,7 +575,7 @@ class Comparison {
   }
 
   void add_splice(std::size_t index, Value removed, Value inserted) {
-    Change& change = changes_.emplace_back(change_at(path_, Change::Type::kSplice));
+    Write& change = changes_.emplace_back(change_at(path_, Change::Type::kSplice));
     change.index = index;
     change.removed = std::move(removed);
     change.inserted = std::move(inserted);
@@ -591,13 +587,13 @@ class Comparison {
   const MayDiffer may_differ_;
   std::optional<RecordMarker> marker_;
   Path path_;
-  Changes changes_;
+  Writes changes_;
 };
 
 }  // namespace
 
 Changes difference(SharedType& from, SharedType& to) {
-  return Comparison(Detail::kJson, kDataRoot).compare(from, to);
+  return to_changes(Comparison(Detail::kJson, kDataRoot).compare(from, to));
 }
 
 Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail,
@@ -612,7 +608,7 @@ Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail
       from.root(root, kind_in(from) != TypeKind::kUntyped ? kind_in(from) : kind);
   if (!before.ok() || !after.ok()) return {};
   if ((*before)->kind() == kind)
-    return Comparison(detail, root, is_gone, may_differ).compare(**before, **after);
+    return to_changes(Comparison(detail, root, is_gone, may_differ).compare(**before, **after));
   Change replaced{.old_value = (*before)->to_json(), .new_value = (*after)->to_json()};
   replaced.root = root;
   return {std::move(replaced)};

@@ -12,7 +12,7 @@ namespace syncline::object {
 enum class Detail {
   kJson,        ///< only changes that the JSON form shows
   kRich,        ///< also formats, embeds and the inside of XML
-  kRestorable,  ///< also Change::context, so that reapply() can repeat them elsewhere
+  kRestorable,  ///< also Change::context, so that `resume` can repeat them elsewhere
 };
 
 /// Returns the JSON changes between two maps. Members are compared one by one. A list or text gives

@@ -12,9 +12,8 @@
 #include "crdt/redo.hpp"
 #include "crdt/update.hpp"
 #include "object/client_id.hpp"
-#include "object/resume/apply.hpp"
-#include "object/resume/record_marks.hpp"
 #include "object/resume/replacements.hpp"
+#include "object/resume/resume.hpp"
 #include "sync/replica.hpp"
 #include "sync/trees.hpp"
 #include "sync/tuning.hpp"
@@ -46,12 +45,9 @@ Result<std::unique_ptr<crdt::Doc>> hub_document(const Kept& confirmed,
 
 /// Keeps undo from restoring the removed elements that another client had moved first.
 void forget_overtaken_removals(const Changes& changes, crdt::Doc& doc) {
-  for (const Change& change : changes) {
-    if (!object::RecordFinder::is_removal(change)) continue;
-    const Value& mark = object::marks_of(change).back();
-    crdt::forget_deleted(doc,
-                         {mark["client"].as<crdt::ClientId>(), mark["clock"].as<crdt::Clock>()});
-  }
+  for (const object::Write& change : object::to_writes(changes))
+    if (object::RecordFinder::is_removal(change))
+      crdt::forget_deleted(doc, change.notes.records.back().id);
 }
 
 Error other_initial_value(const std::string& url) {
@@ -62,38 +58,22 @@ Error other_initial_value(const std::string& url) {
 }
 
 /// Whether a change has failed only because the document lacks what it was made on.
-bool lacks_place(const Error& error) {
-  return error.code() == Code::kNotFound || error.code() == Code::kSchema ||
-         error.reason() == "text_changed" || error.reason() == "ambiguous_key";
+bool lacks_parts(const crdt::Doc& doc) {
+  return access::view_of_copy(doc.state_vector()) != access::kWholeView;
 }
 
-/// Makes all of the changes by value, as one edit, or none of them. With `placeless`, they were
-/// made on another object, and those that have no place in this one go there instead.
-Result<void> remake_changes(object::LiveObject& live, const Changes& changes, bool is_strict,
-                            Changes* placeless = nullptr) try {
-  Changes left;
-  live.transact_or_roll_back([&] {
-    live.allow_reordering();
-    live.tentative().lists_all_moves = false;
-    object::RecordFinder records(
-        changes, live.keys(),
-        {.is_partial = access::view_of_copy(live.doc().state_vector()) != access::kWholeView,
-         .is_other_object = placeless != nullptr,
-         .is_strict = is_strict});
-    for (const Change& change : changes)
-      live.write(change.root, object::root_kind_for(change), [&](content::Tree& tree) {
-        Result<void> made = object::check_move(change, changes, tree, records);
-        if (made.ok()) made = object::reapply(change, tree, records);
-        if (made.ok() || placeless == nullptr || !lacks_place(made.error())) return made;
-        left.push_back(change);
-        return Result<void>();
-      });
-    for (const crdt::ID record : records.restored()) live.shared_records().push_back(record);
-  });
-  if (placeless != nullptr) *placeless = std::move(left);
+/// Makes the changes of `decision` again. Those that were made on another object, and have no place
+/// in this one, become its report.
+Result<void> remake_decided(object::LiveObject& live, ConflictResolver::Decision& decision,
+                            bool is_other_object) {
+  object::Writes edit = object::to_writes(decision.remake);
+  const object::ResumeRules rules{.is_partial = lacks_parts(live.doc())};
+  if (!is_other_object) return object::resume_edit(live, edit, rules);
+  object::mark_replacements(edit);
+  decision.remake = object::to_changes(edit);
+  SYNCLINE_TRY_ASSIGN(placeless, object::resume_where_possible(live, edit, rules));
+  decision.report = std::move(placeless);
   return {};
-} catch (const Error& error) {
-  return error;
 }
 
 }  // namespace
@@ -436,9 +416,7 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
     const bool is_other_object = outcome.verdict == Recovery::Verdict::kRemake;
     for (auto& [why, decision] : decisions) {
       if (decision.remake.empty()) continue;
-      if (is_other_object) object::mark_replacements(decision.remake);
-      const Result<void> made = remake_changes(*live_, decision.remake, /*is_strict=*/false,
-                                               is_other_object ? &decision.report : nullptr);
+      const Result<void> made = remake_decided(*live_, decision, is_other_object);
       if (made.ok()) continue;
       std::ranges::move(decision.remake, std::back_inserter(decision.report));
       if (is_other_object) why = made.error();
@@ -480,17 +458,22 @@ void Replica::report(ParkedEdit edit, std::uint64_t count) {
   context_->on_refused(*this, why);
 }
 
-Result<void> Replica::remake(const ParkedEdit& parked) {
+Result<void> Replica::remake(const ParkedEdit& parked) try {
   SYNCLINE_TRY(may_write());
   const Journal::Batch batch = edits_.batch();
   // After a crash it would be parked still, and could be made again.
   edits_.hold_until_stored();
-  Changes changes = parked.lost ? still_lost(parked, live_->doc()) : parked.changes;
-  object::join_replaced_scalars(changes);
-  SYNCLINE_TRY(remake_changes(*live_, changes, context_->options().has_strict_resume));
+  object::Writes edit =
+      object::to_writes(parked.lost ? still_lost(parked, live_->doc()) : parked.changes);
+  object::join_replaced_scalars(edit);
+  SYNCLINE_TRY(object::resume_edit(*live_, edit,
+                                   {.is_partial = lacks_parts(live_->doc()),
+                                    .is_strict = context_->options().has_strict_resume}));
   edits_.store({Released{parked.id}});
   edits_.hold_until_stored();  // Now also for the release.
   return {};
+} catch (const Error& error) {  // The report comes from a data file.
+  return error;
 }
 
 // ---- the end ------------------------------------------------------------------------------------

@@ -17,9 +17,6 @@
 namespace syncline::object {
 namespace {
 
-constexpr const char* kOutdatedMove = "outdated_move";
-constexpr const char* kMoveSource = "move_source";
-
 /// The text or XML node that a change applies to now, and the index in it.
 struct Target {
   Path path;
@@ -30,12 +27,11 @@ bool edits_sequence(const Change& change) {
   return change.type == Change::Type::kSplice || change.type == Change::Type::kFormat;
 }
 
-Result<Target> find_target(const Change& change, const Value& anchor, content::Tree& tree,
-                           bool is_copy) {
+Result<Target> find_target(const Write& change, content::Tree& tree, bool is_copy) {
   Target recorded{change.path, change.index};
   if (!edits_sequence(change)) recorded.path.pop_back();
   if (is_copy) return recorded;
-  SYNCLINE_TRY_ASSIGN(position, crdt::RelativePosition::from_json(anchor));
+  const crdt::RelativePosition& position = *change.notes.text.anchor;
   crdt::Doc& doc = tree.root().doc();
   const std::optional<crdt::ID> unit = position.item ? position.item : position.type;
   if (unit && !crdt::unit_at(doc, *unit)) return recorded;
@@ -50,7 +46,7 @@ Result<Target> find_target(const Change& change, const Value& anchor, content::T
 }
 
 /// Returns the length of what `splice` removes, or 0 if `text` has other characters at `index`.
-std::size_t removable_length(const Change& splice, crdt::Text text, std::size_t index) {
+std::size_t removable_length(const Write& splice, crdt::Text text, std::size_t index) {
   const std::size_t length = encoding::utf16_length(splice.removed.string());
   return text.slice(index, length) == splice.removed.string() ? length : 0;
 }
@@ -64,7 +60,7 @@ Result<content::Found> text_at(const Path& path, content::Tree& tree) {
   return tree.require_text(path);
 }
 
-Result<void> reapply_to_rich_text(const Change& change, const Changes& edit, const Path& path,
+Result<void> reapply_to_rich_text(const Write& change, const Writes& edit, const Path& path,
                                   content::Tree& tree) {
   SYNCLINE_TRY_ASSIGN(found, text_at(path, tree));
   SYNCLINE_TRY_ASSIGN(place, place_in_text(change, edit, *found.type()));
@@ -78,7 +74,7 @@ Result<void> reapply_to_rich_text(const Change& change, const Changes& edit, con
   return tree.apply_delta(path, delta);
 }
 
-Result<void> reapply_to_children(const Change& change, const Target& target, content::Tree& tree) {
+Result<void> reapply_to_children(const Write& change, const Target& target, content::Tree& tree) {
   SYNCLINE_TRY_ASSIGN(found, tree.require_xml(target.path));
   const crdt::Array children(*found.type());
   const std::size_t index =
@@ -114,9 +110,9 @@ Result<void> restore_types(const Path& path, const Value& typed, content::Tree& 
 }
 
 /// The first edit of a string replaces it with a text, so the string must be as it was.
-Result<void> check_string(const Change& change, const content::Tree& tree) {
-  if (change.context.find("content") == nullptr || !change.old_value ||
-      !change.old_value->is_string() || value_at(tree.root(), change.path) == change.old_value)
+Result<void> check_string(const Write& change, const content::Tree& tree) {
+  if (!change.notes.typed || !change.old_value || !change.old_value->is_string() ||
+      value_at(tree.root(), change.path) == change.old_value)
     return {};
   return text_changed(change.path);
 }
@@ -140,7 +136,7 @@ Result<void> check_added(const Path& path, const Value& typed, const content::Tr
 }
 
 /// In another object, an equal number or string at another index is another element.
-Result<void> check_removed(const Change& change, const content::Tree& tree) {
+Result<void> check_removed(const Write& change, const content::Tree& tree) {
   if (change.rich || !change.removed.is_array() ||
       std::ranges::all_of(change.removed.items(), &Value::is_object))
     return {};
@@ -153,20 +149,20 @@ Result<void> check_removed(const Change& change, const content::Tree& tree) {
 }
 
 /// In a copy, only indexes say where an edit of a text belongs, so the text must be as it was.
-Result<void> check_text(const Change& change, const content::Tree& tree) {
-  const Value* const base = change.context.find("base");
-  if (base == nullptr) return check_string(change, tree);
+Result<void> check_text(const Write& change, const content::Tree& tree) {
+  const std::optional<TextNotes::Base>& base = change.notes.text.base;
+  if (!base) return check_string(change, tree);
   Path path = change.path;
-  path.resize(path.size() - std::min(path.size(), (*base)["up"].as<std::size_t>()));
+  path.resize(path.size() - std::min(path.size(), base->up));
   const content::Found found = tree.find(path);
-  if (found.found() && content::to_typed(found.element) == (*base)["content"]) return {};
+  if (found.found() && content::to_typed(found.element) == base->typed) return {};
   return text_changed(path);
 }
 
-Result<void> reapply_at_path(const Change& change, const Changes& edit, content::Tree& tree,
+Result<void> reapply_at_path(const Write& change, const Writes& edit, content::Tree& tree,
                              bool is_copy) {
-  if (const Value* anchor = change.context.find("anchor")) {
-    SYNCLINE_TRY_ASSIGN(target, find_target(change, *anchor, tree, is_copy));
+  if (change.notes.text.anchor) {
+    SYNCLINE_TRY_ASSIGN(target, find_target(change, tree, is_copy));
     if (!edits_sequence(change))
       return tree.set_attribute(target.path, std::get<std::string>(change.path.back()),
                                 change.new_value);
@@ -175,10 +171,10 @@ Result<void> reapply_at_path(const Change& change, const Changes& edit, content:
   }
   std::size_t index = 0;
   SYNCLINE_TRY(remake(change, tree, &index));
-  const Value* const content = change.context.find("content");
-  if (content == nullptr) return {};
-  if (change.type != Change::Type::kSplice) return restore_types(change.path, *content, tree);
-  for (const Value& element : content->items())
+  const std::optional<Value>& typed = change.notes.typed;
+  if (!typed) return {};
+  if (change.type != Change::Type::kSplice) return restore_types(change.path, *typed, tree);
+  for (const Value& element : typed->items())
     SYNCLINE_TRY(restore_types(below(change.path, index++), element, tree));
   return {};
 }
@@ -187,6 +183,24 @@ Error outdated_move(const Path& list) {
   return {Code::kConflict, "moved_meanwhile",
           "the edit cannot be reapplied: an element that it moves in " + to_pointer(list) +
               " has since been changed, moved or removed"};
+}
+
+/// Checks that `change` does not double or revert a moved list element.
+Result<void> check_move(const Write& change, content::Tree& tree, RecordFinder& records) {
+  if (change.notes.is_outdated_move) return outdated_move(change.path);
+  if (change.rich || !change.removed.is_array() || change.removed.items().empty()) return {};
+  const Value::Array& removed = change.removed.items();
+  const auto inserts_it = [&](const Write& other) {
+    return other.inserted.is_array() &&
+           std::ranges::find_first_of(other.inserted.items(), removed) !=
+               other.inserted.items().end();
+  };
+  if (!change.notes.is_move_source && std::ranges::none_of(records.edit(), inserts_it)) return {};
+  SYNCLINE_TRY_ASSIGN(place, records.place_of(change, tree));
+  SYNCLINE_TRY_ASSIGN(list, tree.require(place.path));
+  if (!content::size_of_list(list.element)) return {};
+  if (find_removed(change, list.element).size() == removed.size()) return {};
+  return outdated_move(place.path);
 }
 
 }  // namespace
@@ -198,21 +212,21 @@ crdt::TypeKind root_kind_for(const Change& change) {
   return change.rich ? crdt::TypeKind::kXmlFragment : crdt::TypeKind::kArray;
 }
 
-Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& records) {
+Result<void> apply_write(const Write& change, content::Tree& tree, RecordFinder& records) {
   if (RecordFinder::is_removal(change)) return records.remove(change, tree);
+  SYNCLINE_TRY(check_move(change, tree, records));
   SYNCLINE_TRY_ASSIGN(place, records.place_of(change, tree));
-  Change moved = change;
+  Write moved = change;
   moved.path = std::move(place.path);
   if (place.is_copy) SYNCLINE_TRY(check_text(moved, tree));
-  if (records.options().is_other_object) {
+  if (records.rules().is_other_object) {
     SYNCLINE_TRY(check_string(moved, tree));
     SYNCLINE_TRY(check_removed(moved, tree));
   }
-  if (records.options().is_strict) SYNCLINE_TRY(check_removed_strictly(moved, tree));
-  if (const Value* const typed = change.context.find("content");
-      typed != nullptr && change.type == Change::Type::kAdd)
-    SYNCLINE_TRY(check_added(moved.path, *typed, tree));
-  if (change.context.find("after") != nullptr) {
+  if (records.rules().is_strict) SYNCLINE_TRY(check_removed_strictly(moved, tree));
+  if (change.notes.typed && change.type == Change::Type::kAdd)
+    SYNCLINE_TRY(check_added(moved.path, *change.notes.typed, tree));
+  if (change.notes.text.plain_anchor) {
     SYNCLINE_TRY_ASSIGN(found, text_at(moved.path, tree));
     SYNCLINE_TRY_ASSIGN(now, place_in_text(change, records.edit(), *found.type()));
     moved.index = now.index;
@@ -223,38 +237,17 @@ Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& re
   return reapply_at_path(moved, records.edit(), tree, place.is_copy);
 }
 
-void mark_outdated_move(Changes& edit) {
-  for (Change& change : edit) {
+void mark_outdated_move(Writes& edit) {
+  for (Write& change : edit) {
     if (change.rich || !change.inserted.is_array() || change.inserted.items().empty()) continue;
-    set_context(change, kOutdatedMove, true);
+    change.notes.is_outdated_move = true;
   }
 }
 
-void mark_move_source(Changes& edit, const Value& source) {
-  for (Change& change : edit)
+void mark_move_source(Writes& edit, const Value& source) {
+  for (Write& change : edit)
     if (change.removed.is_array() && std::ranges::count(change.removed.items(), source) > 0)
-      set_context(change, kMoveSource, true);
-}
-
-Result<void> check_move(const Change& change, const Changes& edit, content::Tree& tree,
-                        RecordFinder& records) {
-  if (RecordFinder::is_removal(change)) return {};
-  if (change.context.find(kOutdatedMove) != nullptr) return outdated_move(change.path);
-  if (change.rich || !change.removed.is_array() || change.removed.items().empty()) return {};
-  const Value::Array& removed = change.removed.items();
-  const auto inserts_it = [&](const Change& other) {
-    return other.inserted.is_array() &&
-           std::ranges::find_first_of(other.inserted.items(), removed) !=
-               other.inserted.items().end();
-  };
-  if (change.context.find(kMoveSource) == nullptr && std::ranges::none_of(edit, inserts_it))
-    return {};
-  SYNCLINE_TRY_ASSIGN(place, records.place_of(change, tree));
-  SYNCLINE_TRY_ASSIGN(list, tree.require(place.path));
-  if (!content::size_of_list(list.element)) return {};
-  SYNCLINE_TRY_ASSIGN(found, find_removed(change, list.element));
-  if (found.size() == removed.size()) return {};
-  return outdated_move(place.path);
+      change.notes.is_move_source = true;
 }
 
 }  // namespace syncline::object

@@ -1,9 +1,9 @@
-// Repeats rejected edits, in any root and with their formats, on a document that has moved on.
+// Repeats one rejected change, in any root and with its formats, on a document that has moved on.
 #pragma once
 
 #include "content/tree.hpp"
+#include "object/resume/context.hpp"
 #include "object/resume/target.hpp"
-#include "syncline/changes.hpp"
 
 namespace syncline::object {
 
@@ -14,20 +14,15 @@ crdt::TypeKind root_kind_for(const Change& change);
 /// their place by its IDs if the document has them, and otherwise by path and index. A removal is
 /// skipped if something else is there now. Errors: those of Tree, RecordFinder and place_in_text();
 /// kNotFound if the place was deleted; kConflict "text_changed" if a text differs in the copy of a
-/// moved record.
-Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& records);
+/// moved record; kConflict "moved_meanwhile" if it would double or revert a moved list element.
+Result<void> apply_write(const Write& change, content::Tree& tree, RecordFinder& records);
 
 /// Notes that `edit` moves a list element which is no longer as its author had it. Its changes
 /// alone do not show that: they lack the removal, or remove the newer value.
-void mark_outdated_move(Changes& edit);
+void mark_outdated_move(Writes& edit);
 
 /// Notes that `edit` removes a list element with the JSON `source` in order to move it. Its changes
 /// alone do not show that if it also writes in that element.
-void mark_move_source(Changes& edit, const Value& source);
-
-/// Checks that `change`, one of the changes of `edit`, does not double or revert a moved list
-/// element. Error: kConflict "moved_meanwhile" if it is marked, or would find nothing to remove.
-Result<void> check_move(const Change& change, const Changes& edit, content::Tree& tree,
-                        RecordFinder& records);
+void mark_move_source(Writes& edit, const Value& source);
 
 }  // namespace syncline::object

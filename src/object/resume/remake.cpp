@@ -14,8 +14,6 @@
 namespace syncline::object {
 namespace {
 
-constexpr const char* kReplaces = "replaces";
-
 /// The distance between two indexes.
 std::size_t between(std::size_t a, std::size_t b) { return a > b ? a - b : b - a; }
 
@@ -31,12 +29,12 @@ Result<void> erase_all(std::span<const std::size_t> indexes, const Path& list,
 }
 
 /// REQUIRES: `list` is a list.
-Result<void> remake_list(const Change& change, content::Tree& tree, const crdt::Element& list,
+Result<void> remake_list(const Write& change, content::Tree& tree, const crdt::Element& list,
                          std::size_t* chosen) {
   const std::size_t size = content::size_of_list(list).value();
   const std::size_t count = change.removed.items().size();
-  SYNCLINE_TRY_ASSIGN(found, find_removed(change, list));
-  if (found.size() < count && change.context.find(kReplaces) != nullptr) {
+  std::vector<std::size_t> found = find_removed(change, list);
+  if (found.size() < count && change.notes.must_replace) {
     // The numbers of a position are overwritten, whatever they are now. In a shorter list, the slot
     // may be gone.
     if (std::max(change.index + count, old_list_size(change).value_or(0)) > size ||
@@ -50,22 +48,22 @@ Result<void> remake_list(const Change& change, content::Tree& tree, const crdt::
   const std::size_t index = found.empty() ? std::min(change.index, size) : found.front();
   if (chosen != nullptr) *chosen = index;
   SYNCLINE_TRY(erase_all(found, change.path, tree));
-  const Value* const typed = change.context.find("content");
+  const std::optional<Value>& typed = change.notes.typed;
   for (std::size_t i = 0; i < change.inserted.items().size(); ++i) {
     const Value& value = change.inserted.items()[i];
     // Only a value without sources is paired with the record that this edit has removed.
     Result<void> inserted = tree.insert(change.path, index + i, value);
     if (inserted.ok()) continue;
-    if (inserted.error().code() != Code::kSchema || typed == nullptr || i >= typed->items().size())
+    if (inserted.error().code() != Code::kSchema || !typed || i >= typed->items().size())
       return inserted;
     // Its siblings have XML where its JSON has a string.
-    SYNCLINE_TRY_ASSIGN(sources, sources_of(&typed->items()[i]));
+    SYNCLINE_TRY_ASSIGN(sources, sources_of(typed->items()[i]));
     SYNCLINE_TRY(tree.insert(change.path, index + i, value, sources));
   }
   return {};
 }
 
-Result<void> remake_text(const Change& change, content::Tree& tree, const std::string& now) {
+Result<void> remake_text(const Write& change, content::Tree& tree, const std::string& now) {
   const std::string& removed = change.removed.string();
   std::size_t index = std::min(change.index, encoding::utf16_length(now));
   bool found = removed.empty();
@@ -84,7 +82,7 @@ Result<void> remake_text(const Change& change, content::Tree& tree, const std::s
 
 }  // namespace
 
-Result<void> remake(const Change& change, content::Tree& tree, std::size_t* index) {
+Result<void> remake(const Write& change, content::Tree& tree, std::size_t* index) {
   switch (change.type) {
     case Change::Type::kAdd: {
       // The writer saw no value here, so a container that another client has made meanwhile stays.

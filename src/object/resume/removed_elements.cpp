@@ -11,22 +11,11 @@
 #include "content/writer.hpp"
 #include "crdt/inspect.hpp"
 #include "object/resume/element_index.hpp"
-#include "object/resume/record_marks.hpp"
 
 namespace syncline::object {
 namespace {
 
 using Indexes = std::vector<std::size_t>;
-
-/// The list's length before the edit.
-constexpr const char* kListSize = "size";
-/// The client and the clock of each removed element, in one flat list.
-constexpr const char* kIds = "ids";
-/// For each removed element without a key, how many equal ones the list still has after its
-/// removal. It is left out if there are none.
-constexpr const char* kTwins = "twins";
-/// For a removal from a list of up to 16 numbers: the clients and clocks of all its elements.
-constexpr const char* kSeen = "seen";
 
 Error unclear(const Path& list) {
   return {Code::kConflict, "ambiguous_key",
@@ -41,30 +30,20 @@ bool knows(crdt::SharedType& list, crdt::ID id) {
          (list.parent() != nullptr ? unit->parent.holder == list.id() : !unit->parent.holder);
 }
 
-crdt::ID id_in(const Value& ids, std::size_t index) {
-  return {ids[2 * index].as<crdt::ClientId>(), ids[2 * index + 1].as<crdt::Clock>()};
-}
-
-Value::Array flattened(std::span<const crdt::ID> ids) {
-  Value::Array numbers;
-  for (const crdt::ID id : ids) numbers.insert(numbers.end(), {Value(id.client), Value(id.clock)});
-  return numbers;
-}
-
 /// Whether a slot that `splice` replaces has a number that its author saw in another slot.
-bool has_shifted(const Change& splice, const crdt::Element& list) {
-  const Value* const seen = splice.context.find(kSeen);
-  if (seen == nullptr || content::type_in(list) == nullptr) return false;
+bool has_shifted(const Write& splice, const crdt::Element& list) {
+  const std::vector<crdt::ID>& seen = splice.notes.removal.seen;
+  if (seen.empty() || content::type_in(list) == nullptr) return false;
   const std::vector<crdt::ID> ids = content::element_ids(*content::type_in(list));
   const std::size_t end = std::min(ids.size(), splice.index + splice.removed.items().size());
   for (std::size_t slot = splice.index; slot < end; ++slot)
-    for (std::size_t old = 0; old < seen->items().size() / 2; ++old)
-      if (old != slot && id_in(*seen, old) == ids[slot]) return true;
+    for (std::size_t old = 0; old < seen.size(); ++old)
+      if (old != slot && seen[old] == ids[slot]) return true;
   return false;
 }
 
 /// Whether `splice` replaces numbers of a position, which are overwritten whatever they are now.
-bool is_in_position(const Change& splice, const crdt::Element& list) {
+bool is_in_position(const Write& splice, const crdt::Element& list) {
   const std::optional<std::size_t> size = old_list_size(splice);
   return size && size == content::size_of_list(list) &&
          splice.index + splice.removed.items().size() <= *size &&
@@ -90,11 +69,10 @@ bool has_json_at(const crdt::Element& list, std::size_t index, const Value& valu
                           : has_json(crdt::Array(*content::type_in(list)).get(index), value);
 }
 
-/// Returns a list in the context of `splice`, if it has `each` numbers per removed element.
-const Value* noted_list(const Change& splice, const char* name, std::size_t each) {
-  const Value* const list = splice.context.find(name);
-  return list != nullptr && list->items().size() == each * splice.removed.items().size() ? list
-                                                                                         : nullptr;
+/// Returns `notes` of `splice` if it has one for each removed element, and otherwise nothing.
+template <typename Note>
+std::span<const Note> for_each_removed(const Write& splice, const std::vector<Note>& notes) {
+  return notes.size() == splice.removed.items().size() ? notes : std::span<const Note>();
 }
 
 /// What the ID of a removed element shows.
@@ -104,15 +82,15 @@ struct Trace {
   std::optional<std::size_t> index;
 };
 
-std::vector<Trace> trace(const Change& splice, const crdt::Element& list) {
+std::vector<Trace> trace(const Write& splice, const crdt::Element& list) {
   std::vector<Trace> traces(splice.removed.items().size());
   crdt::SharedType* const type = content::type_in(list);
-  const Value* const noted = noted_list(splice, kIds, 2);
-  if (type == nullptr || noted == nullptr) return traces;
+  const auto noted = for_each_removed(splice, splice.notes.removal.ids);
+  if (type == nullptr || noted.empty()) return traces;
   std::vector<crdt::ID> ids;
   std::ptrdiff_t index = 0;
   for (std::size_t i = 0; i < traces.size(); ++i) {
-    const crdt::ID id = id_in(*noted, i);
+    const crdt::ID id = noted[i];
     traces[i].is_known = knows(*type, id);
     if (!traces[i].is_known || crdt::unit_at(type->doc(), id)->deleted) continue;
     if (ids.empty()) ids = content::element_ids(*type);
@@ -125,10 +103,10 @@ std::vector<Trace> trace(const Change& splice, const crdt::Element& list) {
 /// Finds the elements of one splice in their order.
 class RemovalSearch {
  public:
-  RemovalSearch(const Change& splice, const crdt::Element& list)
+  RemovalSearch(const Write& splice, const crdt::Element& list)
       : splice_(splice),
         list_(list),
-        twins_(noted_list(splice, kTwins, 1)),
+        twins_(for_each_removed(splice, splice.notes.removal.twins)),
         is_taken_(content::size_of_list(list).value_or(0)),
         near_(splice.index) {}
 
@@ -138,7 +116,7 @@ class RemovalSearch {
     const auto is_traced = [](const Trace& each) { return each.index.has_value(); };
     if (is_in_position(splice_, list_) && !std::ranges::all_of(traces, is_traced))
       return run_at(near_);
-    if (twins_ == nullptr && std::ranges::none_of(traces, is_traced))
+    if (twins_.empty() && std::ranges::none_of(traces, is_traced))
       if (const auto first = find_run(list_, removed, near_)) return run_at(*first);
 
     Indexes found;
@@ -168,7 +146,7 @@ class RemovalSearch {
     const auto is_equal = [&](std::size_t at) {
       return at < is_taken_.size() && !is_taken_[at] && has_json_at(list_, at, value);
     };
-    const std::size_t twins = twins_ != nullptr ? (*twins_)[i].as<std::size_t>() : 0;
+    const std::size_t twins = twins_.empty() ? 0 : twins_[i];
     if ((twins == 0 || !traced.is_known) && is_equal(near_)) return Place(near_);
     Indexes equal;
     for (std::size_t at = 0; at < is_taken_.size(); ++at)
@@ -178,9 +156,9 @@ class RemovalSearch {
     return std::ranges::min(equal, {}, distance);
   }
 
-  const Change& splice_;
+  const Write& splice_;
   const crdt::Element& list_;
-  const Value* twins_;
+  std::span<const std::size_t> twins_;
   /// Which elements of the list were found so far.
   std::vector<bool> is_taken_;
   /// Where the next element is if the list has not changed.
@@ -189,8 +167,8 @@ class RemovalSearch {
 
 }  // namespace
 
-void note_removed(std::span<Change> splices, crdt::Array list) {
-  const auto removes = [](const Change& splice) { return !splice.removed.items().empty(); };
+void note_removed(std::span<Write> splices, crdt::Array list) {
+  const auto removes = [](const Write& splice) { return !splice.removed.items().empty(); };
   if (std::ranges::none_of(splices, removes)) return;
   const std::vector<crdt::ID> ids = content::element_ids(list.type());
   if (ids.size() != list.size()) return;  // A list with text, as Yjs 14 makes them.
@@ -204,28 +182,29 @@ void note_removed(std::span<Change> splices, crdt::Array list) {
     return count > 0 ? --count : 0;
   };
   std::size_t size = ids.size();
-  for (Change& splice : splices) {
+  for (Write& splice : splices) {
     const auto own =
         std::span(ids).subspan(splice.index + ids.size() - size, splice.removed.items().size());
-    Value::Array twins;
-    for (const Value& removed : splice.removed.items()) twins.emplace_back(twins_of(removed));
-    if (removes(splice)) set_context(splice, kIds, flattened(own));
+    std::vector<std::size_t> twins;
+    for (const Value& removed : splice.removed.items()) twins.push_back(twins_of(removed));
+    RemovalNotes& notes = splice.notes.removal;
+    notes.ids.assign(own.begin(), own.end());
     if (removes(splice) && ids.size() <= content::tuning::kTupleSizeMax &&
         content::is_tuple(splice.removed))
-      set_context(splice, kSeen, flattened(ids));
-    if (std::ranges::any_of(twins, [](const Value& count) { return count != 0; }))
-      set_context(splice, kTwins, std::move(twins));
+      notes.seen = ids;
+    if (std::ranges::any_of(twins, [](std::size_t count) { return count > 0; }))
+      notes.twins = std::move(twins);
     if (!std::ranges::all_of(splice.removed.items(), &Value::is_object))
-      set_context(splice, kListSize, ids.size());
+      notes.list_size = ids.size();
     size = size + splice.inserted.items().size() - splice.removed.items().size();
   }
 }
 
-Result<void> check_removed_strictly(const Change& change, const content::Tree& tree) try {
+Result<void> check_removed_strictly(const Write& change, const content::Tree& tree) {
   if (change.rich || !change.removed.is_array() || change.removed.items().empty()) return {};
   const content::Found list = tree.find(change.path);
   if (!list.found() || !content::size_of_list(list.element)) return {};
-  SYNCLINE_TRY_ASSIGN(found, find_removed(change, list.element));
+  const Indexes found = find_removed(change, list.element);
   if (found.size() < change.removed.items().size() && !change.inserted.items().empty())
     return unclear(change.path);
   // The elements of a plain list have no IDs.
@@ -236,8 +215,6 @@ Result<void> check_removed_strictly(const Change& change, const content::Tree& t
     if (!traced.contains(index) && !key_member_of(crdt::Array(*list.type()).get(index)))
       SYNCLINE_TRY(check_own(*list.type(), index));
   return {};
-} catch (const Error& error) {  // The notes come from a data file.
-  return error;
 }
 
 Result<void> check_own(crdt::SharedType& list, std::size_t index) {
@@ -245,16 +222,9 @@ Result<void> check_own(crdt::SharedType& list, std::size_t index) {
   return unclear(list.path());
 }
 
-void copy_removal_notes(const Change& from, Change& to) {
-  for (const char* const name : {kListSize, kIds, kTwins, kSeen})
-    if (const Value* const note = from.context.find(name)) set_context(to, name, *note);
-}
-
-std::optional<std::size_t> old_list_size(const Change& splice) {
-  const Value* const size = splice.context.find(kListSize);
-  if (size == nullptr || splice.removed.items().size() != splice.inserted.items().size())
-    return std::nullopt;
-  return size->as<std::size_t>();
+std::optional<std::size_t> old_list_size(const Write& splice) {
+  if (splice.removed.items().size() != splice.inserted.items().size()) return std::nullopt;
+  return splice.notes.removal.list_size;
 }
 
 std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Array& run,
@@ -275,11 +245,9 @@ std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Arra
   return std::nullopt;
 }
 
-Result<Indexes> find_removed(const Change& splice, const crdt::Element& list) try {
-  if (splice.removed.items().empty()) return Indexes();
+Indexes find_removed(const Write& splice, const crdt::Element& list) {
+  if (splice.removed.items().empty()) return {};
   return RemovalSearch(splice, list).run();
-} catch (const Error& error) {  // The notes come from a data file.
-  return error;
 }
 
 }  // namespace syncline::object

@@ -9,25 +9,23 @@
 #include "base/result.hpp"
 #include "content/tree.hpp"
 #include "crdt/types.hpp"
-#include "syncline/changes.hpp"
+#include "object/resume/context.hpp"
 
 namespace syncline::object {
 
-/// Notes in Change::context what tells each removed element from an equal one. `splices` are all
+/// Notes what tells each removed element from an equal one. `splices` are all
 /// those of one edit of `list`, in order, and `list` is as it was before the edit.
-void note_removed(std::span<Change> splices, crdt::Array list);
+void note_removed(std::span<Write> splices, crdt::Array list);
 /// For `strict_resume`: fails with `ambiguous_key` if `change` would remove an element without a
 /// key that is neither the noted one nor this document's own, or if it replaces one that is gone.
-Result<void> check_removed_strictly(const Change& change, const content::Tree& tree);
+Result<void> check_removed_strictly(const Write& change, const content::Tree& tree);
 /// For `strict_resume`: fails with `ambiguous_key` unless this document has inserted the element at
 /// `index`, which only its value or its place has identified.
 Result<void> check_own(crdt::SharedType& list, std::size_t index);
-/// Copies the notes of a removal, for a splice that takes over the removal of another.
-void copy_removal_notes(const Change& from, Change& to);
 
 /// Returns the list's length before the edit, for a splice that replaces plain elements one for
 /// one. Their index identifies them only in a list of that length.
-std::optional<std::size_t> old_list_size(const Change& splice);
+std::optional<std::size_t> old_list_size(const Write& splice);
 
 /// Returns where `list` has the elements `run`, nearest to `index`. It reads no farther than that.
 std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Array& run,
@@ -35,6 +33,6 @@ std::optional<std::size_t> find_run(const crdt::Element& list, const Value::Arra
 
 /// Returns the ascending indexes of the elements that `splice` removes, without those that were
 /// changed or removed. Where an ID does not decide, it takes the nearest equal element.
-Result<std::vector<std::size_t>> find_removed(const Change& splice, const crdt::Element& list);
+std::vector<std::size_t> find_removed(const Write& splice, const crdt::Element& list);
 
 }  // namespace syncline::object

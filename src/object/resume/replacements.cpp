@@ -6,23 +6,20 @@
 #include <tuple>
 #include <utility>
 
-#include "object/resume/record_marks.hpp"
-#include "object/resume/removed_elements.hpp"
-
 namespace syncline::object {
 namespace {
 
-void join_replacements(Changes& edit, bool only_scalars) {
+void join_replacements(Writes& edit, bool only_scalars) {
   const auto size = [](const Value& list) { return list.is_array() ? list.items().size() : 0; };
   const auto has_scalars = [](const Value& list) {
     return std::ranges::none_of(
         list.items(), [](const Value& item) { return item.is_object() || item.is_array(); });
   };
   // The removals by their index before the edit, which a replacement has after it.
-  std::map<std::tuple<std::string, Path, std::size_t>, Change*> removals;
+  std::map<std::tuple<std::string, Path, std::size_t>, Write*> removals;
   std::map<std::pair<std::string, Path>, std::size_t> removed;
   std::map<std::pair<std::string, Path>, std::size_t> inserted;
-  for (Change& change : edit) {
+  for (Write& change : edit) {
     if (size(change.removed) > 0) {
       std::size_t& earlier = removed[{change.root, change.path}];
       removals[{change.root, change.path, change.index + earlier}] = &change;
@@ -34,25 +31,25 @@ void join_replacements(Changes& edit, bool only_scalars) {
     earlier += size(change.inserted);
     const auto found = removals.find({change.root, change.path, change.index});
     if (found == removals.end()) continue;
-    Change& old = *found->second;
+    Write& old = *found->second;
     if (size(old.removed) != size(change.inserted)) continue;
     // If the edit has shifted the list, an equal index can be another place.
     if (only_scalars &&
         (old.index != among_kept || !has_scalars(old.removed) || !has_scalars(change.inserted)))
       continue;
     change.removed = std::exchange(old.removed, Value::array());
-    if (!only_scalars) set_context(change, "replaces", true);
-    copy_removal_notes(old, change);
+    change.notes.must_replace |= !only_scalars;
+    change.notes.removal = old.notes.removal;
   }
-  std::erase_if(edit, [](const Change& change) {
+  std::erase_if(edit, [](const Write& change) {
     return change.removed == Value::array() && change.inserted == Value::array();
   });
 }
 
 }  // namespace
 
-void mark_replacements(Changes& edit) { join_replacements(edit, false); }
+void mark_replacements(Writes& edit) { join_replacements(edit, false); }
 
-void join_replaced_scalars(Changes& edit) { join_replacements(edit, true); }
+void join_replaced_scalars(Writes& edit) { join_replacements(edit, true); }
 
 }  // namespace syncline::object

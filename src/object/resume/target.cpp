@@ -12,12 +12,8 @@
 namespace syncline::object {
 namespace {
 
-crdt::ID marked_id(const Value& mark) {
-  return {mark["client"].as<crdt::ClientId>(), mark["clock"].as<crdt::Clock>()};
-}
-
-Error record_removed(const Path& path, const Value& mark) {
-  const bool is_keyless = mark.find("outline") != nullptr && mark.find("identity") == nullptr;
+Error record_removed(const Path& path, const RecordMark& mark) {
+  const bool is_keyless = mark.outline && !mark.lookup;
   return {Code::kNotFound,
           "the edit cannot be reapplied: the record at " + to_pointer(path) +
               (is_keyless ? " was moved or removed, and has no unique key" : " was removed")};
@@ -33,11 +29,11 @@ bool is_missing(const Result<Path>& path) {
 }
 
 /// Prefers the element's own `list`, which may be null, to all others.
-Result<Path> find_by_identity(const Value& mark, crdt::SharedType* list, const Path& recorded,
+Result<Path> find_by_identity(const RecordMark& mark, crdt::SharedType* list, const Path& recorded,
                               crdt::SharedType& root, KeyIndex& keys) {
-  const auto identity = mark["identity"].as<std::string>();
+  const std::string& identity = mark.lookup->identity;
   std::vector<ListedElement> namesakes;
-  if (mark.find("key") != nullptr) {
+  if (mark.key) {
     namesakes = keys.find(root, identity);
   } else {
     const ElementIndex index(root);
@@ -46,10 +42,9 @@ Result<Path> find_by_identity(const Value& mark, crdt::SharedType* list, const P
   if (std::ranges::count(namesakes, list, &ListedElement::list) > 0) {
     std::erase_if(namesakes, [&](const ListedElement& one) { return one.list != list; });
   } else {
-    if (namesakes.size() <= mark["others"].as<std::size_t>()) return record_removed(recorded, mark);
-    std::erase_if(namesakes, [&](const ListedElement& one) {
-      return !one.has_members(mark["names"].items());
-    });
+    if (namesakes.size() <= mark.lookup->others) return record_removed(recorded, mark);
+    std::erase_if(namesakes,
+                  [&](const ListedElement& one) { return !one.has_members(mark.lookup->names); });
   }
   if (namesakes.size() != 1) return ambiguous_key(identity);
   return below(namesakes.front().list->path(), namesakes.front().index);
@@ -57,13 +52,12 @@ Result<Path> find_by_identity(const Value& mark, crdt::SharedType* list, const P
 
 /// Finds an element that has another ID: the object was compacted, the element's insertion was
 /// reapplied too, or a record around it was moved.
-std::optional<std::size_t> find_by_outline(crdt::SharedType& list, const Value& mark,
+std::optional<std::size_t> find_by_outline(crdt::SharedType& list, const RecordMark& mark,
                                            std::size_t recorded) {
-  if (const auto unit = crdt::unit_at(list.doc(), marked_id(mark));
-      unit && unit->deleted && !unit->is_gc())
+  if (const auto unit = crdt::unit_at(list.doc(), mark.id); unit && unit->deleted && !unit->is_gc())
     return std::nullopt;
   const crdt::Array elements(list);
-  const Value& was = mark["outline"];
+  const Value was = mark.outline.value_or(Value());
   if (recorded < elements.size() && outline_of(elements.get(recorded)) == was) return recorded;
   std::vector<Value> outlines;
   for (const crdt::Element& element : elements.elements()) outlines.push_back(outline_of(element));
@@ -73,7 +67,7 @@ std::optional<std::size_t> find_by_outline(crdt::SharedType& list, const Value& 
 }
 
 /// `holder` is the current path of the record's map or list, unless that is missing.
-Result<Path> find_marked(const Value& mark, const Path& recorded, const Result<Path>& holder,
+Result<Path> find_marked(const RecordMark& mark, const Path& recorded, const Result<Path>& holder,
                          const content::Tree& tree, KeyIndex& keys, bool is_strict) {
   const auto* const index = std::get_if<std::size_t>(&recorded.back());
   if (index == nullptr) {
@@ -86,11 +80,10 @@ Result<Path> find_marked(const Value& mark, const Path& recorded, const Result<P
   if (holder.ok())
     if (const content::Found found = tree.find(*holder); found.found())
       list = found.type(crdt::TypeKind::kArray);
-  if (const crdt::SharedType* const record = crdt::live_type_at(tree.root().doc(), marked_id(mark));
+  if (const crdt::SharedType* const record = crdt::live_type_at(tree.root().doc(), mark.id);
       record != nullptr && record->parent() == list)
     return record->path();
-  if (mark.find("identity") != nullptr)
-    return find_by_identity(mark, list, recorded, tree.root(), keys);
+  if (mark.lookup) return find_by_identity(mark, list, recorded, tree.root(), keys);
   const auto now = list != nullptr ? find_by_outline(*list, mark, *index) : std::nullopt;
   if (!now) return record_removed(recorded, mark);
   if (is_strict) SYNCLINE_TRY(check_own(*list, *now));
@@ -98,73 +91,69 @@ Result<Path> find_marked(const Value& mark, const Path& recorded, const Result<P
 }
 
 /// Returns the mark of `record` that has its content, or null.
-const Value* mark_with_content(crdt::ID record, const Changes& edit) {
-  for (const Change& change : edit)
-    for (const Value& mark : marks_of(change))
-      if (mark.find("content") != nullptr && marked_id(mark) == record) return &mark;
+const RecordMark* mark_with_content(crdt::ID record, const Writes& edit) {
+  for (const Write& change : edit)
+    for (const RecordMark& mark : change.notes.records)
+      if (mark.content && mark.id == record) return &mark;
   return nullptr;
 }
 
 /// Stores the content of `mark` at `path`, or at the end of a shorter list. Returns where it is.
-Result<Path> put_record_back(const Value& mark, Path path, content::Tree& tree) {
-  if (!mark["holds"].items().empty()) {
+Result<Path> put_record_back(const RecordMark& mark, Path path, content::Tree& tree) {
+  const auto& [json, typed, holds] = *mark.content;
+  if (!holds.empty()) {
     // A record that was moved out before the removal would be there twice.
     const ElementIndex index(tree.root());
-    for (const Value& inner : mark["holds"].items())
-      if (!index.find(inner.string()).empty()) return ambiguous_key(inner.string());
+    for (const std::string& inner : holds)
+      if (!index.find(inner).empty()) return ambiguous_key(inner);
   }
-  SYNCLINE_TRY_ASSIGN(sources, sources_of(&mark["content"]));
+  SYNCLINE_TRY_ASSIGN(sources, sources_of(typed));
   if (auto* const index = std::get_if<std::size_t>(&path.back())) {
     const Path holder(path.begin(), path.end() - 1);
     const content::Found found = tree.find(holder);
     crdt::SharedType* const list = found.found() ? found.type(crdt::TypeKind::kArray) : nullptr;
     *index = list != nullptr ? std::min(*index, crdt::Array(*list).size()) : 0;
-    SYNCLINE_TRY(tree.insert(holder, *index, mark["value"], sources));
+    SYNCLINE_TRY(tree.insert(holder, *index, json, sources));
   } else {
-    SYNCLINE_TRY(tree.set(path, mark["value"], {.sources = sources}));
+    SYNCLINE_TRY(tree.set(path, json, {.sources = sources}));
   }
   return path;
 }
 
 }  // namespace
 
-Result<RecordFinder::Place> RecordFinder::place_of(const Change& change, content::Tree& tree) try {
-  const Marks marks = marks_of(change);
+Result<RecordFinder::Place> RecordFinder::place_of(const Write& change, content::Tree& tree) {
+  const Marks marks = change.notes.records;
   // A record may have left a removed one, which then stays removed.
   Result<Path> path = follow(change.path, marks, tree, Missing::kFail);
   if (is_missing(path)) path = follow(change.path, marks, tree, Missing::kRestore);
   if (!path.ok()) return path.error();
-  const auto is_gone = [&](const Value& mark) {
-    const auto unit = crdt::unit_at(tree.root().doc(), marked_id(mark));
-    return mark.find("gone") != nullptr || (unit && unit->deleted);
+  const auto is_gone = [&](const RecordMark& mark) {
+    const auto unit = crdt::unit_at(tree.root().doc(), mark.id);
+    return mark.is_gone || (unit && unit->deleted);
   };
   return Place{*std::move(path), std::ranges::any_of(marks, is_gone)};
-} catch (const Error& error) {  // The marks come from a data file.
-  return error;
 }
 
-bool RecordFinder::is_removal(const Change& change) {
-  const Marks marks = marks_of(change);
-  return !marks.empty() && marks.back()["depth"] == Value(change.path.size() + 1);
+bool RecordFinder::is_removal(const Write& change) {
+  const Marks marks = change.notes.records;
+  return !marks.empty() && marks.back().depth == change.path.size() + 1;
 }
 
-Result<void> RecordFinder::remove(const Change& change, content::Tree& tree) try {
-  const Marks marks = marks_of(change);
-  if (marks.back().find("identity") == nullptr) return ambiguous_key(change.removed.to_json());
+Result<void> RecordFinder::remove(const Write& change, content::Tree& tree) {
+  const Marks marks = change.notes.records;
+  if (!marks.back().lookup) return ambiguous_key(change.removed.to_json());
   const Result<Path> path = follow(below(change.path, change.index), marks, tree, Missing::kFail);
   if (is_missing(path)) return {};
   if (!path.ok()) return path.error();
-  if (options_.is_strict && marks.back().find("key") == nullptr)
-    return ambiguous_key(change.removed.to_json());
+  if (rules_.is_strict && !marks.back().key) return ambiguous_key(change.removed.to_json());
   return tree.remove(*path);
-} catch (const Error& error) {
-  return error;
 }
 
 Result<Path> RecordFinder::follow(const Path& path, Marks marks, content::Tree& tree,
                                   Missing missing) {
   if (marks.empty()) return path;
-  const auto depth = marks.back()["depth"].as<std::size_t>();
+  const std::size_t depth = marks.back().depth;
   if (depth == 0 || depth > path.size())
     return Error(Code::kMalformed, "the rejected edit of " + to_pointer(path) + " is damaged");
   const auto inside = path.begin() + static_cast<std::ptrdiff_t>(depth);
@@ -175,20 +164,19 @@ Result<Path> RecordFinder::follow(const Path& path, Marks marks, content::Tree& 
 
 Result<Path> RecordFinder::locate(const Path& recorded, Marks marks, content::Tree& tree,
                                   Missing missing) {
-  const crdt::ID id = marked_id(marks.back());
+  const crdt::ID id = marks.back().id;
   if (const auto known = found_.find(id); known != found_.end())
     if (const crdt::SharedType* const record = crdt::live_type_at(tree.root().doc(), known->second))
       return record->path();
   Result<Path> holder = follow(Path(recorded.begin(), recorded.end() - 1),
                                marks.first(marks.size() - 1), tree, missing);
   if (!holder.ok() && !is_missing(holder)) return holder;
-  Result<Path> path = find_marked(marks.back(), recorded, holder, tree, keys_, options_.is_strict);
+  Result<Path> path = find_marked(marks.back(), recorded, holder, tree, keys_, rules_.is_strict);
   const bool restores = is_missing(path) && holder.ok() && missing == Missing::kRestore;
-  if (const Value* const mark = restores ? mark_with_content(id, edit_) : nullptr) {
+  if (const RecordMark* const mark = restores ? mark_with_content(id, edit_) : nullptr) {
     // It may have moved to a list that a partial copy lacks.
-    if (const Value* const identity = mark->find("identity");
-        identity != nullptr && options_.is_partial)
-      return ambiguous_key("in a partial copy, " + identity->string());
+    if (mark->lookup && rules_.is_partial)
+      return ambiguous_key("in a partial copy, " + mark->lookup->identity);
     path = put_record_back(*mark, below(*holder, recorded.back()), tree);
   }
   if (const crdt::SharedType* const record = path.ok() ? tree.find(*path).type() : nullptr) {

@@ -7,9 +7,19 @@
 #include <vector>
 
 #include "content/tree.hpp"
+#include "object/resume/context.hpp"
 #include "object/resume/keyed_records.hpp"
 
 namespace syncline::object {
+
+struct ResumeRules {
+  /// The document lacks parts of its object.
+  bool is_partial = false;
+  /// The edit was made on another object, whose strings may differ.
+  bool is_other_object = false;
+  /// Another client's element without a key is never identified by its value or place.
+  bool is_strict = false;
+};
 
 /// Serves one edit, inside a transaction that is rolled back on an error.
 class RecordFinder {
@@ -20,35 +30,26 @@ class RecordFinder {
     bool is_copy = false;
   };
 
-  struct Options {
-    /// The document lacks parts of its object.
-    bool is_partial = false;
-    /// The edit was made on another object, whose strings may differ.
-    bool is_other_object = false;
-    /// Another client's element without a key is never identified by its value or place.
-    bool is_strict = false;
-  };
-
   /// `edit` and `keys` must outlive this. `keys` is the index of the document to edit.
-  RecordFinder(const Changes& edit, KeyIndex& keys, Options options)
-      : edit_(edit), keys_(keys), options_(options) {}
+  RecordFinder(const Writes& edit, KeyIndex& keys, ResumeRules rules)
+      : edit_(edit), keys_(keys), rules_(rules) {}
 
   /// Returns where `change` applies now. Puts a record back whose removal has overtaken the edit.
   /// Errors: kNotFound if another record is gone; kConflict "ambiguous_key"; those of Tree.
-  Result<Place> place_of(const Change& change, content::Tree& tree);
+  Result<Place> place_of(const Write& change, content::Tree& tree);
 
   /// Whether `change` comes from RecordMarker::removal_of().
-  static bool is_removal(const Change& change);
+  static bool is_removal(const Write& change);
   /// Repeats such a change, unless its element is gone. Errors: as place_of().
-  Result<void> remove(const Change& change, content::Tree& tree);
+  Result<void> remove(const Write& change, content::Tree& tree);
 
-  const Changes& edit() const { return edit_; }
-  const Options& options() const { return options_; }
+  const Writes& edit() const { return edit_; }
+  const ResumeRules& rules() const { return rules_; }
   /// Returns the records that place_of() has put back.
   const std::vector<crdt::ID>& restored() const { return restored_; }
 
  private:
-  using Marks = std::span<const Value>;
+  using Marks = std::span<const RecordMark>;
   enum class Missing { kFail, kRestore };
 
   /// Translates `path`, on which `marks` lie.
@@ -56,9 +57,9 @@ class RecordFinder {
   /// Returns the path of the record with the last mark, which was at `recorded`.
   Result<Path> locate(const Path& recorded, Marks marks, content::Tree& tree, Missing missing);
 
-  const Changes& edit_;
+  const Writes& edit_;
   KeyIndex& keys_;
-  const Options options_;
+  const ResumeRules rules_;
   /// The current IDs of the records that were found, since the edit may change their keys.
   std::map<crdt::ID, crdt::ID> found_;
   std::vector<crdt::ID> restored_;

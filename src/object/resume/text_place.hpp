@@ -1,17 +1,9 @@
-// Finds the place of a rejected edit in a text that others have changed. These members of
-// Change::context describe the place; a data file of an earlier release may lack any of them:
-//
-//   anchor, after   a relative position, in rich and in plain text: behind the left neighbour of an
-//                   insertion, or at the first character that is removed or formatted
-//   right           of an insertion: the position of its right neighbour, or the end of the text
-//   bound           of an insertion, also in XML: what was behind it when it was made, or "end"
-//   last            of a removal: present if it takes the end of the text
-//   formatted       of a change of formats: its characters
+// Finds the place of a rejected edit in a text that others have changed, by its TextNotes.
 #pragma once
 
 #include "base/result.hpp"
 #include "crdt/types.hpp"
-#include "syncline/changes.hpp"
+#include "object/resume/context.hpp"
 
 namespace syncline::object {
 
@@ -25,12 +17,12 @@ struct TextPlace {
 /// Returns where `change`, a splice or format among the changes of `edit`, applies in `text`. If
 /// the text has other IDs, an insertion at the end stays at the end, and other changes keep their
 /// index. Error: kConflict "text_changed" if they would then remove or format other characters.
-Result<TextPlace> place_in_text(const Change& change, const Changes& edit, crdt::SharedType& text);
+Result<TextPlace> place_in_text(const Write& change, const Writes& edit, crdt::SharedType& text);
 
 /// Moves `index`, the place of the insertion `change` in a text or XML node, behind what this
 /// document has inserted there, but not past the insertion's bound. Keys that were rejected one by
 /// one have the same left neighbour, and keep their order this way.
-std::size_t behind_own_run(const Change& change, crdt::SharedType& sequence, std::size_t index);
+std::size_t behind_own_run(const Write& change, crdt::SharedType& sequence, std::size_t index);
 
 Error text_changed(const Path& text);
 

@@ -7,7 +7,7 @@
 #include "content/typed_form.hpp"
 #include "content/writer.hpp"
 #include "crdt/inspect.hpp"
-#include "object/resume/record_marks.hpp"
+#include "object/resume/context.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 
@@ -77,23 +77,22 @@ class RejectedElements {
 
   /// Adds the insertions into the list of `splice` to the `reports`, the first time only. Returns
   /// false if that list has none of these elements.
-  bool divide(const Change& splice, std::vector<Changes>& reports) {
+  bool divide(const object::Write& splice, std::vector<object::Writes>& reports) {
     const auto found = lists_.find(splice.path);
     if (found == lists_.end()) return false;
     List& list = found->second;
     if (std::exchange(list.is_divided, true)) return true;
-    Change empty = splice;
+    object::Write empty = splice;
     empty.inserted = Value::array();
-    const bool is_typed = splice.context.find("content") != nullptr;
-    if (is_typed) object::set_context(empty, "content", Value::array());
+    if (empty.notes.typed) empty.notes.typed = Value::array();
     for (const Element& element : list.elements) {
-      Changes& report = reports[element.group];
+      object::Writes& report = reports[element.group];
       empty.path = path_for(splice.path, element.group);
       empty.index = list.index_for(element.index, element.group);
       if (report.empty() || !is_continued(report.back(), empty)) report.push_back(empty);
       const crdt::Element value = crdt::Array(*list.type).get(element.index);
       report.back().inserted.items().push_back(to_json(value));
-      if (is_typed) report.back().context["content"].items().push_back(content::to_typed(value));
+      if (empty.notes.typed) report.back().notes.typed->items().push_back(content::to_typed(value));
     }
     return true;
   }
@@ -143,8 +142,8 @@ std::vector<Changes> divide_report(Changes changes,
       elements.add(units, rejected, here, group);
     }
   elements.locate(here);
-  std::vector<Changes> reports(groups.size());
-  for (Change& change : changes) {
+  std::vector<object::Writes> reports(groups.size());
+  for (object::Write& change : object::to_writes(std::move(changes))) {
     if (change.type == Change::Type::kSplice && elements.divide(change, reports)) continue;
     const bool is_removal = change.type == Change::Type::kDelete;
     const auto& by_path = is_removal ? removers : writers;
@@ -153,7 +152,9 @@ std::vector<Changes> divide_report(Changes changes,
     if (!is_removal) change.path = elements.path_for(change.path, group);
     reports[group].push_back(std::move(change));
   }
-  return reports;
+  std::vector<Changes> divided;
+  for (object::Writes& report : reports) divided.push_back(object::to_changes(std::move(report)));
+  return divided;
 }
 
 }  // namespace syncline::sync

@@ -3,7 +3,6 @@
 #include <map>
 
 #include "crdt/inspect.hpp"
-#include "object/resume/record_marks.hpp"
 #include "object/resume/target.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
@@ -11,15 +10,12 @@
 namespace syncline::sync {
 namespace {
 
-constexpr const char* kGroupMember = "group";
-
 /// Returns the outermost moved or removed record around `change`, or the element that it removes.
-std::optional<crdt::ID> overtaken_record_of(const Change& change) {
-  const std::span<const Value> marks = object::marks_of(change);
-  for (const Value& mark : marks)
-    if (mark.find("gone") != nullptr ||
-        (&mark == &marks.back() && object::RecordFinder::is_removal(change)))
-      return crdt::ID{mark["client"].as<crdt::ClientId>(), mark["clock"].as<crdt::Clock>()};
+std::optional<crdt::ID> overtaken_record_of(const object::Write& change) {
+  const std::vector<object::RecordMark>& marks = change.notes.records;
+  for (const object::RecordMark& mark : marks)
+    if (mark.is_gone || (&mark == &marks.back() && object::RecordFinder::is_removal(change)))
+      return mark.id;
   return std::nullopt;
 }
 
@@ -67,7 +63,8 @@ class RecordGroups {
 void mark_groups(Changes& changes, const Queue& queue, const crdt::Doc& doc) {
   if (changes.empty()) return;
   RecordGroups groups;
-  for (const Change& change : changes) {
+  object::Writes writes = object::to_writes(changes);
+  for (const object::Write& change : writes) {
     const std::optional<crdt::ID> record = overtaken_record_of(change);
     if (!record) return;
     groups.add(*record);
@@ -79,20 +76,19 @@ void mark_groups(Changes& changes, const Queue& queue, const crdt::Doc& doc) {
     units.add(update.deletes);
     groups.join(units, doc);
   }
-  for (Change& change : changes) {
+  for (object::Write& change : writes) {
     const crdt::ID leader = groups.leader_of(*overtaken_record_of(change));
-    object::set_context(change, kGroupMember,
-                        std::to_string(leader.client) + ":" + std::to_string(leader.clock));
+    change.notes.group = std::to_string(leader.client) + ":" + std::to_string(leader.clock);
   }
+  changes = object::to_changes(std::move(writes));
 }
 
 std::vector<Changes> split_groups(Changes changes) {
   std::vector<Changes> groups;
   std::map<std::string, std::size_t> indexes;
   for (Change& change : changes) {
-    const Value* const name = change.context.find(kGroupMember);
     const auto [at, is_new] =
-        indexes.try_emplace(name != nullptr ? name->string() : std::string(), groups.size());
+        indexes.try_emplace(object::read_context(change.context).group, groups.size());
     if (is_new) groups.emplace_back();
     groups[at->second].push_back(std::move(change));
   }

@@ -94,7 +94,7 @@ std::vector<RejectedEdits> describe_groups(const std::vector<RejectionGroup>& gr
 }
 
 /// Marks the removals among `changes` that belong to a move of `group`.
-void mark_move_sources(Changes& changes, const RejectionGroup& group, const Queue& queue,
+void mark_move_sources(object::Writes& changes, const RejectionGroup& group, const Queue& queue,
                        const Rebased& now) {
   for (const std::size_t index : group.entries)
     for (const crdt::Move& move : queue[index].tentative.moves) {
@@ -360,9 +360,11 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     RejectedEdits& edits = out.rejected[i];
     edits.why = group.why;
     out.has_lost_source |= group.has_lost_source;
-    if (group.has_lost_source) object::mark_outdated_move(edits.changes);
-    if (group.why == options.overruled) object::mark_replacements(edits.changes);
-    if (options.has_same_ids) mark_move_sources(edits.changes, group, queue, out);
+    object::Writes writes = object::to_writes(std::move(edits.changes));
+    if (group.has_lost_source) object::mark_outdated_move(writes);
+    if (group.why == options.overruled) object::mark_replacements(writes);
+    if (options.has_same_ids) mark_move_sources(writes, group, queue, out);
+    edits.changes = object::to_changes(std::move(writes));
     if (group.has_totals)
       std::ranges::move(rebaser->amounts().subtracted(), std::back_inserter(edits.changes));
   }

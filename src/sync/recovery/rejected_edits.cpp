@@ -75,16 +75,16 @@ Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
       deletes.add(part.client, part.clock, part.length);
     return true;
   });
-  Changes removed;
+  object::Writes removed;
   if (!deletes.empty())
-    removed = object::restorable_difference(room, *without(room, deletes), {},
-                                            types_around(deletes, room));
-  Changes added;
+    removed = object::to_writes(object::restorable_difference(room, *without(room, deletes), {},
+                                                              types_around(deletes, room)));
+  object::Writes added;
   if (!untaken.units.empty())
-    added = object::restorable_difference(*without(here, untaken.units), here, {},
-                                          types_around(untaken.units, here));
-  for (Change& change : added) {
-    const auto before = std::ranges::find_if(removed, [&](const Change& removal) {
+    added = object::to_writes(object::restorable_difference(*without(here, untaken.units), here, {},
+                                                            types_around(untaken.units, here)));
+  for (object::Write& change : added) {
+    const auto before = std::ranges::find_if(removed, [&](const object::Write& removal) {
       return removal.type == Change::Type::kDelete && object::is_same_target(removal, change);
     });
     if (change.type != Change::Type::kAdd || before == removed.end()) continue;
@@ -93,7 +93,7 @@ Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
     removed.erase(before);
   }
   std::ranges::move(added, std::back_inserter(removed));
-  return removed;
+  return object::to_changes(std::move(removed));
 }
 
 /// Whether both documents have the same content, with its kinds and formats, at these units.

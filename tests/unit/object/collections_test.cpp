@@ -83,7 +83,8 @@ TEST_F(CollectionsTest, ARefusedAdditionMadeAnewCountsBesideLaterOnes) {
   votes.add(10);
   votes.add(10);
   for (const Change& change : refused)
-    a_.live->write([&](content::Tree& tree) { return object::remake(change, tree); });
+    a_.live->write(
+        [&](content::Tree& tree) { return object::remake(object::Write(change), tree); });
   EXPECT_EQ(votes.value(), 26);
   EXPECT_EQ(a_.object["votes"].size(), 2u);
 }

@@ -34,7 +34,8 @@ Value remade(const Value& from, const Value& to, const Value& now,
              const std::vector<std::string>& texts = {}) {
   const auto doc = document(now, texts);
   content::Tree tree(root_of(*doc));
-  for (const Change& change : changes(from, to, texts)) EXPECT_TRUE(remake(change, tree).ok());
+  for (const Change& change : changes(from, to, texts))
+    EXPECT_TRUE(remake(Write(change), tree).ok());
   return root_of(*doc).to_json();
 }
 
@@ -104,10 +105,10 @@ TEST(Remake, AMarkedReplacementIsNeverInsertedBesideAChangedElement) {
       change.path = {"list"};
       change.removed = std::move(removed);
       change.inserted = std::move(inserted);
-      return change;
+      return Write(change);
     };
-    Changes edit{splice(Value::array({old}), Value::array()),
-                 splice(Value::array(), Value::array({next}))};
+    Writes edit{splice(Value::array({old}), Value::array()),
+                splice(Value::array(), Value::array({next}))};
     mark_replacements(edit);
     EXPECT_EQ(edit.size(), 1U);
     const auto doc = document({{"list", Value::parse(now)}});
@@ -122,13 +123,13 @@ TEST(Remake, AMarkedReplacementIsNeverInsertedBesideAChangedElement) {
 
 TEST(Remake, MarkedReplacementsOverwriteSeveralNumbersOfAPosition) {
   const Value rest = Value::parse(R"({"at":[20]})");
-  Changes edit = changes(Value::parse(R"({"at":[10,20,30]})"), rest);
+  Writes edit = to_writes(changes(Value::parse(R"({"at":[10,20,30]})"), rest));
   for (const Change& insertion : changes(rest, Value::parse(R"({"at":[7,20,9]})")))
-    edit.push_back(insertion);
+    edit.emplace_back(insertion);
   mark_replacements(edit);
   const auto doc = document(Value::parse(R"({"at":[1,2,3]})"));
   content::Tree tree(root_of(*doc));
-  for (const Change& change : edit) ASSERT_TRUE(remake(change, tree).ok());
+  for (const Write& change : edit) ASSERT_TRUE(remake(change, tree).ok());
   EXPECT_EQ(root_of(*doc).to_json(), Value::parse(R"({"at":[7,2,9]})"));
 }
 
@@ -137,7 +138,7 @@ TEST(Remake, SaysWhereTheParentIsGone) {
   content::Tree tree(root_of(*doc));
   const Changes made = changes({{"a", {{"x", 1}}}}, {{"a", {{"x", 2}}}});
   ASSERT_EQ(made.size(), 1u);
-  const Result<void> result = remake(made[0], tree);
+  const Result<void> result = remake(Write(made[0]), tree);
   ASSERT_FALSE(result.ok());
   EXPECT_EQ(result.error().code(), Code::kNotFound);
 }

@@ -252,12 +252,13 @@ TEST(RichText, ReapplyingADifferenceGivesTheSameDocument) {
   for (int round = 0; round < 25; ++round) {
     const auto before = copy_of(alice.live->doc());
     for (int i = 0; i < 5; ++i) editor.edit(alice.object);
-    const Changes edit = object::restorable_difference(*before, alice.live->doc());
+    const object::Writes edit =
+        object::to_writes(object::restorable_difference(*before, alice.live->doc()));
     object::KeyIndex keys;
     object::RecordFinder records(edit, keys, {});
-    for (const Change& change : edit) {
+    for (const object::Write& change : edit) {
       content::Tree tree(object::open_root(*before, change.root, object::root_kind_for(change)));
-      const Result<void> done = object::reapply(change, tree, records);
+      const Result<void> done = object::apply_write(change, tree, records);
       ASSERT_TRUE(done.ok()) << change << ": " << done.error().message();
     }
     for (const char* root : {"data", "text", "xml"})
