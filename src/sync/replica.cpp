@@ -447,7 +447,8 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts, const crdt::Sta
   if (overtaken.changes.empty() && overtaken.in_doubt.empty())
     return live_->apply_remote(remote, tentative);
   recovery_.note_reported(overtaken.units);
-  mark_groups(overtaken.changes, edits_.outbox().edits(), live_->doc());
+  const Queue queue = edits_.outbox().edits();
+  mark_groups(overtaken.changes, {queue, is_standing}, live_->doc());
   const auto self = shared_from_this();
   Result<bool> pending = live_->apply_remote(remote, tentative);
   for (Changes& group : overtaken.in_doubt)

@@ -528,9 +528,9 @@ void Replica::end(const Error& why) {
   }
   Queue unsent = edits_.outbox().edits();
   if (creation_.is_open()) unsent.push_front({.update = creation_.first()});
-  for (Outbox::Entry& edit : unsent) edit.refused = true;
+  const EditSelection all(unsent, [](const Outbox::Entry&) { return true; });
   Changes changes;
-  if (!unsent.empty()) changes = describe_rejected(edits_.confirmed(), unsent, nullptr).changes;
+  if (!unsent.empty()) changes = describe_rejected(edits_.confirmed(), all, nullptr).changes;
   const std::uint64_t dropped = edits_.clear();
   creation_ = {};
   // On disk, the rejected edits replace the queue in one step.

@@ -38,21 +38,22 @@ bool is_removed_record(const RebaseOutcome& outcome, crdt::ID old) {
   return unit && !unit->is_gc();
 }
 
-Overtaken overtaken_in(const RebaseOutcome& outcome, Queue queue) {
+Overtaken overtaken_in(const RebaseOutcome& outcome, const Queue& queue) {
   const DocumentPair& docs = outcome.docs;
   if (!docs.has_ids()) return {};
-  if (docs.options.overruled)
-    for (Outbox::Entry& entry : queue)
-      entry.refused |= outcome.checks.precedes_restore(decoded(*entry.update));
+  const EditSelection edits(queue, [&](const Outbox::Entry& entry) {
+    return is_standing(entry) &&
+           !(docs.options.overruled && outcome.checks.precedes_restore(decoded(*entry.update)));
+  });
   const auto is_gone = [&outcome](crdt::ID old) { return is_removed_record(outcome, old); };
   const auto has_seen = [&docs](crdt::ID old) {
     const std::optional<crdt::ID> holder = crdt::unit_at(docs.before, old)->parent.holder;
     return old.clock < docs.accepted.get(old.client) && (!holder || docs.is_live_type(*holder));
   };
-  NoWrites ignored = cancelled_writes(outcome.undone, queue, docs.before);
+  NoWrites ignored = cancelled_writes(outcome.undone, edits, docs.before);
   ignored.inserted.add(initial_content(queue, docs.before, has_seen));
   return find_overtaken(
-      docs.before, [&docs] { return docs.options.confirmed; }, queue, is_gone, {}, ignored);
+      docs.before, [&docs] { return docs.options.confirmed; }, edits, is_gone, {}, ignored);
 }
 
 }  // namespace
@@ -72,8 +73,9 @@ void describe_lost_writes(const RebaseOutcome& outcome, const Queue& queue, Reba
   const bool is_compacted = !docs.options.has_same_ids && overlap(outcome.lost, inside.units);
   Changes& report = is_compacted ? out.placeless : out.overtaken;
   report.insert(report.begin(), inside.changes.begin(), inside.changes.end());
-  mark_groups(out.placeless, queue, docs.before);
-  mark_groups(out.overtaken, queue, docs.before);
+  const EditSelection standing(queue, is_standing);
+  mark_groups(out.placeless, standing, docs.before);
+  mark_groups(out.overtaken, standing, docs.before);
   std::ranges::move(around.changes, std::back_inserter(out.overtaken));
 }
 

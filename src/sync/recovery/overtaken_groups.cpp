@@ -60,7 +60,7 @@ class RecordGroups {
 
 }  // namespace
 
-void mark_groups(Changes& changes, const Queue& queue, const crdt::Doc& doc) {
+void mark_groups(Changes& changes, const EditSelection& edits, const crdt::Doc& doc) {
   if (changes.empty()) return;
   RecordGroups groups;
   object::Writes writes = object::to_writes(changes);
@@ -69,8 +69,8 @@ void mark_groups(Changes& changes, const Queue& queue, const crdt::Doc& doc) {
     if (!record) return;
     groups.add(*record);
   }
-  for (const Outbox::Entry& entry : queue) {
-    if (entry.refused || entry.relayed) continue;
+  for (const Outbox::Entry& entry : edits.queue()) {
+    if (!edits.has(entry)) continue;
     const crdt::Update update = decoded(*entry.update);
     crdt::IdSet units = units_of(update);
     units.add(update.deletes);

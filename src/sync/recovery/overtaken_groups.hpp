@@ -5,14 +5,14 @@
 #include <vector>
 
 #include "crdt/doc.hpp"
-#include "sync/queue/outbox.hpp"
+#include "sync/recovery/edit_selection.hpp"
 #include "syncline/changes.hpp"
 
 namespace syncline::sync {
 
-/// Notes its group in each of `changes`, which `queue` has made in `doc`. Rejected entries do not
-/// count. If a change is in no moved or removed record, all stay together.
-void mark_groups(Changes& changes, const Queue& queue, const crdt::Doc& doc);
+/// Notes its group in each of `changes`, which `edits` have made in `doc`.
+/// If a change is in no moved or removed record, all stay together.
+void mark_groups(Changes& changes, const EditSelection& edits, const crdt::Doc& doc);
 
 /// Returns the marked groups, in the order of their first changes.
 std::vector<Changes> split_groups(Changes changes);

@@ -72,7 +72,8 @@ Overtaken find_writes_around_moves(crdt::Doc& local, const Kept& confirmed, cons
   if (sources.empty()) return {};
 
   Overtaken all;
-  const auto add_writes = [&](const crdt::IdSet& records, crdt::Doc& doc, const Queue& edits) {
+  const auto add_writes = [&](const crdt::IdSet& records, crdt::Doc& doc,
+                              const EditSelection& edits) {
     Overtaken found = find_overtaken(
         doc, [&] { return confirmed; }, edits, [&](crdt::ID id) { return records.contains(id); },
         accepted, cancelled_writes(undone, edits, doc));
@@ -92,14 +93,14 @@ Overtaken find_writes_around_moves(crdt::Doc& local, const Kept& confirmed, cons
       entry.update = without_effect(std::move(update));
     unmoved->apply(decoded(*entry.update));
   }
-  add_writes(sources, *unmoved, edits);
+  add_writes(sources, *unmoved, {edits, is_standing});
 
   // An edit that also writes elsewhere was rejected whole, and must not be resumed in part.
-  edits = queue;
-  for (Outbox::Entry& entry : edits)
-    entry.refused = entry.rejection || !entry.tentative.moves.empty() ||
-                    !writes_only_in(copies, decoded(*entry.update), local);
-  add_writes(copies, local, edits);
+  const auto is_in_copies = [&](const Outbox::Entry& entry) {
+    return !entry.relayed && !entry.rejection && entry.tentative.moves.empty() &&
+           writes_only_in(copies, decoded(*entry.update), local);
+  };
+  add_writes(copies, local, {queue, is_in_copies});
   return all;
 }
 

@@ -207,10 +207,11 @@ Overtaken in_doubt(const Queue& reached, const Kept& confirmed, const crdt::IdSe
                    const crdt::IdSet& initial) {
   const std::unique_ptr<crdt::Doc> doc = base_document(confirmed, 0);
   for (const Outbox::Entry& entry : reached) doc->apply(decoded(*entry.update));
+  const EditSelection edits(reached, is_standing);
   Overtaken found = find_overtaken(
-      *doc, [&] { return confirmed; }, reached,
+      *doc, [&] { return confirmed; }, edits,
       [&](crdt::ID record) { return records.contains(record); }, {}, {initial});
-  mark_groups(found.changes, reached, *doc);
+  mark_groups(found.changes, edits, *doc);
   return {.changes = {},
           .units = std::move(found.units),
           .in_doubt = split_groups(std::move(found.changes))};
@@ -244,7 +245,8 @@ crdt::IdSet initial_content(const Queue& queue, const crdt::Doc& local,
   return content;
 }
 
-NoWrites cancelled_writes(const UndoneEdits& undone, const Queue& queue, const crdt::Doc& local) {
+NoWrites cancelled_writes(const UndoneEdits& undone, const EditSelection& edits,
+                          const crdt::Doc& local) {
   if (undone.spared.empty()) return {};
   crdt::IdSet in_place;
   crdt::all_parts(local, undone.copies, [&](const crdt::UnitView* unit, const auto& part) {
@@ -256,17 +258,16 @@ NoWrites cancelled_writes(const UndoneEdits& undone, const Queue& queue, const c
     return true;
   });
   crdt::IdSet units = undone.sources_of(in_place);
-  for (const Outbox::Entry& entry : queue)
-    if (!entry.refused && !entry.relayed)
-      units = minus(std::move(units), units_of(decoded(*entry.update)));
+  for (const Outbox::Entry& entry : edits.queue())
+    if (edits.has(entry)) units = minus(std::move(units), units_of(decoded(*entry.update)));
   const crdt::IdSet copies = undone.copies_of(units);
   units.add(copies);
   return {copies, common(undone.spared, units)};
 }
 
-Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
-                         FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted,
-                         const NoWrites& ignored) {
+Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed,
+                         const EditSelection& edits, FunctionRef<bool(crdt::ID)> is_gone,
+                         const crdt::StateVector& accepted, const NoWrites& ignored) {
   std::map<crdt::ID, bool> verdicts;
   const auto is_overtaken = [&](crdt::ID holder) {
     const auto [verdict, is_new] = verdicts.try_emplace(holder, false);
@@ -288,8 +289,8 @@ Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const 
   };
   crdt::IdSet inserted;
   crdt::IdSet deleted;
-  for (const Outbox::Entry& entry : queue) {
-    if (entry.refused || entry.relayed) continue;
+  for (const Outbox::Entry& entry : edits.queue()) {
+    if (!edits.has(entry)) continue;
     const crdt::Update update = decoded(*entry.update);
     if (has_reached(update, accepted)) continue;
     add_overtaken(units_of(update), inserted);
@@ -298,7 +299,7 @@ Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const 
   inserted = minus(std::move(inserted), ignored.inserted);
   deleted = minus(std::move(deleted), ignored.deleted);
   if (inserted.empty() && deleted.empty()) return {};
-  const auto before = without_writes(local, confirmed(), queue, inserted, deleted);
+  const auto before = without_writes(local, confirmed(), edits.queue(), inserted, deleted);
   return {object::restorable_difference(*before, local, is_overtaken), std::move(inserted)};
 }
 
@@ -331,7 +332,7 @@ Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
         in_doubt(reached, edits.confirmed(), without_copied(records, parts, local), left_out);
   for (const Stage& stage : stages_of(records, parts, queue, accepted)) {
     Overtaken found = find_overtaken(
-        local, [&] { return edits.confirmed(); }, queue,
+        local, [&] { return edits.confirmed(); }, {queue, is_standing},
         [&](crdt::ID record) { return stage.records.contains(record); }, stage.accepted,
         {left_out});
     std::ranges::move(found.changes, std::back_inserter(overtaken.changes));

@@ -7,6 +7,7 @@
 #include "base/function_ref.hpp"
 #include "bus/message.hpp"
 #include "sync/queue/pending_edits.hpp"
+#include "sync/recovery/edit_selection.hpp"
 
 namespace syncline::sync {
 
@@ -47,15 +48,16 @@ struct NoWrites {
 };
 
 /// Returns the removals and copies that cancel out. The others count as they were made: a copy of
-/// what `queue` has written, and a removal that `local` shows as redone.
-NoWrites cancelled_writes(const UndoneEdits& undone, const Queue& queue, const crdt::Doc& local);
+/// what `edits` have written, and a removal that `local` shows as redone.
+NoWrites cancelled_writes(const UndoneEdits& undone, const EditSelection& edits,
+                          const crdt::Doc& local);
 
-/// Returns the writes of `queue` inside the live records of `local` that are `gone`. `local` is the
-/// `confirmed` state with `queue`. Rejected entries do not count, nor do those that a hub with the
-/// clocks `accepted` has.
-Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
-                         FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted,
-                         const NoWrites& ignored = {});
+/// Returns the writes of `edits` inside the live records of `local` that are `gone`. `local` is the
+/// `confirmed` state with their queue. Edits that a hub with the clocks `accepted` has do not
+/// count.
+Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed,
+                         const EditSelection& edits, FunctionRef<bool(crdt::ID)> is_gone,
+                         const crdt::StateVector& accepted, const NoWrites& ignored = {});
 
 /// Returns the queued writes and removals that `parts`, which `local` lacks, overtake. The
 /// hub's deletion of a record that it has rejected overtakes nothing. Neither does a removal that

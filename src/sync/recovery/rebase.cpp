@@ -55,14 +55,14 @@ void mark_denied(Queue& queue, const crdt::Doc& hub, const RebaseOptions& option
   }
 }
 
-/// Returns one description for each group. It changes the marks in `queue`.
-std::vector<RejectedEdits> describe_groups(const std::vector<RejectionGroup>& groups, Queue& queue,
-                                           crdt::Doc* hub, const UndoneEdits& redone,
+/// Returns one description for each group.
+std::vector<RejectedEdits> describe_groups(const std::vector<RejectionGroup>& groups,
+                                           const Queue& queue, crdt::Doc* hub,
+                                           const UndoneEdits& redone,
                                            const RebaseOptions& options) {
   const auto describe = [&](const std::vector<std::size_t>& entries, RejectedDetail detail) {
-    for (Outbox::Entry& entry : queue) entry.refused = false;
-    for (const std::size_t index : entries) queue[index].refused = true;
-    return describe_rejected(options.confirmed, queue, hub, options.reported, detail, redone);
+    return describe_rejected(options.confirmed, {queue, entries}, hub, options.reported, detail,
+                             redone);
   };
   const auto is_separable = [&](const RejectionGroup& group) {
     return std::ranges::all_of(group.entries,

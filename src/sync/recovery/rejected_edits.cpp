@@ -292,15 +292,16 @@ std::unique_ptr<crdt::Doc> base_before(const Kept& confirmed, const Queue& queue
   return doc;
 }
 
-RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub,
+RejectedEdits describe_rejected(const Kept& confirmed, const EditSelection& edits, crdt::Doc* hub,
                                 const crdt::IdSet& reported, RejectedDetail detail,
                                 const UndoneEdits& redone) {
+  const Queue& queue = edits.queue();
   const std::unique_ptr<crdt::Doc> base = hub == nullptr ? base_document(confirmed, 0) : nullptr;
   crdt::Doc& room = base ? *base : *hub;
   Untaken untaken;
   for (const Outbox::Entry& entry : queue) {
     crdt::Update update = decoded(*entry.update);
-    if (entry.refused) {
+    if (edits.has(entry)) {
       update.deletes.add(entry.reapplied_removals);
       // The hub deletes rejected units, and that may have arrived without its answer.
       untaken.add(update, base && !entry.relayed ? emptied(update, room) : entry.refused_units,
@@ -317,10 +318,10 @@ RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt:
   auto here = base_before(confirmed, queue, taken);
   const crdt::DeleteSet undone = deleted_by(queue);
   for (const Outbox::Entry& entry : queue) {
-    if (detail == RejectedDetail::kTrees && entry.refused && !rejected.before)
+    if (detail == RejectedDetail::kTrees && edits.has(entry) && !rejected.before)
       rejected.before = value_of(*here);
     take_as_written(*here, entry);
-    if (!entry.refused) continue;
+    if (!edits.has(entry)) continue;
     rejected.count += entry.changes;
     untaken.units.add(put_on_top(*here, entry, untaken.units, undone));
   }
@@ -331,12 +332,12 @@ RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt:
   return rejected;
 }
 
-Changes find_unplaced(const Kept& confirmed, Queue queue, crdt::Doc& hub) {
+Changes find_unplaced(const Kept& confirmed, const Queue& queue, crdt::Doc& hub) {
   const crdt::StateVector clocks = hub.state_vector();
-  for (Outbox::Entry& entry : queue)
-    entry.refused =
-        !entry.relayed && !entry.refused && !has_reached(decoded(*entry.update), clocks);
-  Changes changes = describe_rejected(confirmed, queue, nullptr).changes;
+  const EditSelection unsent(queue, [&](const Outbox::Entry& entry) {
+    return is_standing(entry) && !has_reached(decoded(*entry.update), clocks);
+  });
+  Changes changes = describe_rejected(confirmed, unsent, nullptr).changes;
   std::erase_if(changes, [&](const Change& change) { return has_place(change, hub); });
   return changes;
 }

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "sync/queue/kept.hpp"
-#include "sync/queue/outbox.hpp"
+#include "sync/recovery/edit_selection.hpp"
 #include "sync/recovery/undone_edits.hpp"
 #include "syncline/changes.hpp"
 
@@ -32,10 +32,10 @@ struct RejectedEdits {
   SharedRejection why;
 };
 
-/// Describes the entries of `queue` that are marked as refused. `confirmed` is the state on which
-/// the queue was made. `hub` is the hub's newer state under the same IDs, or null. The
+/// Describes `edits` as rejected. `confirmed` is the state on which
+/// their queue was made. `hub` is the hub's newer state under the same IDs, or null. The
 /// `reported` units are left out. The copies in `redone` count as the writes of their sources.
-RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub,
+RejectedEdits describe_rejected(const Kept& confirmed, const EditSelection& edits, crdt::Doc* hub,
                                 const crdt::IdSet& reported = {},
                                 RejectedDetail detail = RejectedDetail::kNone,
                                 const UndoneEdits& redone = {});
@@ -46,7 +46,7 @@ std::unique_ptr<crdt::Doc> base_before(const Kept& confirmed, const Queue& queue
                                        const crdt::IdSet& taken);
 
 /// Returns the changes of `queue` that `hub`, the state in a new view, has no place for.
-Changes find_unplaced(const Kept& confirmed, Queue queue, crdt::Doc& hub);
+Changes find_unplaced(const Kept& confirmed, const Queue& queue, crdt::Doc& hub);
 
 /// Returns the `changes` and `lost` of the `confirmed` content of `local` that `hub` has lost.
 /// `refused`: the part of it whose IDs the hub has recorded without their content.
