@@ -9,6 +9,7 @@
 #include "crdt/inspect.hpp"
 #include "crdt/schedule.hpp"
 #include "crdt/source_aliases.hpp"
+#include "crdt/tentative.hpp"
 #include "crdt/tuning.hpp"
 
 namespace syncline::crdt {
@@ -336,7 +337,9 @@ const Item* Reapplier::rival_element(const Struct& item, const SharedType& list)
     if (known->clock < ids_.clocks().get(known->client)) break;
     ++steps;
   }
-  return nullptr;
+  // A rival may also stand behind an element that its writer had not seen.
+  return copy != nullptr ? find_item(doc_, successor_of(doc_, *new_id(*item.origin), is_unseen))
+                         : nullptr;
 }
 
 std::optional<ID> Reapplier::later_element(const Struct& item, ID now) const {

@@ -208,6 +208,16 @@ IdSet lost_replacements(const Doc& doc, const Update& update, const IdSet& tenta
   return lost;
 }
 
+std::optional<ID> successor_of(const Doc& doc, ID old, FunctionRef<bool(ID)> counts) {
+  const StructStore& store = engine_of(const_cast<Doc&>(doc)).store;
+  const Ref replaced = deleted_element(store, old);
+  const auto is_counted = [&](const Item& item) { return counts(store.id_of(item)); };
+  // With `old` as the end of the place, an element counts only by its origin.
+  const Item* const rival =
+      replaced != kNone ? rival_element(store, replaced, old, is_counted) : nullptr;
+  return rival != nullptr ? std::optional(store.id_of(*rival)) : std::nullopt;
+}
+
 IdSet outrun_replacements(const Doc& doc, const IdSet& tentative, const DeleteSet& deleted) {
   const Engine& engine = engine_of(const_cast<Doc&>(doc));
   const StructStore& store = engine.store;

@@ -63,6 +63,10 @@ bool has_removed_rival(const Doc& doc, const Update& update, const IdSet& tentat
 /// already replaced by another. REQUIRES: `doc` has all that the update depends on.
 IdSet lost_replacements(const Doc& doc, const Update& update, const IdSet& tentative);
 
+/// Returns a live element that `counts`, and that was inserted in place of the deleted element
+/// `old`. Yjs may have ordered it behind other elements.
+std::optional<ID> successor_of(const Doc& doc, ID old, FunctionRef<bool(ID)> counts);
+
 /// For a client: returns the `tentative` elements of `doc` whose rivals the open transaction has
 /// added. `deleted`: the delete sets of that transaction's updates.
 IdSet outrun_replacements(const Doc& doc, const IdSet& tentative, const DeleteSet& deleted);

@@ -33,10 +33,10 @@ export class Edits {
     try {
       if (!single) this.note(this.current);
       commit();
-      // An assignment detaches the nodes that it keeps, too, and attaches them again.
+      // An assignment detaches the nodes that it keeps, too, and attaches them again. It changes others in place.
       while (this.copied.length > 0) {
         const node = this.copied.pop()!;
-        if (!node.attached) this.join(node.copiedBy);
+        if (!node.attached && node.lastType?._item?.deleted !== false) this.join(node.copiedBy);
       }
     } finally {
       this.current = outer;
