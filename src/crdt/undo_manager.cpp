@@ -408,7 +408,15 @@ bool UndoManager::deleted_by_a_step(ID id) const {
          std::any_of(redo_.begin(), redo_.end(), deletes);
 }
 
-IdSet bring_back(Doc& doc, const IdSet& deleted) {
+ID CopySources::of(ID id) const {
+  const auto next = copies_.upper_bound(id);
+  if (next == copies_.begin()) return id;
+  const auto& [source, copy, length] = std::prev(next)->second;
+  if (copy.client != id.client || id.clock >= copy.clock + length) return id;
+  return of({source.client, source.clock + id.clock - copy.clock});
+}
+
+IdSet bring_back(Doc& doc, const IdSet& deleted, CopySources* sources) {
   UnitSet units;
   for (const auto& [client, ranges] : deleted.ranges())
     for (const IdSet::Range& range : ranges) units.add(client, range.clock, range.length);
@@ -429,6 +437,10 @@ IdSet bring_back(Doc& doc, const IdSet& deleted) {
       if (!redo.bring_back(item)) continue;
       const ID copy = store.id_of(engine.redone_of(item));
       copies.add(copy.client, copy.clock, store[item].length());
+      for (Ref ref = item; sources != nullptr && wanted.contains(ref);
+           ref = engine.type(store[ref].parent).holder)
+        sources->add(
+            {store.id_of(store[ref]), store.id_of(engine.redone_of(ref)), store[ref].length()});
     }
   });
   return copies;

@@ -19,6 +19,7 @@
 #include "crdt/doc.hpp"
 #include "crdt/listeners.hpp"
 #include "crdt/moves.hpp"
+#include "crdt/restoration.hpp"
 
 namespace syncline::crdt {
 
@@ -186,9 +187,21 @@ class UndoManager {
   Handle capturing_;
 };
 
+/// Leads from copies to the deleted units that they stand for.
+class CopySources {
+ public:
+  void add(const Restoration& one) { copies_.insert_or_assign(one.copy, one); }
+  /// Returns `id` itself if it is no copy.
+  ID of(ID id) const;
+
+ private:
+  std::map<ID, Restoration> copies_;
+};
+
 /// Puts copies of what is deleted where it was, on top of what others have put there since, with
 /// empty copies of the types that held it. Returns the units that are copies of these. REQUIRES: a
-/// document that keeps what is deleted (DocOptions::gc is off).
-IdSet bring_back(Doc& doc, const IdSet& deleted);
+/// document that keeps what is deleted (DocOptions::gc is off). `sources`, if given, gets all
+/// copies, also those of the types.
+IdSet bring_back(Doc& doc, const IdSet& deleted, CopySources* sources = nullptr);
 
 }  // namespace syncline::crdt

@@ -171,6 +171,17 @@ std::vector<std::pair<std::size_t, std::size_t>> common_values(crdt::Array from,
   return common;
 }
 
+/// `list` has the elements that its `splices` insert.
+void note_inserted(std::span<Write> splices, crdt::Array list) {
+  if (splices.empty()) return;
+  const std::vector<crdt::ID> ids = content::element_ids(list.type());
+  if (ids.size() != list.size()) return;  // A list with text, as Yjs 14 makes them.
+  for (Write& splice : splices) {
+    const auto own = std::span(ids).subspan(splice.index, splice.inserted.items().size());
+    splice.origin.inserted.assign(own.begin(), own.end());
+  }
+}
+
 bool have_same_json(const crdt::Element& a, const crdt::Element& b) {
   const SharedType* const from = type_in(a);
   const SharedType* const to = type_in(b);
@@ -243,9 +254,15 @@ class Comparison {
 
   /// Notes what it takes to repeat `changes` in a copy of `type`, which is at `path_`.
   void add_context(std::span<Write> changes, SharedType& type) {
+    for (Write& change : changes)
+      if (!change.origin.container) change.origin.container = type.id();
     const TypeKind holder = type.parent()->kind();
     if (is_xml(holder)) return;
     const bool is_gone = is_gone_ && is_gone_(type.id());
+    if (holder != TypeKind::kArray && type.kind() != TypeKind::kMap)
+      for (Write& change : changes)
+        change.notes.sequences.insert(change.notes.sequences.begin(),
+                                      {path_.size(), type.id(), is_gone});
     const auto is_index = [](const Step& step) {
       return std::holds_alternative<std::size_t>(step);
     };
@@ -332,6 +349,7 @@ class Comparison {
       }
     }
     note_removed(std::span(changes_).subspan(first), from);
+    note_inserted(std::span(changes_).subspan(first), to);
     for (const auto& [old_index, index] : common) {
       const crdt::Element& before = old_elements[old_index];
       const crdt::Element& after = elements[index];
@@ -590,14 +608,8 @@ class Comparison {
   Writes changes_;
 };
 
-}  // namespace
-
-Changes difference(SharedType& from, SharedType& to) {
-  return to_changes(Comparison(Detail::kJson, kDataRoot).compare(from, to));
-}
-
-Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail,
-                   const IsGone& is_gone, const MayDiffer& may_differ) {
+Writes compare_roots(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail,
+                     const IsGone& is_gone, const MayDiffer& may_differ) {
   const auto kind_in = [&](const crdt::Doc& doc) {
     return root == kDataRoot ? TypeKind::kMap : crdt::kind_of_root(doc, root);
   };
@@ -608,20 +620,36 @@ Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail
       from.root(root, kind_in(from) != TypeKind::kUntyped ? kind_in(from) : kind);
   if (!before.ok() || !after.ok()) return {};
   if ((*before)->kind() == kind)
-    return to_changes(Comparison(detail, root, is_gone, may_differ).compare(**before, **after));
+    return Comparison(detail, root, is_gone, may_differ).compare(**before, **after);
   Change replaced{.old_value = (*before)->to_json(), .new_value = (*after)->to_json()};
   replaced.root = root;
-  return {std::move(replaced)};
+  return {Write(std::move(replaced))};
+}
+
+}  // namespace
+
+Changes difference(SharedType& from, SharedType& to) {
+  return to_changes(Comparison(Detail::kJson, kDataRoot).compare(from, to));
+}
+
+Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail,
+                   const IsGone& is_gone, const MayDiffer& may_differ) {
+  return to_changes(compare_roots(from, to, root, detail, is_gone, may_differ));
 }
 
 Changes restorable_difference(crdt::Doc& from, crdt::Doc& to, const IsGone& is_gone,
                               const MayDiffer& may_differ) {
+  return to_changes(restorable_writes(from, to, is_gone, may_differ));
+}
+
+Writes restorable_writes(crdt::Doc& from, crdt::Doc& to, const IsGone& is_gone,
+                         const MayDiffer& may_differ) {
   std::set<std::string> roots;
   for (const crdt::Doc* doc : {&from, &to})
     for (auto& [name, kind] : doc->roots()) roots.insert(std::move(name));
-  Changes changes;
+  Writes changes;
   for (const std::string& root : roots)
-    std::ranges::move(difference(from, to, root, Detail::kRestorable, is_gone, may_differ),
+    std::ranges::move(compare_roots(from, to, root, Detail::kRestorable, is_gone, may_differ),
                       std::back_inserter(changes));
   return changes;
 }

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "crdt/doc.hpp"
-#include "syncline/changes.hpp"
+#include "object/resume/context.hpp"
 
 namespace syncline::object {
 
@@ -31,5 +31,8 @@ Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail
 /// Returns the changes of all roots, with Detail::kRestorable.
 Changes restorable_difference(crdt::Doc& from, crdt::Doc& to, const IsGone& is_gone = {},
                               const MayDiffer& may_differ = {});
+/// The same, with their contexts as structs.
+Writes restorable_writes(crdt::Doc& from, crdt::Doc& to, const IsGone& is_gone = {},
+                         const MayDiffer& may_differ = {});
 
 }  // namespace syncline::object

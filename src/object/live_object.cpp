@@ -144,7 +144,7 @@ std::unique_ptr<crdt::Doc> LiveObject::adopt(std::unique_ptr<crdt::Doc> doc,
   root_ = root;
   authors_.clear();
   reader_.clear();
-  keys_ = {};
+  resume_memory_.keys = {};
   orders_.clear();
   listen();
   if (guard_) guard_->watch(*doc_);

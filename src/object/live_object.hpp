@@ -262,7 +262,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Value take(content::PathReader::Sighting sighting) const { return reader_.take(sighting); }
   Anchors& anchors() { return anchors_; }
   Copies& copies() { return copies_; }
-  KeyIndex& keys() { return keys_; }
+  ResumeMemory& resume_memory() { return resume_memory_; }
   Orders& orders() { return orders_; }
   PositionRuns& position_runs() { return position_runs_; }
 
@@ -346,7 +346,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Handle updates_;
   mutable content::PathReader reader_;
   Anchors anchors_;
-  KeyIndex keys_;
+  ResumeMemory resume_memory_;
   Orders orders_;
   PositionRuns position_runs_;
   bool has_warned_of_doubling_ = false;

@@ -16,6 +16,7 @@ syncline_layer(sync SOURCES
   recovery/absent_units.cpp
   recovery/document_pair.cpp
   recovery/edit_checks.cpp
+  recovery/edit_parts.cpp
   recovery/lost_writes.cpp
   recovery/rival_merges.cpp
   recovery/foreseen_denials.cpp

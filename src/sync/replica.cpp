@@ -355,7 +355,8 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
                             .rights = rights_,
                             .only = selection_.asked,
                             .has_hook = resolver_.has_hook(),
-                            .has_strict_defaults = context_->options().has_strict_defaults};
+                            .has_strict_defaults = context_->options().has_strict_defaults,
+                            .divides_reports = context_->options().divides_reports};
   using enum Recovery::Step;
   const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_, is_whole);
   if (step != kMerge && step != kRebase) {

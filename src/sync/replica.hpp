@@ -43,6 +43,8 @@ struct ReplicaOptions {
   bool has_strict_lists = false;
   bool has_strict_defaults = false;
   bool has_strict_resume = false;
+  bool divides_reports = false;
+  bool resume_keeps_sequences = false;
   bool exceptions_roll_back = false;
   /// Whether a copy without a journal stays open when its grant is lost.
   bool outlives_grants = false;
@@ -193,8 +195,8 @@ class Replica final : public object::LiveObjectEvents,
   void resume_by_request();
   /// Gives up what is held: the local edits, or the whole object where it was never created.
   void drop();
-  /// Makes changes anew that were parked, as one transaction, and forgets that they were. Errors:
-  /// what keeps one of them from being made; then none was.
+  /// Makes the changes of a report again, and deletes it. After an error, it keeps those parts
+  /// that have failed.
   Result<void> remake(const ParkedEdit& parked);
 
   /// The answer to the request that this replica begins with. `lacks`: the room may not have

@@ -69,7 +69,7 @@ Result<void> remake_decided(object::LiveObject& live, ConflictResolver::Decision
   object::Writes edit = object::to_writes(decision.remake);
   const object::ResumeRules rules{.is_partial = lacks_parts(live.doc())};
   if (!is_other_object) return object::resume_edit(live, edit, rules);
-  object::mark_replacements(edit);
+  object::join_replacements(edit, object::Join::kRequired);
   decision.remake = object::to_changes(edit);
   SYNCLINE_TRY_ASSIGN(placeless, object::resume_where_possible(live, edit, rules));
   decision.report = std::move(placeless);
@@ -458,22 +458,34 @@ void Replica::report(ParkedEdit edit, std::uint64_t count) {
   context_->on_refused(*this, why);
 }
 
-Result<void> Replica::remake(const ParkedEdit& parked) try {
+Result<void> Replica::remake(const ParkedEdit& parked) {
   SYNCLINE_TRY(may_write());
   const Journal::Batch batch = edits_.batch();
   // After a crash it would be parked still, and could be made again.
   edits_.hold_until_stored();
-  object::Writes edit =
-      object::to_writes(parked.lost ? still_lost(parked, live_->doc()) : parked.changes);
-  object::join_replaced_scalars(edit);
-  SYNCLINE_TRY(object::resume_edit(*live_, edit,
-                                   {.is_partial = lacks_parts(live_->doc()),
-                                    .is_strict = context_->options().has_strict_resume}));
+  const ReplicaOptions& options = context_->options();
+  ParkedEdits& reports = context_->parked_edits();
+  const Changes changes = parked.lost ? still_lost(parked, live_->doc()) : parked.changes;
+  auto [left, error] = object::resume_report(*live_, changes,
+                                             {.is_partial = lacks_parts(live_->doc()),
+                                              .is_strict = options.has_strict_resume,
+                                              .keeps_sequences = options.resume_keeps_sequences,
+                                              .divides = options.divides_reports});
+  const std::size_t made = changes.size() - left.size();
+  if (error && made == 0) return *error;
   edits_.store({Released{parked.id}});
+  reports.remove(url_, parked.id);
+  if (error) {
+    ParkedEdit rest = parked;
+    rest.changes = std::move(left);
+    edits_.store({rest});
+    reports.add(url_, std::move(rest));
+  }
   edits_.hold_until_stored();  // Now also for the release.
-  return {};
-} catch (const Error& error) {  // The report comes from a data file.
-  return error;
+  if (!error) return {};
+  return Error(error->code(), std::string(error->reason()),
+               error->message() + " (the report keeps only what has failed; " + changes_text(made) +
+                   " reapplied)");
 }
 
 // ---- the end ------------------------------------------------------------------------------------
@@ -530,7 +542,9 @@ void Replica::end(const Error& why) {
   if (creation_.is_open()) unsent.push_front({.update = creation_.first()});
   const EditSelection all(unsent, [](const Outbox::Entry&) { return true; });
   Changes changes;
-  if (!unsent.empty()) changes = describe_rejected(edits_.confirmed(), all, nullptr).changes;
+  const bool divides = context_ != nullptr && context_->options().divides_reports;
+  if (!unsent.empty())
+    changes = describe_rejected(edits_.confirmed(), all, {.divides = divides}).changes;
   const std::uint64_t dropped = edits_.clear();
   creation_ = {};
   // On disk, the rejected edits replace the queue in one step.

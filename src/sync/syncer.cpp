@@ -90,6 +90,8 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
           .has_strict_lists = options_.strict_lists,
           .has_strict_defaults = options_.strict_defaults,
           .has_strict_resume = options_.strict_resume,
+          .divides_reports = options_.divides_reports,
+          .resume_keeps_sequences = options_.resume_keeps_sequences,
           .exceptions_roll_back = options_.exceptions_roll_back,
           .outlives_grants = options_.link.takes_lost_grants,
           .merges_when_slow = options_.merge_when_slow,
@@ -276,7 +278,9 @@ void Syncer::to_replica(const bus::Body& body) {
     hand(*updated, &Replica::on_updated);
   } else if (const auto* ack = std::get_if<bus::Ack>(&body)) {
     hand(*ack, &Replica::on_ack);
-    if (const auto replica = options_.merge_when_slow ? find(ack->channel) : nullptr)
+    // An undo may have waited for this answer.
+    if (const auto replica = find(ack->channel);
+        replica && (options_.merge_when_slow || replica->edits().outbox().in_flight() == 0))
       replica->pump();
   } else if (const auto* refused = std::get_if<bus::UpdateRefused>(&body)) {
     hand(*refused, &Replica::on_update_refused);

@@ -107,6 +107,10 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     bool strict_defaults = false;
     /// Whether resume() fails instead of taking an equal list element for its own.
     bool strict_resume = false;
+    /// Whether resume() makes the parts of a report that it can, if others fail.
+    bool divides_reports = false;
+    /// Whether resume() fails if a new list or text has the name of the edited one.
+    bool resume_keeps_sequences = false;
     /// Whether any exception undoes a transaction of the program.
     bool exceptions_roll_back = false;
     /// Whether remove() fails rather than leave an object that the hub may have.
@@ -363,6 +367,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   };
   void continue_sign_out(SignOut wait);
   void resume_now(const std::string& url, std::uint64_t id, const Done<void>& done);
+  /// Subscribes first. It waits for a first attempt to connect until `deadline`.
+  void resume_closed(const std::string& url, std::uint64_t id, Duration deadline, Done<void> done);
   void await_subscriptions(Done<void> done);
 
   ReplicaContext& context() { return *this; }

@@ -320,10 +320,8 @@ void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {
 
 void Syncer::resume_now(const std::string& url, std::uint64_t id, const Done<void>& done) {
   const auto known = replica(url);
-  if (!known)
-    return done(Error(Code::kNotFound,
-                      url + " was deleted or unsubscribed, so the edit cannot be reapplied; "
-                            "if the object exists, subscribe first"));
+  if (!known && parked_.find(url, id) == nullptr) return done(no_rejected_edit(url, id));
+  if (!known) return resume_closed(url, id, clock_.now() + tuning::kCreateOnline, done);
   if (id == 0) {
     known->resume_by_request();
     return done({});
@@ -331,9 +329,25 @@ void Syncer::resume_now(const std::string& url, std::uint64_t id, const Done<voi
   const ParkedEdit* const edit = parked_.find(url, id);
   if (edit == nullptr) return done(no_rejected_edit(url, id));
   // Observers run during the call, so it gets a copy.
-  const Result<void> remade = known->remake(ParkedEdit(*edit));
-  if (remade.ok()) parked_.remove(url, id);
-  done(remade);
+  done(known->remake(ParkedEdit(*edit)));
+}
+
+void Syncer::resume_closed(const std::string& url, std::uint64_t id, Duration deadline,
+                           Done<void> done) {
+  if (link_.up())
+    return subscribe(url, [=, this, alive = scope_.watch()](const Result<Object>& opened) {
+      if (!opened.ok()) return done(opened.error());
+      alive.expired() ? done(unsubscribed_error(url)) : resume_now(url, id, done);
+    });
+  if (link_.tried() || clock_.now() >= deadline)
+    return done(Error(Code::kNotFound,
+                      "the edit cannot be reapplied offline, because this "
+                      "syncer has no copy of " +
+                          url));
+  executor_
+      .after(tuning::kSignOutPoll,
+             scope_.bind([=, this] { resume_closed(url, id, deadline, done); }))
+      .release();
 }
 
 void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {

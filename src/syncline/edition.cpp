@@ -10,6 +10,8 @@ detail::EditionSettings settings_of_edition(const Value& edition) {
   return {.strict_lists = true,
           .strict_defaults = true,
           .strict_resume = true,
+          .divides_reports = true,
+          .resume_keeps_sequences = true,
           .exceptions_roll_back = true,
           .unsubscribe_keeps = true,
           .removes_at_hub = true,

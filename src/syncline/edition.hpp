@@ -11,6 +11,10 @@ struct EditionSettings {
   bool strict_lists = false;
   bool strict_defaults = false;
   bool strict_resume = false;
+  /// Whether Syncer::resume() makes the edits of a report that it can, if others fail.
+  bool divides_reports = false;
+  /// Whether Syncer::resume() fails if a new list or text has the name of the edited one.
+  bool resume_keeps_sequences = false;
   /// Whether DataObject::transact() acts as transact_or_roll_back().
   bool exceptions_roll_back = false;
   /// Whether Syncer::unsubscribe() without options leaves the copy in the data file.

@@ -232,6 +232,8 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .strict_lists = settings.strict_lists,
           .strict_defaults = settings.strict_defaults,
           .strict_resume = settings.strict_resume,
+          .divides_reports = settings.divides_reports,
+          .resume_keeps_sequences = settings.resume_keeps_sequences,
           .exceptions_roll_back = settings.exceptions_roll_back,
           .removes_at_hub = settings.removes_at_hub,
           .is_storage_volatile = options.data.empty(),

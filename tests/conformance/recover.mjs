@@ -67,7 +67,7 @@ export const javaScriptWriter = (hub, mode) => async ({ url, file, script, meanw
     }
     await meanwhile();
     const reports = [];
-    object.on("refused", ({ edit }) => reports.push({ reason: edit.error.reason, paths: edit.writes.map(({ path }) => path) }));
+    object.on("refused", ({ error, edit }) => reports.push({ reason: error.reason, paths: edit?.writes.map(({ path }) => path) ?? [] }));
     await writer.goOnline();
     return { content: object.toJSON(), reports };
   } finally {

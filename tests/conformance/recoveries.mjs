@@ -36,7 +36,9 @@ function expectedOf({ queued, content, rejected }) {
   return { content, reports: rejected.map(({ edit, reason, members }) => summary(reason, members ?? membersOf(edit))).sort() };
 }
 
-function actualOf({ content, reports }) {
+function actualOf({ content, reports }, { unordered, keeps_nothing }) {
+  if (keeps_nothing) reports = reports.filter(({ paths }) => paths.length > 0);
+  content[unordered]?.sort();
   // A counter's keys are random.
   if (content.counter) content.counter = Object.values(content.counter).reduce((sum, total) => sum + total, 0);
   return { content, reports: reports.map(({ reason, paths }) => summary(reason, paths.map(([member]) => member))).sort() };
@@ -47,7 +49,7 @@ for (const script of cases) {
     Promise.all(Object.entries(WRITERS).map(([name, writer]) =>
       t.test(name, async () => {
         const expected = expectedOf({ ...script, ...(name.startsWith("Python") && script.cpp) });
-        assert.deepEqual(actualOf(await recover(hub, owner, script, writer, { isFarBehind: name.endsWith("far behind") })), expected);
+        assert.deepEqual(actualOf(await recover(hub, owner, script, writer, { isFarBehind: name.endsWith("far behind") }), script), expected);
       }))));
 }
 

@@ -24,6 +24,10 @@ def operate(board, operation, pointer, value=None):
             parent[key] = value
         case "push":
             parent[key].append(value)
+        case "insert":
+            parent.insert(key, value)
+        case "replace":
+            parent.replace(key, value)
         case "remove":
             del parent[key]
         case "move":
@@ -36,9 +40,22 @@ def operate(board, operation, pointer, value=None):
             syncline.Counter(parent, key).add(value)
 
 
-def perform(writer, name, url, argument):
-    reasons = set()
-    writer.on_refused(lambda _, error: reasons.add(error.reason))
+def resume_all(writer):
+    errors = []
+    for one in writer.parked():
+        try:
+            writer.resume(one)
+        except syncline.Error as error:
+            errors.append(error.reason)
+    writer.flush()
+    left = [change.path[0] for one in writer.parked() for change in one.changes]
+    return {"errors": errors, "kept": len(writer.parked()), "left": left}
+
+
+def perform(writer, name, url, argument, notices):
+    writer.on_refused(lambda _, error: notices.append(error.reason))
+    if name == "resume" and argument:
+        return resume_all(writer)
     board = writer.subscribe(url)
     if name.startswith("edit"):
         redoes = name != "edit"
@@ -72,25 +89,23 @@ def perform(writer, name, url, argument):
             for one in writer.parked()
         ]
         # A report without a net change is not kept.
-        reasons -= {report["reason"] for report in reports}
+        reasons = set(notices) - {report["reason"] for report in reports}
         reports += [{"reason": reason, "paths": []} for reason in reasons]
         return {"content": board.to_py(), "reports": reports}
-    errors = []
-    for one in writer.parked():
-        try:
-            writer.resume(one)
-        except syncline.Error as error:
-            errors.append(error.reason)
-    writer.flush()
-    return {"errors": errors, "kept": len(writer.parked())}
+    return resume_all(writer)
 
 
 with socket.socket() as closed:
     closed.bind(("127.0.0.1", 0))
+    notices = []
     for line in sys.stdin:
         name, file, url, argument, options = json.loads(line)
+        if name == "notices":
+            print(len(notices), flush=True)
+            continue
+        notices = []
         is_offline = name.startswith("edit")
         hub = f"ws://127.0.0.1:{closed.getsockname()[1]}" if is_offline else sys.argv[1]
         with syncline.Syncer(hub=hub, identity=WRITER, data=file, poll=True, **options) as writer:
-            result = perform(writer, name, url, argument)
+            result = perform(writer, name, url, argument, notices)
         print(json.dumps(result), flush=True)

@@ -15,7 +15,14 @@
 //   forbid    a path that the writer may not write when it resumes; the hub rejects one edit for that
 //   redo      the writer undoes and redoes each of `ours`
 //   whole     `ours` and `theirs` are one transaction each
+//   demote    the writer is a viewer until it resumes
+//   edition   what differs under edition 1; `left` has the top-level members of the writes that stay rejected
+//   notices   how often the writer is told of a rejection
+//   closed    the writer has no open copy when it resumes
 //   strict    what differs with the option strictResume; false if several reports would fail
+//   onlyStrict, onlyEdition  it runs only with that option, or only under edition 1
+//
+// `{ whole }` among `ours` is one transaction.
 import { Chance } from "../property/support.mjs";
 import { randomSession } from "./random_session.mjs";
 
@@ -361,8 +368,76 @@ CASES["one report: a denied batch leaves out an element that it has removed agai
 };
 CASES["one report: nothing is left of it"] = { ours: [lock(1), "undo"], theirs: [], kick: true, records: [], later: [lock(2)] };
 
+// A replacement is one step, whatever its elements are.
+const REPLACED = { todo: { id: "new" }, rows: { n: 9 }, words: ["new"] };
+for (const [name, fresh] of Object.entries(REPLACED)) {
+  const list = `/${name}`;
+  const at = (index, value) => ["replace", `${list}/${index}`, value];
+  const [shift, rival] = [[["remove", `${list}/0`]], [at(1, { id: "rival" })]];
+  const fails = { error: ["not_found", "ambiguous_key"], then: [] };
+  const scripts = {
+    "follows a shift": { later: shift, then: [at(0, fresh)] },
+    "follows a shift before the report": { theirs: shift, then: [at(0, fresh)] },
+    "follows a shift beside an insertion": { ours: [at(1, fresh), ["insert", `${list}/0`, 0]], whole: true, later: [["insert", `${list}/1`, 1]], then: [at(2, fresh), ["insert", `${list}/0`, 0]] },
+    "fails beside a rival": { later: rival, ...fails },
+    "fails if its element was removed before the report": { theirs: [["remove", `${list}/1`]], ...fails },
+  };
+  if (name === "todo") scripts["fails if its record was changed before the report"] = { theirs: [["set", "/todo/1/done", true]], ...fails };
+  for (const [title, script] of Object.entries(scripts)) {
+    CASES[`a replacement in ${name} ${title}`] = { ours: [at(1, fresh)], theirs: [], demote: true, needsIds: true, onlyStrict: true, ...script };
+  }
+}
+CASES["a replacement by a record goes to the old index without the option"] = {
+  ours: [["replace", "/todo/1", { id: "new" }]], theirs: [], deny: "/todo", only: "Python", needsIds: true, strict: false,
+  later: [["insert", "/todo/0", 0]], then: [["remove", "/todo/2"], ["insert", "/todo/1", { id: "new" }]],
+};
+
+// Under edition 1, an edit that fails holds back only those that write the same place.
+const NOTES = [..."crack"].map((letter, at) => ["type", "/plain", [...(at > 0 ? [{ retain: at }] : []), { insert: letter }]]);
+const DAY = [...NOTES, lock(1), ["push", "/words", "z"], ["remove", "/todo/2"], ["insert", "/todo/0", { id: "first" }], ["set", "/todo/2/done", true]];
+const IN_NODE = ["set", "/tree/n/position", "b"];
+const [NO_NODE, NODE_FAILS] = [[["remove", "/tree/n"]], { error: "not_found", then: [] }];
+const rename = (index, id) => ["replace", `/todo/${index}`, { id }];
+const DAYS = {
+  "one removed record": { ours: [...DAY.slice(0, 3), IN_NODE, ...DAY.slice(3)], theirs: NO_NODE, ...NODE_FAILS, edition: { then: DAY, left: ["tree"] } },
+  "a transaction stays whole": { ours: [lock(1), { whole: [IN_NODE, ["push", "/words", "z"]] }], theirs: NO_NODE, ...NODE_FAILS, edition: { then: [lock(1)], left: ["tree", "words"] } },
+  "an overwritten transaction stays whole": {
+    ours: [{ whole: [lock(1), ["push", "/words", "z"]] }, { whole: [lock(2), IN_NODE] }, TICK], theirs: NO_NODE, ...NODE_FAILS, edition: { then: [TICK], left: ["locked", "tree", "words"] },
+  },
+  "one of several replacements": {
+    ours: [rename(2, "z"), rename(1, "y"), rename(0, "x")], theirs: [], later: [["remove", "/todo/1"]], strict: false,
+    onlyEdition: true, edition: { error: ["not_found", "ambiguous_key"], then: [rename(0, "x"), rename(1, "z")], left: ["todo"] },
+  },
+  "no failure": { ours: [...DAY, "undo", ["insert", "/words/1", "m"], ["remove", "/words/0"], ["insert", "/words/0", "n"]], theirs: [], then: [...DAY.slice(0, -1), ["insert", "/words/1", "m"], ["replace", "/words/0", "n"]], edition: {} },
+};
+for (const [name, script] of Object.entries(DAYS)) {
+  CASES[`a day's work, kicked: ${name}`] = { kick: true, notices: 1, strict: false, ...script };
+  CASES[`a day's work, demoted: ${name}`] = { demote: true, needsIds: true, notices: 1, onlyEdition: true, ...script };
+}
+
+// Under edition 1, an edit stays out of a new list or text with the old name.
+const NEW_ROUNDS = {
+  "a push": [["push", "/words", "z"], ["replace", "/words", []]],
+  "typing": [["type", "/plain", [{ retain: 10 }, { insert: "!" }]], ["replace", "/plain", texts.plain]],
+  "a write in a record": [TICK, ["replace", "/todo", [card("a")]]],
+  "a push in a new map": [["type", "/tree/n/value/notes", [{ insert: "do " }]], ["replace", "/tree/n", node]],
+};
+for (const [name, [edit, round]] of Object.entries(NEW_ROUNDS)) {
+  const script = { ours: [edit], then: [edit], strict: false, edition: { error: "not_found", then: [] } };
+  CASES[`a new round: ${name} is overtaken`] = { ...script, theirs: [["remove", round[1]], round] };
+  CASES[`a new round: ${name} is denied afterwards`] = { ...script, theirs: [round], demote: true, onlyEdition: true };
+  CASES[`a new round: ${name} is denied`] = { ...script, theirs: [], demote: true, needsIds: true, later: [round], onlyEdition: true };
+}
+CASES["a new round: a removed record is not put back"] = { ours: [TICK], theirs: [["replace", "/todo", []]], then: [["push", "/todo", card("a")], TICK], strict: false, edition: { error: "not_found", then: [] } };
+CASES["a new round: the records of a removed list return"] = {
+  ours: TICK_ALL.slice(1), theirs: [["remove", "/todo"]], then: [["set", "/todo", ["a", "b"].map(card)], ...TICK_ALL.slice(1)], onlyEdition: true, edition: {},
+};
+CASES["a new round: a moved record keeps its lists"] = { ours: [["push", "/todo/0/tags", "t"]], theirs: [MOVE], then: [["push", "/done/0/tags", "t"]], onlyEdition: true, edition: {} };
+
+CASES["resume opens its object"] = { ours: [TICK], theirs: [], kick: true, closed: true, then: [TICK] };
+
 // If no other user has written, resuming any session gives the content that its author had.
 const [firstSeed, seeds] = [Number(process.env.SYNCLINE_FIRST_SEED ?? 1), Number(process.env.SYNCLINE_SEEDS ?? 20)];
 for (let seed = firstSeed; seed < firstSeed + seeds; ++seed) {
-  CASES[`one report: SYNCLINE_FIRST_SEED=${seed}`] = { ...randomSession(new Chance(seed), INITIAL), theirs: [], kick: true };
+  CASES[`one report: SYNCLINE_FIRST_SEED=${seed}`] = { ...randomSession(new Chance(seed), INITIAL), theirs: [], kick: true, edition: {} };
 }

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
-import { UndoHistory } from "@syncline/client";
+import { replace, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
 import { denying, offlineSyncer } from "../e2e/js_support.mjs";
@@ -27,6 +27,8 @@ function perform({ value: board, data }, [operation, pointer, value]) {
   const parent = steps.slice(0, -1).reduce((view, step) => view[step], board);
   const stored = () => steps.reduce((type, step) => type.get(type instanceof Y.Array ? Number(step) : step), data);
   if (operation === "move") board[value].push(...parent.splice(Number(steps.at(-1)), 1));
+  else if (operation === "insert") parent.splice(Number(steps.at(-1)), 0, structuredClone(value));
+  else if (operation === "replace") replace(parent, steps.at(-1), structuredClone(value));
   else if (operation === "type") stored().applyDelta(structuredClone(value));
   else if (operation === "type in XML") stored().get(0).get(0).applyDelta(structuredClone(value));
   else operate(board, [operation, pointer, value]);
@@ -46,8 +48,8 @@ function exactly(value, key) {
 const listed = (reports) => reports.flatMap(({ error, writes }) => writes.map(({ record }) => [error.reason, record ? [record.key, ...record.path] : null]));
 
 /** With a `file`, each call starts a new syncer. */
-function javaScriptWriter(t, url, strictResume, file) {
-  let [writer, isKicked] = [undefined, false];
+function javaScriptWriter(t, url, { isStrict, edition }, file) {
+  let [writer, isKicked, notices] = [undefined, false, 0];
   t.after(() => writer.close());
   const calls = {
     edit(object, edits) {
@@ -69,21 +71,24 @@ function javaScriptWriter(t, url, strictResume, file) {
     },
     sync: (object) => listed(object.rejected),
     "learn of the kick": async () => listed(await writer.rejected(url)),
-    async resume(object) {
+    async resume(first, isClosed) {
       const errors = [];
-      for (const edit of object.rejected) await writer.resume(edit).catch((error) => errors.push(error.reason ?? error));
+      if (isClosed) await writer.unsubscribe(url);
+      for (const edit of await writer.rejected(url)) await writer.resume(edit).catch((error) => errors.push(error.reason ?? error));
+      const object = await writer.subscribe(url);
       await object.flush();
       assert.deepEqual(JSON.parse(JSON.stringify(object.value)), await owner.read(url));
-      return { errors, kept: object.rejected.length };
+      return { errors, kept: object.rejected.length, left: object.rejected.flatMap(({ writes }) => writes.map(({ path }) => path[0])) };
     },
   };
   return async (name, argument) => {
     const isFirst = !writer;
-    if (file || isFirst) writer = offlineSyncer(hub, "writer", file && fileStorage(file), { strictResume });
+    if (name === "notices") return notices;
+    if (file || isFirst) writer = offlineSyncer(hub, "writer", file && fileStorage(file), edition ? { edition, strictLists: false } : { strictResume: isStrict });
     const hasCopy = !isFirst && !isKicked;
     if (!hasCopy) await writer.goOnline();
     const object = await writer.subscribe(url);
-    object.on("refused", () => {});
+    if (file || !hasCopy) object.on("refused", () => ++notices);
     const isOffline = name.startsWith("edit");
     isKicked = name === "learn of the kick";
     if (!isOffline && hasCopy) await Promise.all([object.once(isKicked ? "ended" : "synced"), writer.goOnline({ flush: !isKicked })]);
@@ -97,19 +102,21 @@ function javaScriptWriter(t, url, strictResume, file) {
 const newFile = () => join(temporaryDirectory(), "client.db");
 const WRITERS = {
   JavaScript: javaScriptWriter,
-  "JavaScript with restarts": (t, url, isStrict) => javaScriptWriter(t, url, isStrict, newFile()),
-  Python: (t, url, isStrict, file = newFile()) => (name, argument) => python.call(name, file, url, argument, { strict_resume: isStrict }),
+  "JavaScript with restarts": (t, url, mode) => javaScriptWriter(t, url, mode, newFile()),
+  Python: (t, url, { isStrict, edition }, file = newFile()) => (name, argument) =>
+    python.call(name, file, url, argument, edition ? { edition, strict_lists: false } : { strict_resume: isStrict }),
 };
 
-async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, compact, deny, kick, forbid, records, types, error, isStrict = false }) {
+async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [], whole, redo, compact, deny, kick, demote, closed, forbid, records, types, error, left, notices, ...mode }) {
   const url = unique();
-  const create = (at) => owner.create(at, INITIAL, { access: "open" });
+  const create = (at) => owner.create(at, INITIAL, { access: demote ? "members" : "open" });
   const [first, expected] = await Promise.all([url, unique()].map(create));
-  const call = makeWriter(t, url, isStrict);
+  if (demote) await owner.setMember(url, WRITER, "editor");
+  const call = makeWriter(t, url, { isStrict: !!mode.isStrict, edition: mode.hasEdition && 1 });
   // Two creations of one member make the writer rebuild its document.
   const rival = recovery === "rebuild" ? [["set", "/new", {}]] : [];
   await call("sync");
-  const editsOf = (operations) => [rival, ...(whole ? [operations] : operations.map((operation) => (typeof operation === "string" ? operation : [operation])))];
+  const editsOf = (operations) => [rival, ...(whole ? [operations] : operations.map((operation) => (typeof operation === "string" ? operation : operation.whole ?? [operation])))];
   await call(redo ? "edit, undo and redo" : "edit", editsOf(ours));
   const object = recovery === "recreation" ? await owner.delete(url).then(() => create(url)) : first;
   for (const edit of editsOf(theirs)) makeEdit(object, edit);
@@ -117,11 +124,13 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
   if (recovery === "compaction") await owner.compact(url);
   if (deny) await owner.setAccess(url, denying(WRITER, "write", deny));
   if (kick) await owner.kick(url, WRITER);
+  if (demote) await owner.setMember(url, WRITER, "viewer");
 
   const reports = await call(kick ? "learn of the kick" : "sync");
   if (records) assert.deepEqual(reports.map(([, record]) => record).sort(), [...records].sort());
   if (types && makeWriter === WRITERS.Python) assert.deepEqual(reports.map(([, , type]) => type), types);
-  if (!deny && !kick && recovery !== "compaction") for (const [reason] of reports) assert.equal(reason, recovery === "recreation" ? "recreated" : "moved_meanwhile");
+  if (notices) assert.equal(await call("notices"), notices);
+  if (!deny && !kick && !demote && recovery !== "compaction") for (const [reason] of reports) assert.equal(reason, recovery === "recreation" ? "recreated" : "moved_meanwhile");
 
   if (later.length > 0) {
     makeEdit(object, later);
@@ -129,21 +138,29 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
   }
   if (compact) await owner.compact(url);
   if (deny) await owner.setAccess(url, "open");
-  if (kick) await owner.setMember(url, WRITER, "editor");
+  if (kick || demote) await owner.setMember(url, WRITER, "editor");
   if (forbid) await owner.setAccess(url, { version: 2, ...denying(WRITER, "write", forbid) });
-  const outcome = await call("resume");
-  assert.deepEqual(outcome, { errors: error ? [error] : [], kept: error || forbid ? 1 : 0 });
-  await owner.ping();
+  const { errors, kept, ...outcome } = await call("resume", closed);
+  const reasons = [error ?? []].flat();
+  assert.deepEqual({ errors, kept }, { errors: reasons.includes(errors[0]) ? [errors[0]] : reasons.slice(0, 1), kept: error || forbid ? 1 : 0 });
+  // JavaScript has no path for a write in a record that it has seen removed.
+  if (left) assert.deepEqual([...new Set(outcome.left.map((member) => member ?? "tree"))].sort(), left);
+  // Unlike a ping, this is answered by the room, behind its updates.
+  await owner.read(url);
   for (const operation of [...rival, ...theirs, ...later, ...then]) makeEdit(expected, [operation]);
   assert.deepEqual(exactly(object.data), exactly(expected.data));
 }
 
 for (const [name, script] of Object.entries(CASES)) {
-  const recoveries = script.recreate ? ["recreation"] : script.kick ? ["kick"] : ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])];
+  const recoveries = script.recreate ? ["recreation"] : script.kick ? ["kick"] : script.demote ? ["catch-up"] : ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])];
   for (const [language, makeWriter] of Object.entries(WRITERS)) {
     if ((script.only ?? language) !== language || script.except === language) continue;
-    for (const recovery of recoveries) test(`${name}: ${language}, ${recovery}`, (t) => run(t, makeWriter, recovery, script));
-    if (script.strict === false) continue;
+    for (const recovery of recoveries) {
+      const title = `${name}: ${language}, ${recovery}`;
+      if (!script.onlyStrict && !script.onlyEdition) test(title, (t) => run(t, makeWriter, recovery, script));
+      if (script.edition) test(`${title}, edition 1`, (t) => run(t, makeWriter, recovery, { ...script, ...script.edition, hasEdition: true }));
+    }
+    if (script.strict === false || script.onlyEdition) continue;
     const strictScript = { ...script, ...script.strict, isStrict: true };
     for (const recovery of script.strict ? recoveries : recoveries.slice(-1)) {
       test(`${name}: ${language}, ${recovery}, strict`, (t) => run(t, makeWriter, recovery, strictScript));

@@ -42,9 +42,18 @@ Value flattened(const std::vector<crdt::ID>& ids) {
   return numbers;
 }
 
+crdt::ID id_in(const Value& stored) {
+  return {stored["client"].as<crdt::ClientId>(), stored["clock"].as<crdt::Clock>()};
+}
+
+/// Returns the members that both kinds of mark have.
+Value mark_at(std::size_t depth, crdt::ID id) {
+  return Value::object({{"depth", depth}, {"client", id.client}, {"clock", id.clock}});
+}
+
 RecordMark read_mark(Value stored) {
   RecordMark mark{.depth = stored["depth"].as<std::size_t>(),
-                  .id = {stored["client"].as<crdt::ClientId>(), stored["clock"].as<crdt::Clock>()},
+                  .id = id_in(stored),
                   .outline = take(stored, "outline"),
                   .key = take(stored, "key"),
                   .is_gone = stored.find("gone") != nullptr};
@@ -57,8 +66,7 @@ RecordMark read_mark(Value stored) {
 }
 
 Value write_mark(RecordMark mark) {
-  Value out =
-      Value::object({{"depth", mark.depth}, {"client", mark.id.client}, {"clock", mark.id.clock}});
+  Value out = mark_at(mark.depth, mark.id);
   if (mark.outline) out.set("outline", *std::move(mark.outline));
   if (mark.key) out.set("key", *std::move(mark.key));
   if (mark.lookup) {
@@ -125,12 +133,21 @@ Context read_context(Value stored) {
   context.typed = take(stored, "content");
   for (Value& mark : take(stored, "records").value_or(Value::array()).items())
     context.records.push_back(read_mark(std::move(mark)));
+  for (const Value& mark : take(stored, "sequences").value_or(Value::array()).items())
+    context.sequences.push_back(
+        {mark["depth"].as<std::size_t>(), id_in(mark), mark.find("gone") != nullptr});
   context.removal = read_removal(stored);
+  if (std::optional<Value> replaced = take(stored, "replaced")) {
+    context.replaced.emplace();
+    for (const Value& old : replaced->items())
+      context.replaced->push_back({id_in(old), old.find("outdated") != nullptr});
+  }
   context.text = read_text(stored);
   context.must_replace = stored.find("replaces") != nullptr;
   context.is_outdated_move = stored.find("outdated_move") != nullptr;
   context.is_move_source = stored.find("move_source") != nullptr;
   context.group = take_as<std::string>(stored, "group").value_or("");
+  context.part = take_as<std::size_t>(stored, "part");
   return context;
 }
 
@@ -142,10 +159,25 @@ Value write_context(Context context) {
   Value::Array marks;
   for (RecordMark& mark : context.records) marks.push_back(write_mark(std::move(mark)));
   if (!marks.empty()) out.set("records", std::move(marks));
+  Value::Array sequences;
+  for (const SequenceMark& mark : context.sequences) {
+    sequences.push_back(mark_at(mark.depth, mark.id));
+    if (mark.is_gone) sequences.back().set("gone", true);
+  }
+  if (!sequences.empty()) out.set("sequences", std::move(sequences));
+  if (context.replaced) {
+    Value::Array replaced;
+    for (const auto& [id, is_outdated] : *context.replaced) {
+      replaced.push_back(Value::object({{"client", id.client}, {"clock", id.clock}}));
+      if (is_outdated) replaced.back().set("outdated", true);
+    }
+    out.set("replaced", std::move(replaced));
+  }
   if (context.is_outdated_move) out.set("outdated_move", true);
   if (context.must_replace) out.set("replaces", true);
   if (context.is_move_source) out.set("move_source", true);
   if (!context.group.empty()) out.set("group", context.group);
+  if (context.part) out.set("part", *context.part);
   return out.members().empty() ? Value() : out;
 }
 

@@ -43,6 +43,22 @@ struct RecordMark {
   std::optional<Content> content{};
 };
 
+/// Names a list, text or XML on a change's path that is a map's member. Another may take its name.
+struct SequenceMark {
+  /// The length of its path.
+  std::size_t depth = 0;
+  crdt::ID id;
+  /// It was removed before the edit reached the hub.
+  bool is_gone = false;
+};
+
+/// A list element in whose place an insertion stands.
+struct ReplacedElement {
+  crdt::ID id;
+  /// Another client had changed or removed it when the report was made.
+  bool is_outdated = false;
+};
+
 /// Tells the elements that a splice removes from equal ones. A list is empty if it is unknown.
 struct RemovalNotes {
   /// One for each element.
@@ -92,7 +108,11 @@ struct Context {
   std::optional<Value> typed;
   /// Outermost first.
   std::vector<RecordMark> records;
+  /// Outermost first.
+  std::vector<SequenceMark> sequences;
   RemovalNotes removal;
+  /// Set in each insertion into a list, if the report's edits also remove list elements.
+  std::optional<std::vector<ReplacedElement>> replaced;
   TextNotes text;
   /// The splice must fail rather than insert beside an element that has changed.
   bool must_replace = false;
@@ -102,6 +122,8 @@ struct Context {
   bool is_move_source = false;
   /// Overtaken changes with one name are one report.
   std::string group;
+  /// If all changes of a report have this, each run with one number can be resumed by itself.
+  std::optional<std::size_t> part;
 };
 
 /// Reads the value of Change::context. Throws an Error if it is damaged.
@@ -116,7 +138,16 @@ struct Write : Change {
   /// Returns the change with `notes` as its context.
   Change to_change() &&;
 
+  /// Where restorable_writes() has found it. This is not stored.
+  struct Origin {
+    /// The map, list, text or XML node that it changes; none for a root.
+    std::optional<crdt::ID> container;
+    /// The list elements that it inserts.
+    std::vector<crdt::ID> inserted;
+  };
+
   Context notes;
+  Origin origin;
 };
 using Writes = std::vector<Write>;
 

@@ -25,4 +25,12 @@ class KeyIndex {
   std::unordered_map<std::string, std::vector<crdt::ID>> candidates_;
 };
 
+/// What the calls of `resume` on one object share.
+struct ResumeMemory {
+  /// Of the current document.
+  KeyIndex keys;
+  /// The records that were put back, with the lists that were made for them.
+  crdt::IdSet put_back;
+};
+
 }  // namespace syncline::object

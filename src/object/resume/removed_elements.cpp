@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 #include <unordered_map>
+#include <utility>
 
 #include "content/record_match.hpp"
 #include "content/tuning.hpp"
@@ -205,7 +206,8 @@ Result<void> check_removed_strictly(const Write& change, const content::Tree& tr
   const content::Found list = tree.find(change.path);
   if (!list.found() || !content::size_of_list(list.element)) return {};
   const Indexes found = find_removed(change, list.element);
-  if (found.size() < change.removed.items().size() && !change.inserted.items().empty())
+  if (const std::size_t count = change.removed.items().size();
+      found.size() < count && change.inserted.items().size() == count)
     return unclear(change.path);
   // The elements of a plain list have no IDs.
   if (list.type() == nullptr && !found.empty()) return unclear(change.path);
@@ -220,6 +222,22 @@ Result<void> check_removed_strictly(const Write& change, const content::Tree& tr
 Result<void> check_own(crdt::SharedType& list, std::size_t index) {
   if (content::element_id(list, index).client == list.doc().client()) return {};
   return unclear(list.path());
+}
+
+bool has_removed_ids(const Write& splice) {
+  return !splice.rich && splice.removed.is_array() &&
+         splice.removed.items().size() == splice.notes.removal.ids.size();
+}
+
+RemovalSplitter::RemovalSplitter(Write& splice)
+    : values_(std::exchange(splice.removed.items(), {})),
+      ids_(std::exchange(splice.notes.removal.ids, {})),
+      twins_(std::exchange(splice.notes.removal.twins, {})) {}
+
+void RemovalSplitter::move_to(Write& splice, std::size_t offset) {
+  splice.removed.items().push_back(std::move(values_[offset]));
+  splice.notes.removal.ids.push_back(ids_[offset]);
+  if (offset < twins_.size()) splice.notes.removal.twins.push_back(twins_[offset]);
 }
 
 std::optional<std::size_t> old_list_size(const Write& splice) {

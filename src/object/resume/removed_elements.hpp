@@ -18,10 +18,31 @@ namespace syncline::object {
 void note_removed(std::span<Write> splices, crdt::Array list);
 /// For `strict_resume`: fails with `ambiguous_key` if `change` would remove an element without a
 /// key that is neither the noted one nor this document's own, or if it replaces one that is gone.
+/// A splice replaces if it inserts as many elements as it removes.
 Result<void> check_removed_strictly(const Write& change, const content::Tree& tree);
 /// For `strict_resume`: fails with `ambiguous_key` unless this document has inserted the element at
 /// `index`, which only its value or its place has identified.
 Result<void> check_own(crdt::SharedType& list, std::size_t index);
+
+/// Whether `splice` changes a list, and has the ID of each element that it removes.
+bool has_removed_ids(const Write& splice);
+
+/// Takes the removed elements out of a splice, and hands them to others with their notes.
+class RemovalSplitter {
+ public:
+  /// REQUIRES: has_removed_ids(splice).
+  explicit RemovalSplitter(Write& splice);
+
+  std::size_t size() const { return ids_.size(); }
+  crdt::ID id(std::size_t offset) const { return ids_[offset]; }
+  /// Appends an element to those that `splice` removes.
+  void move_to(Write& splice, std::size_t offset);
+
+ private:
+  Value::Array values_;
+  std::vector<crdt::ID> ids_;
+  std::vector<std::size_t> twins_;
+};
 
 /// Returns the list's length before the edit, for a splice that replaces plain elements one for
 /// one. Their index identifies them only in a list of that length.

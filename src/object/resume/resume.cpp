@@ -1,6 +1,9 @@
 #include "object/resume/resume.hpp"
 
+#include <algorithm>
+
 #include "object/resume/apply.hpp"
+#include "object/resume/replacements.hpp"
 
 namespace syncline::object {
 namespace {
@@ -13,7 +16,7 @@ Result<void> transact(LiveObject& live, const Writes& edit, const ResumeRules& r
   live.transact_or_roll_back([&] {
     live.allow_reordering();
     live.tentative().lists_all_moves = false;
-    RecordFinder records(edit, live.keys(), rules);
+    RecordFinder records(edit, live.resume_memory(), rules);
     for (const Write& write : edit)
       live.write(write.root, root_kind_for(write), [&](content::Tree& tree) {
         Result<void> made = apply_write(write, tree, records);
@@ -31,7 +34,41 @@ bool lacks_place(const Error& error) {
          error.reason() == "text_changed" || error.reason() == "ambiguous_key";
 }
 
+/// Returns the parts of `edit` in their order. If one change has no part, all are one.
+std::vector<Writes> parts_of(Writes edit) {
+  const bool has_parts =
+      std::ranges::all_of(edit, [](const Write& write) { return write.notes.part.has_value(); });
+  std::vector<Writes> parts;
+  for (Write& write : edit) {
+    if (parts.empty() || (has_parts && parts.back().back().notes.part != write.notes.part))
+      parts.emplace_back();
+    parts.back().push_back(std::move(write));
+  }
+  return parts;
+}
+
 }  // namespace
+
+Resumed resume_report(LiveObject& live, const Changes& report, const ResumeRules& rules) try {
+  std::vector<Writes> parts = parts_of(to_writes(report));
+  Resumed result;
+  Writes whole;
+  auto changes = report.begin();
+  for (Writes& part : parts) {
+    const auto first = std::exchange(changes, changes + std::ssize(part));
+    join_replacements(part, rules.is_strict ? Join::kAll : Join::kScalars);
+    if (!rules.divides) {
+      std::ranges::move(part, std::back_inserter(whole));
+    } else if (const Result<void> made = resume_edit(live, part, rules); !made.ok()) {
+      result.left.insert(result.left.end(), first, changes);
+      if (!result.error) result.error = made.error();
+    }
+  }
+  if (!rules.divides) resume_edit(live, whole, rules).or_throw();
+  return result;
+} catch (const Error& error) {
+  return {report, error};
+}
 
 Result<void> resume_edit(LiveObject& live, const Writes& edit, const ResumeRules& rules) {
   return transact(live, edit, rules, [](const Write&, const Error&) { return false; });

@@ -7,7 +7,18 @@
 
 namespace syncline::object {
 
-/// Makes all of `edit` as one transaction, or none of it. Errors: as apply_write().
+struct Resumed {
+  /// The changes of the parts that have failed.
+  Changes left;
+  /// Why the first of those has failed.
+  std::optional<Error> error;
+};
+
+/// Makes the changes of a report. Each of its parts is made whole or not at all.
+Resumed resume_report(LiveObject& live, const Changes& report, const ResumeRules& rules);
+
+/// Makes all of `edit` as one transaction, or none of it. It joins no replacements. Errors: as
+/// apply_write().
 Result<void> resume_edit(LiveObject& live, const Writes& edit, const ResumeRules& rules);
 
 /// The same for an edit that was made on another object. Leaves out the changes that have no place

@@ -5,6 +5,7 @@
 
 #include "content/record_match.hpp"
 #include "crdt/inspect.hpp"
+#include "object/conflicts.hpp"
 #include "object/records.hpp"
 #include "object/resume/record_marks.hpp"
 #include "object/resume/removed_elements.hpp"
@@ -22,6 +23,12 @@ Error record_removed(const Path& path, const RecordMark& mark) {
 Error ambiguous_key(const std::string& identity) {
   return {Code::kConflict, "ambiguous_key",
           "the edit cannot be reapplied: " + identity + " does not identify one record"};
+}
+
+/// Whether the value that `mark` names was removed. A move leaves only a copy.
+bool has_ended(const auto& mark, const content::Tree& tree) {
+  const auto unit = crdt::unit_at(tree.root().doc(), mark.id);
+  return mark.is_gone || (unit && unit->deleted);
 }
 
 bool is_missing(const Result<Path>& path) {
@@ -128,11 +135,33 @@ Result<RecordFinder::Place> RecordFinder::place_of(const Write& change, content:
   Result<Path> path = follow(change.path, marks, tree, Missing::kFail);
   if (is_missing(path)) path = follow(change.path, marks, tree, Missing::kRestore);
   if (!path.ok()) return path.error();
-  const auto is_gone = [&](const RecordMark& mark) {
-    const auto unit = crdt::unit_at(tree.root().doc(), mark.id);
-    return mark.is_gone || (unit && unit->deleted);
-  };
+  if (rules_.keeps_sequences) SYNCLINE_TRY(check_sequences(change, *path, tree));
+  const auto is_gone = [&](const RecordMark& mark) { return has_ended(mark, tree); };
   return Place{*std::move(path), std::ranges::any_of(marks, is_gone)};
+}
+
+Result<void> RecordFinder::check_sequences(const Write& change, const Path& now,
+                                           content::Tree& tree) {
+  const Marks marks = change.notes.records;
+  for (const SequenceMark& sequence : change.notes.sequences) {
+    if (sequence.depth > change.path.size() || !has_ended(sequence, tree)) continue;
+    const Marks outer(marks.begin(),
+                      std::ranges::lower_bound(marks, sequence.depth, {}, &RecordMark::depth));
+    // The copy of a moved element has copies of its lists and texts.
+    if (std::ranges::any_of(
+            outer, [&](const RecordMark& mark) { return mark.outline && has_ended(mark, tree); }))
+      return {};
+    Path recorded = change.path;
+    recorded.resize(sequence.depth);
+    const Result<Path> path = follow(recorded, outer, tree, Missing::kFail);
+    if (!path.ok() || !is_within(now, *path)) continue;
+    const content::Found namesake = tree.find(*path);
+    if (namesake.found() &&
+        (namesake.type() == nullptr || !memory_.put_back.contains(namesake.type()->id())))
+      return Error(Code::kNotFound, "the edit cannot be reapplied: " + to_pointer(recorded) +
+                                        " was replaced since the edit was made");
+  }
+  return {};
 }
 
 bool RecordFinder::is_removal(const Write& change) {
@@ -171,13 +200,20 @@ Result<Path> RecordFinder::locate(const Path& recorded, Marks marks, content::Tr
   Result<Path> holder = follow(Path(recorded.begin(), recorded.end() - 1),
                                marks.first(marks.size() - 1), tree, missing);
   if (!holder.ok() && !is_missing(holder)) return holder;
-  Result<Path> path = find_marked(marks.back(), recorded, holder, tree, keys_, rules_.is_strict);
+  Result<Path> path =
+      find_marked(marks.back(), recorded, holder, tree, memory_.keys, rules_.is_strict);
   const bool restores = is_missing(path) && holder.ok() && missing == Missing::kRestore;
   if (const RecordMark* const mark = restores ? mark_with_content(id, edit_) : nullptr) {
     // It may have moved to a list that a partial copy lacks.
     if (mark->lookup && rules_.is_partial)
       return ambiguous_key("in a partial copy, " + mark->lookup->identity);
+    const crdt::Doc& doc = tree.root().doc();
+    const crdt::StateVector before = doc.state_vector();
     path = put_record_back(*mark, below(*holder, recorded.back()), tree);
+    const crdt::StateVector after = doc.state_vector();
+    for (const auto& [client, end] : after.clocks())
+      if (const crdt::Clock start = before.get(client); start < end)
+        memory_.put_back.add(client, start, end - start);
   }
   if (const crdt::SharedType* const record = path.ok() ? tree.find(*path).type() : nullptr) {
     found_.insert_or_assign(id, record->id());

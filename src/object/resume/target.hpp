@@ -19,6 +19,10 @@ struct ResumeRules {
   bool is_other_object = false;
   /// Another client's element without a key is never identified by its value or place.
   bool is_strict = false;
+  /// A change never goes into a list or text that has taken the name of its own.
+  bool keeps_sequences = false;
+  /// Each part of a report is an edit of its own.
+  bool divides = false;
 };
 
 /// Serves one edit, inside a transaction that is rolled back on an error.
@@ -30,12 +34,13 @@ class RecordFinder {
     bool is_copy = false;
   };
 
-  /// `edit` and `keys` must outlive this. `keys` is the index of the document to edit.
-  RecordFinder(const Writes& edit, KeyIndex& keys, ResumeRules rules)
-      : edit_(edit), keys_(keys), rules_(rules) {}
+  /// `edit` and `memory` must outlive this.
+  RecordFinder(const Writes& edit, ResumeMemory& memory, ResumeRules rules)
+      : edit_(edit), memory_(memory), rules_(rules) {}
 
   /// Returns where `change` applies now. Puts a record back whose removal has overtaken the edit.
-  /// Errors: kNotFound if another record is gone; kConflict "ambiguous_key"; those of Tree.
+  /// Errors: kNotFound if another record is gone, or a list or text was replaced; kConflict
+  /// "ambiguous_key"; those of Tree.
   Result<Place> place_of(const Write& change, content::Tree& tree);
 
   /// Whether `change` comes from RecordMarker::removal_of().
@@ -56,9 +61,11 @@ class RecordFinder {
   Result<Path> follow(const Path& path, Marks marks, content::Tree& tree, Missing missing);
   /// Returns the path of the record with the last mark, which was at `recorded`.
   Result<Path> locate(const Path& recorded, Marks marks, content::Tree& tree, Missing missing);
+  /// Fails if `now`, the current path of `change`, is in a namesake of one of its lists or texts.
+  Result<void> check_sequences(const Write& change, const Path& now, content::Tree& tree);
 
   const Writes& edit_;
-  KeyIndex& keys_;
+  ResumeMemory& memory_;
   const ResumeRules rules_;
   /// The current IDs of the records that were found, since the edit may change their keys.
   std::map<crdt::ID, crdt::ID> found_;

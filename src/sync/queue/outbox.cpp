@@ -188,6 +188,8 @@ std::vector<crdt::Move> Outbox::moves() {
 
 const Outbox::Entry* Outbox::send_next(std::uint64_t sequence, Duration now) {
   if (sent_ == entries_.size()) return nullptr;
+  if (sent_ == 0 && std::exchange(deletes_upto_, 0) > 0) sent_deletes_ = {};
+  if (awaits_removal(entries_[sent_])) return nullptr;
   // Not merge(), which would rejoin the edits of a rejected batch.
   if (always_squashes_ && unmerged_ > 1) merge_unsent();
   Entry& entry = entries_[sent_++];
@@ -198,6 +200,16 @@ const Outbox::Entry* Outbox::send_next(std::uint64_t sequence, Duration now) {
     unmerged_bytes_ -= std::min(unmerged_bytes_, entry.update->size());
   }
   return &entry;
+}
+
+bool Outbox::awaits_removal(const Entry& undo) {
+  if (sent_ == 0 || undo.tentative.restored.empty()) return false;
+  for (std::size_t at = sent_; at-- > 0 && entries_[at].sequence > deletes_upto_;)
+    sent_deletes_.add(decoded(*entries_[at].update).deletes);
+  deletes_upto_ = entries_[sent_ - 1].sequence;
+  return std::ranges::any_of(undo.tentative.restored, [this](const crdt::Restoration& one) {
+    return sent_deletes_.intersects(one.sources());
+  });
 }
 
 void Outbox::acknowledge(std::uint64_t upto, FunctionRef<void(const Entry&)> on_entry) {

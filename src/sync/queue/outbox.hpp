@@ -100,7 +100,8 @@ class Outbox {
   std::vector<crdt::Move> moves();
   const std::deque<Entry>& entries() const { return entries_; }
 
-  /// The oldest unsent entry, now counted as sent under `sequence`; nullptr when there is none.
+  /// The oldest unsent entry, now counted as sent under `sequence`; nullptr when there is none, or
+  /// if it must wait for the answer to a removal that it undoes.
   /// Valid until the next call that is not const.
   const Entry* send_next(std::uint64_t sequence, Duration now = {});
   /// Drops what was sent up to `upto`, and shows each such entry to `on_entry`.
@@ -121,6 +122,9 @@ class Outbox {
 
  private:
   void merge_unsent();
+  /// Whether `undo` restores what an entry in flight may delete. If the hub rejects that one, it
+  /// would have both the original and the copy.
+  bool awaits_removal(const Entry& undo);
 
   std::deque<Entry> entries_;
   std::size_t sent_ = 0;  // the first `sent_` entries are in flight
@@ -129,6 +133,9 @@ class Outbox {
   std::size_t missing_ = 0;   // of the entries
   std::size_t unmerged_ = 0;  // the last entries that were pushed and never merged
   std::size_t unmerged_bytes_ = 0;
+  /// What the entries up to the sequence `deletes_upto_` delete, since none was in flight.
+  crdt::DeleteSet sent_deletes_;
+  std::uint64_t deletes_upto_ = 0;
   bool always_squashes_ = false;
   bool may_have_marks_ = false;
   bool may_have_moves_ = false;

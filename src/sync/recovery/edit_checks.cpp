@@ -35,7 +35,17 @@ bool EditChecks::fits(const Outbox::Entry& entry, const crdt::Update& update,
 
 bool EditChecks::would_be_rejected(const crdt::Update& update) const {
   if (has_reached(update, docs_.known)) return false;
-  return (docs_.options.is_read_only && !update.structs.empty()) || absent_.writes_inside(update) ||
+  // Only its effect shows whether the hub lacks a mere deletion. If it is sent, it gets a report of
+  // its own.
+  const auto is_gone = [](const crdt::UnitView* unit, const crdt::IdRange&) {
+    return unit == nullptr || unit->deleted;
+  };
+  const auto is_unsent = [&] {
+    return !update.structs.empty() ||
+           (docs_.options.divides_reports && docs_.options.has_same_ids &&
+            !crdt::all_parts(docs_.doc, update.deletes, is_gone));
+  };
+  return (docs_.options.is_read_only && is_unsent()) || absent_.writes_inside(update) ||
          absent_.moves_on(update);
 }
 

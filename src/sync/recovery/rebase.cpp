@@ -61,8 +61,10 @@ std::vector<RejectedEdits> describe_groups(const std::vector<RejectionGroup>& gr
                                            const UndoneEdits& redone,
                                            const RebaseOptions& options) {
   const auto describe = [&](const std::vector<std::size_t>& entries, RejectedDetail detail) {
-    return describe_rejected(options.confirmed, {queue, entries}, hub, options.reported, detail,
-                             redone);
+    const bool divides =
+        options.divides_reports && entries.size() > 1 && detail != RejectedDetail::kDocument;
+    return describe_rejected(options.confirmed, {queue, entries},
+                             {hub, options.reported, detail, &redone, divides});
   };
   const auto is_separable = [&](const RejectionGroup& group) {
     return std::ranges::all_of(group.entries,
@@ -102,6 +104,14 @@ void mark_move_sources(object::Writes& changes, const RejectionGroup& group, con
       if (const auto source = id ? crdt::live_element_at(*now.doc, *id) : std::nullopt)
         object::mark_move_source(changes, to_json(*source));
     }
+}
+
+/// An earlier edit may have inserted a replaced element, and may have been reapplied.
+void translate_replaced(object::Writes& writes, const object::IdTranslation& translate) {
+  for (object::Write& write : writes)
+    if (write.notes.replaced)
+      for (object::ReplacedElement& old : *write.notes.replaced)
+        old.id = translate(old.id).value_or(old.id);
 }
 
 /// One run of rebase(). It lives as long as the translation of IDs.
@@ -362,7 +372,8 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     out.has_lost_source |= group.has_lost_source;
     object::Writes writes = object::to_writes(std::move(edits.changes));
     if (group.has_lost_source) object::mark_outdated_move(writes);
-    if (group.why == options.overruled) object::mark_replacements(writes);
+    if (group.why == options.overruled) object::join_replacements(writes, object::Join::kRequired);
+    if (options.has_same_ids && out.translate) translate_replaced(writes, out.translate);
     if (options.has_same_ids) mark_move_sources(writes, group, queue, out);
     edits.changes = object::to_changes(std::move(writes));
     if (group.has_totals)

@@ -160,6 +160,7 @@ RebaseOptions Recovery::rebase_options(const Copy& copy, const bus::Subscribed& 
           },
       .has_hook = copy.has_hook,
       .has_strict_defaults = copy.has_strict_defaults,
+      .divides_reports = copy.divides_reports,
       .is_shown = copy.rights.shown_in(access::view_of_copy(hub.state_vector()), copy.only)};
   options.outdated = rejection_of(cause_.why_outdated(copy.url));
   options.rejection = rejection_of(cause_.why_rejected(copy.url), cause_.rule);

@@ -32,6 +32,7 @@ class Recovery {
     const Value& only;
     bool has_hook = false;
     bool has_strict_defaults = false;
+    bool divides_reports = false;
   };
   /// What to do with the answer to a subscription.
   enum class Step { kMerge, kRebase, kAskAgain, kAskLater, kAskWhole };

@@ -1,6 +1,7 @@
 #include "sync/recovery/rejected_edits.hpp"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <set>
 #include <utility>
@@ -14,6 +15,8 @@
 #include "crdt/wire.hpp"
 #include "object/resume/apply.hpp"
 #include "object/resume/record_marks.hpp"
+#include "object/resume/replacements.hpp"
+#include "sync/recovery/edit_parts.hpp"
 #include "sync/trees.hpp"
 #include "sync/tuning.hpp"
 #include "sync/units.hpp"
@@ -66,7 +69,7 @@ object::MayDiffer types_around(const crdt::IdSet& units, const crdt::Doc& doc) {
 
 /// What is in `here` and not in `room`, as far as it is `untaken`. What stands in the place of
 /// something is an update.
-Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
+object::Writes writes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
   // A key is not removed if another edit has written it since.
   crdt::DeleteSet deletes;
   crdt::all_parts(room, untaken.deletes, [&](const crdt::UnitView* unit, const auto& part) {
@@ -77,12 +80,12 @@ Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
   });
   object::Writes removed;
   if (!deletes.empty())
-    removed = object::to_writes(object::restorable_difference(room, *without(room, deletes), {},
-                                                              types_around(deletes, room)));
+    removed =
+        object::restorable_writes(room, *without(room, deletes), {}, types_around(deletes, room));
   object::Writes added;
   if (!untaken.units.empty())
-    added = object::to_writes(object::restorable_difference(*without(here, untaken.units), here, {},
-                                                            types_around(untaken.units, here)));
+    added = object::restorable_writes(*without(here, untaken.units), here, {},
+                                      types_around(untaken.units, here));
   for (object::Write& change : added) {
     const auto before = std::ranges::find_if(removed, [&](const object::Write& removal) {
       return removal.type == Change::Type::kDelete && object::is_same_target(removal, change);
@@ -93,7 +96,7 @@ Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
     removed.erase(before);
   }
   std::ranges::move(added, std::back_inserter(removed));
-  return object::to_changes(std::move(removed));
+  return removed;
 }
 
 /// Whether both documents have the same content, with its kinds and formats, at these units.
@@ -167,6 +170,41 @@ void drop_cancelled(Untaken& untaken, const Queue& queue, const crdt::Doc& room,
   spare(untaken.units, copies, here);
 }
 
+/// Returns those of `units` that are elements or characters, with all that is inside them.
+crdt::IdSet sequence_units(const crdt::IdSet& units, const crdt::Doc& doc) {
+  crdt::IdSet found;
+  crdt::all_parts(doc, units, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+    if (unit != nullptr && (!unit->key || is_among(unit->parent.holder, units)))
+      found.add(part.client, part.clock, part.length);
+    return true;
+  });
+  return found;
+}
+
+/// Adds the list elements that `entry` is about to remove from `doc`, except the `own` ones. The
+/// source of a move is left out too, since it must be removed before its copy is inserted.
+void note_removed_elements(const Outbox::Entry& entry, const crdt::IdSet& own, const crdt::Doc& doc,
+                           object::RemovedElements& removed) {
+  const crdt::DeleteSet deletes = decoded(*entry.update).deletes;
+  crdt::all_parts(doc, minus(deletes, own), [&](const crdt::UnitView* unit, const auto& part) {
+    if (unit == nullptr || unit->is_gc() || unit->key || is_among(unit->parent.holder, deletes) ||
+        crdt::in_text(unit->parent.kind, unit->kind))
+      return true;
+    for (crdt::ID id{part.client, part.clock}; id.clock < part.clock + part.length; ++id.clock)
+      removed.emplace(id, crdt::has_outdated_source(doc, std::array{crdt::Move{id, id}}, deletes));
+    return true;
+  });
+  for (const crdt::Move& move : entry.tentative.moves) removed.erase(move.from);
+}
+
+/// An element that an undo has brought back is not replaced.
+void forget_restored(object::RemovedElements& removed, const Queue& queue, const crdt::Doc& here) {
+  for (const crdt::Restoration& one : restorations_of(queue))
+    for (std::uint64_t at = 0; at < one.length && !removed.empty(); ++at)
+      if (crdt::live_element_at(here, {one.copy.client, one.copy.clock + at}))
+        removed.erase({one.source.client, one.source.clock + at});
+}
+
 /// Lets an update use up the ids that it leaves out, from what a document has on: the room refused
 /// what stood there, or has lost it, and nothing that comes later may wait for it.
 void close_gaps(crdt::Update& update, const crdt::Doc& doc) {
@@ -229,7 +267,7 @@ crdt::DeleteSet deleted_by(const Queue& queue) {
 /// no merge, so none may hide it. Not where it was undone here, or what hides it was. Returns the
 /// ids that it has there.
 crdt::IdSet put_on_top(crdt::Doc& doc, const Outbox::Entry& entry, const crdt::IdSet& untaken,
-                       const crdt::DeleteSet& undone) {
+                       const crdt::DeleteSet& undone, crdt::CopySources& sources) {
   crdt::IdSet hidden;
   crdt::all_parts(doc, emptied(decoded(*entry.update), doc),
                   [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
@@ -239,7 +277,15 @@ crdt::IdSet put_on_top(crdt::Doc& doc, const Outbox::Entry& entry, const crdt::I
                       hidden.add(part.client, range.clock, range.length);
                     return true;
                   });
-  return crdt::bring_back(doc, minus(std::move(hidden), undone));
+  return crdt::bring_back(doc, minus(std::move(hidden), undone), &sources);
+}
+
+/// put_on_top() has copied the lists and texts that others have removed.
+void name_removed_sequences(object::Writes& writes, const crdt::CopySources& sources) {
+  for (object::Write& write : writes)
+    for (object::SequenceMark& mark : write.notes.sequences)
+      if (const crdt::ID source = sources.of(mark.id); source != mark.id)
+        mark = {.depth = mark.depth, .id = source, .is_gone = true};
 }
 
 crdt::IdSet written_by(const Queue& queue) {
@@ -292,9 +338,9 @@ std::unique_ptr<crdt::Doc> base_before(const Kept& confirmed, const Queue& queue
   return doc;
 }
 
-RejectedEdits describe_rejected(const Kept& confirmed, const EditSelection& edits, crdt::Doc* hub,
-                                const crdt::IdSet& reported, RejectedDetail detail,
-                                const UndoneEdits& redone) {
+RejectedEdits describe_rejected(const Kept& confirmed, const EditSelection& edits,
+                                const DescribeOptions& options) {
+  const auto& [hub, reported, detail, redone, divides] = options;
   const Queue& queue = edits.queue();
   const std::unique_ptr<crdt::Doc> base = hub == nullptr ? base_document(confirmed, 0) : nullptr;
   crdt::Doc& room = base ? *base : *hub;
@@ -310,24 +356,38 @@ RejectedEdits describe_rejected(const Kept& confirmed, const EditSelection& edit
       base->apply(std::move(update));
     }
   }
-  untaken.units.add(redone.copies_of(untaken.units));
+  if (redone != nullptr) {
+    untaken.units.add(redone->copies_of(untaken.units));
+    untaken.deletes = minus(std::move(untaken.deletes), sequence_units(redone->surviving, room));
+  }
   crdt::IdSet taken = untaken.units;
   for (const Outbox::Entry& entry : queue) taken.add(emptied(decoded(*entry.update), room));
   untaken.units = minus(std::move(untaken.units), reported);
   RejectedEdits rejected;
   auto here = base_before(confirmed, queue, taken);
   const crdt::DeleteSet undone = deleted_by(queue);
+  object::RemovedElements removed;
+  crdt::CopySources sources;
   for (const Outbox::Entry& entry : queue) {
     if (detail == RejectedDetail::kTrees && edits.has(entry) && !rejected.before)
       rejected.before = value_of(*here);
+    if (edits.has(entry)) note_removed_elements(entry, taken, *here, removed);
     take_as_written(*here, entry);
     if (!edits.has(entry)) continue;
     rejected.count += entry.changes;
-    untaken.units.add(put_on_top(*here, entry, untaken.units, undone));
+    untaken.units.add(put_on_top(*here, entry, untaken.units, undone, sources));
   }
   if (detail == RejectedDetail::kTrees) rejected.after = value_of(*here);
   drop_cancelled(untaken, queue, room, *here);
-  rejected.changes = changes_of(untaken, room, *here);
+  forget_restored(removed, queue, *here);
+  object::Writes writes = writes_of(untaken, room, *here);
+  name_removed_sequences(writes, sources);
+  std::optional<EditParts> parts;
+  if (divides) parts.emplace(edits, *here, sources).divide(writes, untaken.units, untaken.deletes);
+  object::note_replacements(writes, removed, *here, [&](crdt::ID id, const object::Write& write) {
+    return !write.notes.part || parts->part_of(id) == write.notes.part;
+  });
+  rejected.changes = object::to_changes(std::move(writes));
   if (detail == RejectedDetail::kDocument) rejected.document = std::move(here);
   return rejected;
 }
@@ -337,7 +397,7 @@ Changes find_unplaced(const Kept& confirmed, const Queue& queue, crdt::Doc& hub)
   const EditSelection unsent(queue, [&](const Outbox::Entry& entry) {
     return is_standing(entry) && !has_reached(decoded(*entry.update), clocks);
   });
-  Changes changes = describe_rejected(confirmed, unsent, nullptr).changes;
+  Changes changes = describe_rejected(confirmed, unsent).changes;
   std::erase_if(changes, [&](const Change& change) { return has_place(change, hub); });
   return changes;
 }
@@ -353,7 +413,7 @@ ParkedEdit find_beyond(const Kept& confirmed, const Queue& queue, crdt::Doc& loc
   if (access::view_of_copy(clocks) != access::view_of_copy(local.state_vector()))
     beyond.deletes = {};
   if (beyond.units.empty() && beyond.deletes.empty()) return {};
-  ParkedEdit found{.changes = changes_of(beyond, hub, local)};
+  ParkedEdit found{.changes = object::to_changes(writes_of(beyond, hub, local))};
   if (!refused.empty()) return found;
   crdt::Update lost = decoded(without(local, queued)->encode_state_as_update_v1(clocks));
   lost.deletes = std::move(beyond.deletes);
@@ -368,7 +428,7 @@ Changes still_lost(const ParkedEdit& parked, crdt::Doc& now) {
   missing.add(lost, {}, now);
   const auto whole = without(now, {});
   whole->apply(std::move(lost));
-  return changes_of(missing, now, *whole);
+  return object::to_changes(writes_of(missing, now, *whole));
 }
 
 std::string list_paths(const Changes& changes) {

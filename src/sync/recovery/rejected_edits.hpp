@@ -32,13 +32,22 @@ struct RejectedEdits {
   SharedRejection why;
 };
 
-/// Describes `edits` as rejected. `confirmed` is the state on which
-/// their queue was made. `hub` is the hub's newer state under the same IDs, or null. The
-/// `reported` units are left out. The copies in `redone` count as the writes of their sources.
-RejectedEdits describe_rejected(const Kept& confirmed, const EditSelection& edits, crdt::Doc* hub,
-                                const crdt::IdSet& reported = {},
-                                RejectedDetail detail = RejectedDetail::kNone,
-                                const UndoneEdits& redone = {});
+struct DescribeOptions {
+  /// The hub's newer state under the same IDs, or null.
+  crdt::Doc* hub = nullptr;
+  /// These units are left out.
+  crdt::IdSet reported = {};
+  RejectedDetail detail = RejectedDetail::kNone;
+  /// If set, its copies count as the writes of their sources, and the removals that it has
+  /// cancelled are left out.
+  const UndoneEdits* redone = nullptr;
+  /// Whether the changes get their parts (edit_parts.hpp).
+  bool divides = false;
+};
+
+/// Describes `edits` as rejected. `confirmed` is the state on which their queue was made.
+RejectedEdits describe_rejected(const Kept& confirmed, const EditSelection& edits,
+                                const DescribeOptions& options = {});
 
 /// Returns the state on which `queue` was made. It leaves out the deletions of queued units, and
 /// all that has arrived under the `taken` IDs, which would hide the queued writes.

@@ -5,7 +5,7 @@ syncline_test(unit_object LABEL unit
   LINK syncline::object)
 # Apart, because these must compile without described.hpp.
 syncline_test(unit_object_api LABEL unit
-  SOURCES changes_test.cpp everyday_test.cpp invalid_members_test.cpp keyed_records_test.cpp moves_test.cpp node_tree_test.cpp ordered_list_test.cpp rich_text_test.cpp
+  SOURCES changes_test.cpp everyday_test.cpp invalid_members_test.cpp keyed_records_test.cpp moves_test.cpp node_tree_test.cpp ordered_list_test.cpp resume_context_test.cpp rich_text_test.cpp
   LINK syncline::object)
 syncline_test(property_object LABEL property TIMEOUT none
   SOURCES mirror.cpp object_property_test.cpp

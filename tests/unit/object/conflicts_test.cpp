@@ -109,7 +109,7 @@ TEST(Remake, AMarkedReplacementIsNeverInsertedBesideAChangedElement) {
     };
     Writes edit{splice(Value::array({old}), Value::array()),
                 splice(Value::array(), Value::array({next}))};
-    mark_replacements(edit);
+    join_replacements(edit, Join::kRequired);
     EXPECT_EQ(edit.size(), 1U);
     const auto doc = document({{"list", Value::parse(now)}});
     content::Tree tree(root_of(*doc));
@@ -126,7 +126,7 @@ TEST(Remake, MarkedReplacementsOverwriteSeveralNumbersOfAPosition) {
   Writes edit = to_writes(changes(Value::parse(R"({"at":[10,20,30]})"), rest));
   for (const Change& insertion : changes(rest, Value::parse(R"({"at":[7,20,9]})")))
     edit.emplace_back(insertion);
-  mark_replacements(edit);
+  join_replacements(edit, Join::kRequired);
   const auto doc = document(Value::parse(R"({"at":[1,2,3]})"));
   content::Tree tree(root_of(*doc));
   for (const Write& change : edit) ASSERT_TRUE(remake(change, tree).ok());

@@ -39,7 +39,7 @@ TEST(KeyIndex, FindsWhatAWalkFindsAfterEveryEdit) {
       alice.object.root("other").push_back(record);
       crdt::SharedType& root = object::open_root(alice.live->doc(), "data");
       const std::string identity = "id:" + std::to_string(random() % 5);
-      ASSERT_EQ(places_of(alice.live->keys().find(root, identity)),
+      ASSERT_EQ(places_of(alice.live->resume_memory().keys.find(root, identity)),
                 places_of(object::ElementIndex(root).find(identity)));
     }
   }

@@ -254,8 +254,8 @@ TEST(RichText, ReapplyingADifferenceGivesTheSameDocument) {
     for (int i = 0; i < 5; ++i) editor.edit(alice.object);
     const object::Writes edit =
         object::to_writes(object::restorable_difference(*before, alice.live->doc()));
-    object::KeyIndex keys;
-    object::RecordFinder records(edit, keys, {});
+    object::ResumeMemory memory;
+    object::RecordFinder records(edit, memory, {});
     for (const object::Write& change : edit) {
       content::Tree tree(object::open_root(*before, change.root, object::root_kind_for(change)));
       const Result<void> done = object::apply_write(change, tree, records);

@@ -22,6 +22,8 @@ export function settingsOf(edition: number, explicit: Explicit): Settings {
     strictLists,
     strictDefaults,
     strictResume,
+    dividesReports: isFirst,
+    resumeKeepsSequences: isFirst,
     rollsBack: isFirst,
     rejectsDeniedEdits: isFirst,
     outlivesGrants: isFirst,

@@ -83,6 +83,14 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     return this.open(url, intent, doc);
   }
 
+  /** Opens the copy of `url` with the paths that it has, and keeps it open. */
+  async reopen(url: string): Promise<void> {
+    const copy = this.all.get(url) ?? this.add(url, AS_STORED);
+    copy.keepOpen();
+    copy.isBorrowed = false;
+    await copy.opened;
+  }
+
   /** Reads the rejected edits from the storage, and opens the objects that have edits to send. */
   async resume(): Promise<void> {
     const keys = (await this.store?.unsent.load()) ?? [];

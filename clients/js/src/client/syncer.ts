@@ -302,15 +302,21 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /**
-   * Repeats a rejected edit of an open object as one new edit, and drops it. It follows moved records by
-   * their keys, and puts back those whose removal has overtaken it. An error changes nothing: 403;
-   * 404 if its place is gone; 409 `text_changed`, `ambiguous_key`, `moved_meanwhile` or `not_resumable`.
+   * Repeats a rejected edit and drops it. It opens the object if that is closed. It follows moved records by their
+   * keys, and puts back those whose removal has overtaken it. Errors: those of `subscribe`; 403; 404 if its place
+   * is gone; 409 `text_changed`, `ambiguous_key`, `moved_meanwhile` or `not_resumable`. An error changes nothing,
+   * except under edition 1: there the independent edits of a report are repeated, and it keeps those that fail.
    */
-  resume(edit: RejectedEdit): Promise<void> {
-    return this.wire.rejected.resume(edit, (patch) => {
-      const object = this.subscriptions.get(edit.url)?.object;
-      if (!object?.replica.lineage.confirmed && !object?.replica.lineage.creation) throw new SynclineError(404, "not_found", `${edit.url} is not open, so the edit cannot be reapplied`);
-      object.transact(() => applyPatch(patch, object.doc, this.wire.settings.strictResume));
+  async resume(edit: RejectedEdit): Promise<void> {
+    const { url, id } = edit;
+    const { rejected, settings } = this.wire;
+    const copy = this.subscriptions.get(url);
+    const isOpen = copy && !copy.isBorrowed && !copy.closing;
+    if (isOpen ? !copy.object.replica.lineage.confirmed : rejected.list(url).some((each) => each.id === id)) await this.subscriptions.reopen(url);
+    return rejected.resume(edit, (patches) => {
+      const object = this.subscriptions.get(url)?.object;
+      if (!object?.replica.lineage.confirmed && !object?.replica.lineage.creation) throw new SynclineError(404, "not_found", `${url} is not open, so the edit cannot be reapplied`);
+      object.transact(() => patches.forEach((patch) => applyPatch(patch, object.doc, settings)));
     });
   }
 
@@ -693,7 +699,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       ...writes,
       hub: this,
       channels: new Map(),
-      rejected: new RejectedEdits(this.store),
+      rejected: new RejectedEdits(this.store, writes.settings.dividesReports),
       files: new Files(requests, link),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
       changesRights: (url) => requests.isWaiting(url, "set_access", "set_member", "transfer", "take_over"),

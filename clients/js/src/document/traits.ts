@@ -8,7 +8,9 @@ export type Trait =
   /** A text or XML fragment with a derived ID that began empty. It is no part of one either. */
   | "derived empty"
   /** A node that was inserted with a given ID, or a record that `resume` has put back. */
-  | "shared record";
+  | "shared record"
+  /** Such a record, or a list that `resume` has made for it. */
+  | "put back";
 
 /** Programs see the Yjs types, so those get no property of ours. */
 const traits = new WeakMap<object, readonly Trait[]>();

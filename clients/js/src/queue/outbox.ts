@@ -241,6 +241,11 @@ export class Outbox {
     };
   }
 
+  /** Whether `item` is an undo that must wait for the answer to the removal that it reverts. */
+  awaitsRemoval(item: Queued): boolean {
+    return this.sent.awaitsRemoval(item);
+  }
+
   /** Sends `edit` for `item`. Returns false if there is no channel; the next one sends everything again. */
   send(item: Queued, edit: Edit = item): boolean {
     if (!this.transmit(edit, this.sent.next)) return false;

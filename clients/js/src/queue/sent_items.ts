@@ -1,4 +1,6 @@
 // The queued items that were sent on the current channel. An answer of the hub costs no pass over the queue.
+import { deleteSetOf, deletionsFrom, inside, unitsIn } from "../document/updates.js";
+import type { Deletions } from "../document/updates.js";
 import type { Queued } from "./edit.js";
 
 /** The sequence of an update that must wait for the next channel. */
@@ -9,13 +11,29 @@ export class SentItems {
   /** By sequence number, in its order. */
   private readonly unanswered = new Map<number, Queued>();
   private readonly rejected = new Set<Queued>();
+  /** What the items up to the sequence `upto` delete, since all were answered. Only an undo reads them. */
+  private deletes: { units: Deletions; upto: number } | null = null;
 
   /** The sequence number that `add` gives next. */
   get next(): number {
     return this.last + 1;
   }
 
+  /** Whether `undo` restores what an unanswered item may delete. If the hub rejects that one, it would have both the original and the copy. */
+  awaitsRemoval({ restored }: Queued): boolean {
+    const [first] = restored?.length ? this.unanswered.keys() : [];
+    if (first === undefined) return false;
+    const deletes = (this.deletes ??= { units: deletionsFrom([]), upto: 0 });
+    const more = [];
+    for (let at = Math.max(first, deletes.upto + 1); at <= this.last; ++at)
+      if (this.unanswered.has(at)) more.push(unitsIn(deleteSetOf(this.unanswered.get(at)!.update)));
+    if (more.length > 0) deletes.units = deletionsFrom(unitsIn(deletes.units).concat(more.flat()));
+    deletes.upto = this.last;
+    return inside(restored!, deletes.units).length > 0;
+  }
+
   add(item: Queued): void {
+    if (this.unanswered.size === 0) this.deletes = null;
     this.unanswered.set((item.sequence = ++this.last), item);
   }
 

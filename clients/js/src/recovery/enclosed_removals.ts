@@ -10,10 +10,8 @@ import type { DocumentPair } from "./document_pair.js";
 import type { Type } from "./targets.js";
 
 /** The new document must be complete. */
-export function enclosedRemovals(
-  { update, unapplied }: Queued,
-  { before, doc, ids }: DocumentPair,
-): TracedWrite[] {
+export function enclosedRemovals(item: Queued, { before, doc, ids }: DocumentPair): TracedWrite[] {
+  const { update, unapplied } = item;
   if (unapplied) return [];
   const deleted = deleteSetOf(update);
   const isEnclosed = (id: Y.ID): boolean => {
@@ -27,6 +25,6 @@ export function enclosedRemovals(
   if (!deletionsOf(update, doc).some(({ id }) => isEnclosed(id))) return [];
   const writes = writesOf(update, doc, { inserted: () => false, deleted: isEnclosed });
   // Their patch is made together with those of the old document's other edits.
-  for (const { origin } of writes) origin!.source.doc = before;
+  for (const { origin } of writes) Object.assign(origin!.source, { doc: before, edits: [item] });
   return writes;
 }

@@ -178,12 +178,14 @@ export class LostWrites {
   private describe(edit: Edit, filter: WriteFilter): Write[] {
     const { before, doc } = this.docs;
     const paths = new Paths(doc);
-    return writesOf(edit.update, before, filter, (struct) => {
+    const writes = writesOf(edit.update, before, filter, (struct) => {
       const target = this.docs.targetOf(struct, edit);
       const stored = edit.places?.get(idKey(struct.id));
       return target
         ? { ...paths.locate(placeIn(target.parent, target.key)), key: target.key }
         : stored;
     });
+    if (writes.length > 0) writes[0]!.origin!.source.edits = [edit];
+    return writes;
   }
 }

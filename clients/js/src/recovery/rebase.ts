@@ -39,6 +39,8 @@ import { UnseenParts } from "./unseen_parts.js";
 
 /** The hub's state, as the hub has sent it or the storage has kept it. */
 export interface HubState extends Pick<Context, "url" | "rules" | "strictDefaults"> {
+  /** Whether the edits that one rule denies are one report, also if they were not sent together. */
+  dividesReports?: boolean;
   incarnation: string;
   updates: readonly Uint8Array[];
   /** It comes from the storage, so the hub may have more of the queue. */
@@ -362,7 +364,7 @@ export class Rebase {
       doc,
       state,
       queue,
-      rejected: reportsOf(finished),
+      rejected: reportsOf(finished, this.hub.dividesReports),
       contested: contestedIn(finished, this.updates),
       translate: docs.shownAt,
       succession: () =>

@@ -57,7 +57,7 @@ export interface RebuildOptions {
   isRejection?: boolean;
 }
 
-type Policy = Pick<HubState, "rules" | "strictDefaults">;
+type Policy = Pick<HubState, "rules" | "strictDefaults" | "dividesReports">;
 
 type Stage =
   /** The rebuild waits for the hub's state. */

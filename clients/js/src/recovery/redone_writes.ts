@@ -37,15 +37,28 @@ export function withRedoneWrites<Report extends { writes: TracedWrite[] }>(
     ...restorations.filter((each) => inside([copyOf(each)], adopted).length === 0),
     ...inside(restorations.map(copyOf), docs.context.queue.deleted),
   ]);
+  // An undo has cancelled such a removal, so resuming it would remove what its author wants to keep.
+  // A redo that the hub has not answered yet gets a report of its own.
+  const deleted = deletionsFrom([...sources].flatMap((source) => source.deleted));
+  const surviving = deletionsFrom(undone.flatMap((each) => each.sparedFrom(deleted)));
+  const isUndone = (write: TracedWrite): boolean => {
+    const { source, id } = write.origin!;
+    const removed = [{ ...id, len: write.type === "splice" ? write.removed : 1 }];
+    if (outside(removed, surviving).length > 0) return false;
+    source.deleted = outside(source.deleted, deletionsFrom(removed));
+    return true;
+  };
   const counts = (write: TracedWrite): boolean => {
     const len = write.type === "splice" ? write.inserted.length : 1;
-    if (!write.origin || isRemoval(write) || len === 0) return true;
+    if (write.origin && isRemoval(write)) return !isUndone(write);
+    if (!write.origin || len === 0) return true;
     // The amounts of a counter add up only if each is resumed.
     if (isTotal(String(write.path.at(-1)))) return true;
     return outside([{ ...write.origin.id, len }], superseded).length > 0;
   };
   return reports.flatMap((report) => {
     const writes = report.writes.filter(counts);
-    return writes.length > 0 || report.writes.length === 0 ? [{ ...report, writes }] : [];
+    // The program learns of an undone removal, although nothing is kept of it.
+    return writes.length > 0 || report.writes.every(isRemoval) ? [{ ...report, writes }] : [];
   });
 }

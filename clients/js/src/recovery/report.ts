@@ -31,16 +31,17 @@ export interface Contested {
 
 const lostIn = (steps: Step[]): Write[] => steps.flatMap(({ lost }) => lost);
 
-export function reportsOf(rebase: Finished): Report[] {
+/** `joinsBatches`: the edits that one rule denies are one report, however they were sent. */
+export function reportsOf(rebase: Finished, joinsBatches = false): Report[] {
   const lost = lostPlaces(rebase);
   // Keys that were typed into a rejected paragraph have lost their place, and belong to its run.
   const unplaced = lost[0]?.error === rebase.origin.whyLost ? lost.splice(0, 1) : [];
-  const rejected = withRedoneWrites(rejections(rebase), rebase);
+  const rejected = withRedoneWrites(rejections(rebase, joinsBatches), rebase);
   return [...joinTypingRuns([...rejected, ...unplaced]), ...lost];
 }
 
 /** The edits of one batch or turn that the same rule denies are one report. */
-function rejections({ steps, outcomes, docs }: Finished): Report[] {
+function rejections({ steps, outcomes, docs }: Finished, joinsBatches: boolean): Report[] {
   const groups: { error: SynclineError; steps: Step[]; paths: Set<string> }[] = [];
   for (const step of steps) {
     const outcome = outcomes.get(step.item);
@@ -48,9 +49,9 @@ function rejections({ steps, outcomes, docs }: Finished): Report[] {
     const { error, paths } = outcome;
     const last = groups.at(-1);
     const continues =
-      last?.steps[0]!.item.number === step.item.number &&
+      last?.error.rule === error.rule &&
       error.rule !== "" &&
-      last.error.rule === error.rule;
+      (joinsBatches || last.steps[0]!.item.number === step.item.number);
     if (!continues) groups.push({ error, steps: [], paths: new Set() });
     groups.at(-1)!.steps.push(step);
     for (const path of paths) groups.at(-1)!.paths.add(path);

@@ -235,7 +235,12 @@ export class UndoneEdits {
 
   /** The spared units that no later edit deletes through their copies. */
   get surviving(): Units[] {
-    const deleted = outside(inside(unitsIn(this.copies), this.context.queue.deleted), this.spared);
+    return this.sparedFrom(this.context.queue.deleted);
+  }
+
+  /** The spared units whose copies are not among `deletions`. */
+  sparedFrom(deletions: Deletions): Units[] {
+    const deleted = outside(inside(unitsIn(this.copies), deletions), this.spared);
     return outside(
       unitsIn(this.spared),
       setOf(deleted.flatMap(idsIn).map((id) => this.sourceOf(id))),

@@ -7,7 +7,7 @@ import { movedMeanwhile } from "./overtaken.js";
 import type { ContestedRemovals } from "./overtaken_removals.js";
 import type { RejectedEdits } from "./rejected.js";
 import { describe, describeContent } from "./resume/describe.js";
-import type { Described } from "./resume/describe.js";
+import type { Kept } from "./resume/describe.js";
 import type { History } from "./resume/timeline.js";
 import { writesOf } from "./writes.js";
 import type { TracedWrite } from "./writes.js";
@@ -55,7 +55,7 @@ export class Notices {
     rebuilt?: Y.Doc,
   ): void {
     const reports = all.map((report) => ({ ...report, writes: this.admit(report.writes) }));
-    const parts = describe(reports, () => ({ ...this.history(), rebuilt }));
+    const parts = describe(reports, () => ({ ...this.history(), rebuilt }), this.kept.divides);
     reports.forEach(({ error, paths, writes }, at) => {
       if (writes.length === 0 && all[at]!.writes.some((write) => write.origin?.source.gone))
         return this.addFromOtherTabs();
@@ -83,11 +83,11 @@ export class Notices {
   addRemovals(removals: ContestedRemovals, merged: Y.Doc, translate?: (id: Y.ID) => Y.ID): void {
     this.addFromOtherTabs();
     for (const part of removals.returnedIn(merged, this.admit, translate))
-      this.keep(movedMeanwhile("writes were", this.url), [], part);
+      this.keep(movedMeanwhile("writes were", this.url), [], [part]);
   }
 
-  private keep(error: SynclineError, paths: string[], { writes, patch }: Described): void {
-    this.waiting.push({ error, paths, edit: this.kept.add(this.url, error, writes, patch) });
+  private keep(error: SynclineError, paths: string[], parts: Kept): void {
+    this.waiting.push({ error, paths, edit: this.kept.add(this.url, error, parts) });
   }
 
   /** As `add`, but does nothing if there are no writes. */
@@ -112,7 +112,7 @@ export class Notices {
     const message = `the hub had lost ${this.url}, and another object has since been created at that URL`;
     const error = new SynclineError(410, "lost", message);
     if (isOfOtherTab) this.ofOtherTab = error;
-    this.keep(error, [], describeContent(doc));
+    this.keep(error, [], [describeContent(doc)]);
     return error;
   }
 

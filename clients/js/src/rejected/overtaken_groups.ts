@@ -21,7 +21,7 @@ export function unitsChangedBy(update: Uint8Array): Units[] {
 }
 
 /** The sets of units that stand or fall together. In a turn, each write is an edit. */
-function wholesOf({ update, viaView, wholes, declared }: Member): Units[][] {
+export function wholesOf({ update, viaView, wholes, declared }: Member): Units[][] {
   if (!viaView) return [unitsChangedBy(update)];
   return [
     ...(wholes ?? []),

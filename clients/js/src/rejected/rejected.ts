@@ -2,7 +2,9 @@
 import { errorFrom, SynclineError } from "../base/error.js";
 import { randomId } from "../base/random.js";
 import { decodeRecord, encodeRecord } from "../base/records.js";
-import type { Patch } from "./resume/patch.js";
+import type { Kept } from "./resume/describe.js";
+import type { Patch, PatchPart } from "./resume/patch.js";
+import { typedText } from "./resume/typed_text.js";
 import type { Write } from "./writes.js";
 
 /** A local edit that is no longer in its object. */
@@ -16,10 +18,15 @@ export interface RejectedEdit {
   readonly time: number;
   /** What it wrote. */
   readonly writes: readonly Write[];
+  /** The characters that it has typed into live texts and editors, joined. Each passage is on a line of its own. */
+  readonly text: string;
 }
 
-/** The records of version 0.3 have no `patch`. */
-type Stored = { patch?: Patch | undefined } & Pick<RejectedEdit, "time" | "writes"> &
+/** A record has `parts` if there are several, and otherwise a `patch`. Those of version 0.3 have neither. */
+type Stored = { patch?: Patch | undefined; parts?: PatchPart[] | undefined } & Pick<
+  RejectedEdit,
+  "time" | "writes"
+> &
   Pick<SynclineError, "code" | "reason" | "message" | "rule">;
 
 /** The part of storage/store.ts that rejected edits use. */
@@ -48,7 +55,8 @@ const RESUMING = "syncline://storage/resuming";
 
 export class RejectedEdits {
   private readonly edits = new Map<string, RejectedEdit>();
-  private readonly patches = new WeakMap<RejectedEdit, Patch>();
+  /** Empty if only the JSON of an edit is known. */
+  private readonly parts = new WeakMap<RejectedEdit, PatchPart[]>();
   /** The IDs of the edits that other tabs have added while this one was open, until they are announced. */
   private readonly news = new Set<string>();
   private readonly loaded = new Set<string>();
@@ -56,7 +64,11 @@ export class RejectedEdits {
   private readonly rounds = new Map<string, Round>();
   private added = 0;
 
-  constructor(private readonly store: RecordStore | null) {}
+  /** `divides`: each part of an edit is resumed by itself. */
+  constructor(
+    private readonly store: RecordStore | null,
+    readonly divides = false,
+  ) {}
 
   /** The edits of one object, or of all, oldest first. */
   list(url?: string): RejectedEdit[] {
@@ -66,43 +78,75 @@ export class RejectedEdits {
   }
 
   /** Keeps a new edit, unless it wrote nothing. */
-  add(
-    url: string,
-    error: SynclineError,
-    writes: Write[],
-    patch: Patch | null,
-  ): RejectedEdit | null {
+  add(url: string, error: SynclineError, described: Kept): RejectedEdit | null {
     // The ID orders the edits of one millisecond, also after a restart.
-    const edit = {
-      id: String(this.added++).padStart(ORDER_DIGITS, "0") + randomId(),
-      url,
-      error,
-      time: Date.now(),
-      writes,
-    };
-    if (patch) this.patches.set(edit, patch);
-    return writes.length === 0 ? null : this.put(edit);
+    const id = String(this.added++).padStart(ORDER_DIGITS, "0") + randomId();
+    const writes = described.flatMap((part) => part.writes);
+    const parts = described.flatMap(({ writes: { length }, patch }) =>
+      patch ? [{ writes: length, patch }] : [],
+    );
+    const edit = { id, url, error, time: Date.now(), writes };
+    return writes.length === 0 ? null : this.put(this.withParts(edit, parts));
   }
 
-  /** Passes the patch of an edit to `repeat`, and drops the edit unless that throws. Only one tab does so. */
-  async resume({ id, url }: RejectedEdit, repeat: (patch: Patch) => void): Promise<void> {
+  private withParts(fields: Omit<RejectedEdit, "text">, parts: PatchPart[]): RejectedEdit {
+    const patches = parts.map(({ patch }) => patch);
+    const edit = { ...fields, text: typedText(patches, fields.writes) };
+    this.parts.set(edit, parts);
+    return edit;
+  }
+
+  /** Has `repeat` make an edit's patches as one transaction, and drops those unless it throws. Only one tab does so. */
+  async resume({ id, url }: RejectedEdit, repeat: (patches: Patch[]) => void): Promise<void> {
     const round = this.rounds.get(url) ?? this.openRound(url);
     const attempt = round.ready.then(() => {
       const edit = this.edits.get(id);
       if (!edit)
         throw new SynclineError(404, "not_found", `${url} has no rejected edit with the ID ${id}`);
-      const patch = this.patches.get(edit);
-      if (!patch)
+      const parts = this.parts.get(edit) ?? [];
+      if (parts.length === 0)
         throw new SynclineError(
           409,
           "not_resumable",
           "the edit cannot be reapplied: only its JSON was kept; repeat its `writes` yourself",
         );
-      repeat(patch);
+      if (this.divides) return this.repeatEach(edit, parts, repeat);
+      repeat(parts.map(({ patch }) => patch));
       this.discard(edit);
     });
     round.attempts.push(attempt);
-    await Promise.all([attempt, round.saved]);
+    // An attempt that fails may have made some parts.
+    await Promise.all([attempt.catch(() => {}), round.saved]);
+    await attempt;
+  }
+
+  /** Keeps only the parts that fail, and throws the first of their errors. */
+  private repeatEach(
+    edit: RejectedEdit,
+    parts: PatchPart[],
+    repeat: (patches: Patch[]) => void,
+  ): void {
+    const failed: { part: PatchPart; writes: Write[]; error: unknown }[] = [];
+    let end = 0;
+    for (const part of parts) {
+      const writes = edit.writes.slice(end, (end += part.writes));
+      try {
+        repeat([part.patch]);
+      } catch (error) {
+        failed.push({ part, writes, error });
+      }
+    }
+    if (failed.length === 0) return this.discard(edit);
+    if (failed.length < parts.length) {
+      const writes = failed.flatMap((each) => each.writes);
+      this.put(
+        this.withParts(
+          { ...edit, writes },
+          failed.map(({ part }) => part),
+        ),
+      );
+    }
+    throw failed[0]!.error;
   }
 
   private openRound(url: string): Round {
@@ -136,8 +180,9 @@ export class RejectedEdits {
   encode(edit: RejectedEdit): Uint8Array {
     const { time, writes } = edit;
     const { code, reason, message, rule } = edit.error;
-    const patch = this.patches.get(edit);
-    return encodeRecord<Stored>({ time, writes, code, reason, message, rule, patch });
+    const parts = this.parts.get(edit) ?? [];
+    const patches = parts.length > 1 ? { parts } : { patch: parts[0]?.patch };
+    return encodeRecord<Stored>({ time, writes, code, reason, message, rule, ...patches });
   }
 
   /** Forgets all edits, which the storage no longer has. */
@@ -167,18 +212,20 @@ export class RejectedEdits {
     for (const id of known) if (!records.has(REJECTED + id)) this.edits.delete(id);
     for (const [key, bytes] of records) {
       const id = key.slice(REJECTED.length);
-      if (!key.startsWith(REJECTED) || known.has(id) || this.edits.has(id)) continue;
+      if (!key.startsWith(REJECTED)) continue;
+      const old = this.edits.get(id);
+      // Another tab may have resumed some of an edit's parts.
+      const count = old ? (this.parts.get(old)?.length ?? 0) : Infinity;
+      if (old ? count < 2 : known.has(id)) continue;
       const stored = decodeRecord<Stored>(bytes);
       const { time, writes, patch } = stored;
-      this.edits.set(id, {
+      const parts = stored.parts ?? (patch ? [{ writes: writes.length, patch }] : []);
+      if (parts.length >= count) continue;
+      this.edits.set(
         id,
-        url,
-        error: errorFrom(stored),
-        time,
-        writes,
-      });
-      if (patch) this.patches.set(this.edits.get(id)!, patch);
-      if (this.loaded.has(url)) this.news.add(id);
+        this.withParts({ id, url, error: errorFrom(stored), time, writes }, parts),
+      );
+      if (!old && this.loaded.has(url)) this.news.add(id);
     }
     this.loaded.add(url);
     return records;

@@ -56,6 +56,8 @@ export const isRemoval = (write: Write): boolean =>
 export interface WriteSource extends Effect {
   doc: Y.Doc;
   updates: Uint8Array[];
+  /** The edits that have those updates. Without them, each update is one edit. */
+  edits?: Edit[];
   /** If the writes were overtaken: the IDs of the records that another client has moved or removed. */
   gone?: string[];
   /** What the updates restore, if they have left the queue. */
@@ -217,6 +219,7 @@ export function writesOfAll(edits: Edit[], doc: Y.Doc): TracedWrite[] {
   const source: WriteSource = {
     doc,
     updates: edits.map(({ update }) => update),
+    edits,
     inserted: [...new Set(writes.map(({ origin }) => origin!.source))].flatMap(
       ({ inserted }) => inserted,
     ),

@@ -128,7 +128,8 @@ export class Replica {
       () => this.recovery.history(),
       (writes) => reported.admit(writes, this.lineage.incarnation),
     );
-    const policy = { rules: this.rights.foresight, strictDefaults: wire.settings.strictDefaults };
+    const { strictDefaults, dividesReports } = wire.settings;
+    const policy = { rules: this.rights.foresight, strictDefaults, dividesReports };
     this.recovery = new Recovery(this.outbox, policy, this.notices, (item, edit) =>
       this.sender.post(item, edit),
     );
@@ -142,7 +143,7 @@ export class Replica {
     return this.host.doc();
   }
 
-  private get mayWrite(): boolean {
+  get mayWrite(): boolean {
     return this.rights.metadata.mayWrite !== "none";
   }
 
@@ -504,7 +505,7 @@ export class Replica {
     this.advanceConfirmed();
     this.journal?.acknowledged(items.flatMap(({ keys }) => keys));
     this.host.emit("pending", this.pending);
-    if (this.outbox.items[0]?.original) this.sender.sendQueue();
+    this.sender.answered();
     this.reportSynced();
   }
 
@@ -632,6 +633,7 @@ export class Replica {
     this.inbox.apply([deletes]);
     this.reportRefusals();
     this.host.emit("pending", this.pending);
+    this.sender.answered();
     this.reportSynced();
   }
 

@@ -4,7 +4,10 @@ import type { Edit, Queued } from "../queue/edit.js";
 import { Outbox } from "../queue/outbox.js";
 import type { Replica } from "./replica.js";
 
-type Copy = Pick<Replica, "doc" | "channel" | "journal" | "rights" | "rebuilding" | "trace">;
+type Copy = Pick<
+  Replica,
+  "doc" | "channel" | "journal" | "rights" | "rebuilding" | "mayWrite" | "trace"
+>;
 
 /** @shortKeys */
 export interface SenderEvents {
@@ -17,6 +20,8 @@ export interface SenderEvents {
 
 export class Sender {
   readonly outbox = new Outbox((edit, sequence) => this.transmit(edit, sequence));
+  /** The undo at which sending has stopped. */
+  private held: Queued | null = null;
 
   constructor(
     private readonly copy: Copy,
@@ -36,11 +41,18 @@ export class Sender {
     this.sendQueue();
   }
 
+  /** Called when the hub has answered an edit. The next one may have waited for that. */
+  answered(): void {
+    if (this.held || this.outbox.items[0]?.original) this.sendQueue();
+  }
+
   sendQueue(): void {
     const { outbox, copy } = this;
     const { channel, rights } = copy;
     if (!channel.isOpen || copy.rebuilding) return;
     if (outbox.items[0]?.original) return this.events.provisionalIsDue();
+    if (this.held && outbox.awaitsRemoval(this.held)) return;
+    this.held = null;
     // A schema validates only the result of an update, so there each edit is sent by itself.
     if (rights.metadata.schema === null) {
       const guarded = rights.foresight.judges ? copy.doc : undefined;
@@ -49,6 +61,8 @@ export class Sender {
     for (const item of outbox.unsent) {
       // A listener's write may send the queue meanwhile.
       if (item.sequence !== 0) continue;
+      // The hub rejects all edits of a reader, who is then told only once.
+      if (copy.mayWrite && outbox.awaitsRemoval(item)) return void (this.held = item);
       if (copy.rebuilding || item.original || !this.post(item, item)) return;
     }
   }

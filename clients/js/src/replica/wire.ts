@@ -13,6 +13,10 @@ export interface Settings {
   readonly strictLists: boolean;
   readonly strictDefaults: boolean;
   readonly strictResume: boolean;
+  /** Whether the edits that one rule denies are one report, of which `resume` makes those that it can. */
+  readonly dividesReports: boolean;
+  /** Whether `resume` fails if a new list or text has the name of the edited one. */
+  readonly resumeKeepsSequences: boolean;
   /** Whether any exception undoes its transaction. */
   readonly rollsBack: boolean;
   /** Whether the stored edits of an object that the user may no longer open become rejected edits. */

@@ -14,6 +14,7 @@ import { isKeyed } from "./keyed_records.js";
 import type { Bound, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
 import { removalSearch } from "./removed_elements.js";
 import { ambiguous, CANNOT, Target, textChanged, unclear } from "./target.js";
+import type { ResumeRules } from "./target.js";
 
 /** The new IDs of both halves of each move. */
 type Halves = Record<"from" | "to", Map<string, Y.ID>>;
@@ -25,12 +26,12 @@ const outdatedMove = (): SynclineError =>
     `${CANNOT} an element that it moves has since been changed, moved or removed`,
   );
 
-/** Must run in a transaction that a SynclineError takes back. `isStrict` is the option `strictResume`. */
-export function applyPatch(patch: Patch, doc: Y.Doc, isStrict: boolean): void {
+/** Must run in a transaction that a SynclineError takes back. */
+export function applyPatch(patch: Patch, doc: Y.Doc, rules: ResumeRules): void {
   if (patch.isOutdated) throw outdatedMove();
   const halves: Halves = { from: new Map(), to: new Map() };
   const visit = (node: PatchNode, parent?: Target): void => {
-    const target = new Target(doc, node, isStrict, parent);
+    const target = new Target(doc, node, rules, parent);
     if (node.isWithdrawn && target.isMissing) return;
     for (const edit of node.members ?? []) editMember(edit, target);
     const hashes = new Map<unknown, string>();
@@ -39,7 +40,7 @@ export function applyPatch(patch: Patch, doc: Y.Doc, isStrict: boolean): void {
     for (const lookup of node.removals ?? []) {
       if (!lookup) throw ambiguous(`an element of ${target.pointer}`);
       const element = target.findElement(lookup);
-      if (element && isStrict && !isKeyed(lookup.identity)) throw unclear(target.pointer);
+      if (element && rules.strictResume && !isKeyed(lookup.identity)) throw unclear(target.pointer);
       if (element) (element.list as Y.Array<unknown>).delete(new Paths(doc).indexOf(element.id));
     }
     for (const child of node.children) visit(child, target);
@@ -136,7 +137,7 @@ function editList(
     Math.min(index, list.length);
   const sources = removed.some(({ move }) => move) ? CURRENT.elements(list) : [];
   const replaces = removed.length === inserted.length && !isXml;
-  const find = removalSearch(list, splice, target.pointer, hashes, target.isStrict);
+  const find = removalSearch(list, splice, target.pointer, hashes, target.rules.strictResume);
   for (const element of removed) {
     const { move } = element;
     const found = find(element, at);

@@ -14,6 +14,13 @@ export interface Patch {
   isOutdated?: boolean;
 }
 
+/** A part of a report that can be resumed by itself. */
+export interface PatchPart {
+  /** How many of the report's writes it repeats. They follow those of the earlier parts. */
+  writes: number;
+  patch: Patch;
+}
+
 /** Finds an element whose identity (document/element_index.ts) was unique in its list. */
 export interface Lookup {
   identity: string;
@@ -30,6 +37,8 @@ export interface PatchNode {
   id?: StoredId;
   lookup?: Lookup | undefined;
   outline?: string;
+  /** Of a list, text or XML that is a map's member, if the hub had it. */
+  memberId?: StoredId;
   /** It was moved or removed before the edit reached the hub. */
   isGone?: boolean;
   /** The edit's author has since removed it, or moved it with its changes. If it is missing, those are left out. */

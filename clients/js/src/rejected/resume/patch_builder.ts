@@ -41,12 +41,15 @@ export interface Surroundings {
   /** The identities of the elements that were counted so far. Reading them for each edit would cost a load each. */
   texts: Map<unknown, string>;
   isWithdrawn(container: Y.Item): boolean;
+  /** Whether a queued edit has created it. It may have got another ID since. */
+  isQueued(container: Y.Item): boolean;
 }
 
 export function surroundingsOf(
   first: Version,
   moves: Move[] = [],
   isWithdrawn: Surroundings["isWithdrawn"] = () => false,
+  isQueued: Surroundings["isQueued"] = () => true,
 ): Surroundings {
   const indexes = new Map<Type, ElementIndex>();
   const indexOf = (root: Type): ElementIndex =>
@@ -54,6 +57,7 @@ export function surroundingsOf(
   let searches = 0;
   return {
     isWithdrawn,
+    isQueued,
     first,
     texts: new Map(),
     indexOf,
@@ -188,6 +192,8 @@ export class PatchBuilder {
       node.id = this.stored(id);
       node.lookup = keyMemberOf(type, before) && this.lookupOf(type, type.parent!);
       if (!node.lookup) node.outline = before.outline(type);
+    } else if (node.kind !== "map" && !this.surroundings.isQueued(item)) {
+      node.memberId = this.stored(id);
     }
     if (this.isGone(type)) node.isGone = true;
     else if (this.surroundings.isWithdrawn(item)) node.isWithdrawn = true;

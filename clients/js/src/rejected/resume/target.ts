@@ -4,7 +4,7 @@ import { SynclineError } from "../../base/error.js";
 import { ElementIndex, hasMembers } from "../../document/element_index.js";
 import { isLive } from "../../document/insertions.js";
 import { fromTyped } from "../../document/json.js";
-import { addTrait } from "../../document/traits.js";
+import { addTrait, hasTrait } from "../../document/traits.js";
 import { itemAt } from "../../document/updates.js";
 import { CURRENT, hashOf, kindOf, KINDS, valueOf } from "../../document/version.js";
 import type { Type } from "../../document/version.js";
@@ -12,6 +12,9 @@ import { viewOfDocument } from "../../document/view_mark.js";
 import { isKeyed, keyedRecords } from "./keyed_records.js";
 import type { Found } from "./keyed_records.js";
 import type { Lookup, PatchNode } from "./patch.js";
+
+/** As in the syncer's settings. */
+export type ResumeRules = Readonly<Record<"strictResume" | "resumeKeepsSequences", boolean>>;
 
 export const CANNOT = "the edit cannot be reapplied:";
 export const textChanged = (at: string): SynclineError =>
@@ -31,6 +34,13 @@ function mayPut({ step, kind, restore }: PatchNode, holder: Type, mayCreate: boo
   return restore ? typeof step === "number" || isFree : mayCreate && kind === "array" && isFree;
 }
 
+/** Whether `doc` has the unit as deleted. Yjs forgets the items of a deleted container, but not their IDs. */
+const hasDeleted = ({ store }: Y.Doc, id: Y.ID): boolean =>
+  id.clock < Y.getState(store, id.client) && Y.getItem(store, id).deleted;
+
+const isOrIsIn = (type: Type | null, test: (each: Type) => boolean): boolean =>
+  type !== null && (test(type) || isOrIsIn(type.parent, test));
+
 /** The place of one node of a patch. */
 export class Target {
   /** Its recorded path, for messages. */
@@ -38,6 +48,10 @@ export class Target {
   /** It is in a copy of its record, where the IDs of the patch mean nothing. */
   readonly isCopy: boolean;
   private readonly root: Target;
+  /** It is, or is in, a list element that has moved. Its lists and texts are copies too. */
+  private readonly isMoved: boolean;
+  /** Another list that has taken the name of this one, or of one around it. */
+  private namesake: Type | undefined;
   private type: Type | null;
   /** Its elements at any depth, as the first search for one without a key found them. */
   private index: ElementIndex | undefined;
@@ -45,12 +59,14 @@ export class Target {
   constructor(
     private readonly doc: Y.Doc,
     private readonly node: PatchNode,
-    readonly isStrict: boolean,
+    readonly rules: ResumeRules,
     private readonly parent?: Target,
   ) {
     const { step, kind, id, isGone } = node;
     this.pointer = parent ? `${parent.pointer}/${step}` : step === "data" ? "" : `${step}:`;
     this.isCopy = !!(parent?.isCopy || isGone || (id && itemAt(doc, Y.createID(...id))?.deleted));
+    this.isMoved = !!(parent?.isMoved || (id && (isGone || hasDeleted(doc, Y.createID(...id)))));
+    this.namesake = parent?.namesake;
     const isOpen = (): boolean => doc.get(step as string).constructor !== Y.AbstractType;
     this.root = parent?.root ?? this;
     this.type = parent
@@ -68,6 +84,7 @@ export class Target {
     const { step, restore, lookup, outline } = this.node;
     const holder = this.parent!.require(restore !== undefined);
     if ((this.type = this.find(holder))) return this.type;
+    if (this.namesake) throw this.replaced();
     if (!mayPut(this.node, holder, mayCreate)) {
       throw new SynclineError(
         404,
@@ -85,6 +102,7 @@ export class Target {
     if (typeof step === "string") (holder as Y.Map<unknown>).set(step, type);
     else (holder as Y.Array<unknown>).insert(Math.min(step, holder._length), [type]);
     if (restore) addTrait(type, "shared record");
+    addTrait(type, "put back");
     return (this.type = type);
   }
 
@@ -97,7 +115,24 @@ export class Target {
       found = namesakes.filter((element) => hasMembers(element.value, names, CURRENT));
     }
     if (found.length !== 1) throw ambiguous(identity);
+    if (isOrIsIn(found[0]!.list, (each) => each === this.namesake)) throw this.replaced();
     return found[0];
+  }
+
+  private replaced(): SynclineError {
+    const message = `${CANNOT} ${this.pointer} was replaced since the edit was made`;
+    return new SynclineError(404, "not_found", message);
+  }
+
+  /** Whether `value`, which has this node's name, is not the list or text that was edited. */
+  private isNamesake(value: unknown): boolean {
+    const { memberId, isGone } = this.node;
+    if (!this.rules.resumeKeepsSequences || !memberId || this.isMoved || !value) return false;
+    const isPutBack = (type: Type): boolean => hasTrait(type, "put back");
+    return (
+      (isGone || hasDeleted(this.doc, Y.createID(...memberId))) &&
+      !(value instanceof Y.AbstractType && isOrIsIn(value, isPutBack))
+    );
   }
 
   private search(identity: string): Found[] {
@@ -115,6 +150,10 @@ export class Target {
       typeof step === "number"
         ? this.findInList(holder, step)
         : holder && valueOf(CURRENT.member(holder, step));
+    if (this.isNamesake(value)) {
+      this.namesake = value as Type;
+      return null;
+    }
     // In a copy, only indexes say where an edit of a text belongs, so the text must be as it was.
     if (base && value && this.isCopy && hashOf(CURRENT.typed(value)) !== base)
       throw textChanged(this.pointer);
@@ -136,7 +175,7 @@ export class Target {
     const there = list instanceof Y.Array ? list.get(index) : values()[index];
     const alike = isAlike(there) ? [there] : values().filter(isAlike);
     if (alike.length !== 1) return undefined;
-    if (this.isStrict && (alike[0] as Type)._item!.id.client !== this.doc.clientID)
+    if (this.rules.strictResume && (alike[0] as Type)._item!.id.client !== this.doc.clientID)
       throw unclear(this.parent!.pointer);
     return alike[0];
   }
