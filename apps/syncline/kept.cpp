@@ -296,13 +296,22 @@ int run(const ParkedEdits& arguments) {
   }
   file.look_at(url);
   bool found = false;
+  std::optional<Error> failure;
   for (const Parked& parked : file.syncer().parked()) {
     if (!url.empty() && parked.url != url) continue;
     if (arguments.id && parked.id != *arguments.id) continue;
     found = true;
     if (arguments.drop) file.syncer().drop(parked).get();
     if (arguments.resume) {
-      file.syncer().resume(parked).get();
+      try {
+        file.syncer().resume(parked).get();
+      } catch (const Error& error) {
+        if (!failure) failure = error;
+        // It may have made some of its edits.
+        if (std::ranges::count(file.syncer().objects().get(), parked.url) > 0)
+          file.finish(parked.url);
+        continue;
+      }
       file.finish(parked.url);
       // The hub takes it no more than before.
       if (parked.id == 0)
@@ -310,6 +319,7 @@ int run(const ParkedEdits& arguments) {
     }
     print(line_of(parked));
   }
+  if (failure) throw Error(*failure);
   if (!found && arguments.id)
     throw Error(Code::kNotFound, "no rejected edit has the ID " + std::to_string(*arguments.id));
   file.syncer().save().get();

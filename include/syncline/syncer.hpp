@@ -512,8 +512,9 @@ class Syncer {
   std::vector<RejectedEdit> rejected() const { return parked(); }
   /// Reapplies a rejected edit to the current state, or lets an object that stopped syncing try
   /// again. After an offline open() with another initial value, that merges the edits into the
-  /// hub's object. Errors: kNotFound if it is no longer listed or the object has no copy here, and
-  /// the errors of the edit.
+  /// hub's object. It subscribes if there is no copy here. Errors: kNotFound if it is no longer
+  /// listed, or if it needs a copy while offline; those of subscribe() and of the edit. Under
+  /// edition 1, an error leaves in the report only the edits that have failed.
   Pending<Unit> resume(const RejectedEdit& parked);
   /// Discards a rejected edit, or the local edits of an object that stopped syncing. An object that
   /// was created offline at a URL in use ends with kConflict "dropped"; subscribe() then returns

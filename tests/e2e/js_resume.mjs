@@ -38,11 +38,70 @@ test("two calls resume an edit once", async (t) => {
   assert.deepEqual([results.map(({ reason }) => reason?.code), hers.toJSON().done], [[undefined, 404], [{ id: 1, tags: ["new"] }]]);
 });
 
-test("an edit stays while its object is not open", async (t) => {
+test("resume opens a closed object, and keeps the edit if that is gone", async (t) => {
   const { url, ann, edit } = await overtake(t);
   await ann.unsubscribe(url);
-  await assert.rejects(ann.resume(edit), { code: 404 });
-  assert.deepEqual(await ann.rejected(url), [edit]);
+  await ann.resume(edit);
+  assert.deepEqual([(await ann.subscribe(url)).toJSON().done, await ann.rejected(url)], [[{ id: 1, tags: ["new"] }], []]);
+
+  const other = await overtake(t);
+  await other.ann.unsubscribe(other.url);
+  await other.ann.delete(other.url);
+  await assert.rejects(other.ann.resume(other.edit), ({ code }) => code === 404 || code === 410);
+  assert.deepEqual(await other.ann.rejected(other.url), [other.edit]);
+});
+
+/** Under edition 1, Ann makes `work` offline and is kicked. Bob removes the member `shape`, and lets her in again. */
+async function workWhileKicked(t, storage, work) {
+  const url = unique();
+  const initial = { shape: { x: 0 }, tags: [], title: "Plan", notes: { $type: "text", text: "Beam: " } };
+  const his = await bob.create(url, initial, { access: "open" });
+  const ann = offlineSyncer(hub, "ann", storage, { edition: 1 });
+  t.after(() => ann.close());
+  await ann.goOnline();
+  const hers = await ann.subscribe(url);
+  hers.on("rejected", () => {});
+  await ann.goOffline();
+  await work(hers);
+  delete his.value.shape;
+  await his.flush();
+  await bob.kick(url, ann.identity);
+  await Promise.all([hers.once("ended"), ann.goOnline({ flush: false })]);
+  await bob.setMember(url, ann.identity, "editor");
+  return { url, ann, edit: (await ann.rejected(url))[0] };
+}
+
+test("a report has its typed characters as text, also after a restart", async (t) => {
+  const file = join(temporaryDirectory(), "client.db");
+  const { ann, edit } = await workWhileKicked(t, fileStorage(file), ({ data, doc }) => {
+    const notes = data.get("notes");
+    for (const key of "corrodex") notes.insert(notes.length, key);
+    notes.delete(notes.length - 1, 1);
+    notes.insert(notes.length, "d 😀");
+    for (const key of "ko") doc.getText("log").insert(0, key);
+  });
+  assert.deepEqual([edit.writes.length > 9, edit.text], [true, "corroded 😀\nok"]);
+  await ann.close();
+  const again = offlineSyncer(hub, "ann", fileStorage(file));
+  t.after(() => again.close());
+  assert.equal((await again.rejected())[0].text, edit.text);
+});
+
+test("a report whose other edits were resumed repeats those neither again nor after a restart", async (t) => {
+  const file = join(temporaryDirectory(), "client.db");
+  const { url, ann, edit } = await workWhileKicked(t, fileStorage(file), ({ value }) => {
+    value.tags.push("new");
+    value.shape.x = 1;
+  });
+  for (let round = 0; round < 2; ++round) await assert.rejects(ann.resume(edit), { code: 404 });
+  await ann.flush();
+  await ann.close();
+  const again = syncer(hub, "ann", { storage: fileStorage(file), edition: 1 });
+  t.after(() => again.close());
+  const [left] = await again.rejected();
+  assert.deepEqual([left.id, left.writes.map(({ path }) => path)], [edit.id, [["shape", "x"]]]);
+  await assert.rejects(again.resume(left), { code: 404 });
+  assert.deepEqual(await bob.read(url, "/tags"), ["new"]);
 });
 
 test("a partial copy does not put back a record that has left it", async (t) => {

@@ -26,7 +26,7 @@ export function RejectedEdits({ board, onError }: Props) {
     <p role="alert" key={`${edit.url} ${edit.id}`}>
       Your change was undone ({edit.error.rule || edit.error.message}).
       <span>
-        {edit.url === board?.url && <button onClick={() => syncer.resume(edit).then(load, onError)}>Try again</button>}{" "}
+        {edit.url === board?.url && <button onClick={() => syncer.resume(edit).catch(onError).then(load)}>Try again</button>}{" "}
         <button onClick={() => discard(edit)}>Discard</button>
       </span>
     </p>
