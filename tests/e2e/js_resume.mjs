@@ -46,7 +46,7 @@ test("resume opens a closed object, and keeps the edit if that is gone", async (
 
   const other = await overtake(t);
   await other.ann.unsubscribe(other.url);
-  await other.ann.delete(other.url);
+  await bob.delete(other.url);
   await assert.rejects(other.ann.resume(other.edit), ({ code }) => code === 404 || code === 410);
   assert.deepEqual(await other.ann.rejected(other.url), [other.edit]);
 });

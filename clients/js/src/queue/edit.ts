@@ -87,7 +87,7 @@ export interface Queued extends Edit {
   sequence: number;
   /** The hub or another tab may know it, so it is not merged with others. */
   fixed: boolean;
-  /** This tab has sent it, on any channel. */
+  /** This tab has sent it on any channel, or holds it back behind an undo that waits. */
   wasSent: boolean;
   /** The keys of its records in the storage. */
   keys: string[];

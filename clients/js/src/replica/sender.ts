@@ -51,7 +51,8 @@ export class Sender {
     const { channel, rights } = copy;
     if (!channel.isOpen || copy.rebuilding) return;
     if (outbox.items[0]?.original) return this.events.provisionalIsDue();
-    if (this.held && outbox.awaitsRemoval(this.held)) return;
+    if (this.held && outbox.awaitsRemoval(this.held))
+      return this.hold(this.held, outbox.items.slice(-1));
     this.held = null;
     // A schema validates only the result of an update, so there each edit is sent by itself.
     if (rights.metadata.schema === null) {
@@ -62,9 +63,15 @@ export class Sender {
       // A listener's write may send the queue meanwhile.
       if (item.sequence !== 0) continue;
       // The hub rejects all edits of a reader, who is then told only once.
-      if (copy.mayWrite && outbox.awaitsRemoval(item)) return void (this.held = item);
+      if (copy.mayWrite && outbox.awaitsRemoval(item)) return this.hold(item, outbox.unsent);
       if (copy.rebuilding || item.original || !this.post(item, item)) return;
     }
+  }
+
+  /** Stops sending at `undo`. The `waiting` undos count as sent, since their removals may be on their way. */
+  private hold(undo: Queued, waiting: Queued[]): void {
+    this.held = undo;
+    for (const item of waiting) if (item.restored) item.wasSent = true;
   }
 
   /** Sends `edit` for `item`. Returns false if it could not. */
