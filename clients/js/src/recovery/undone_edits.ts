@@ -178,7 +178,10 @@ export class UndoneEdits {
     const effects: QueuedEffect[] = [];
     for (const { structs, ds, restored, unapplied } of edits) {
       const inserted = structs.filter((struct) => struct instanceof Y.Item).map(rangeOf);
-      const hasReached = inserted.some((units) => ids.hasReached(units));
+      // The hub may have a reapplied edit as it was first made.
+      const hasReached = inserted.some(
+        (units) => ids.hasReached(units) || ids.originalsOf(units).length > 0,
+      );
       // An earlier rebase may have cancelled the edit, and filled its clocks for a later one.
       const wasCancelled =
         hasReached &&
