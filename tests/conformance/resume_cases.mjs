@@ -434,10 +434,27 @@ CASES["a new round: the records of a removed list return"] = {
 };
 CASES["a new round: a moved record keeps its lists"] = { ours: [["push", "/todo/0/tags", "t"]], theirs: [MOVE], then: [["push", "/done/0/tags", "t"]], onlyEdition: true, edition: {} };
 
+// Edits that were undone offline cancel out, also if nobody else has written.
+const word = (index, value) => ["insert", `/words/${index}`, value];
+const [SWAP, KEY, VOTE] = [["replace", "/words/0", "p"], ["type", "/plain", [{ retain: 1 }, { insert: "H" }]], ["count", "/columns/0/cards/0/votes", 1]];
+const UNDONE = {
+  "a removal": [[["remove", "/todo/0"], "undo"], []],
+  "a new member": [[["set", "/todo/0/due", 1], "undo"], []],
+  "a replacement is redone twice": [[SWAP, "undo", "redo", "undo", "redo"], [SWAP]],
+  "a key is redone twice": [[KEY, "undo", "redo", "undo", "redo"], [KEY]],
+  "an amount is redone": [[VOTE, "undo", "redo", VOTE], [VOTE, VOTE]],
+  "insertions behind a restored element": [[word(0, "p"), ["remove", "/words/1"], "undo", word(2, "q"), word(2, "r")], [word(0, "p"), word(2, "q"), word(2, "r")]],
+};
+for (const [name, [ours, then]] of Object.entries(UNDONE)) {
+  CASES[`undone offline: ${name}`] = { ours: [lock(1), ...ours], theirs: [], demote: true, strict: false, then: [lock(1), ...then], edition: { notices: 1 } };
+}
+
 CASES["resume opens its object"] = { ours: [TICK], theirs: [], kick: true, closed: true, then: [TICK] };
 
 // If no other user has written, resuming any session gives the content that its author had.
 const [firstSeed, seeds] = [Number(process.env.SYNCLINE_FIRST_SEED ?? 1), Number(process.env.SYNCLINE_SEEDS ?? 20)];
 for (let seed = firstSeed; seed < firstSeed + seeds; ++seed) {
-  CASES[`one report: SYNCLINE_FIRST_SEED=${seed}`] = { ...randomSession(new Chance(seed), INITIAL), theirs: [], kick: true, edition: {} };
+  const session = { ...randomSession(new Chance(seed), INITIAL), theirs: [], edition: {} };
+  CASES[`one report: SYNCLINE_FIRST_SEED=${seed}`] = { ...session, kick: true };
+  CASES[`one report, demoted: SYNCLINE_FIRST_SEED=${seed}`] = { ...session, demote: true, onlyEdition: true, notices: 1 };
 }

@@ -181,3 +181,25 @@ for (const holdsFirst of [false, true]) {
     assert.deepEqual(replaced.slice(0, -1).flatMap((each) => each.deref()?.clientID ?? []), held.map(({ clientID }) => clientID));
   });
 }
+
+test("under edition 1, an assignment by index stays one step", async (t) => {
+  const url = unique();
+  const his = await bob.create(url, { row: ["a", "b", "c"] }, { access: "members" });
+  const setRole = (role) => bob.setMember(url, "hyperty://example.org/ann", role);
+  await setRole("editor");
+  const ann = offlineSyncer(hub, "ann", undefined, { edition: 1 });
+  t.after(() => ann.close());
+  await ann.goOnline();
+  const hers = await ann.subscribe(url);
+  hers.on("refused", () => {});
+  await ann.goOffline();
+  hers.value.row[1] = "hers";
+  await setRole("viewer");
+  await ann.goOnline();
+  his.value.row[1] = "his";
+  await his.flush();
+  await setRole("editor");
+  await ann.read(url);
+  await assert.rejects(ann.resume(hers.rejected[0]), { code: 404 });
+  assert.deepEqual(await bob.read(url, "/row"), ["a", "his", "c"]);
+});

@@ -1,4 +1,5 @@
 // The hub is restored from a backup that is older than the object. The clients' copies are then all that is left of it.
+import { kindOf } from "./board.mjs";
 import { Fault } from "./model.mjs";
 import { outcomeOf } from "./sign_outs.mjs";
 
@@ -8,6 +9,8 @@ export const OWNING_WRITER = "ann";
 /** Before the object is back, the user of `leaver` tries to sign out, if there is one. */
 export async function loseObject(run, leaver) {
   const { hub, ledger, writers } = run;
+  const isText = async () => kindOf((await hub.stored()).get("summary")) === "text";
+  const wasText = await isText();
   await hub.restore();
   for (const writer of writers) {
     await writer.link.cut();
@@ -25,6 +28,7 @@ export async function loseObject(run, leaver) {
   const owner = writers.find(({ name }) => name === OWNING_WRITER);
   await owner.allowCreation();
   await run.sync(owner);
+  if (wasText && !(await isText())) ledger.resentSummary();
   // Her next page only subscribes, like the others.
   await run.save(owner);
   await run.restart(owner);

@@ -38,7 +38,7 @@ bool EditChecks::would_be_rejected(const crdt::Update& update) const {
   // Only its effect shows whether the hub lacks a mere deletion. If it is sent, it gets a report of
   // its own.
   const auto is_gone = [](const crdt::UnitView* unit, const crdt::IdRange&) {
-    return unit == nullptr || unit->deleted;
+    return unit != nullptr && unit->deleted;
   };
   const auto is_unsent = [&] {
     return !update.structs.empty() ||

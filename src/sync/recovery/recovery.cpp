@@ -29,6 +29,8 @@ Recovery::Verdict verdict_for(const RebuildCause& cause, bool has_outdated_move)
 /// Whether the undone `edits` are worth a rebuild, which detaches editors. `clocks` are the hub's.
 bool must_cancel(const crdt::Doc& doc, const PendingEdits& edits, const bus::Subscribed& answer,
                  const crdt::StateVector& clocks) {
+  // The hub would reject them one by one, although they cancel out.
+  if (answer.may_write != "all" || !answer.schema.is_null()) return true;
   if (!doc.state_vector().covers(clocks)) return true;
   const std::unique_ptr<crdt::Doc> hub = base_document(edits.confirmed(), 0);
   for (const bus::Part& part : answer.missing)

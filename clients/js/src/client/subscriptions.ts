@@ -240,6 +240,8 @@ export class Subscriptions extends Emitter<{ retry: null }> {
       if (object.channel === 0 && !object.waiting && !object.ended)
         await Promise.race([object.once("synced"), object.once("waiting"), object.once("ended")]);
       await object.flush();
+      // What has arrived meanwhile may need a correction, such as the removal of a doubled record.
+      if (object.pending > 0) await object.flush();
     });
   }
 

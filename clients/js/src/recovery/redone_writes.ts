@@ -1,7 +1,7 @@
 // Makes the reports of a rebase show an edit that was undone and redone once, and in a form that can be resumed.
 // docs/internals/decisions/0139-reports-and-parts-beside-undo.md has the reasons.
 import { isTotal } from "../document/counter_totals.js";
-import { deletionsFrom, inside, outside } from "../document/updates.js";
+import { deletionsFrom, inside, outside, unitsIn } from "../document/updates.js";
 import type { Units } from "../document/updates.js";
 import type { Restoration } from "../writing/restorations.js";
 import { isRemoval } from "../rejected/writes.js";
@@ -37,10 +37,15 @@ export function withRedoneWrites<Report extends { writes: TracedWrite[] }>(
     ...restorations.filter((each) => inside([copyOf(each)], adopted).length === 0),
     ...inside(restorations.map(copyOf), docs.context.queue.deleted),
   ]);
+  // The hub never had what is left out here, so a later removal of it must cancel out too.
+  const unlisted = deletionsFrom(inside(unitsIn(superseded), rejected));
+  for (const source of sources)
+    source.inserted = source.inserted.concat(inside(source.deleted, unlisted));
   // An undo has cancelled such a removal, so resuming it would remove what its author wants to keep.
-  // A redo that the hub has not answered yet gets a report of its own.
+  // A redo that the hub has not answered yet gets a report of its own. A rejected undo is reported with its removal.
   const deleted = deletionsFrom([...sources].flatMap((source) => source.deleted));
-  const surviving = deletionsFrom(undone.flatMap((each) => each.sparedFrom(deleted)));
+  const unkept = deletionsFrom([...unitsIn(deleted), ...unitsIn(rejected)]);
+  const surviving = deletionsFrom(undone.flatMap((each) => each.sparedFrom(unkept)));
   const isUndone = (write: TracedWrite): boolean => {
     const { source, id } = write.origin!;
     const removed = [{ ...id, len: write.type === "splice" ? write.removed : 1 }];

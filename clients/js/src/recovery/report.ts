@@ -49,9 +49,10 @@ function rejections({ steps, outcomes, docs }: Finished, joinsBatches: boolean):
     const { error, paths } = outcome;
     const last = groups.at(-1);
     const continues =
-      last?.error.rule === error.rule &&
-      error.rule !== "" &&
-      (joinsBatches || last.steps[0]!.item.number === step.item.number);
+      last?.error.rule &&
+      (joinsBatches
+        ? last.error.rule === error.rule || error.reason === "depends_on_refused"
+        : last.error.rule === error.rule && last.steps[0]!.item.number === step.item.number);
     if (!continues) groups.push({ error, steps: [], paths: new Set() });
     groups.at(-1)!.steps.push(step);
     for (const path of paths) groups.at(-1)!.paths.add(path);

@@ -20,6 +20,8 @@ export class Targets {
   readonly rivals = new Set<Type>();
   /** The copies of rejected moves, which stand for their sources. Those are elsewhere, so they are no neighbours. */
   readonly returned = new Set<string>();
+  /** The units whose place an undo's copy has taken. The copy leads to the same new unit, and is the neighbour. */
+  readonly restored = new Set<string>();
   /** By client and in the order of their clocks: the targets of structs that the old document lacks. They may not be made. */
   private readonly known = new Map<number, { clock: number; len: number; target: Target }[]>();
 
@@ -129,7 +131,8 @@ export class Targets {
         .filter(
           (run) =>
             itemAt(this.doc, run.to)!.parent === parent &&
-            !this.returned.has(idKey({ client, clock: run.clock })),
+            !this.returned.has(idKey({ client, clock: run.clock })) &&
+            !(item.deleted && this.restored.has(idKey({ client, clock: run.clock }))),
         );
       const run = runs.at(side === "left" ? -1 : 0);
       yield run

@@ -224,6 +224,11 @@ export class UndoneEdits {
       else if (Y.isDeleted(replacements, copy)) deleted.push(unitAt(source));
       if (now && !yields) this.cancelled.push(unitAt(copy));
     }
+    for (const { copy, ...source } of item.restored ?? [])
+      idsIn(source).forEach((id, at) => {
+        if (ids.cancelled.has(idKey({ ...copy, clock: copy.clock + at })))
+          this.targets.restored.add(idKey(id));
+      });
     const moves = item.declared?.moves.filter(
       ({ from, to }) => !ids.yields(to.client, to.clock) && !Y.isDeleted(this.withdrawn, from),
     );

@@ -15,11 +15,13 @@ interface LocalCopy {
   outbox: Outbox;
   base: { readonly updates: Uint8Array[] };
   mayWrite: boolean;
+  /** Whether a schema or rules may reject some edits. */
+  isGuarded: boolean;
 }
 
 /** `doc` has not applied the updates of `message` yet. `clocks` is its decoded state vector. */
 export function findingsFor(
-  { url, doc, outbox, base, mayWrite }: LocalCopy,
+  { url, doc, outbox, base, mayWrite, isGuarded }: LocalCopy,
   message: MessageOf<"subscribed">,
   clocks: Map<number, number>,
 ): Findings {
@@ -39,9 +41,11 @@ export function findingsFor(
     // Another client has created, replaced or moved the same value.
     collides: () => updates.some((update) => outbox.collides(update, doc, true)),
     // An undo restores only a copy, so the removal before it would still delete other users' edits.
+    // And if the hub rejected them, it would do so one by one, although they cancel out.
     undoMeetsOthers: () =>
       items.length > 0 &&
-      ((hasUndoneEdit(items, clocks) && endangersOthers(items, doc, clocks, hubState)) ||
+      ((hasUndoneEdit(items, clocks) &&
+        (!mayWrite || isGuarded || endangersOthers(items, doc, clocks, hubState))) ||
         meetsUnsentTombstone(updates, doc, clocks)),
     // Only the hub can say whether it has denied the record, or another client has removed it.
     deletesUsedRecord: () => deletesUsedRecord(updates, items, doc, clocks),

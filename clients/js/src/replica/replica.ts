@@ -395,7 +395,7 @@ export class Replica {
     const deletes = unqueued.mayHaveDeletions(doc, message);
     const own = this.position === null;
     const findings = findingsFor(
-      { url, doc, outbox, base: recovery.base, mayWrite },
+      { url, doc, outbox, base: recovery.base, mayWrite, isGuarded: this.rights.isGuarded },
       message,
       clocks,
     );

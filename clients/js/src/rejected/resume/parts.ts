@@ -93,6 +93,12 @@ export function partsOf(whole: Part, sources: WriteSource[], doc: Y.Doc): Part[]
       places.join([link, { ...link.copy, len: link.len }]);
   }
 
+  // A new element stands behind the one that it replaces.
+  const removed = deletionsFrom(deleted);
+  for (const item of inserted.flatMap((units) => structsIn(doc, units)))
+    if (item instanceof Y.Item && item.origin && Y.isDeleted(removed, item.origin))
+      places.join([unitAt(item.id), unitAt(item.origin)]);
+
   const leaderOf = ({ origin }: TracedWrite): string =>
     places.leaderOf(places.cut([unitAt(origin!.id)])[0]![0]);
   // One write may list several elements.

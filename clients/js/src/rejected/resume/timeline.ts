@@ -137,7 +137,9 @@ export class Timeline {
         [outside(deleted, superseded), (item) => this.deletedBy.set(item, at)],
       ),
     );
-    const restorations = [...queue, ...edits].flatMap(({ restored }) => restored ?? []);
+    // The parts of a report share one array.
+    const lists = new Set([...queue, ...edits].map(({ restored }) => restored ?? []));
+    const restorations = [...new Set([...lists].flat())];
     this.undone = edits.map((edit) => undoneRemovals(edit, restorations, doc));
     for (const link of this.undone.flat())
       labels.push([[link], () => {}], [[copiesOf(link)], () => {}]);
@@ -211,10 +213,10 @@ export class Timeline {
     !this.deletedBy.has(item) &&
     !this.withdrawn.has((item.parent as Type)._item);
 
-  /** Removing rejected characters or elements has no effect, and so no report. They must not come back. */
+  /** Removing a rejected character, element or new member has no effect, and so no report. They must not come back. */
   private isTakenOut(item: Y.Item): boolean {
     return (
-      item.parentSub === null &&
+      (item.parentSub === null || (!item.left && !item.right)) &&
       this.withdrawn.has(item) &&
       !this.withdrawn.has((item.parent as Type)._item)
     );

@@ -22,7 +22,7 @@ export function undoneRemovals(
   restorations: Restoration[],
   doc: Y.Doc,
 ): Restoration[] {
-  if (restorations.length === 0) return [];
+  if (restorations.length === 0 || edit.deleted.length === 0) return [];
   const [inserted, deleted] = [deletionsFrom(edit.inserted), deletionsFrom(edit.deleted)];
   const own = restorations.flatMap((whole) =>
     inside([copiesOf(whole)], inserted).map((copies) => partOf(whole, copies)),
