@@ -63,6 +63,8 @@ bool EditChecks::has_outdated_move(const crdt::Update& update,
   // A compaction may lack cancelled copies, so their sources count as deleted too.
   crdt::Update with_sources = update;
   with_sources.deletes.add(undone_.sources_of(update.deletes));
+  // All edits of a reader are one report, so her own removals in the source are no news.
+  if (docs_.options.is_read_only) with_sources.deletes.add(absent_.undeleted());
   return docs_.reapplier->has_outdated_move(with_sources, moves);
 }
 
