@@ -434,7 +434,7 @@ CASES["a new round: the records of a removed list return"] = {
 };
 CASES["a new round: a moved record keeps its lists"] = { ours: [["push", "/todo/0/tags", "t"]], theirs: [MOVE], then: [["push", "/done/0/tags", "t"]], onlyEdition: true, edition: {} };
 
-// Edits that were undone offline cancel out, also if nobody else has written.
+// Edits that were undone offline cancel out, also if no other user has written.
 const word = (index, value) => ["insert", `/words/${index}`, value];
 const [SWAP, KEY, VOTE] = [["replace", "/words/0", "p"], ["type", "/plain", [{ retain: 1 }, { insert: "H" }]], ["count", "/columns/0/cards/0/votes", 1]];
 const UNDONE = {

@@ -29,8 +29,6 @@ Recovery::Verdict verdict_for(const RebuildCause& cause, bool has_outdated_move)
 /// Whether the undone `edits` are worth a rebuild, which detaches editors. `clocks` are the hub's.
 bool must_cancel(const crdt::Doc& doc, const PendingEdits& edits, const bus::Subscribed& answer,
                  const crdt::StateVector& clocks) {
-  // The hub would reject them one by one, although they cancel out.
-  if (answer.may_write != "all" || !answer.schema.is_null()) return true;
   if (!doc.state_vector().covers(clocks)) return true;
   const std::unique_ptr<crdt::Doc> hub = base_document(edits.confirmed(), 0);
   for (const bus::Part& part : answer.missing)
@@ -127,10 +125,15 @@ Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
     const Result<crdt::Update> update = crdt::decode_update_v1(*part.update);
     return update.ok() && meets_unsent_tombstone(*update, copy.doc, hub);
   };
-  cause_.has_undone_edit = !replaced && copy.position && !edits.empty() &&
-                           ((has_undone_edit(edits.outbox().entries(), hub) &&
-                             (is_whole || must_cancel(copy.doc, edits, answer, hub))) ||
-                            std::ranges::any_of(answer.missing, meets_tombstone));
+  // The hub would reject undone edits one by one, although they cancel out.
+  const bool may_reject =
+      answer.may_write == "none" ||
+      (copy.divides_reports && (answer.may_write != "all" || !answer.schema.is_null()));
+  cause_.has_undone_edit =
+      !replaced && copy.position && !edits.empty() &&
+      ((has_undone_edit(edits.outbox().entries(), hub) &&
+        (is_whole || may_reject || must_cancel(copy.doc, edits, answer, hub))) ||
+       std::ranges::any_of(answer.missing, meets_tombstone));
   if (cause_.is_compacted || (is_whole && !copy.is_empty)) return Step::kRebase;
   if (replaced || cause_.has_rival || cause_.has_undone_edit || cause_.has_new_view)
     return Step::kAskWhole;

@@ -394,8 +394,9 @@ export class Replica {
     // The catch-up changes what these two depend on.
     const deletes = unqueued.mayHaveDeletions(doc, message);
     const own = this.position === null;
+    const isGuarded = this.wire.settings.dividesReports && this.rights.isGuarded;
     const findings = findingsFor(
-      { url, doc, outbox, base: recovery.base, mayWrite, isGuarded: this.rights.isGuarded },
+      { url, doc, outbox, base: recovery.base, mayWrite, isGuarded },
       message,
       clocks,
     );
