@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cmath>
 #include <compare>
+#include <numeric>
 #include <optional>
 
 #include "access/tuning.hpp"
@@ -19,8 +21,8 @@ constexpr std::int64_t kDayMinutes = 24 * 60;
 
 constexpr std::array<std::string_view, 6> kAttributes{"time",   "weekday", "date",
                                                       "schema", "domain",  "new"};
-constexpr std::array<std::string_view, 6> kOperators{"equals",    "in",      "greater_than",
-                                                     "less_than", "between", "like"};
+constexpr std::array<std::string_view, 8> kOperators{"equals",  "in",   "greater_than", "less_than",
+                                                     "between", "like", "contains",     "exists"};
 constexpr std::array<std::string_view, 7> kWeekdays{"monday", "tuesday",  "wednesday", "thursday",
                                                     "friday", "saturday", "sunday"};
 
@@ -115,7 +117,24 @@ std::int64_t next_minute(std::int64_t now_ms) {
   return (floor_div(now_ms, kMinuteMs) + 1) * kMinuteMs;
 }
 
+std::optional<double> number_of(const Value& value) {
+  // Adding zero turns -0 into 0.
+  if (value.is_number()) return value.number() + 0.0;
+  if (value.kind() == Value::Kind::kBigInt) return static_cast<double>(value.bigint().value);
+  if (!value.is_object()) return std::nullopt;
+  std::vector<double> parts;
+  for (const auto& [key, part] : value.members()) {
+    if (!part.is_number() || std::isnan(part.number())) return std::nullopt;
+    parts.push_back(part.number());
+  }
+  // The rounding must not depend on the order of the keys.
+  std::ranges::sort(parts);
+  return std::accumulate(parts.begin(), parts.end(), 0.0);
+}
+
 struct Condition::Parser {
+  /// Null for a rule's condition.
+  const IndexOf* filter = nullptr;
   bool timed = false;
   bool asks_schema = false;
   bool tests_new = false;
@@ -123,7 +142,10 @@ struct Condition::Parser {
   std::vector<DataPointer> pointers;
 
   Result<Node> all_of(const Value& value, const std::string& where, int depth) {
-    if (!value.is_object() || value.members().empty())
+    if (filter != nullptr && value == Value::array()) return Node{.kind = Kind::kAny};
+    if (filter != nullptr && !value.is_object())
+      return malformed(where, R"(must be an object such as {"/status": "open"})", value);
+    if (filter == nullptr && (!value.is_object() || value.members().empty()))
       return malformed(where,
                        "must be an object with time, weekday, date, schema, domain, at:POINTER, "
                        "new, all, any or not",
@@ -140,6 +162,20 @@ struct Condition::Parser {
   }
 
  private:
+  /// The attribute whose tests are being read.
+  std::size_t pointer_ = 0;
+  // Of a filter.
+  std::size_t operands_ = 0;
+  std::size_t globs_ = 0;
+
+  Error malformed(const std::string& where, const std::string& why) const {
+    if (filter == nullptr) return access::malformed(where, why);
+    return {Code::kMalformed, "invalid query: " + where + ": " + why};
+  }
+  Error malformed(const std::string& where, const std::string& why, const Value& got) const {
+    return malformed(where, why + ", got " + encoding::write_json_short(got));
+  }
+
   Result<Node> part(const std::string& name, const Value& value, const std::string& where,
                     int depth) {
     if (++nodes > kRuleListMax)
@@ -152,7 +188,7 @@ struct Condition::Parser {
       return node;
     }
     if (name == "all" || name == "any") {
-      if (!value.is_array() || value.items().empty())
+      if (!value.is_array() || (value.items().empty() && filter == nullptr))
         return malformed(here, "must be a list of conditions", value);
       Node node{.kind = name == "all" ? Kind::kAll : Kind::kAny};
       for (const Value& item : value.items()) {
@@ -163,9 +199,16 @@ struct Condition::Parser {
       }
       return node;
     }
+    if (filter != nullptr) {
+      const Result<std::size_t> index = (*filter)(name);
+      if (!index.ok()) return malformed(where, index.error().message());
+      pointer_ = *index;
+      return tests(Attribute::kData, value, here);
+    }
     if (name.starts_with(kDataPrefix) && name.size() <= kRuleTextBytesMax) {
       Result<DataPointer> pointer = DataPointer::parse(name);
       if (!pointer.ok()) return malformed(where, pointer.error().message());
+      pointer_ = pointers.size();
       pointers.push_back(*std::move(pointer));
       return tests(Attribute::kData, value, here);
     }
@@ -189,10 +232,11 @@ struct Condition::Parser {
     Node node;
     for (const auto& [name, operand] : value.members()) {
       const auto op = index_in(kOperators, name);
-      if (!op)
+      if (!op || (filter == nullptr && static_cast<Operator>(*op) > Operator::kLike))
         return malformed(where, "unknown operator \"" + name.substr(0, 40) +
                                     "\"; expected one of equals, in, greater_than, less_than, "
-                                    "between, like");
+                                    "between, like" +
+                                    (filter != nullptr ? ", contains, exists" : ""));
       SYNCLINE_TRY_ASSIGN(child,
                           test(attribute, static_cast<Operator>(*op), operand, where + "." + name));
       node.children.push_back(std::move(child));
@@ -203,14 +247,14 @@ struct Condition::Parser {
   Result<Node> test(Attribute attribute, Operator op, const Value& value,
                     const std::string& where) {
     Node node{.kind = Kind::kTest, .attribute = attribute, .op = op};
-    if (attribute == Attribute::kData) node.pointer = pointers.size() - 1;
+    if (attribute == Attribute::kData) node.pointer = pointer_;
     const bool list = op == Operator::kIn || op == Operator::kBetween;
     if (list != value.is_array())
       return malformed(where, list ? "must be a list" : "must be a single value", value);
     if (op == Operator::kBetween && value.items().size() != 2)
       return malformed(where, "must be two values, from and to", value);
     if (list) {
-      if (value.items().empty() || value.items().size() > kRuleListMax)
+      if (filter == nullptr && (value.items().empty() || value.items().size() > kRuleListMax))
         return malformed(where, "must have 1 to " + std::to_string(kRuleListMax) + " values");
       for (const Value& item : value.items()) {
         SYNCLINE_TRY_ASSIGN(text, operand(attribute, op, item, where));
@@ -226,13 +270,36 @@ struct Condition::Parser {
     return node;
   }
 
-  static Result<Value> operand(Attribute attribute, Operator op, const Value& value,
-                               const std::string& where) {
+  /// Checks what only a filter has, or limits.
+  Result<void> count_operand(Operator op, const Value& value, const std::string& where) {
+    if (++operands_ > kRuleListMax)
+      return malformed(where,
+                       "the filter has more than " + std::to_string(kRuleListMax) + " values");
+    if (value.is_undefined()) return malformed(where, "is undefined; leave it out, or use exists");
+    if (value.is_number() && std::isnan(value.number())) return malformed(where, "is NaN");
+    if (op == Operator::kExists && !value.is_bool())
+      return malformed(where, "must be true or false", value);
+    if (op == Operator::kLike && value.is_string() &&
+        (++globs_ > kFilterGlobsMax || value.string().size() > kFilterGlobBytesMax))
+      return malformed(where, "a filter may have " + std::to_string(kFilterGlobsMax) +
+                                  " of these, with " + std::to_string(kFilterGlobBytesMax) +
+                                  " bytes each");
+    return {};
+  }
+
+  Result<Value> operand(Attribute attribute, Operator op, const Value& value,
+                        const std::string& where) {
+    if (filter != nullptr) {
+      SYNCLINE_TRY(count_operand(op, value, where));
+      if (const auto number = number_of(value);
+          number && !value.is_object() && op != Operator::kLike)
+        return Value(*number);
+    }
     if (attribute < Attribute::kNew || value.is_string() || op == Operator::kLike) {
       SYNCLINE_TRY_ASSIGN(text, text_operand(attribute, op, value, where));
       return Value(std::move(text));
     }
-    const bool is_equality = op == Operator::kEquals || op == Operator::kIn;
+    const bool is_equality = op <= Operator::kIn || op > Operator::kLike;
     if (value.is_number() || (is_equality && (value.is_bool() || value.is_null()))) return value;
     return malformed(where,
                      is_equality ? "must be a string, a number, true, false or null"
@@ -240,8 +307,8 @@ struct Condition::Parser {
                      value);
   }
 
-  static Result<std::string> text_operand(Attribute attribute, Operator op, const Value& value,
-                                          const std::string& where) {
+  Result<std::string> text_operand(Attribute attribute, Operator op, const Value& value,
+                                   const std::string& where) const {
     if (attribute == Attribute::kWeekday) {
       if (auto day = weekday_digit(value); day && op != Operator::kLike) return *day;
       return malformed(where, "must be a weekday: monday or mon, or 1 (Monday) to 7", value);
@@ -273,6 +340,33 @@ Result<Condition> Condition::parse(const Value& value, const std::string& where)
   out.asks_schema_ = parser.asks_schema;
   out.tests_new_ = parser.tests_new;
   return out;
+}
+
+Result<Condition> Condition::parse_filter(const Value& value, IndexOf index_of) {
+  Parser parser;
+  parser.filter = &index_of;
+  Condition out;
+  SYNCLINE_TRY_ASSIGN(root, parser.all_of(value, "where", 0));
+  out.root_ = std::move(root);
+  out.source_ = value;
+  return out;
+}
+
+bool Condition::matches(const Node& node, std::span<const Value* const> values) {
+  const auto child_matches = [values](const Node& child) { return matches(child, values); };
+  if (node.kind == Kind::kAll) return std::ranges::all_of(node.children, child_matches);
+  if (node.kind == Kind::kAny) return std::ranges::any_of(node.children, child_matches);
+  if (node.kind == Kind::kNot) return !child_matches(node.children.front());
+  const auto passes = [&node](const Value& one) {
+    const std::optional<double> number = number_of(one);
+    return number ? test(node, *number) : test(node, one);
+  };
+  const Value& value = *values[node.pointer];
+  if (node.op == Operator::kExists)
+    return node.operands[0].boolean() == (!value.is_null() && !value.is_undefined());
+  if (node.op != Operator::kContains) return passes(value);
+  if (value.is_array()) return std::ranges::any_of(value.items(), passes);
+  return value.is_object() && std::ranges::any_of(value.members(), passes, &Value::Member::second);
 }
 
 bool Condition::holds(const Circumstances& now, const Subject& subject) const {
@@ -353,6 +447,7 @@ bool Condition::test(const Node& node, const Value& actual) {
   const std::vector<Value>& operands = node.operands;
   switch (node.op) {
     case Operator::kEquals:
+    case Operator::kContains:
       return actual == operands[0];
     case Operator::kIn:
       return std::find(operands.begin(), operands.end(), actual) != operands.end();
@@ -373,6 +468,8 @@ bool Condition::test(const Node& node, const Value& actual) {
     }
     case Operator::kLike:
       return actual.is_string() && glob_match(operands[0].string(), actual.string());
+    case Operator::kExists:
+      break;
   }
   return false;
 }

@@ -1,11 +1,12 @@
 // Conditions: the `when` of a rule, a tree of tests of time, weekday, date, schema, domain and
-// data.
+// data. The `where` of a query is the same language with other attributes, and is called a filter.
 //
 // Times are UTC. A condition is asked with the circumstances handed in: nothing here reads a clock.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,9 @@ Error malformed(const std::string& where, const std::string& why, const Value& g
 /// When what a condition says may next be different: the start of the next minute.
 std::int64_t next_minute(std::int64_t now_ms);
 
+/// Returns the number that a query takes `value` for, if any. That of a map of numbers is its sum.
+std::optional<double> number_of(const Value& value);
+
 /// What the attribute `new` reads.
 struct NewValue {
   /// Without one, every test fails, unless the value is unknown.
@@ -51,6 +55,12 @@ class Condition {
  public:
   /// kMalformed names the field and what would do. `where` begins the message.
   static Result<Condition> parse(const Value& value, const std::string& where);
+  /// Returns the index of an attribute among the values of matches().
+  using IndexOf = FunctionRef<Result<std::size_t>(const std::string& attribute)>;
+  /// Reads a filter, which also has the operators `contains` and `exists`, and may be empty.
+  static Result<Condition> parse_filter(const Value& value, IndexOf index_of);
+  /// Tests a filter. A missing value is undefined. The default condition matches everything.
+  bool matches(std::span<const Value* const> values) const { return matches(root_, values); }
   /// What parse read.
   const Value& print() const { return source_; }
 
@@ -76,7 +86,16 @@ class Condition {
  private:
   enum class Kind : std::uint8_t { kAll, kAny, kNot, kTest };
   enum class Attribute : std::uint8_t { kTime, kWeekday, kDate, kSchema, kDomain, kNew, kData };
-  enum class Operator : std::uint8_t { kEquals, kIn, kGreater, kLess, kBetween, kLike };
+  enum class Operator : std::uint8_t {
+    kEquals,
+    kIn,
+    kGreater,
+    kLess,
+    kBetween,
+    kLike,
+    kContains,
+    kExists
+  };
 
   /// A node of the tree. Texts compare as they are: times and dates are written so that they may,
   /// weekdays become digits.
@@ -86,7 +105,7 @@ class Condition {
     Attribute attribute = Attribute::kTime;
     Operator op = Operator::kEquals;
     std::vector<Value> operands = {};
-    /// For kData: an index of `pointers_`.
+    /// For kData: an index of `pointers_`, or of a filter's values.
     std::size_t pointer = 0;
   };
   struct Parser;
@@ -95,6 +114,7 @@ class Condition {
              const NewValue& written = {}) const;
   std::optional<bool> outcome(const Node& node, const Circumstances& now, const Subject& subject,
                               ReadKnown read) const;
+  static bool matches(const Node& node, std::span<const Value* const> values);
   static bool test(const Node& node, const Value& actual);
 
   Node root_;

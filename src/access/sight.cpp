@@ -10,14 +10,15 @@
 namespace syncline::access {
 namespace {
 
-Error invalid_selection(const std::string& why) {
-  return {Code::kMalformed, "invalid option \"only\": " + why};
+Error invalid_selection(std::string_view option, const std::string& why) {
+  return {Code::kMalformed, "invalid option \"" + std::string(option) + "\": " + why};
 }
 
-Result<SelectedPath> parse_selected(const Value& item) {
+Result<SelectedPath> parse_selected(const Value& item, std::string_view option) {
   if (!item.is_string() || item.string().size() > kRuleTextBytesMax)
-    return invalid_selection("expected paths of at most " + std::to_string(kRuleTextBytesMax) +
-                             " bytes, got " + encoding::write_json_short(item));
+    return invalid_selection(option, "expected paths of at most " +
+                                         std::to_string(kRuleTextBytesMax) + " bytes, got " +
+                                         encoding::write_json_short(item));
   std::string_view text = item.string();
   std::string root = "data";
   if (!text.empty() && !text.starts_with('/')) {
@@ -28,7 +29,7 @@ Result<SelectedPath> parse_selected(const Value& item) {
     }
   }
   Result<Pattern> pattern = Pattern::parse(text);
-  if (!pattern.ok()) return invalid_selection(pattern.error().message());
+  if (!pattern.ok()) return invalid_selection(option, pattern.error().message());
   return SelectedPath{std::move(root), *std::move(pattern)};
 }
 
@@ -63,14 +64,15 @@ bool is_final(Shown shown) { return shown == Shown::kNone || shown == Shown::kAl
 
 }  // namespace
 
-Result<Selection> parse_selection(const Value& only) {
+Result<Selection> parse_selection(const Value& only, std::string_view option) {
   if (only.is_null()) return Selection();
   if (!only.is_array() || only.items().size() > kSelectedPathsMax)
-    return invalid_selection("expected a list of at most " + std::to_string(kSelectedPathsMax) +
-                             " paths, got " + encoding::write_json_short(only));
+    return invalid_selection(option, "expected a list of at most " +
+                                         std::to_string(kSelectedPathsMax) + " paths, got " +
+                                         encoding::write_json_short(only));
   std::vector<SelectedPath> paths;
   for (const Value& item : only.items()) {
-    SYNCLINE_TRY_ASSIGN(path, parse_selected(item));
+    SYNCLINE_TRY_ASSIGN(path, parse_selected(item, option));
     paths.push_back(std::move(path));
   }
   return Selection(std::move(paths));

@@ -22,8 +22,9 @@ struct SelectedPath {
 /// nullopt selects everything.
 using Selection = std::optional<std::vector<SelectedPath>>;
 
-/// Reads `only`: null, or a list of "/PATTERN", "ROOT:/PATTERN" and "ROOT:". Error: kMalformed.
-Result<Selection> parse_selection(const Value& only);
+/// Reads `only`: null, or a list of "/PATTERN", "ROOT:/PATTERN" and "ROOT:". Error: kMalformed,
+/// which names the `option`.
+Result<Selection> parse_selection(const Value& only, std::string_view option = "only");
 
 /// Immutable.
 class Sight {

@@ -43,6 +43,9 @@ inline constexpr std::size_t kIndexedIdentitiesMin = 16;
 inline constexpr std::size_t kWarnedValuesMax = 50'000;
 /// Levels of all, any and not in a condition.
 inline constexpr int kConditionDepthMax = 16;
+/// The `like` tests of a query's filter, and the bytes of each. They are matched in every object.
+inline constexpr std::size_t kFilterGlobsMax = 8;
+inline constexpr std::size_t kFilterGlobBytesMax = 128;
 
 /// How far an issuer's clock may be ahead of ours, as seen in `nbf`. Past it: the token is
 /// rejected.

@@ -1,0 +1,1 @@
+syncline_layer(query SOURCES folding.cpp order.cpp query.cpp search.cpp)
