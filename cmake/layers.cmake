@@ -7,8 +7,8 @@
 # SYNCLINE_PUBLIC_<layer>    the public headers (include/syncline/NAME.hpp) that belong to it
 
 set(SYNCLINE_LAYERS
-  base encoding schema crdt content doc editors object bus access storage stored room table transport ssb peer webhook
-  host sync hub adapters_os adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
+  base encoding schema crdt content doc editors object bus access query storage stored room table transport ssb peer
+  webhook host sync hub adapters_os adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
 # Only the command links these, so programs that use the library need no NATS, libcurl or cmark-gfm.
 set(SYNCLINE_COMMAND_LAYERS cluster adapters_cmark adapters_curl adapters_nats server)
 list(APPEND SYNCLINE_LAYERS ${SYNCLINE_COMMAND_LAYERS})
@@ -26,16 +26,17 @@ set(SYNCLINE_USES_editors content)
 set(SYNCLINE_USES_object content schema)
 set(SYNCLINE_USES_bus encoding)
 set(SYNCLINE_USES_access content bus)
+set(SYNCLINE_USES_query access)
 set(SYNCLINE_USES_storage base)
 set(SYNCLINE_USES_stored object access storage bus)
-set(SYNCLINE_USES_room editors stored)
+set(SYNCLINE_USES_room editors query stored)
 set(SYNCLINE_USES_table room)
 set(SYNCLINE_USES_transport base)
 set(SYNCLINE_USES_ssb encoding storage transport)
 set(SYNCLINE_USES_peer table ssb)
 set(SYNCLINE_USES_webhook stored transport)
 set(SYNCLINE_USES_host table transport webhook)
-set(SYNCLINE_USES_sync object access bus storage transport)
+set(SYNCLINE_USES_sync object query bus storage transport)
 set(SYNCLINE_USES_hub host)
 set(SYNCLINE_USES_adapters_os base)
 set(SYNCLINE_USES_adapters_asio adapters_os transport)
@@ -66,8 +67,9 @@ set(SYNCLINE_PUBLIC_encoding changes edit path record_path shape text_delta text
 set(SYNCLINE_PUBLIC_content relative_position)
 set(SYNCLINE_PUBLIC_doc doc doc_awareness doc_types doc_undo)
 set(SYNCLINE_PUBLIC_object conflict counter data_object draft_base files live_text live_xml observer ordered_list set target tree)
-set(SYNCLINE_PUBLIC_sync live_list)
-set(SYNCLINE_PUBLIC_syncline chrono_values described described_values nlohmann_json peer peer_commands pending syncer syncline undo_history versions)
+set(SYNCLINE_PUBLIC_sync list_result)
+set(SYNCLINE_PUBLIC_syncline chrono_values described described_values live_list nlohmann_json peer peer_commands pending
+  syncer syncline undo_history versions)
 
 # syncline_layer(NAME SOURCES file... [LINK lib...] [PUBLIC_LINK lib...])
 #

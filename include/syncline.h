@@ -155,6 +155,14 @@ SYNCLINE_API int syncline_rekey_data(const char* path, const char* old_key, cons
 SYNCLINE_API int syncline_on(syncline_syncer* syncer, syncline_object* object, const char* name,
                              const syncline_callback* callback, syncline_listener** listener,
                              char** out);
+/// Watches the objects that match `glob`, until the listener is released. `options` may be NULL, or
+/// has "only", "after", "limit", "where", "order", "search", "search_in", "count" and "versions"
+/// (docs/reference/queries.md). It does not wait. The callback gets {"entries", "more", "total",
+/// "error"} with the first page and at each change. While "error" is not null, the entries are the
+/// last known ones, and the list tries again.
+SYNCLINE_API int syncline_watch_list(syncline_syncer* syncer, const char* glob, const char* options,
+                                     const syncline_callback* callback,
+                                     syncline_listener** listener, char** out);
 
 // ---- Requests by name (docs/reference/c.md#requests) ----
 

@@ -245,7 +245,19 @@ struct List {
   bool watch = false;
   std::vector<std::string> only;
   std::string after;
-  std::uint64_t limit = 1000;
+  std::optional<std::uint64_t> limit;
+  std::optional<std::string> where;
+  std::vector<std::string> order;
+  std::optional<std::string> search;
+  std::vector<std::string> search_in;
+  bool versions = false;
+  bool count = false;
+
+  /// Whether it has an option that a plain list lacks.
+  bool is_query() const {
+    return !only.empty() || !after.empty() || limit || where || !order.empty() || search ||
+           versions || count;
+  }
 };
 struct Upload {
   Caller caller;
@@ -482,6 +494,7 @@ int run(const Edit& arguments);
 int run(const Delete& arguments);
 int run(const Watch& arguments);
 int run(const List& arguments);
+int read_list(const List& arguments);
 int watch_list(const List& arguments);
 int run(const Upload& arguments);
 int run(const Download& arguments);

@@ -184,6 +184,7 @@ int run(const Delete& arguments) {
 
 int run(const List& arguments) {
   if (arguments.watch) return watch_list(arguments);
+  if (arguments.is_query()) return read_list(arguments);
   int status = kDone;
   ask_hub(arguments.caller, [&](Client& hub) {
     std::vector<bus::Entry> entries = hub.list(object_glob(arguments.glob));

@@ -1,18 +1,79 @@
-// `syncline ls --watch`: a live list as JSON lines, until interrupted.
+// `syncline ls` with the options of a live list: once, or with --watch until interrupted.
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "adapters/asio/system.hpp"
+#include "base/iso_time.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
 #include "encoding/json.hpp"
 #include "forms.hpp"
+#include "table.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
 namespace {
+
+WatchListOptions options_of(const List& arguments) {
+  WatchListOptions options{.only = arguments.only,
+                           .after = arguments.after,
+                           .order = arguments.order,
+                           .search = arguments.search.value_or(""),
+                           .search_in = arguments.search_in,
+                           .count = arguments.count,
+                           .versions = arguments.versions};
+  if (arguments.limit) options.limit = *arguments.limit;
+  if (arguments.where) options.where = json_of("--where", *arguments.where);
+  if (arguments.where && options.where.is_null())
+    throw Usage{R"(--where must be a JSON object, such as {"/status":"open"})"};
+  return options;
+}
+
+std::string entry_line(const ListEntry& entry) {
+  Value listed = bus::listed({entry.url, entry.about});
+  listed.set("value", entry.value);
+  if (!entry.excerpt.empty()) listed.set("excerpt", entry.excerpt);
+  if (const auto& error = entry.error)
+    listed.set("error", Value::object({{"code", static_cast<int>(error->code())},
+                                       {"reason", error->reason()},
+                                       {"message", error->message()}}));
+  return encoding::write_json(listed) + "\n";
+}
+
+std::string total_line(std::optional<std::uint64_t> total) {
+  return total ? encoding::write_json(Value::object({{"total", *total}})) + "\n" : "";
+}
+
+std::string entry_table(const std::vector<ListEntry>& entries) {
+  std::vector<std::vector<std::string>> rows(entries.size() + 1);
+  // A column appears if some entry has a text for it.
+  const auto add_column = [&](const char* heading, const auto& text_of_entry) {
+    if (std::ranges::all_of(entries, &std::string::empty, text_of_entry)) return;
+    rows.front().emplace_back(heading);
+    for (std::size_t i = 0; i < entries.size(); ++i)
+      rows[i + 1].push_back(text_of_entry(entries[i]));
+  };
+  add_column("URL", [](const ListEntry& entry) { return entry.url; });
+  add_column("CHANGED", [](const ListEntry& entry) {
+    const Value* const time = entry.about.find("changed_ms");
+    return time != nullptr && time->is_number() ? format_iso_time(time->as<std::int64_t>()) : "";
+  });
+  add_column("VERSION", [](const ListEntry& entry) { return cell(entry.about.find("version")); });
+  add_column("VALUE", [](const ListEntry& entry) {
+    return entry.value == Value::object() ? "" : cell(&entry.value);
+  });
+  add_column("EXCERPT", [](const ListEntry& entry) {
+    return entry.excerpt.empty() ? "" : Value(entry.excerpt).to_json();
+  });
+  add_column("ERROR",
+             [](const ListEntry& entry) { return entry.error ? entry.error->message() : ""; });
+  return table(rows);
+}
+
+void note_more() { note("more objects follow this page: raise --limit, or narrow the list"); }
 
 /// Prints the entries that differ from what it has printed before.
 class ListPrinter {
@@ -23,24 +84,19 @@ class ListPrinter {
     if (std::exchange(is_interrupted_, list.error.has_value()) != list.error.has_value())
       note(list.error ? "the list is out of date (" + list.error->message() + "); reconnecting"
                       : "the list is current again");
-    if (!std::exchange(has_more_, list.more) && list.more)
-      note("more objects follow this page: narrow the pattern, or use --after");
+    if (!std::exchange(has_more_, list.more) && list.more) note_more();
     std::string out;
     std::erase_if(lines_, [&](const auto& line) {
       if (list.entries.contains(line.first)) return false;
       out += encoding::write_json(Value::object({{"url", line.first}, {"removed", true}})) + "\n";
       return true;
     });
-    for (const auto& [url, entry] : list.entries) {
-      Value listed = bus::listed({url, entry.about});
-      listed.set("value", entry.value);
-      if (const auto& error = entry.error)
-        listed.set("error", Value::object({{"code", static_cast<int>(error->code())},
-                                           {"reason", error->reason()},
-                                           {"message", error->message()}}));
-      const std::string line = encoding::write_json(listed) + "\n";
-      if (std::exchange(lines_[url], line) != line) out += line;
+    const ListResult sorted = list.result();
+    for (const ListEntry& entry : sorted.entries) {
+      const std::string line = entry_line(entry);
+      if (std::exchange(lines_[entry.url], line) != line) out += line;
     }
+    if (std::exchange(total_, list.total) != list.total) out += total_line(list.total);
     print(out);
   }
 
@@ -48,11 +104,38 @@ class ListPrinter {
   std::map<std::string, std::string> lines_;
   bool is_interrupted_ = false;
   bool has_more_ = false;
+  std::optional<std::uint64_t> total_;
 };
 
 }  // namespace
 
+int read_list(const List& arguments) {
+  const std::string glob = object_glob(arguments.glob);
+  const WatchListOptions options = options_of(arguments);
+  ask_hub(arguments.caller, [&](Client& hub) {
+    ListResult list;
+    hub.request([&](sync::Syncer& syncer, const sync::Done<void>& done) {
+      syncer.lists().read(glob, options, [&list, done](Result<ListResult> read) {
+        if (!read.ok()) return done(read.error());
+        list = *std::move(read);
+        done({});
+      });
+    });
+    std::string out;
+    if (arguments.json)
+      for (const ListEntry& entry : list.entries) out += entry_line(entry);
+    else if (list.entries.empty())
+      tell("no object matches");
+    else
+      out = entry_table(list.entries);
+    print(out + total_line(list.total));
+    if (list.more) note_more();
+  });
+  return kDone;
+}
+
 int watch_list(const List& arguments) {
+  const WatchListOptions options = options_of(arguments);
   const std::string glob = object_glob(arguments.glob);
   ask_hub(arguments.caller, [&](Client& hub) {
     // Under the client's executor.
@@ -68,7 +151,6 @@ int watch_list(const List& arguments) {
       }
     };
     hub.request([&](sync::Syncer& syncer, const sync::Done<void>& done) {
-      const WatchListOptions options{arguments.only, arguments.after, arguments.limit};
       syncer.lists().open(glob, options,
                           [&, done](Result<std::shared_ptr<sync::WatchedList>> opened) {
                             if (!opened.ok()) return done(opened.error());

@@ -7,48 +7,36 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <string>
 #include <utility>
 #include <vector>
 
 #include "syncline/callback.hpp"
 #include "syncline/error.hpp"
 #include "syncline/handle.hpp"
-#include "syncline/value.hpp"
+#include "syncline/list_result.hpp"
+#include "syncline/pending.hpp"
 
 namespace syncline {
-
-struct WatchListOptions {
-  /// The paths that each entry's value has, such as "/title".
-  std::vector<std::string> only{};
-  /// The page begins behind this URL.
-  std::string after{};
-  /// The most entries of the page, from 1 to 1,000.
-  std::uint64_t limit = 1000;
-};
-
-struct ListEntry {
-  std::string url{};
-  /// The members `owner`, `access`, `durable` and `created_ms`.
-  Value about{};
-  /// An object with the selected paths that the caller may read.
-  Value value{};
-  /// Why `value` is empty: it is too large, or the hub cannot read the object.
-  std::optional<Error> error{};
-};
 
 /// Copies share one list, which closes with the last of them. Thread: any.
 class LiveList {
  public:
-  /// In the order of their URLs. Offline and after close(), these are the last known ones.
+  /// In the list's order, or else that of their URLs. Offline and after close(), these are the last
+  /// known ones.
   std::vector<ListEntry> entries() const;
   /// Whether more objects follow the page.
   bool more() const;
+  /// The number of all matches, if the option `count` is set.
+  std::optional<std::uint64_t> total() const;
   /// Why the list does not follow the hub now, if it does not. Unless it is closed, it catches up
   /// when it can.
   std::optional<Error> error() const;
 
-  /// Calls `observer`, as a callback of the syncer, after entries(), more() or error() has changed.
+  /// Resizes the page, and transfers only the difference. Errors: kMalformed; kUnavailable if the
+  /// list is closed. After kTimeout, the limit takes effect with the next connection.
+  Pending<Unit> set_limit(std::uint64_t limit) const;
+  /// Calls `observer`, as a callback of the syncer, after entries(), more(), total() or error() has
+  /// changed.
   Handle observe(Callback<void(const std::vector<ListEntry>&)> observer) const;
   /// Stops following the hub. No observer is called afterwards.
   void close() const;

@@ -507,6 +507,9 @@ class Syncer {
   /// current (docs/guides/lists.md). Errors: kMalformed; kUnavailable; kTooFast for too many lists.
   Pending<LiveList> watch_list(const std::string& glob,
                                const WatchListOptions& options = WatchListOptions());
+  /// The same, but it returns the page once.
+  Pending<ListResult> read_list(const std::string& glob,
+                                const WatchListOptions& options = WatchListOptions());
 
   /// Local edits that wait for a decision: rejected ones, and objects that stopped syncing.
   std::vector<RejectedEdit> rejected() const { return parked(); }
@@ -566,6 +569,9 @@ class Syncer {
   friend Syncer detail::start_syncer(SyncerOptions options,
                                      const detail::EditionSettings& settings);
   friend Pending<Unit> prepare_sign_out(Syncer& syncer, std::chrono::milliseconds timeout);
+  friend Handle follow_list(
+      Syncer& syncer, const std::string& glob, const WatchListOptions& options,
+      std::function<void(const ListResult&, const std::optional<Error>&)> observer);
   friend void trace_messages(Syncer& syncer,
                              std::function<void(bool, std::string_view, const std::string&)> trace);
   Syncer(const detail::EditionSettings& settings, SyncerOptions&& options);

@@ -351,6 +351,14 @@ SYNCLINE_LAYOUT(Extended<Subscribed>, 63, "subscribed_to_part") {
   Layout<Subscribed>::fields(io, m);
   io("read_paths", m.read_paths);
 }
+SYNCLINE_LAYOUT(Extended<WatchList>, 67, "watch_query") {
+  Layout<WatchList>::fields(io, m);
+  io("options", m.options);
+}
+SYNCLINE_LAYOUT(Extended<ListChanged>, 68, "query_changed") {
+  Layout<ListChanged>::fields(io, m);
+  io("summary", m.summary);
+}
 /// Operations with their members `from` and `base`. A missing base travels as undefined.
 template <typename Ops>
 struct FullOps {
@@ -381,6 +389,8 @@ inline bool is_extended(const Subscribe& m) { return !m.only.is_null(); }
 inline bool is_extended(const Asked& m) { return m.deadline_ms != 0; }
 inline bool is_extended(const Pong& m) { return m.time_ms != 0; }
 inline bool is_extended(const Subscribed& m) { return !m.read_paths.empty(); }
+inline bool is_extended(const WatchList& m) { return !m.options.is_null(); }
+inline bool is_extended(const ListChanged& m) { return !m.summary.is_null(); }
 inline bool is_extended(const Done& m) { return !m.warnings.empty(); }
 
 template <typename M>

@@ -319,7 +319,11 @@ struct WatchList {
   std::string after;
   std::uint64_t limit = 0;
   std::vector<std::string> only;
+  /// Those of a query (query/query.hpp), or `resize`; null for a plain list.
+  Value options = {};
 };
+/// The member of WatchList::options that asks to change only the limit of the open list.
+inline constexpr const char* kResizeOption = "resize";
 struct UnwatchList {
   std::uint64_t list = 0;
 };
@@ -481,7 +485,7 @@ struct Entries {
   /// Bus only: the answer may change with the time of day alone.
   bool depends_on_time = false;
 };
-/// As the answer to WatchList it has the whole page. Later ones have what differs.
+/// As the answer that opens a list it has the whole page. Later ones have what differs.
 struct ListChanged {
   RequestId request = 0;
   std::uint64_t list = 0;
@@ -489,6 +493,8 @@ struct ListChanged {
   std::vector<Entry> entries = {};
   std::vector<std::string> removed = {};
   bool more = false;
+  /// For a query, and in the answer to a resize: {"whole": BOOL, "total": N or null}. Else null.
+  Value summary = {};
 };
 /// The host no longer follows a live list.
 struct ListEnded {

@@ -72,7 +72,7 @@ void Membership::register_id() {
 
 Bytes Membership::own_record(const std::string& id) const {
   return encode_hub({id, threads_, HubLoad{load_, clock_.now() < joined_at_ + kNewHubTime}, true,
-                     true, true, true});
+                     true, true, true, true});
 }
 
 void Membership::append(const std::string& hub, const Bytes& record,
@@ -201,6 +201,7 @@ void Membership::apply(const HubRecord& record, std::uint64_t sequence) {
                    .seen_at = clock_.now(),
                    .load = record.load,
                    .lacks_live_lists = sequence > 0 && !record.has_live_lists,
+                   .lacks_queries = sequence > 0 && !record.has_queries,
                    .reads_erasures = record.reads_erasures,
                    .reads_head_16 = record.reads_head_16,
                    .reads_head_18 = record.reads_head_18};
@@ -217,6 +218,7 @@ void Membership::publish() {
     view->hubs.emplace(hub, other.threads);
     if (other.load) view->loads.emplace(hub, *other.load);
     view->lacks_live_lists |= other.lacks_live_lists;
+    view->lacks_queries |= other.lacks_queries;
     view->all_read_erasures &= other.reads_erasures;
     view->has_older_hub |= other.sequence > 0 && !other.reads_erasures;
     view->lacks_head_16 |= other.sequence > 0 && !other.reads_head_16;

@@ -35,8 +35,9 @@ struct View {
   std::set<std::string> gone;
   /// Why this hub is not a member; nullopt while joining may still succeed at once.
   std::optional<Error> failure;
-  /// The stored record of one of `hubs` shows that it lacks live lists.
+  /// The stored record of one of `hubs` shows that it lacks live lists, or queries.
   bool lacks_live_lists = false;
+  bool lacks_queries = false;
   /// The stored records of all `hubs` show that they read the journal of erased files.
   bool all_read_erasures = true;
   /// The stored record of one of `hubs` shows a version before 0.4.
@@ -79,6 +80,7 @@ class Membership {
     bool evicting = false;
     std::optional<HubLoad> load = {};
     bool lacks_live_lists = false;
+    bool lacks_queries = false;
     bool reads_erasures = false;
     bool reads_head_16 = false;
     bool reads_head_18 = false;

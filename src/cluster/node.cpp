@@ -125,14 +125,16 @@ void Node::balance() {
 void Node::publish(const std::shared_ptr<const View>& view) {
   const std::shared_ptr<const View> before = std::exchange(published_, view);
   const bool hubs_changed = view->self != before->self || view->hubs != before->hubs ||
-                            view->lacks_live_lists != before->lacks_live_lists;
+                            view->lacks_live_lists != before->lacks_live_lists ||
+                            view->lacks_queries != before->lacks_queries;
   for (std::size_t shard = 0; shard < host_->bus().shards(); ++shard) {
     post(shard, [view, hubs_changed](Node& node) {
       node.view_ = view;
       node.router_->set_view(view);
       if (table::LiveLists* const lists = node.host_->live_lists();
           lists != nullptr && hubs_changed)
-        lists->cluster_changed(view->lacks_live_lists);
+        lists->cluster_changed(
+            {.live_lists = view->lacks_live_lists, .queries = view->lacks_queries});
     });
   }
   if (view->self.empty()) return;

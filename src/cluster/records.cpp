@@ -158,7 +158,7 @@ Bytes encode_hub(const HubRecord& record) {
     writer.var_uint(record.load->objects);
     writer.u8(record.load->is_new ? 1 : 0);
     for (const bool feature : {record.has_live_lists, record.reads_erasures, record.reads_head_16,
-                               record.reads_head_18}) {
+                               record.reads_head_18, record.has_queries}) {
       if (!feature) break;
       writer.u8(1);
     }
@@ -178,6 +178,7 @@ Result<HubRecord> decode_hub(ByteView bytes) {
   if (!reader.at_end()) record.reads_erasures = reader.u8() != 0;
   if (!reader.at_end()) record.reads_head_16 = reader.u8() != 0;
   if (!reader.at_end()) record.reads_head_18 = reader.u8() != 0;
+  if (!reader.at_end()) record.has_queries = reader.u8() != 0;
   return unless_failed(reader, std::move(record));
 }
 

@@ -127,6 +127,8 @@ struct HubRecord {
   bool reads_head_16 = false;
   /// The same for format 18. Only a record that `reads_head_16` can say so.
   bool reads_head_18 = false;
+  /// Whether the hub's rooms answer queries. Only a record that `reads_head_18` can say so.
+  bool has_queries = false;
 };
 
 Bytes encode_hub(const HubRecord& record);

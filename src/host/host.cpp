@@ -82,7 +82,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
   if (options.shard != 0) return;
   if (options.quotas != nullptr) sweep_quotas();
   directory_.emplace(rooms_.ports());
-  live_lists_.emplace(rooms_.ports());
+  live_lists_.emplace(rooms_.ports(), *directory_);
   file_census_.emplace(rooms_.ports());
   file_sweep_.emplace(rooms_.ports());
   // A frame is held several times before a room can reject it.

@@ -64,7 +64,7 @@ Result<void> check_query(const transport::Request& request) {
 
 Error no_such_route(const transport::Request& request) {
   return {Code::kNotFound, "no route for " + request.path + ": expected " + std::string(kRestPath) +
-                               "objects[/OBJECT[/ACTION]]"};
+                               "objects[/OBJECT[/ACTION]] or query"};
 }
 
 }  // namespace
@@ -79,6 +79,10 @@ Result<RestRequest> RestRequest::parse(transport::Request http) {
   request.tags_bytes = bytes.has_value();
   std::string_view path = std::string_view(request.http.path).substr(kRestPath.size());
   SYNCLINE_TRY_ASSIGN(collection, take_segment(path));
+  if (collection == kQuery.substr(1) && path.empty()) {
+    request.action = kQuery;
+    return request;
+  }
   if (collection != kObjectsSegment) return no_such_route(request.http);
   if (path.empty()) {
     request.action = kCollection;
@@ -95,7 +99,8 @@ Result<RestRequest> RestRequest::parse(transport::Request http) {
   path.remove_prefix(1);
   SYNCLINE_TRY_ASSIGN(segment, take_segment(path));
   SYNCLINE_TRY_ASSIGN(rest, bus::percent_decode(path));
-  if (segment == kObject || segment == kCollection) return no_such_route(request.http);
+  if (segment == kObject || segment == kCollection || segment == kQuery)
+    return no_such_route(request.http);
   request.action = std::move(segment);
   request.suffix = std::move(rest);
   return request;

@@ -18,11 +18,12 @@ namespace syncline::hub {
 
 inline constexpr std::string_view kRestPath = "/api/v1/";
 
-/// `/api/v1/objects[/OBJECT[/ACTION[/SUFFIX]]]`
+/// `/api/v1/objects[/OBJECT[/ACTION[/SUFFIX]]]`, or `/api/v1/query`
 struct RestRequest {
-  /// The actions of paths that name none: the list of objects, and one object.
+  /// The actions of paths that name none: the list of objects, one object, and a query.
   static constexpr std::string_view kCollection = "/";
   static constexpr std::string_view kObject = "";
+  static constexpr std::string_view kQuery = "/query";
 
   /// Errors: kMalformed, kNotFound. REQUIRES: the path starts with kRestPath.
   static Result<RestRequest> parse(transport::Request http);

@@ -95,6 +95,31 @@ Result<void> list(RestCall& call, const RestRequest& request) {
   return {};
 }
 
+Result<void> run_query(RestCall& call, const RestRequest& request) {
+  SYNCLINE_TRY_ASSIGN(fields, request.fields({"glob", "only", "after", "limit", "where", "order",
+                                              "search", "search_in", "count", "versions"}));
+  SYNCLINE_TRY_ASSIGN(glob, field<std::string>(fields, "glob", request.query("glob")));
+  SYNCLINE_TRY_ASSIGN(only, field<std::vector<std::string>>(fields, "only", {}));
+  SYNCLINE_TRY_ASSIGN(after, field<std::string>(fields, "after", request.query("after")));
+  if (request.http.query_value("limit"))
+    return Error(Code::kMalformed, "a query takes \"limit\" in its body, not as ?limit=");
+  SYNCLINE_TRY_ASSIGN(limit, field<std::uint64_t>(fields, "limit", kListPage));
+  bus::WatchList once{kRequest, 1, glob, after, limit, only, Value::object({{"once", true}})};
+  for (const char* const name : {"where", "order", "search", "search_in", "count", "versions"})
+    if (const Value* const option = fields.find(name)) once.options.set(name, *option);
+  call.redirect(bus::Address(bus::kLists));
+  call.send(std::move(once), nullptr,
+            call.on<bus::ListChanged>([&call, &request](const bus::ListChanged& page) {
+              Value::Array objects;
+              for (const bus::Entry& entry : page.entries) objects.push_back(bus::listed(entry));
+              Value result = Value::object(
+                  {{"objects", Value()}, {"more", page.more}, {"total", page.summary["total"]}});
+              result.set("objects", std::move(objects));
+              call.answer(Response::json(200, request.json_text(std::move(result))));
+            }));
+  return {};
+}
+
 Result<bus::Create> creation_options(const std::string& url, const Value& fields) {
   bus::Create options{.request = kRequest, .url = url};
   if (const Value* const access = fields.find("access")) options.access = *access;
@@ -409,6 +434,7 @@ constexpr std::array kRoutes = {
     Route{"GET", RestRequest::kCollection, RouteCost::kFree, list},
     Route{"POST", RestRequest::kCollection, RouteCost::kCreate, create,
           Conditions::kIfNoneMatchAny},
+    Route{"POST", RestRequest::kQuery, RouteCost::kFree, run_query},
     Route{"GET", RestRequest::kObject, RouteCost::kFree, describe, Conditions::kAll},
     Route{"DELETE", RestRequest::kObject, RouteCost::kFree, remove, Conditions::kAll},
     Route{"GET", "data", RouteCost::kFree, read, Conditions::kAll},
@@ -450,6 +476,7 @@ std::string action_names() {
   for (const Route& route : kRoutes) actions.insert(route.action);
   actions.erase(RestRequest::kCollection);
   actions.erase(RestRequest::kObject);
+  actions.erase(RestRequest::kQuery);
   return comma_separated(actions);
 }
 

@@ -29,7 +29,8 @@ RoomClient::~RoomClient() {
 void RoomClient::send(bus::Body request, std::shared_ptr<const bus::Precondition> precondition,
                       OnReply on_reply) {
   const auto* const subscribe = std::get_if<bus::Subscribe>(&request);
-  if ((subscribe != nullptr && subscribe->live) || std::holds_alternative<bus::Create>(request))
+  if ((subscribe != nullptr && subscribe->live) || std::holds_alternative<bus::Create>(request) ||
+      std::holds_alternative<bus::WatchList>(request))
     subscribed_ = true;
   if (const auto* const file = std::get_if<bus::File>(&request))
     has_uploaded_ |= file->op == bus::file_op::kBegin;

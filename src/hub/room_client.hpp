@@ -24,11 +24,11 @@ class RoomClient {
   /// The request id that callers put into their messages.
   static constexpr bus::RequestId kRequest = 1;
 
-  /// `executor` and `bus` must outlive it. REQUIRES: `address` is free; `url` is canonical, or
-  /// bus::kRooms.
+  /// `executor` and `bus` must outlive it. REQUIRES: `address` is free; `url` is canonical,
+  /// bus::kRooms or bus::kLists.
   RoomClient(Executor& executor, bus::Bus& bus, bus::Address address, access::Verified caller,
              std::string url);
-  /// Ends any subscription or upload. A pending reply is dropped.
+  /// Ends any subscription, list or upload. A pending reply is dropped.
   ~RoomClient();
   RoomClient(const RoomClient&) = delete;
   RoomClient& operator=(const RoomClient&) = delete;

@@ -3,7 +3,7 @@ syncline_layer(room SOURCES
   room.cpp room_compaction.cpp room_lifecycle.cpp room_rights.cpp services.cpp subdocuments.cpp visible_hub_rules.cpp
   files/file_rules.cpp files/files.cpp files/space_wait.cpp
   history/history.cpp history/query.cpp history/recorder.cpp
-  lists/list_entry.cpp lists/list_notices.cpp lists/list_topics.cpp
+  lists/list_entry.cpp lists/list_notices.cpp lists/list_topics.cpp lists/query_row.cpp lists/searched_texts.cpp
   members/calls.cpp members/invitations.cpp members/people.cpp members/presence.cpp members/presence_relay.cpp
   members/subscribers.cpp members/views.cpp
   state/encoded_state.cpp state/room_log.cpp state/state_chunks.cpp

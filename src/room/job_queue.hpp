@@ -20,6 +20,8 @@ class JobQueue {
    public:
     /// Returns a callback that runs `task` in a turn of the room, unless the room is gone.
     virtual std::function<void()> bind_turn(std::function<void()> task) = 0;
+    /// Called while the room still has its document to itself.
+    virtual void before_job() = 0;
 
    protected:
     ~Turns() = default;

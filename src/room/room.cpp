@@ -8,6 +8,8 @@
 #include "access/warnings.hpp"
 #include "bus/app_version.hpp"
 #include "room/deletion_request.hpp"
+#include "room/lists/list_entry.hpp"
+#include "room/lists/query_row.hpp"
 #include "room/write/precondition.hpp"
 
 namespace syncline::room {
@@ -167,7 +169,8 @@ void Room::dispatch(const bus::Message& message) {
         else if constexpr (std::is_same_v<M, bus::Describe>)
           reads_.describe(message, history_.is_configured(), files_);
         else if constexpr (std::is_same_v<M, bus::Inspect>)
-          reads_.inspect(message, body, presence_.states());
+          body.op == kQueryRowOp ? answer_query_row(services_, list_notices_, message)
+                                 : reads_.inspect(message, body, presence_.states());
         else if constexpr (std::is_same_v<M, bus::IdMapRequest>)
           reads_.id_map(message, body);
         else if constexpr (std::is_same_v<M, bus::History>)

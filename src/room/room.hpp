@@ -171,6 +171,7 @@ class Room final : public std::enable_shared_from_this<Room>,
 
   // Turns, folds and the end (room_lifecycle.cpp).
   std::function<void()> bind_turn(std::function<void()> task) override;
+  void before_job() override;
   void finish_turn();
   void flush();
   void start_fold();

@@ -27,6 +27,11 @@ std::function<void()> Room::bind_turn(std::function<void()> task) {
   };
 }
 
+// A writer is acknowledged during the job, and its next query must find the notice sent.
+void Room::before_job() {
+  if (life_ != Life::kFailed) list_notices_.publish();
+}
+
 void Room::finish_turn() {
   // A recipient may answer at once. The answer joins this turn, and its outputs come behind.
   for (bool more = true; more;) {

@@ -49,6 +49,6 @@ syncline_layer(sync SOURCES
   transfers.cpp
   value_updates.cpp
   strict_operations.cpp
-  watched_lists.cpp
+  watched_lists.cpp list_messages.cpp
   write_rights.cpp
   absent_parts.cpp)

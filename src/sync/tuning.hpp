@@ -121,6 +121,8 @@ inline constexpr std::int64_t kClockDriftDivisor = 10'000;
 inline constexpr Duration kUpdatePauseFirst = std::chrono::milliseconds(10);
 inline constexpr Duration kUpdatePauseMost = std::chrono::milliseconds(500);
 
+/// The most entries of a list that is no query, which every host with live lists supports.
+inline constexpr std::uint64_t kPlainListEntries = 1000;
 /// Until a live list that the host has ended, or has not taken again, is asked for once more.
 inline constexpr Duration kListRetryPause = std::chrono::seconds(1);
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "syncline/follow_list.hpp"
 #include "syncline/syncer_impl.hpp"
 
 namespace syncline {
@@ -27,11 +28,15 @@ class LiveList::State : public std::enable_shared_from_this<State> {
   }
 
   std::vector<ListEntry> entries() const {
-    return read([](const sync::WatchedList& list) {
-      std::vector<ListEntry> entries;
-      entries.reserve(list.entries.size());
-      for (const auto& [url, entry] : list.entries) entries.push_back(entry);
-      return entries;
+    return read([](const sync::WatchedList& list) { return list.result().entries; });
+  }
+
+  Pending<Unit> set_limit(std::uint64_t limit) const {
+    return ask<Unit>(runtime_, [&](auto done) {
+      if (!list_->watching) return done(sync::closed_list_error());
+      list_->set_limit(limit, [done](const Result<void>& resized) {
+        resized.ok() ? done(Unit()) : done(resized.error());
+      });
     });
   }
 
@@ -46,7 +51,7 @@ class LiveList::State : public std::enable_shared_from_this<State> {
   void close() {
     const Executor::Guard guard = runtime_->enter();
     list_->watching.reset();
-    list_->error = Error(Code::kUnavailable, "closed", "the list was closed");
+    list_->error = sync::closed_list_error();
   }
 
  private:
@@ -60,6 +65,12 @@ std::vector<ListEntry> LiveList::entries() const { return state_->entries(); }
 bool LiveList::more() const {
   return state_->read([](const sync::WatchedList& list) { return list.more; });
 }
+
+std::optional<std::uint64_t> LiveList::total() const {
+  return state_->read([](const sync::WatchedList& list) { return list.total; });
+}
+
+Pending<Unit> LiveList::set_limit(std::uint64_t limit) const { return state_->set_limit(limit); }
 
 std::optional<Error> LiveList::error() const {
   return state_->read([](const sync::WatchedList& list) { return list.error; });
@@ -80,6 +91,26 @@ Pending<LiveList> Syncer::watch_list(const std::string& glob, const WatchListOpt
           done(LiveList(
               std::make_shared<LiveList::State>(runtime->shared_from_this(), *std::move(list))));
         });
+  });
+}
+
+Pending<ListResult> Syncer::read_list(const std::string& glob, const WatchListOptions& options) {
+  return impl_->ask<ListResult>(
+      [&](auto done) { impl_->syncer->lists().read(glob, options, done); });
+}
+
+Handle follow_list(Syncer& syncer, const std::string& glob, const WatchListOptions& options,
+                   std::function<void(const ListResult&, const std::optional<Error>&)> observer) {
+  const std::shared_ptr<Runtime> runtime = syncer.impl_->runtime;
+  const Executor::Guard guard = runtime->enter();
+  syncer.impl_->require_open();
+  auto list = syncer.impl_->syncer->lists().follow(glob, options).take_or_throw();
+  list->on_change = unless_abandoned(*runtime, [&shown = *list, observer = std::move(observer)] {
+    call_contained([&] { observer(shown.result(), shown.error); });
+  });
+  return Handle([runtime, list = std::move(list)]() mutable {
+    const Executor::Guard ending = runtime->enter();
+    list.reset();
   });
 }
 

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "bus/edit_operations.hpp"
+#include "syncline/notices.hpp"
 #include "syncline/peer_commands.hpp"
 
 namespace syncline::named {
@@ -21,6 +22,7 @@ Value result_of(std::chrono::system_clock::time_point time) {
 Value result_of(const CompactResult& sizes) {
   return {{"bytes_before", sizes.bytes_before}, {"bytes_after", sizes.bytes_after}};
 }
+Value result_of(const ListResult& list) { return list_value(list); }
 Value result_of(const EditResult& edit) {
   return {{"results", edit.results}, {"warnings", edit.warnings}};
 }
@@ -232,6 +234,9 @@ constexpr Request kRequests[] = {
     {"forget", kUrlOnly, [](C c) { return run(c.syncer.forget(c.given.url())); }},
     {"remove", kUrlOnly, [](C c) { return run(c.syncer.remove(c.given.url())); }},
     {"objects", "{}", [](C c) { return run(c.syncer.objects()); }},
+    {"read_list", R"({"glob": null, "only": [], "after": "", "limit": 1000, "where": null,
+         "order": [], "search": "", "search_in": [], "count": false, "versions": false})",
+     [](C c) { return run(c.syncer.read_list(c.given.text("glob"), list_options(c.given))); }},
     {"edit", R"({"url": null, "ops": null, "root": null, "as": null, "editor": null})", edit},
     {"set_schema", R"({"url": null, "schema": null, "operations": [], "min_app_version": null,
          "if_epoch": 0, "dry_run": false})",
@@ -371,6 +376,35 @@ constexpr Request kRequests[] = {
 };
 
 }  // namespace
+
+WatchListOptions list_options(const Arguments& given) {
+  return {.only = given.texts("only"),
+          .after = given.text("after"),
+          .limit = given.count("limit"),
+          .where = given.value("where"),
+          .order = given.texts("order"),
+          .search = given.text("search"),
+          .search_in = given.texts("search_in"),
+          .count = given.flag("count"),
+          .versions = given.flag("versions")};
+}
+
+Value entries_value(const std::vector<ListEntry>& entries) {
+  Value::Array all;
+  for (const ListEntry& entry : entries)
+    all.push_back({{"url", entry.url},
+                   {"about", entry.about},
+                   {"value", entry.value},
+                   {"error", entry.error ? notices::to_value(*entry.error) : Value()},
+                   {"excerpt", entry.excerpt}});
+  return all;
+}
+
+Value list_value(const ListResult& list) {
+  return {{"entries", entries_value(list.entries)},
+          {"more", list.more},
+          {"total", list.total ? Value(*list.total) : Value()}};
+}
 
 const Request* find_request(std::string_view name) {
   const auto* const found = std::ranges::find(kRequests, name, &Request::name);

@@ -80,6 +80,13 @@ struct Request {
   const char* explicit_null = nullptr;
 };
 
+/// Reads the parameters of `read_list` but `glob`.
+WatchListOptions list_options(const Arguments& given);
+/// Returns [{"url", "about", "value", "error", "excerpt"}].
+Value entries_value(const std::vector<ListEntry>& entries);
+/// Returns {"entries", "more", "total"}.
+Value list_value(const ListResult& list);
+
 /// Returns null for an unknown name.
 const Request* find_request(std::string_view name);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <limits>
 #include <utility>
 
 #include "base/glob.hpp"
@@ -81,20 +82,31 @@ void Directory::list(const bus::Message& message, const bus::List& request) {
   if (!after.ok()) return ports_.bus.refuse(message, after.error());
   const std::uint64_t limit =
       std::min(request.limit == 0 ? room::kListEntries : request.limit, room::kListEntries);
-  const std::uint64_t id = ++last_listing_;
+  ask_tables({.request = message,
+              .glob = *glob,
+              .after = *after,
+              .limit = static_cast<std::size_t>(limit)});
+}
+
+void Directory::survey(const bus::Message& caller, const std::string& glob,
+                       const std::string& after, Surveyed done) {
+  ask_tables({.request = {.identity = caller.identity, .token = caller.token},
+              .glob = glob,
+              .after = after,
+              .limit = std::numeric_limits<std::size_t>::max(),
+              .on_surveyed = std::move(done)});
+}
+
+void Directory::ask_tables(Listing listing) {
   const std::vector<bus::Address> tables = all_tables(ports_.bus);
-  listings_.emplace(id, Listing{.request = message,
-                                .glob = *glob,
-                                .after = *after,
-                                .limit = static_cast<std::size_t>(limit),
-                                .tables_left = tables.size()});
-  for (const bus::Address& table : tables)
-    send_internal(ports_.bus, table,
-                  ListVolatile{.listing = id,
-                               .glob = *glob,
-                               .after = *after,
-                               .identity = message.identity,
-                               .token = message.token});
+  listing.tables_left = tables.size();
+  const ListVolatile request{.listing = ++last_listing_,
+                             .glob = listing.glob,
+                             .after = listing.after,
+                             .identity = listing.request.identity,
+                             .token = listing.request.token};
+  listings_.emplace(request.listing, std::move(listing));
+  for (const bus::Address& table : tables) send_internal(ports_.bus, table, request);
 }
 
 void Directory::list_all(const bus::Message& message) {
@@ -129,9 +141,11 @@ void Directory::add_volatile(const VolatileListed& listed) {
 void Directory::read_stored(std::uint64_t id) {
   Listing& listing = listings_.at(id);
   // A single URL needs no index.
-  if (!listing.glob.empty() && glob_prefix(listing.glob) == listing.glob) return read_page(id);
+  if (!listing.on_surveyed && !listing.glob.empty() && glob_prefix(listing.glob) == listing.glob)
+    return read_page(id);
   readers_.update([this, &listing, id](const Result<void>& updated) {
     if (!updated.ok()) return fail_list(id, updated.error());
+    if (listing.on_surveyed) return finish_list(id);
     listing.candidates = std::max(listing.limit, kListPage);
     read_page(id);
   });
@@ -182,13 +196,16 @@ void Directory::finish_list(std::uint64_t id) {
   std::ranges::sort(entries, {}, &bus::Entry::url);
   if (entries.size() > listing.limit) entries.resize(listing.limit);
   listing.depends_on_time |= policy_reads_by_time(caller_of(listing));
-  send(listing.request.from, bus::Entries{.request = bus::request_of(listing.request.body),
-                                          .entries = std::move(entries),
-                                          .depends_on_time = listing.depends_on_time});
+  bus::Entries answer{.request = bus::request_of(listing.request.body),
+                      .entries = std::move(entries),
+                      .depends_on_time = listing.depends_on_time};
+  listing.on_surveyed ? listing.on_surveyed(std::move(answer))
+                      : send(listing.request.from, std::move(answer));
 }
 
 void Directory::fail_list(std::uint64_t id, const Error& error) {
-  ports_.bus.refuse(listings_.extract(id).mapped().request, error);
+  const Listing listing = std::move(listings_.extract(id).mapped());
+  listing.on_surveyed ? listing.on_surveyed(error) : ports_.bus.refuse(listing.request, error);
 }
 
 // ---- invitations -------------------------------------------------------------------------------

@@ -31,6 +31,14 @@ class Directory final : private bus::Gate {
   /// Reads all heads again, and delivers the notices that another hub failed to announce.
   void refresh();
 
+  using Surveyed = std::function<void(Result<bus::Entries>)>;
+  /// Begins a list as the sender of `caller`, and leaves the stored objects to `done`, which gets
+  /// the others, possibly at once. By then the notices of all acknowledged changes have arrived,
+  /// and readers() is current if it is ready. REQUIRES: `glob` and `after` are canonical.
+  void survey(const bus::Message& caller, const std::string& glob, const std::string& after,
+              Surveyed done);
+  const ReaderIndex& readers() const { return readers_; }
+
  private:
   /// A list request in progress. It asks every table, then reads its candidates page by page,
   /// because entries that the caller may not read do not count.
@@ -45,6 +53,8 @@ class Directory final : private bus::Gate {
     bool depends_on_time = false;
     /// How many it takes from the index next; 0 if it scans the storage.
     std::size_t candidates = 0;
+    /// Set for a survey.
+    Surveyed on_surveyed = {};
   };
   enum class Index { kNone, kBuilding, kReady };
 
@@ -52,6 +62,7 @@ class Directory final : private bus::Gate {
   void receive(const bus::Message& message);
 
   void list(const bus::Message& message, const bus::List& request);
+  void ask_tables(Listing listing);
   /// Lists the stored objects, also deleted ones, whatever their rules.
   void list_all(const bus::Message& message);
   void add_volatile(const VolatileListed& listed);

@@ -51,6 +51,35 @@ inline constexpr std::size_t kTouchedPerList = 10'000;
 inline constexpr Duration kListRoundPause = std::chrono::milliseconds(50);
 /// The same after a round that could not read everything.
 inline constexpr Duration kListRetryPause = std::chrono::seconds(1);
+/// Changes of one list's limit that wait for its next round. Past it: 429.
+inline constexpr std::size_t kResizesPerList = 1000;
+
+// ---- queries
+
+/// Matches that a query knows behind its window. When they are used up, it scans again.
+inline constexpr std::size_t kSpareRanks = 100;
+/// The sort keys and counted objects of all queries of one connection. Past it: 429.
+inline constexpr std::size_t kRankingBytesPerSession = std::size_t{64} << 20;
+/// Between two rounds of a query that follows every edit: a search, or one with versions.
+inline constexpr Duration kSlowRoundPause = std::chrono::seconds(1);
+/// Rounds of a query that may fail in a row with 503 or 408. Past it: the query fails.
+inline constexpr int kQueryRetries = 3;
+/// Candidates that a scan takes at once. It may have to decode their heads in one turn.
+inline constexpr std::size_t kScanPage = 1000;
+/// A scan lets others run after this time, or after reading this many rooms.
+inline constexpr Duration kScanSlice = std::chrono::milliseconds(5);
+inline constexpr std::size_t kScanSliceReads = 128;
+/// Columns that one identity keeps cached. Past it: its oldest unused one ends, or else 429.
+inline constexpr std::size_t kColumnsPerIdentity = 256;
+/// How long an unused column stays cached; while the cache is full, until the next sweep.
+inline constexpr Duration kColumnLife = std::chrono::hours(1);
+inline constexpr Duration kCacheSweepPause = std::chrono::minutes(1);
+/// The cache's size where memory is not limited. Past it: a value is used once.
+inline constexpr std::uint64_t kCacheBytesDefault = std::uint64_t{256} << 20;
+/// The step in which it claims memory, since each claim measures the process.
+inline constexpr std::uint64_t kCacheClaimBytes = std::uint64_t{256} << 10;
+/// After a refused claim, it does not ask again for this long.
+inline constexpr Duration kCacheClaimPause = std::chrono::seconds(1);
 
 // ---- files
 

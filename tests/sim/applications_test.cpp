@@ -82,10 +82,10 @@ class Studio : SimulatedHubs {
     EXPECT_EQ(hub(0).room(url), nullptr);
 
     // So it is while the cluster has a hub of an earlier version.
-    hub(0).hosts[0].live_lists()->cluster_changed(true);
+    hub(0).hosts[0].live_lists()->cluster_changed({.live_lists = true});
     world.run_for(std::chrono::seconds(3));
     EXPECT_EQ(list->error.value().reason(), "upgrading");
-    hub(0).hosts[0].live_lists()->cluster_changed(false);
+    hub(0).hosts[0].live_lists()->cluster_changed({});
     syncer(0).edit(url, {}, {{.op = "set", .pointer = "/title", .value = "Awake"}},
                    [](const auto&) {});
     world.run_for(std::chrono::seconds(3));

@@ -149,27 +149,41 @@ void add_watch(CommandLine& line) {
 }
 
 void add_list(CommandLine& line) {
-  auto [sub, to] = line.add<List>("ls", "List the hub's objects",
-                                  "  syncline ls\n"
-                                  "  syncline ls 'comm://local/**' --json\n"
-                                  "  syncline ls 'comm://local/boards/*' --watch --only /title");
+  auto [sub, to] =
+      line.add<List>("ls", "List the hub's objects",
+                     "  syncline ls\n"
+                     "  syncline ls 'comm://local/**' --json\n"
+                     "  syncline ls 'comm://local/issues/*' --search roof --order /title\n"
+                     "  syncline ls 'comm://local/boards/*' --watch --only /title");
   sub.add_option("GLOB", to.glob,
                  "URL pattern: * matches within a path segment, ** across segments [all]")
       ->type_name("");
   CLI::Option* watch = sub.add_flag(
       "--watch", to.watch, "Print each entry, then each change, as a JSON line, until interrupted");
-  sub.add_flag("--usage", to.usage, "Add each object's bytes and last change; loads them in turn")
-      ->excludes(watch);
-  sub.add_option("--only", to.only, "Path whose value each entry shows; repeatable")
-      ->type_name("POINTER")
-      ->allow_extra_args(false)
-      ->needs(watch);
-  sub.add_option("--after", to.after, "Begin the page behind this URL")
-      ->type_name("URL")
-      ->needs(watch);
-  sub.add_option("--limit", to.limit, "Most entries of the page [1000]")
-      ->type_name("N")
-      ->needs(watch);
+  CLI::Option* usage = sub.add_flag("--usage", to.usage,
+                                    "Add each object's bytes and last change; loads them in turn")
+                           ->excludes(watch);
+  const auto add = [&sub = sub, usage](const char* name, auto& field, const char* type,
+                                       const char* help) {
+    return sub.add_option(name, field, help)
+        ->type_name(type)
+        ->allow_extra_args(false)
+        ->excludes(usage);
+  };
+  add("--only", to.only, "POINTER", "Path whose value each entry shows; repeatable");
+  add("--where", to.where, "JSON",
+      R"(Condition that an object must meet, such as {"/status":"open"})");
+  add("--order", to.order, "ATTRIBUTE",
+      "Sort by /title, or in reverse by --order=-created_ms; repeatable");
+  CLI::Option* search =
+      add("--search", to.search, "TEXT", "Find objects that have words which begin like these");
+  add("--search-in", to.search_in, "POINTER", "Path to search; repeatable [all]")->needs(search);
+  sub.add_flag("--versions", to.versions, "Add each object's version and last change")
+      ->excludes(usage);
+  sub.add_flag("--count", to.count, R"(Add a line {"total":N} with the number of all matches)")
+      ->excludes(usage);
+  add("--after", to.after, "URL", "Begin the page behind this URL");
+  add("--limit", to.limit, "N", "Most entries of the page, up to 10000 [1000]");
   add_json(sub, to.json);
   add_caller(sub, to.caller);
 }

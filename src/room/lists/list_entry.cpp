@@ -9,25 +9,21 @@
 #include "room/write/edits.hpp"
 
 namespace syncline::room {
-namespace {
 
-Result<Value> selected_value(const stored::ObjectState& state, const access::Sight& sight) {
-  Result<Value> value = read_value(*visible_copy(state, sight), {}, kQuickReadBytes);
-  if (!value.ok() && value.error().code() != Code::kTooLarge) return value;
+Result<void> check_entry_size(const std::string& url, const Result<Value>& value) {
+  if (!value.ok() && value.error().code() != Code::kTooLarge) return value.error();
   if (value.ok()) {
     // The entry around the value is one level deeper, and must stay readable.
     encoding::Writer encoded;
     encoded.any(Value::array({*value}));
     encoding::Reader reader(encoded.bytes());
     if (encoded.bytes().size() <= kListValueBytes && reader.any().is_array() && !reader.failed())
-      return value;
+      return {};
   }
-  return Error(Code::kTooLarge, "the selected paths of " + state.head.url + " exceed " +
+  return Error(Code::kTooLarge, "the selected paths of " + url + " exceed " +
                                     std::to_string(kListValueBytes) +
                                     " bytes, or are nested too deeply: select less, or subscribe");
 }
-
-}  // namespace
 
 void add_entry(const stored::Head& head, const std::string& identity, const access::Token* token,
                const Ports& ports, std::vector<bus::Entry>& entries) {
@@ -50,27 +46,35 @@ void set_entry_error(Value& about, const Error& error) {
                                     {"message", error.message()}}));
 }
 
-void answer_list_entry(const RoomServices& room, const bus::Message& message, const Value& only) {
-  Result<access::Selection> selection =
-      access::parse_selection(only.is_null() ? Value::array() : only);
-  if (!selection.ok()) return room.refuse(message, selection.error());
+Result<Value> about_for_list(const RoomServices& room, const bus::Message& message) {
   // A list judges a subdocument by its stored head, which lacks the rights of its parent.
   const stored::Head& head = room.state.head;
   std::vector<bus::Entry> listed;
   add_entry(head.parent ? stored::Head::decode(head.encode()).value() : head, message.identity,
             message.token.get(), room.ports, listed);
-  if (listed.empty()) return room.refuse(message, missing(room.url()));
+  if (listed.empty()) return missing(room.url());
+  return std::move(listed.front().about);
+}
+
+void answer_list_entry(const RoomServices& room, const bus::Message& message, const Value& only) {
+  Result<access::Selection> selection =
+      access::parse_selection(only.is_null() ? Value::array() : only);
+  if (!selection.ok()) return room.refuse(message, selection.error());
+  Result<Value> listed = about_for_list(room, message);
+  if (!listed.ok()) return room.refuse(message, listed.error());
   const bool selects = !(*selection)->empty();
   room.jobs.run(
       selects && room.jobs.is_large(), message,
       [&state = room.state, selects,
        sight = room.gate.sight(message.identity, message.token.get(), *std::move(selection))](
-          const bus::Message&) {
-        return selects ? selected_value(state, sight ? *sight : access::Sight::everything())
-                       : Value::object();
+          const bus::Message&) -> Result<Value> {
+        if (!selects) return Value::object();
+        Result<Value> value = read_value(*visible_copy(state, *sight), {}, kQuickReadBytes);
+        SYNCLINE_TRY(check_entry_size(state.head.url, value));
+        return value;
       },
-      [&room, about = std::move(listed.front().about)](const bus::Message& request,
-                                                       Result<Value> value) mutable {
+      [&room, about = *std::move(listed)](const bus::Message& request,
+                                          Result<Value> value) mutable {
         if (value.ok())
           about.set("value", *std::move(value));
         else

@@ -17,11 +17,20 @@ void add_entry(const stored::Head& head, const std::string& identity, const acce
 
 /// The `op` of the bus::Inspect request. Its arguments are the list's `only`.
 inline constexpr const char* kListEntryOp = "entry";
+/// The same for a query (query_row.hpp).
+inline constexpr const char* kQueryRowOp = "row";
 
 inline bool asks_for_list_entry(const bus::Message& message) {
   const auto* const inspect = std::get_if<bus::Inspect>(&message.body);
-  return inspect != nullptr && inspect->op == kListEntryOp;
+  return inspect != nullptr && (inspect->op == kListEntryOp || inspect->op == kQueryRowOp);
 }
+
+/// Returns what a list has about the room's object. Error: kNotFound if no list of the sender of
+/// `message` shows it.
+Result<Value> about_for_list(const RoomServices& room, const bus::Message& message);
+
+/// Error: kTooLarge if `value`, which is of the object at `url`, is too much for an entry.
+Result<void> check_entry_size(const std::string& url, const Result<Value>& value);
 
 /// Answers with what a list has about the object, and the member `value`. The gate has checked
 /// `read`. REQUIRES: as JobQueue::run().

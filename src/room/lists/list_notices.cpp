@@ -10,18 +10,20 @@ void ListNotices::publish_changes() {
   // A room that Yjs clients have opened becomes an object with its first write.
   const bool is_new = std::exchange(stored_, room_.state.stored) != room_.state.stored;
   const bool concerns_all = std::exchange(entry_changed_, false) || is_new;
+  const bool was_read = std::exchange(is_read_, false);
   // A list that opens before the change is durable may not find it in the storage.
-  if (concerns_all)
-    room_.when_durable([this, head = timed_head(room_.state.head)] {
-      for (const ListTopics::Topic& topic : topics_.matching(room_.url()))
-        room_.subscribers.send(topics_.notice(*topic, room_.url(), head));
-    });
+  if (concerns_all) notify_others({}, timed_head(room_.state.head));
   if (topics_.empty()) return sights_.clear();
+  const std::vector<ListTopics::Topic> matching = topics_.matching(room_.url());
+  // A query that opens before then may find the old values in a cache.
+  if (!concerns_all && was_read && std::ranges::any_of(matching, &ListTopic::follows_reads))
+    notify_others(matching, {});
   // The directory tells a list about all rules but those that a subdocument inherits.
   const Bytes inherited = room_.state.head.parent ? timed_head(room_.state.head) : Bytes();
   decltype(sights_) sights;
-  for (const ListTopics::Topic& topic : topics_.matching(room_.url())) {
-    if (!concerns_all && concerns(topic, after))
+  for (const ListTopics::Topic& topic : matching) {
+    // A job delays notify_others(), but a cache must hear of new rights with their author's answer.
+    if (topic->follows_reads ? was_read || concerns_all : !concerns_all && concerns(topic, after))
       room_.log.outputs().push(topics_.notice(*topic, room_.url(), inherited));
     if (auto known = sights_.extract(topic))
       sights.insert(std::move(known));
@@ -29,6 +31,15 @@ void ListNotices::publish_changes() {
       sights.emplace(topic, room_.views.share(topic->selection));
   }
   sights_ = std::move(sights);
+}
+
+void ListNotices::notify_others(std::vector<ListTopics::Topic> told, Bytes head) {
+  std::ranges::sort(told);
+  room_.when_durable([this, told = std::move(told), head = std::move(head)] {
+    for (const ListTopics::Topic& topic : topics_.matching(room_.url()))
+      if (!std::ranges::binary_search(told, topic))
+        room_.subscribers.send(topics_.notice(*topic, room_.url(), head));
+  });
 }
 
 bool ListNotices::concerns(const ListTopics::Topic& topic, std::uint64_t after) const {

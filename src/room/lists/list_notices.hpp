@@ -20,6 +20,8 @@ class ListNotices {
 
   /// Notes that the object was created or deleted, or that its rights have changed.
   void entry_changed() { entry_changed_ = true; }
+  /// Notes that a query has read the object, and may cache what it got.
+  void note_read() { is_read_ = true; }
   /// Queues the notices for what has happened since the last call. REQUIRES: no job is running.
   void publish() {
     if (entry_changed_ || seq_ != room_.state.seq || stored_ != room_.state.stored)
@@ -28,6 +30,8 @@ class ListNotices {
 
  private:
   void publish_changes();
+  /// Sends a notice to each matching topic that is not `told`, once the changes are durable.
+  void notify_others(std::vector<ListTopics::Topic> told, Bytes head);
   /// Whether an update after number `after` may have changed the topic's selection.
   bool concerns(const ListTopics::Topic& topic, std::uint64_t after) const;
 
@@ -36,6 +40,8 @@ class ListNotices {
   std::uint64_t seq_;
   bool stored_;
   bool entry_changed_ = false;
+  /// Whether a query may have read the object since the last notice, perhaps before this load.
+  bool is_read_ = true;
   /// The sights for which the room has masked every update after `seq_`.
   std::map<ListTopics::Topic, std::shared_ptr<const access::Sight>> sights_;
 };

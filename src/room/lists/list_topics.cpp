@@ -26,7 +26,7 @@ Bytes timed_head(const stored::Head& head) {
 ListTopics::Topic ListTopics::add(const bus::Address& watcher, std::uint64_t number,
                                   const std::string& glob, const std::vector<std::string>& only) {
   remove(watcher, number);
-  ListTopic topic{watcher, number, glob, nullptr};
+  ListTopic topic{watcher, number, glob, nullptr, only.size() == 1 && only[0] == kAfterEachRead};
   if (Result<access::Selection> selection = parse_list_selection(only);
       selection.ok() && !only.empty())
     topic.selection = access::Sight::of(access::Rules::open(), {}, {}, *std::move(selection));

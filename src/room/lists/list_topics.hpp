@@ -19,6 +19,9 @@
 
 namespace syncline::room {
 
+/// As a topic's only path, it asks for the first change of any path after each read by a query.
+inline constexpr const char* kAfterEachRead = "*";
+
 /// A glob and a selection that lists on one hub share.
 struct ListTopic {
   /// The table of that hub which has sent WatchTopic, and the topic's number there.
@@ -27,6 +30,8 @@ struct ListTopic {
   std::string glob;
   /// Shows the selected paths; null if there are none.
   std::shared_ptr<const access::Sight> selection;
+  /// Its path is kAfterEachRead.
+  bool follows_reads = false;
 };
 
 /// Identity. Thread: the executor of its bus.

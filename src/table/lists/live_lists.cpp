@@ -1,8 +1,14 @@
 #include "table/lists/live_lists.hpp"
 
+#include <algorithm>
+
+#include "access/tuning.hpp"
 #include "bus/address.hpp"
+#include "query/tuning.hpp"
 #include "room/lists/list_topics.hpp"
 #include "table/directory.hpp"
+#include "table/lists/list_page.hpp"
+#include "table/queries/query_page.hpp"
 #include "table/tuning.hpp"
 
 namespace syncline::table {
@@ -10,21 +16,47 @@ namespace {
 
 Error closed_list() { return {Code::kUnavailable, "cancelled", "the list was closed"}; }
 
-Error outdated_cluster() {
-  return {Code::kUnavailable, bus::kUpgrading,
-          "a hub of this cluster does not support live lists: finish the upgrade"};
+Result<void> check_limit(const bus::WatchList& request) {
+  const bool is_plain = request.options.is_null();
+  const std::uint64_t most = is_plain ? room::kListEntries : query::kLimitMax;
+  if (request.limit > 0 && request.limit <= most) return {};
+  return Error(Code::kMalformed, "invalid limit " + std::to_string(request.limit) +
+                                     ": a live list has 1 to " + std::to_string(most) + " entries" +
+                                     (is_plain ? "; use `after` for the next page" : ""));
+}
+
+/// Removes the option that asks for a resize. Returns whether it was there.
+bool take_resize(Value& options) {
+  return options.is_object() && std::erase_if(options.members(), [](const Value::Member& option) {
+                                  return option.first == bus::kResizeOption;
+                                }) > 0;
+}
+
+/// The paths whose edits concern a query that selects `only`.
+std::vector<std::string> topic_of(const query::Query& query, std::vector<std::string> only) {
+  for (const query::Attribute& attribute : query.attributes)
+    if (attribute.is_path()) only.push_back(attribute.name());
+  if (query.follows_all_edits() || only.size() > access::kSelectedPathsMax)
+    return {room::kAfterEachRead};
+  std::ranges::sort(only);
+  only.erase(std::unique(only.begin(), only.end()), only.end());
+  return only;
 }
 
 }  // namespace
 
-LiveLists::LiveLists(room::Ports ports)
+LiveLists::LiveLists(room::Ports ports, Directory& directory)
     : ports_(std::move(ports)),
+      directory_(directory),
       attached_(ports_.bus.attach(bus::Address(bus::kLists), *this,
                                   [this](bus::Message message) { receive(std::move(message)); })) {}
 
+LiveLists::~LiveLists() { topics_.close(); }
+
 void LiveLists::receive(bus::Message message) {
   if (const auto* changed = internal_in<TopicChanged>(message)) {
-    topic_changed(*changed);
+    // Whichever topic hears of a change first, its lists must not find the old row.
+    if (const std::string* const glob = topics_.pass_on(*changed)) cache_.drop(*glob, changed->url);
   } else if (std::holds_alternative<bus::WatchList>(message.body)) {
     if (const Result<void> opened = watch(message); !opened.ok())
       ports_.bus.refuse(message, opened.error());
@@ -40,21 +72,6 @@ void LiveLists::receive(bus::Message message) {
   }
 }
 
-void LiveLists::topic_changed(const TopicChanged& notice) {
-  const auto topic = topics_.find(notice.topic);
-  if (topic == topics_.end()) return;
-  std::optional<stored::Head> timed;
-  if (notice.depends_on_time) {
-    if (Result<stored::Head> head = stored::Head::decode(notice.head); head.ok())
-      timed = *std::move(head);
-    topic->second.depends_on_time |= !timed;
-  }
-  for (ListPage* const page : topic->second.pages) {
-    page->touch(notice.url);
-    if (timed ? reads_by_time(*timed, page->caller()) : notice.depends_on_time) page->watch_clock();
-  }
-}
-
 std::vector<LiveLists::ListId> LiveLists::lists_of(const bus::Address& session) const {
   std::vector<ListId> ids;
   for (auto at = lists_.lower_bound({session, 0}); at != lists_.end() && at->first.first == session;
@@ -63,20 +80,23 @@ std::vector<LiveLists::ListId> LiveLists::lists_of(const bus::Address& session) 
   return ids;
 }
 
-Result<void> LiveLists::validate(const bus::Address& session, bus::WatchList& request) const {
+Result<void> LiveLists::check_support(const bus::WatchList& request) const {
   if (ports_.replicator != nullptr)
     return Error(Code::kMalformed, "unsupported", "a peer has no live lists: they need a hub");
-  if (is_outdated_) return outdated_cluster();
+  if (!unsupported_.live_lists && (!unsupported_.queries || request.options.is_null())) return {};
+  return Error(Code::kUnavailable, bus::kUpgrading,
+               std::string("a hub of this cluster does not support ") +
+                   (request.options.is_null() ? "live lists" : "queries") + ": finish the upgrade");
+}
+
+Result<void> LiveLists::validate(const bus::Address& session, bus::WatchList& request) const {
+  SYNCLINE_TRY(check_support(request));
   SYNCLINE_TRY_ASSIGN(glob, list_glob(request.glob));
   SYNCLINE_TRY_ASSIGN(after, list_start(request.after));
   request.glob = std::move(glob);
   request.after = std::move(after);
   SYNCLINE_TRY(room::parse_list_selection(request.only));
-  if (request.limit == 0 || request.limit > room::kListEntries)
-    return Error(Code::kMalformed, "invalid limit " + std::to_string(request.limit) +
-                                       ": a live list has 1 to " +
-                                       std::to_string(room::kListEntries) +
-                                       " entries; use `after` for the next page");
+  SYNCLINE_TRY(check_limit(request));
   if (lists_of(session).size() >= kListsPerSession)
     return Error(
         Code::kTooFast, "too_many_lists",
@@ -87,61 +107,69 @@ Result<void> LiveLists::validate(const bus::Address& session, bus::WatchList& re
 Result<void> LiveLists::watch(bus::Message message) {
   auto& request = std::get<bus::WatchList>(message.body);
   const ListId id(message.from, request.list);
+  // A list that has ended meanwhile is opened again.
+  if (take_resize(request.options) && lists_.contains(id)) {
+    SYNCLINE_TRY(check_limit(request));
+    return lists_.at(id).page->resize(request);
+  }
   end(id, closed_list(), true);
   SYNCLINE_TRY(validate(message.from, request));
-  const auto [known, is_new] =
-      topic_numbers_.try_emplace({request.glob, request.only}, last_topic_ + 1);
-  const std::uint64_t topic = known->second;
-  if (is_new) {
-    topics_.emplace(++last_topic_, Topic{known->first});
-    // The directory asks every table before it reads the storage, so no change falls in between.
-    register_topic(topic);
-  }
   const std::vector<ListId> others = lists_of(id.first);
-  auto page = std::make_unique<ListPage>(
-      ports_, std::move(message),
-      ListPage::Hooks{
-          .ask = [this](bus::Message asked,
-                        ListPage::OnReply on_reply) { ask(std::move(asked), std::move(on_reply)); },
-          .on_failed = [this, id](const Error& why) { end(id, why, false); },
-          .session_bytes = others.empty() ? std::make_shared<std::size_t>(0)
-                                          : lists_.at(others.front()).page->session_bytes()});
-  if (topics_.at(topic).depends_on_time) page->watch_clock();
-  topics_.at(topic).pages.insert(page.get());
-  lists_.emplace(id, Watched{topic, std::move(page)});
+  ListRounds::Hooks hooks{.ask = std::bind_front(&LiveLists::ask, this),
+                          .on_ended =
+                              [this, id](const Result<void>& why) {
+                                end(id, why.ok() ? closed_list() : why.error(), why.ok());
+                              },
+                          .session_bytes = others.empty()
+                                               ? std::make_shared<SessionBytes>()
+                                               : lists_.at(others.front()).page->session_bytes()};
+  if (!request.options.is_null()) {
+    SYNCLINE_TRY_ASSIGN(opened, open_query(message, std::move(hooks)));
+    lists_.emplace(id, std::move(opened));
+    return {};
+  }
+  auto page = std::make_unique<ListPage>(ports_, message, std::move(hooks));
+  Handle topic = topics_.watch(request.glob, request.only, page.get());
+  lists_.emplace(id, Watched{std::move(page), std::move(topic)});
   return {};
 }
 
-void LiveLists::register_topic(std::uint64_t number) {
-  const TopicKey key = topics_.at(number).key;
-  for (const bus::Address& table : all_tables(ports_.bus))
-    send_internal(ports_.bus, table, WatchTopic{number, key.first, key.second});
+Result<LiveLists::Watched> LiveLists::open_query(const bus::Message& message,
+                                                 ListRounds::Hooks hooks) {
+  const auto& request = std::get<bus::WatchList>(message.body);
+  SYNCLINE_TRY_ASSIGN(query, query::Query::parse(request.options));
+  if (!request.after.empty() && !query.order.empty())
+    return Error(Code::kMalformed,
+                 R"(the options "after" and "order" exclude each other: raise the limit instead)");
+  SYNCLINE_TRY_ASSIGN(lease, cache_.lease(message.identity, request.glob, query));
+  Watched opened{std::make_unique<QueryPage>(
+      message, std::move(hooks), QuerySource{ports_, directory_, turns_, query, std::move(lease)})};
+  if (!query.is_once)
+    opened.topic = topics_.watch(request.glob, topic_of(query, request.only), opened.page.get());
+  return opened;
 }
 
 void LiveLists::end(const ListId& id, const Error& why, bool was_closed) {
   const auto ended = lists_.extract(id);
   if (ended.empty()) return;
-  const auto& [number, page] = ended.mapped();
-  Topic& topic = topics_.at(number);
-  topic.pages.erase(page.get());
-  if (topic.pages.empty()) {
-    topic_numbers_.erase(topic.key);
-    topics_.erase(number);
-    for (const bus::Address& table : all_tables(ports_.bus))
-      send_internal(ports_.bus, table, UnwatchTopic{number});
+  ended.mapped().topic.reset();
+  ended.mapped().page->end(why, was_closed);
+}
+
+void LiveLists::cluster_changed(Unsupported unsupported) {
+  unsupported_ = unsupported;
+  cache_.drop_all();
+  std::vector<std::pair<ListId, Error>> ending;
+  for (const auto& [id, list] : lists_) {
+    list.page->touch({});
+    if (const Result<void> supported = check_support(list.page->request()); !supported.ok())
+      ending.emplace_back(id, supported.error());
   }
-  page->end(why, was_closed);
+  for (const auto& [id, why] : ending) end(id, why, false);
+  topics_.register_all();
 }
 
-void LiveLists::cluster_changed(bool is_outdated) {
-  is_outdated_ = is_outdated;
-  while (is_outdated && !lists_.empty())
-    end(ListId(lists_.begin()->first), outdated_cluster(), false);
-  for (const auto& [number, topic] : topics_) register_topic(number);
-  for (const auto& [id, list] : lists_) list.page->touch({});
-}
-
-void LiveLists::ask(bus::Message request, ListPage::OnReply on_reply) {
+void LiveLists::ask(bus::Message request, ListRounds::OnReply on_reply) {
   request.from = bus::kLists;
   bus::set_request(request.body, ++last_request_);
   asked_.emplace(last_request_, std::move(on_reply));

@@ -1,69 +1,74 @@
-// LiveLists: the live lists of a hub's sessions. It registers their topics with every room table,
-// on this hub and on others, and passes the tables' notices on to the lists.
+// LiveLists: opens, resizes and ends the live lists and queries of a hub's sessions, and makes
+// their requests.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "table/internal.hpp"
-#include "table/lists/list_page.hpp"
+#include "table/lists/list_rounds.hpp"
+#include "table/lists/watched_topics.hpp"
+#include "table/queries/query_cache.hpp"
+#include "table/queries/scan_turns.hpp"
 
 namespace syncline::table {
+
+class Directory;
 
 /// The receiver at bus::kLists; one per hub, on the thread of its directory. Identity. Thread: the
 /// executor of its ports.
 class LiveLists final : private bus::Gate {
  public:
-  explicit LiveLists(room::Ports ports);
+  /// What some hub of the cluster is too old for.
+  struct Unsupported {
+    bool live_lists = false;
+    bool queries = false;
+  };
+
+  /// `directory` must outlive it.
+  LiveLists(room::Ports ports, Directory& directory);
+  ~LiveLists() override;
   LiveLists(const LiveLists&) = delete;
   LiveLists& operator=(const LiveLists&) = delete;
 
-  /// The hubs of the cluster have changed, and notices may be lost. While one hub `is_outdated`, it
-  /// sends none, so all lists fail.
-  void cluster_changed(bool is_outdated);
+  /// The hubs of the cluster have changed, and notices may be lost. What is `unsupported` fails.
+  void cluster_changed(Unsupported unsupported);
+  /// The estimated memory of the queries' cache.
+  std::uint64_t cached_bytes() const { return cache_.bytes(); }
 
  private:
   /// A session, and the list's number there.
   using ListId = std::pair<bus::Address, std::uint64_t>;
-  /// A glob, and the selected paths.
-  using TopicKey = std::pair<std::string, std::vector<std::string>>;
-  struct Topic {
-    TopicKey key;
-    std::set<ListPage*> pages = {};
-    /// A hub of an earlier version has reported rules about the time, but not whom they concern.
-    bool depends_on_time = false;
-  };
   struct Watched {
-    std::uint64_t topic = 0;
-    std::unique_ptr<ListPage> page;
+    std::unique_ptr<ListRounds> page;
+    Handle topic = {};
   };
 
   Result<void> pass(const bus::Message& /*message*/) const override { return {}; }
   void receive(bus::Message message);
-  void topic_changed(const TopicChanged& notice);
   Result<void> watch(bus::Message message);
+  Result<void> check_support(const bus::WatchList& request) const;
   /// Makes the glob canonical, and turns the names of Yjs rooms into URLs.
   Result<void> validate(const bus::Address& session, bus::WatchList& request) const;
+  Result<Watched> open_query(const bus::Message& message, ListRounds::Hooks hooks);
   void end(const ListId& id, const Error& why, bool was_closed);
   std::vector<ListId> lists_of(const bus::Address& session) const;
-  void register_topic(std::uint64_t number);
 
-  void ask(bus::Message request, ListPage::OnReply on_reply);
+  void ask(bus::Message request, ListRounds::OnReply on_reply);
   void take_reply(bus::Body reply);
 
   const room::Ports ports_;
+  Directory& directory_;
+  WatchedTopics topics_{ports_.bus};
+  QueryCache cache_{ports_, topics_};
+  ScanTurns turns_{ports_.executor};
   std::map<ListId, Watched> lists_;
-  std::map<std::uint64_t, Topic> topics_;
-  std::map<TopicKey, std::uint64_t> topic_numbers_;
-  std::uint64_t last_topic_ = 0;
-  std::map<bus::RequestId, ListPage::OnReply> asked_;
+  std::map<bus::RequestId, ListRounds::OnReply> asked_;
   bus::RequestId last_request_ = 0;
-  bool is_outdated_ = false;
+  Unsupported unsupported_;
   Handle attached_;
 };
 

@@ -139,6 +139,8 @@ LAYOUT = {
                             dry_run=flag, once=flag)),
     "set_member": (65, dict(url=string, identity=string, role=any_value, remove=flag)),
     "maintain": (66, dict(url=string, op=string, arguments=any_value, bytes=data)),
+    "watch_query": (67, dict(list=var_uint, glob=string, after=string, limit=var_uint, only=many(string), options=any_value)),
+    "query_changed": (68, dict(list=var_uint, entries=many(entry), removed=many(string), more=flag, summary=any_value)),
 }
 
 ALICE = "hyperty://example.org/alice"
@@ -221,6 +223,10 @@ MESSAGES = [
     ("unwatch list", dict(type="unwatch_list", request=0, list=1)),
     ("list changed", dict(type="list_changed", request=0, list=1, entries=[dict(url=BOARD, about={"value": {"title": "Plan"}})],
                           removed=["comm://example.org/old"], more=True)),
+    ("watch query", dict(type="watch_query", request=11, list=2, glob="comm://example.org/*", after="", limit=50, only=[],
+                         options={"where": {"/status": "open"}, "order": ["-created_ms"], "count": True})),
+    ("query changed", dict(type="query_changed", request=11, list=2, entries=[], removed=[BOARD], more=False,
+                           summary={"whole": False, "total": 7})),
     ("list ended", dict(type="list_ended", request=0, list=1, code=503, reason="upgrading", message="")),
     ("file", dict(type="file", request=12, url=BOARD, op="write", file="0f", offset=262144, size=0, media_type="", bytes={"$hex": "ffd8"})),
     ("file part", dict(type="file_part", request=13, bytes={"$hex": "ffd8"})),

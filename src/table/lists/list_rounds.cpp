@@ -1,0 +1,167 @@
+#include "table/lists/list_rounds.hpp"
+
+#include <utility>
+
+#include "encoding/lib0.hpp"
+#include "room/lists/list_entry.hpp"
+#include "table/tuning.hpp"
+
+namespace syncline::table {
+
+bool means_unlisted(const Error& error) {
+  const Code code = error.code();
+  return code == Code::kDenied || code == Code::kNotFound || code == Code::kGone;
+}
+
+bool may_pass(const Error& error) {
+  return error.code() == Code::kUnavailable || error.code() == Code::kTimeout;
+}
+
+ListRounds::ListRounds(const room::Ports& ports, bus::Message watch, Hooks hooks)
+    : ports_(ports),
+      watch_(std::move(watch)),
+      hooks_(std::move(hooks)),
+      limit_(static_cast<std::size_t>(request().limit)),
+      unanswered_{request().request},
+      next_limit_(limit_) {
+  wake();
+}
+
+void ListRounds::touch(const std::string& url) {
+  if (url.empty() || touched_.size() >= kTouchedPerList) {
+    all_touched_ = true;
+    touched_.clear();
+  } else if (url > request().after &&
+             access::role_on(watch_.token.get(), url) != access::Role::kNone) {
+    touched_.insert(url);
+  }
+  wake();
+}
+
+void ListRounds::watch_clock() {
+  if (next_minute_) return;
+  const std::int64_t now = ports_.clock.wall_ms();
+  next_minute_ =
+      ports_.executor.after(std::chrono::milliseconds(access::next_minute(now) - now), [this] {
+        next_minute_.reset();
+        watch_clock();
+        touch({});
+      });
+}
+
+void ListRounds::set_congested(bool congested) {
+  is_congested_ = congested;
+  wake();
+}
+
+Result<void> ListRounds::resize(const bus::WatchList& resize) {
+  if (resizes_.size() >= kResizesPerList)
+    return Error(Code::kTooFast, "too_many_lists",
+                 "too many changes of this list's limit are waiting: await each");
+  resizes_.push_back(resize.request);
+  next_limit_ = static_cast<std::size_t>(resize.limit);
+  pause_.reset();
+  wake();
+  return {};
+}
+
+void ListRounds::end(const Error& why, bool was_closed) const {
+  const std::string reason(why.reason());
+  for (const auto* const requests : {&unanswered_, &resizes_})
+    for (const bus::RequestId pending : *requests)
+      send(bus::Refused{pending, why.code(), reason, why.message()});
+  if (is_answered_ && !was_closed)
+    send(bus::ListEnded{request().list, why.code(), reason, why.message()});
+}
+
+void ListRounds::stop(const Result<void>& why) const {
+  // Copies, because the call destroys this list.
+  std::function(hooks_.on_ended)(Result<void>(why));
+}
+
+void ListRounds::ask(bus::Address to, bus::Body body, OnReply on_reply) {
+  hooks_.ask({.to = std::move(to),
+              .identity = watch_.identity,
+              .token = watch_.token,
+              .body = std::move(body)},
+             scope_.bind(std::move(on_reply)));
+}
+
+void ListRounds::send(bus::Body body) const {
+  ports_.bus.send({.from = watch_.to, .to = watch_.from, .body = std::move(body)});
+}
+
+void ListRounds::wake() {
+  if (is_in_round_ || pause_ || is_congested_) return;
+  if (!all_touched_ && touched_.empty() && resizes_.empty()) return;
+  is_in_round_ = true;
+  ports_.executor.post(scope_.bind([this] {
+    limit_ = next_limit_;
+    for (const bus::RequestId resize : std::exchange(resizes_, {})) unanswered_.push_back(resize);
+    start_round(std::exchange(touched_, {}), std::exchange(all_touched_, false));
+  }));
+}
+
+void ListRounds::finish_round(Duration pause) {
+  is_in_round_ = false;
+  if (!resizes_.empty()) return wake();
+  pause_ = ports_.executor.after(pause, [this] {
+    pause_.reset();
+    wake();
+  });
+}
+
+SharedBytes ListRounds::keep(const Value& about) const {
+  encoding::Writer writer;
+  writer.any(about);
+  Bytes bytes = writer.take();
+  if (hooks_.session_bytes->entries + bytes.size() > kListBytesPerSession) {
+    Value failed = Value::object();
+    room::set_entry_error(failed,
+                          {Code::kTooLarge, "the live lists of this connection exceed " +
+                                                std::to_string(kListBytesPerSession) + " bytes"});
+    encoding::Writer other;
+    other.any(failed);
+    bytes = other.take();
+  }
+  struct Counted {
+    Bytes bytes;
+    Handle counted;
+  };
+  bytes.shrink_to_fit();
+  hooks_.session_bytes->entries += bytes.size();
+  Handle counted([all = hooks_.session_bytes, size = bytes.size()] { all->entries -= size; });
+  const auto kept = std::make_shared<const Counted>(Counted{std::move(bytes), std::move(counted)});
+  return {kept, &kept->bytes};
+}
+
+void ListRounds::show(const std::string& url, const SharedBytes& about) {
+  if (!about) {
+    if (sent_.erase(url) > 0) change_.removed.push_back(url);
+    return;
+  }
+  const SharedBytes before = std::exchange(sent_[url], about);
+  if (!before || (before != about && *before != *about))
+    change_.entries.push_back({url, encoding::Reader(*about).any()});
+}
+
+void ListRounds::publish(bool more, const Value& total) {
+  const bool differs = !change_.entries.empty() || !change_.removed.empty() || more != sent_more_ ||
+                       total != sent_total_;
+  sent_more_ = more;
+  sent_total_ = total;
+  std::vector<bus::RequestId> requests = std::exchange(unanswered_, {});
+  if (requests.empty() && differs) requests.push_back(0);
+  for (const bus::RequestId answered : requests) {
+    bus::ListChanged change = std::exchange(change_, {});
+    change.request = answered;
+    change.list = request().list;
+    change.more = more;
+    const bool is_whole = !std::exchange(is_answered_, true);
+    if (!request().options.is_null() || (answered != 0 && !is_whole))
+      change.summary = Value::object({{"whole", is_whole}, {"total", total}});
+    send(std::move(change));
+  }
+}
+
+}  // namespace syncline::table

@@ -1,0 +1,87 @@
+// RowCache: what queries have learnt of the objects under one glob. A row has an object's rights,
+// and a cell for each column and each sight that was read.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "stored/head.hpp"
+#include "table/queries/cache_space.hpp"
+
+namespace syncline::table {
+
+using ColumnId = std::uint64_t;
+/// A Sight::key(); null if rules hide nothing.
+using SightKey = std::shared_ptr<const Bytes>;
+
+/// Identity. Thread: the executor of its space.
+class RowCache {
+ public:
+  /// A row that is dropped, or that did not fit, still serves the scans that hold it.
+  class Row {
+   public:
+    explicit Row(std::string object) : url(std::move(object)) {}
+    /// Returns null if the cell is not cached.
+    const Value* cell(ColumnId column, const SightKey& sight) const;
+
+    const std::string url;
+    /// Only the fields that decide rights, shared by all rows with the same. Null until
+    /// `has_head`, and if the storage has no readable head of a live object.
+    std::shared_ptr<stored::Head> rights;
+    bool has_head = false;
+    /// A scan is reading its head or its room, and posts `waiting` afterwards.
+    bool is_busy = false;
+    std::vector<std::function<void()>> waiting;
+
+   private:
+    friend class RowCache;
+    struct Cell {
+      ColumnId column = 0;
+      SightKey sight;
+      Value value;
+    };
+    std::vector<Cell>::const_iterator place_of(ColumnId column, const SightKey& sight) const;
+
+    /// By column, then by sight.
+    std::vector<Cell> cells_;
+    /// 0 unless the cache has the row.
+    std::uint64_t bytes_ = 0;
+  };
+
+  /// `space` must outlive it. `topic` brings the notices for the glob.
+  RowCache(CacheSpace& space, Handle topic) : space_(space), topic_(std::move(topic)) {}
+  ~RowCache() { clear(); }
+  RowCache(const RowCache&) = delete;
+  RowCache& operator=(const RowCache&) = delete;
+
+  /// Returns an empty row if there is none. Take it before the read that fills it, so that a
+  /// notice in between discards the result.
+  std::shared_ptr<Row> row(const std::string& url);
+  /// `stored` is the object's encoded head.
+  void set_rights(Row& row, ByteView stored);
+  /// Does nothing if the row is dropped, or the cell is there or does not fit.
+  void put(Row& row, ColumnId column, const SightKey& sight, Value value);
+
+  void drop(const std::string& url);
+  void clear();
+  void erase_column(ColumnId column);
+  /// Forgets the rights that no row has any more.
+  void sweep();
+
+ private:
+  void release(Row& row);
+
+  CacheSpace& space_;
+  /// The keys are the rows' own URLs.
+  std::unordered_map<std::string_view, std::shared_ptr<Row>> rows_;
+  /// By their encoding.
+  std::unordered_map<std::string, std::shared_ptr<stored::Head>> rights_;
+  const Handle topic_;
+};
+
+}  // namespace syncline::table
