@@ -1,7 +1,9 @@
-// The C functions that make and cancel a request by its name.
+// The C functions that make and cancel a request by its name, and that watch a list.
 #include <algorithm>
 
 #include "results.hpp"
+#include "syncline/follow_list.hpp"
+#include "syncline/notices.hpp"
 
 using namespace syncline;
 using namespace syncline::c;
@@ -111,6 +113,22 @@ int syncline_request(syncline_syncer* syncer, syncline_object* object, const cha
     if (pending != nullptr) *pending = new_handle<syncline_pending>(running);
     running.when_done([running, form, receiver] { send_result(running, form, receiver); });
     return std::nullopt;
+  });
+}
+
+int syncline_watch_list(syncline_syncer* syncer, const char* glob, const char* options,
+                        const syncline_callback* callback, syncline_listener** listener,
+                        char** out) {
+  return add_listener(callback, listener, out, [&](const Receiver& receiver) {
+    const JsonForm form = form_of(syncer);
+    const JsonArguments given(*named::find_request("read_list"), options, form, nullptr);
+    if (given.has("glob")) throw_invalid("options", "pass the glob as its own parameter");
+    return follow_list(held(syncer), required(glob, "glob"), named::list_options(given),
+                       [receiver, form](const ListResult& list, const std::optional<Error>& error) {
+                         Value state = named::list_value(list);
+                         state.set("error", error ? notices::to_value(*error) : Value());
+                         receiver.send(form.tagged(std::move(state)));
+                       });
   });
 }
 

@@ -18,7 +18,8 @@ export type { SetSchemaOptions, SetSchemaResult } from "./client/schema_change.j
 export type { UpdateFunction, UpdateOptions } from "./client/value_updates.js";
 export type { FileReference, FileUrlOptions, StoredFile, TransferOptions, UploadOptions } from "./protocol/files.js";
 export { LiveList } from "./client/live_list.js";
-export type { ListEntry, LiveListEvents, WatchListOptions } from "./client/live_list.js";
+export type { ListEntry, ListResult, LiveListEvents } from "./client/live_list.js";
+export type { WatchListOptions, Where, WhereTest, WhereTests } from "./query/list_request.js";
 export type { Description } from "./protocol/description.js";
 export type { Kick, Member, ObjectMembers } from "./protocol/members.js";
 export type { CreateOptions, Initial } from "./document/creation.js";

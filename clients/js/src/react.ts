@@ -54,7 +54,7 @@ import type { FileUrlOptions } from "./protocol/files.js";
 import { bindInput, viewOfRecord } from "./input/binding.js";
 import type { InputOptions, StringKey } from "./input/binding.js";
 import type { TextElement } from "./input/field.js";
-import type { WatchListOptions } from "./client/live_list.js";
+import type { WatchListOptions } from "./query/list_request.js";
 import type { Syncer, SyncerOptions } from "./client/syncer.js";
 import { nodeOf } from "./view/node.js";
 import { occupant } from "./view/place.js";
@@ -149,11 +149,13 @@ export function useList<T extends object = Content>(
   glob: string | null | undefined,
   options?: WatchListOptions,
 ): ListState<T> {
-  return useSource(
+  const source = useMemo(
     () => listSource<T>(syncer, glob, options),
     [syncer, listKey(glob, options)],
-    LOADING,
   );
+  const limit = options?.limit;
+  useEffect(() => source.setLimit?.(limit), [source, limit]);
+  return useSource(() => source, [source], LOADING);
 }
 
 /**

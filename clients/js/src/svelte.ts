@@ -10,7 +10,7 @@ import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
 import type { UndoState } from "./undo/history.js";
 import type { ObjectState } from "./bindings/leases.js";
 import { listKey, listSource } from "./bindings/lists.js";
-import type { ListState } from "./bindings/lists.js";
+import type { ListSource, ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
 import { canSource, membersSource } from "./bindings/rights.js";
@@ -37,7 +37,7 @@ import type { Json } from "./protocol/codec.js";
 import type { ConnectionState } from "./protocol/connection.js";
 import type { Content } from "./client/data_object.js";
 import type { FileUrlOptions } from "./protocol/files.js";
-import type { WatchListOptions } from "./client/live_list.js";
+import type { WatchListOptions } from "./query/list_request.js";
 import type { Syncer } from "./client/syncer.js";
 
 export type {
@@ -147,10 +147,16 @@ export function useList<T extends object = Content>(
   glob: MaybeGetter<string | null | undefined>,
   options?: MaybeGetter<WatchListOptions | undefined>,
 ): Current<ListState<T>> {
-  return useSource(
+  let source: ListSource<T> | undefined;
+  const state = useSource(
     () => listKey(valueOf(glob), valueOf(options)),
-    () => listSource<T>(syncer, valueOf(glob), valueOf(options)),
+    () => (source = listSource<T>(syncer, valueOf(glob), valueOf(options))),
   );
+  watch(
+    () => valueOf(options)?.limit,
+    (limit) => source?.setLimit?.(limit),
+  );
+  return state;
 }
 
 /** An immutable snapshot of a view. Use it in place of `$state.snapshot`. */

@@ -20,7 +20,7 @@ import { fileUrlKey, fileUrlSource } from "./bindings/file_urls.js";
 import type { FileUrlState, MaybeFile } from "./bindings/file_urls.js";
 import type { UndoState } from "./undo/history.js";
 import { listKey, listSource } from "./bindings/lists.js";
-import type { ListState } from "./bindings/lists.js";
+import type { ListSource, ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
 import { canSource, membersSource } from "./bindings/rights.js";
@@ -48,7 +48,7 @@ import type { ConnectionState } from "./protocol/connection.js";
 import type { Content, DataObject } from "./client/data_object.js";
 import type { SynclineError } from "./base/error.js";
 import type { FileUrlOptions } from "./protocol/files.js";
-import type { WatchListOptions } from "./client/live_list.js";
+import type { WatchListOptions } from "./query/list_request.js";
 import type { Syncer } from "./client/syncer.js";
 
 export type {
@@ -147,10 +147,16 @@ export function useList<T extends object = Content>(
   options?: MaybeRefOrGetter<WatchListOptions | undefined>,
 ): Readonly<Ref<ListState<T>>> {
   const live = useLive(syncer);
-  return useSource(
+  let source: ListSource<T> | undefined;
+  const state = useSource(
     () => live.value && listKey(toValue(glob), toValue(options)),
-    () => listSource<T>(live.value, toValue(glob), toRaw(toValue(options))),
+    () => (source = listSource<T>(live.value, toValue(glob), toRaw(toValue(options)))),
   );
+  watch(
+    () => toValue(options)?.limit,
+    (limit) => source?.setLimit?.(limit),
+  );
+  return state;
 }
 
 /** An immutable snapshot of a view. Watch it to learn of changes at any depth. */

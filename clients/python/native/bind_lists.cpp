@@ -1,20 +1,8 @@
 // Binds live lists.
 #include "bindings.hpp"
+#include "syncline/named_requests.hpp"
 
 namespace syncline::python {
-namespace {
-
-Value entries_of(const std::vector<ListEntry>& listed) {
-  Value::Array entries;
-  for (const ListEntry& entry : listed)
-    entries.push_back({{"url", entry.url},
-                       {"about", entry.about},
-                       {"value", entry.value},
-                       {"error", entry.error ? to_value(*entry.error) : Value()}});
-  return entries;
-}
-
-}  // namespace
 
 void bind_lists(nb::module_& module) {
   using List = Guarded<LiveList>;
@@ -22,12 +10,18 @@ void bind_lists(nb::module_& module) {
       .def("entries",
            [](const List& list) {
              const Session::Entry entry(*list.session());
-             return to_python(entries_of(list->entries()));
+             return to_python(named::entries_value(list->entries()));
            })
       .def("more",
            [](const List& list) {
              const Session::Entry entry(*list.session());
              return list->more();
+           })
+      .def("total",
+           [](const List& list) {
+             const Session::Entry entry(*list.session());
+             const std::optional<std::uint64_t> total = list->total();
+             return to_python(total ? Value(*total) : Value());
            })
       .def("error",
            [](const List& list) {
@@ -41,7 +35,7 @@ void bind_lists(nb::module_& module) {
              const Session::Entry entry(session);
              return {list.session(),
                      list->observe([&session, receiver](const std::vector<ListEntry>& entries) {
-                       session.post({receiver, entries_of(entries)});
+                       session.post({receiver, named::entries_value(entries)});
                      })};
            })
       .def("close", [](const List& list) {

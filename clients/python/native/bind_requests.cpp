@@ -34,9 +34,11 @@ Running start_own(const std::string& name, const Arguments& given, const named::
   if (name == "prepare_sign_out")
     return {prepare_sign_out(call.syncer, given.duration("timeout")), as_it_is};
   if (name == "watch_list")
-    return {call.syncer.watch_list(given.text("glob"), {given.texts("only"), given.text("after"),
-                                                        given.count("limit")}),
-            as_it_is};
+    return {call.syncer.watch_list(given.text("glob"), named::list_options(given)), as_it_is};
+  if (name == "set_limit")
+    return {
+        nb::cast<const Guarded<LiveList>&>(given.object("list"))->set_limit(given.count("limit")),
+        as_it_is};
   if (name == "download")
     return {call.object->download(given.value("file"), {call.on_progress}), as_it_is};
   if (name != "upload") throw std::logic_error("a syncer has no request " + name);

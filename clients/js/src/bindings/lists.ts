@@ -1,8 +1,10 @@
 // A live list as the React, Vue and Svelte bindings show it.
 import type { SynclineError } from "../base/error.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
-import type { ListEntry, LiveList, WatchListOptions } from "../client/live_list.js";
+import type { ListEntry, LiveList } from "../client/live_list.js";
 import type { Syncer } from "../client/syncer.js";
+import { DEFAULT_LIMIT, exactJson } from "../query/list_request.js";
+import type { WatchListOptions } from "../query/list_request.js";
 import { constant } from "./sources.js";
 import type { Source } from "./sources.js";
 
@@ -11,17 +13,33 @@ export interface ListState<T extends object> {
   entries: readonly ListEntry<T>[];
   /** Whether more objects follow the page. */
   more: boolean;
+  /** The number of all matches. Null without the option `count`, and until the first page has arrived. */
+  total?: number | null;
   /** True until the first page has arrived, or has failed to. */
   loading: boolean;
   /** Why the list does not follow the hub now. The entries are then the last known ones. */
   error: SynclineError | null;
 }
 
-export const LOADING: ListState<never> = { entries: [], more: false, loading: true, error: null };
+export const LOADING: ListState<never> = {
+  entries: [],
+  more: false,
+  total: null,
+  loading: true,
+  error: null,
+};
 
-/** Changes when `listSource` would watch another list. */
+export interface ListSource<T extends object> extends Source<ListState<T>> {
+  /** Resizes the list, whose entries stay meanwhile. */
+  setLimit?(limit: number | undefined): void;
+}
+
+/** Changes when `listSource` would watch another list. A limit does not count. */
 export function listKey(glob: string | null | undefined, options?: WatchListOptions): string {
-  return JSON.stringify([glob, options]);
+  const counted = Object.entries(options ?? {}).filter(
+    ([name, value]) => name !== "limit" && value !== undefined,
+  );
+  return exactJson([glob, counted]);
 }
 
 /** A subscription keeps the list open. Without a glob, nothing is watched. */
@@ -29,30 +47,52 @@ export function listSource<T extends object>(
   syncer: Syncer | null,
   glob: string | null | undefined,
   options?: WatchListOptions,
-): Source<ListState<T>> {
+): ListSource<T> {
   if (glob === null || glob === undefined) return constant({ ...LOADING, loading: false });
   if (syncer === null) return constant(LOADING);
   let state: ListState<T> = LOADING;
+  let limit = options?.limit;
+  /** Gives the subscription's list that limit. */
+  let resize: (() => void) | undefined;
   const subscribe = (changed: () => void): (() => void) => {
     let list: LiveList<T> | undefined;
     let retry: ReturnType<typeof setTimeout> | undefined;
+    let asked = limit;
+    let isOpening = false;
     let isOver = false;
-    const show = ({ entries, more, error }: Omit<ListState<T>, "loading">): void => {
-      state = { entries, more, error, loading: false };
+    const show = ({ entries, more, total = null, error }: Omit<ListState<T>, "loading">): void => {
+      state = { entries, more, total, error, loading: false };
       changed();
     };
     const opened = (watched: LiveList<T>): void => {
       if (isOver) return watched.close();
-      list = watched;
+      [list, isOpening] = [watched, false];
       watched.on("changed", () => show(watched));
       show(watched);
+      follow();
     };
     const failed = (error: SynclineError): void => {
       if (isOver) return;
+      isOpening = false;
       if (isTransient(error) && syncer.state !== "closed") retry = setTimeout(open, RETRY_PAUSE);
       show({ ...state, error });
+      follow();
     };
-    const open = (): void => void syncer.watchList<T>(glob, options).then(opened, failed);
+    const open = (): void => {
+      clearTimeout(retry);
+      [asked, isOpening] = [limit, true];
+      syncer.watchList<T>(glob, { ...options, limit }).then(opened, failed);
+    };
+    const follow = (): void => {
+      if (isOver || isOpening || Object.is(asked, limit)) return;
+      if (!list) return open();
+      asked = limit;
+      list.setLimit(limit ?? DEFAULT_LIMIT).catch((error: SynclineError) => {
+        // The list itself reports a lost connection, and takes the limit with the next one.
+        if (!isOver && !isTransient(error)) show({ ...state, error });
+      });
+    };
+    resize = follow;
     open();
     return () => {
       isOver = true;
@@ -60,5 +100,9 @@ export function listSource<T extends object>(
       list?.close();
     };
   };
-  return { subscribe, read: () => state };
+  const setLimit = (wanted: number | undefined): void => {
+    limit = wanted;
+    resize?.();
+  };
+  return { subscribe, read: () => state, setLimit };
 }

@@ -45,8 +45,9 @@ import { Creations } from "./creations.js";
 import type { Content, DataObject } from "./data_object.js";
 import { settingsOf } from "./edition.js";
 import { uploadAll } from "./final_upload.js";
-import { LiveLists } from "./live_list.js";
-import type { LiveList, WatchListOptions } from "./live_list.js";
+import type { ListResult, LiveList } from "./live_list.js";
+import { LiveLists } from "./live_lists.js";
+import type { WatchListOptions } from "../query/list_request.js";
 import { changeSchema } from "./schema_change.js";
 import type { SetSchemaOptions, SetSchemaResult } from "./schema_change.js";
 import { checkStrictLists } from "./strict_operations.js";
@@ -133,7 +134,7 @@ Reflect.set(globalThis, Symbol.for("syncline.Doc"), Y.Doc);
 const NO_WEBSOCKET = 'no global WebSocket: pass the option "WebSocket", for example from the package ws';
 const REPEATABLE: RequestOptions = { repeatable: true };
 /** The requests that may go on as another user. */
-const READS: MessageName[] = ["subscribe", "partial_subscribe", "read", "describe", "list", "watch_list"];
+const READS: MessageName[] = ["subscribe", "partial_subscribe", "read", "describe", "list", "watch_list", "watch_query"];
 /** The most entries that the hub returns in one answer. */
 const LIST_PAGE = 1000;
 /** Milliseconds that a connection attempt may delay an object that the storage could open. */
@@ -507,6 +508,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /**
    * As `list`, but the hub keeps the page current, and each entry has the values at the paths `only`.
+   * It can also filter, sort, count and search (docs/guides/lists.md).
    * With a storage and offline, it resolves to the page that this query had last.
    * Close the list when it is no longer needed. Errors: 400, 408; 429 for too many lists.
    */
@@ -514,6 +516,11 @@ export class Syncer extends Emitter<SyncerEvents> {
     const list = await this.lists.open(glob, options);
     this.shown.add(list);
     return list as LiveList<T>;
+  }
+
+  /** As `watchList`, but it resolves to the page once, and needs a connection. */
+  readList<T extends object = Content>(glob = "**", options: WatchListOptions = {}): Promise<ListResult<T>> {
+    return this.lists.read(glob, options) as Promise<ListResult<T>>;
   }
 
   /**

@@ -174,6 +174,7 @@ const layouts = {
   partial_subscribe: [31, { url: string, since: optional(position), state_vector: bytes, live: flag, only: any }],
   conditional_edit: [56, { url: string, root: string, kind: string, ops: list(fullOp) }],
   watch_list: [57, { list: uint, glob: string, after: string, limit: uint, only: list(string) }],
+  watch_query: [67, { list: uint, glob: string, after: string, limit: uint, only: list(string), options: any }],
   unwatch_list: [58, { list: uint }],
   file: [61, { url: string, op: string, file: string, offset: uint, size: uint, media_type: string, bytes }],
   set_schema: [64, { url: string, schema: any, ops: list(fullOp), min_app_version: any, if_epoch: uint, dry_run: flag, once: flag }],
@@ -216,6 +217,7 @@ const layouts = {
   asked: [50, { channel: uint, question: uint, action: string, by: string, value: any }],
   piece: [51, { last: flag, bytes }],
   list_changed: [59, { list: uint, entries: list(entry), removed: list(string), more: flag }],
+  query_changed: [68, { list: uint, entries: list(entry), removed: list(string), more: flag, summary: any }],
   list_ended: [60, { list: uint, code: uint, reason: string, message: string }],
   file_part: [62, { bytes }],
 } as const;

@@ -14,7 +14,7 @@ export const RETRY_PAUSE = 1000;
 /** The requests with which a copy gets its channel. It makes them again on each connection. */
 const ATTACHING: MessageName[] = ["create", "subscribe", "partial_subscribe", "id_map"];
 /** The requests whose effect ends with their connection. */
-const PER_CONNECTION: MessageName[] = [...ATTACHING, "unsubscribe", "watch_list"];
+const PER_CONNECTION: MessageName[] = [...ATTACHING, "unsubscribe", "watch_list", "watch_query"];
 
 export type Request = { [N in MessageName]: Omit<MessageOf<N>, "request"> }[MessageName];
 

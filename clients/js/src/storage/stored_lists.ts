@@ -10,6 +10,8 @@ const PAGES_MAX = 32;
 export interface StoredPage {
   entries: Entry[];
   more: boolean;
+  /** Missing in the pages of version 0.6. */
+  total?: number | null;
 }
 
 type Stamped = StoredPage & { time: number };

@@ -33,7 +33,7 @@ from ._errors import (
     UnavailableError,
 )
 from ._errors import make_error as _make_error
-from ._lists import ListEntry, LiveList
+from ._lists import ListEntry, ListResult, LiveList
 from ._object import DataObject
 from ._observing import ChangeStream
 from ._peers import (
@@ -99,6 +99,7 @@ __all__ = [
     "Invitation",
     "Kick",
     "ListEntry",
+    "ListResult",
     "LiveList",
     "MalformedError",
     "Member",

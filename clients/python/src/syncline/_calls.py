@@ -9,7 +9,7 @@ from . import _native
 from ._connection import Connection
 from ._dispatch import Subscription, log
 from ._errors import DeniedError, Error, InternalError, UnavailableError, make_error
-from ._lists import LiveList
+from ._lists import ListResult, LiveList, list_result_of
 from ._object import DataObject, Editor, Format, editor_text
 from ._records import (
     Call,
@@ -165,14 +165,45 @@ class Calls(Connection):
         only: Sequence[str] = (),
         after: str = "",
         limit: int = 1000,
+        where: Mapping[str, Any] | None = None,
+        order: Sequence[str] = (),
+        search: str = "",
+        search_in: Sequence[str] = (),
+        count: bool = False,
+        versions: bool = False,
         timeout: float | None = None,
     ) -> Request[LiveList]:
         """Lists the objects that match `glob` and that this identity may read, and keeps that current.
 
-        Each entry has the values at the paths `only`. The page begins behind the URL `after`.
+        Each entry has the values at the paths `only`. The page begins behind the URL `after`. The
+        other options filter, sort, search and count it (docs/reference/queries.md).
         """
-        query = {"glob": glob, "only": only, "after": after, "limit": limit}
-        return Request("watch_list", timeout, query, lambda page: LiveList(self._dispatcher, page))
+        page = {"glob": glob, "only": only, "after": after, "limit": limit, "count": count}
+        query = {"where": where, "order": order, "search": search, "search_in": search_in}
+        arguments = {**page, **query, "versions": versions}
+        return Request("watch_list", timeout, arguments, lambda it: LiveList(self._dispatcher, it))
+
+    @request
+    def read_list(
+        self,
+        glob: str,
+        *,
+        only: Sequence[str] = (),
+        after: str = "",
+        limit: int = 1000,
+        where: Mapping[str, Any] | None = None,
+        order: Sequence[str] = (),
+        search: str = "",
+        search_in: Sequence[str] = (),
+        count: bool = False,
+        versions: bool = False,
+        timeout: float | None = None,
+    ) -> Request[ListResult]:
+        """As `watch_list`, but it returns the page once."""
+        page = {"glob": glob, "only": only, "after": after, "limit": limit, "count": count}
+        query = {"where": where, "order": order, "search": search, "search_in": search_in}
+        arguments = {**page, **query, "versions": versions}
+        return Request("read_list", timeout, arguments, list_result_of)
 
     @request
     def compact(self, url: str, *, timeout: float | None = None) -> Request[Compacted]:

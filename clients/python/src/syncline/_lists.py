@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING, Any
 
 from . import _native
 from ._dispatch import Dispatcher, Subscription
-from ._errors import Error, error_or_none
+from ._errors import Error, UnavailableError, error_or_none
+from ._requests import Request
 
 if TYPE_CHECKING:
     from typing_extensions import Self
@@ -20,19 +21,41 @@ class ListEntry:
         about: The members "owner", "access", "durable" and "created_ms".
         value: The selected paths that the object has and the caller may read.
         error: Why `value` is empty: it is too large, or the hub cannot read the object.
+        excerpt: The plain text around what a search has found.
     """
 
     url: str
     about: dict[str, Any]
     value: dict[str, Any]
     error: Error | None
+    excerpt: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ListResult:
+    """The result of `read_list`.
+
+    Attributes:
+        more: Whether more objects follow the page.
+        total: The number of all matches, or None without the option `count`.
+    """
+
+    entries: list[ListEntry]
+    more: bool
+    total: int | None
 
 
 def _entries_of(listed: list[dict[str, Any]]) -> list[ListEntry]:
     return [
-        ListEntry(one["url"], one["about"], one["value"], error_or_none(one["error"]))
+        ListEntry(
+            one["url"], one["about"], one["value"], error_or_none(one["error"]), one["excerpt"]
+        )
         for one in listed
     ]
+
+
+def list_result_of(page: dict[str, Any]) -> ListResult:
+    return ListResult(_entries_of(page["entries"]), page["more"], page["total"])
 
 
 class LiveList:
@@ -45,7 +68,7 @@ class LiveList:
 
     @property
     def entries(self) -> list[ListEntry]:
-        """A copy, in the order of the URLs. Offline, these are the last known ones."""
+        """A copy, in the list's order or that of the URLs. Offline, the last known ones."""
         return _entries_of(self._native.entries())
 
     @property
@@ -54,12 +77,26 @@ class LiveList:
         return self._native.more()
 
     @property
+    def total(self) -> int | None:
+        """The number of all matches, or None without the option `count`."""
+        return self._native.total()
+
+    @property
     def error(self) -> Error | None:
         """Why the list does not follow the hub now. Unless it is closed, it catches up later."""
         return error_or_none(self._native.error())
 
+    def set_limit(self, limit: int, *, timeout: float | None = None) -> Any:
+        """Resizes the page, and transfers only the difference. With an AsyncSyncer, await it.
+
+        After TimedOutError, the limit takes effect with the next connection.
+        """
+        if (perform := self._dispatcher.performer()) is None:
+            raise UnavailableError("the list's syncer is closed", reason="closed")
+        return perform(Request("set_limit", timeout, {"list": self._native, "limit": limit}))
+
     def observe(self, callback: Callable[[list[ListEntry]], object]) -> Subscription:
-        """Calls `callback` with the entries after they, `more` or `error` have changed."""
+        """Calls `callback` with the entries after they, `more`, `total` or `error` have changed."""
         self._dispatcher.check_callback(callback)
         subscription = self._dispatcher.register(
             lambda listed, _: callback(_entries_of(listed)), self._native.observe
