@@ -1,25 +1,23 @@
-// The objects that the caller may read. The hub searches; pages are fetched as the list scrolls.
-import type { Entry } from "@syncline/client";
+// The objects that the caller may read. The hub searches and sorts; pages are fetched as the list scrolls.
+import type { Entry as Listed } from "@syncline/client";
 import { h } from "../dom";
 import type { Hub } from "./hub";
-import { link, onRoute, remember, route } from "./route";
+import { ListControls } from "./list_controls";
+import { link, listRoute, onRoute, remember, route } from "./route";
 import { poll, serialized } from "./schedule";
 import { count, objectName } from "./text";
 import { failure, notice } from "./widgets/notice";
 import { VirtualList } from "./widgets/virtual_list";
 
 const PAGE = 200;
+/** The largest window of a query. */
+const QUERY_MAX = 10_000;
 const TYPING_PAUSE_MS = 150;
 const REFRESH_MS = 4000;
 /** A list that took longer is not refreshed automatically, to spare the hub. */
 const CHEAP_MS = 200;
 
-/** Text matches anywhere in a name, a URL matches as a prefix, and `*` matches anything. */
-function globOf(search: string): string {
-  const parts = search.trim().split(/\*+/);
-  if (search.includes("://")) return `${parts.join("**")}**`;
-  return ["", ...parts.filter(Boolean).map(encodeURIComponent), ""].join("**");
-}
+type Entry = Listed & { excerpt?: string };
 
 export class ObjectList {
   private readonly search = h("input", {
@@ -30,6 +28,7 @@ export class ObjectList {
     spellcheck: "false",
     autocapitalize: "off",
   });
+  private readonly controls = new ListControls(() => this.refresh());
   private readonly message = h("div");
   private readonly status = h("span", { role: "status" }, "Loading…");
   private readonly list = new VirtualList<Entry>({
@@ -49,7 +48,10 @@ export class ObjectList {
   /** The entries whose end has come into view. */
   private exhausted: Entry[] | null = null;
   private cheap = false;
-  private glob = "";
+  /** The controls' key of what is shown. */
+  private key = "";
+  /** Of all matches; null for a plain list. */
+  private total: number | null = null;
 
   constructor(
     private readonly hub: Hub,
@@ -58,6 +60,7 @@ export class ObjectList {
     const refresh = h("button", { type: "button", class: "quiet", onclick: () => this.refresh() }, "Refresh");
     parent.append(
       h("div", { class: "search" }, this.search, h("kbd", { "aria-hidden": "true" }, "/")),
+      this.controls.element,
       this.message,
       this.list.element,
       h("footer", {}, this.status, refresh),
@@ -65,7 +68,8 @@ export class ObjectList {
     this.listenToKeys();
     onRoute(() => {
       this.search.value = route().q;
-      if (globOf(this.search.value) !== this.glob) this.refresh();
+      this.controls.show(route());
+      if (this.controls.keyOf(this.search.value) !== this.key) this.refresh();
       this.list.draw();
     });
     hub.onReconnect(() => this.refresh());
@@ -108,49 +112,62 @@ export class ObjectList {
   }
 
   private open(object: string): true {
-    const { q, tab } = route();
-    location.hash = link({ q, object, tab });
+    location.hash = link({ ...listRoute(), object, tab: route().tab });
     return true;
   }
 
   private async fetchPage(): Promise<void> {
-    const glob = globOf(this.search.value);
-    const isNew = glob !== this.glob;
+    const key = this.controls.keyOf(this.search.value);
+    const isNew = key !== this.key;
     const kept = this.stale || isNew ? [] : this.entries;
     if (kept.length > 0 && kept !== this.exhausted) return;
     this.stale = false;
     if (isNew) this.status.textContent = "Searching…";
     const start = performance.now();
     try {
-      const page = await this.hub.syncer.list(glob, { after: kept.at(-1)?.url ?? "", limit: PAGE });
+      const entries = await this.fetchBehind(kept);
       this.cheap = performance.now() - start < CHEAP_MS;
-      this.glob = glob;
-      this.complete = page.length < PAGE;
-      this.show([...kept, ...page]);
+      this.key = key;
+      this.show(entries);
       if (isNew) this.list.activate(0);
     } catch (error) {
       this.complete = true;
-      this.glob = "";
+      [this.key, this.total] = ["", null];
       this.show([]);
       this.message.replaceChildren(failure("Cannot list objects", error, () => this.refresh()));
     }
+  }
+
+  /** Returns `kept` and the next page. */
+  private async fetchBehind(kept: Entry[]): Promise<Entry[]> {
+    const { glob, query } = this.controls.listOf(this.search.value);
+    if (!query) {
+      const page = await this.hub.syncer.list(glob, { after: kept.at(-1)?.url ?? "", limit: PAGE });
+      [this.complete, this.total] = [page.length < PAGE, null];
+      return [...kept, ...page];
+    }
+    const limit = Math.min(Math.max(PAGE, 2 * kept.length), QUERY_MAX);
+    const { entries, more, total } = await this.hub.syncer.readList(glob, { ...query, limit, count: true });
+    [this.complete, this.total] = [!more || limit === QUERY_MAX, total];
+    return [...entries];
   }
 
   private show(entries: Entry[]): void {
     this.entries = entries;
     this.list.element.hidden = entries.length === 0;
     this.list.show(entries);
-    const status = this.complete ? count(entries.length, "object") : `First ${count(entries.length, "object")}`;
+    const objects = count(this.total ?? entries.length, "object");
+    const status = this.complete || this.total !== null ? objects : `First ${objects}`;
     if (this.status.textContent !== status) this.status.textContent = status;
     if (entries.length > 0) return this.message.replaceChildren();
     this.message.replaceChildren(
-      this.glob === "**"
+      this.search.value.trim() === ""
         ? notice("No objects", "Objects that you may read appear here once a client creates them.")
-        : notice("No matches", "The search is case-sensitive, and covers the objects that you may read."),
+        : notice("No matches", this.controls.hint),
     );
   }
 
-  private row({ url, about }: Entry, index: number): HTMLElement {
+  private row({ url, about, excerpt }: Entry, index: number): HTMLElement {
     const { access } = about as { access: unknown };
     const { object } = route();
     const name = objectName(url);
@@ -159,13 +176,15 @@ export class ObjectList {
       "div",
       {
         role: "option",
-        title: url,
+        title: excerpt ? `${url}\n${excerpt}` : url,
         "aria-selected": String(object === url || object === name),
         "aria-posinset": index + 1,
-        "aria-setsize": this.complete ? this.entries.length : -1,
+        "aria-setsize": this.total ?? (this.complete ? this.entries.length : -1),
       },
       h("span", { class: "name" }, h("span", { class: "folder" }, folder), h("span", {}, name.slice(folder.length))),
-      h("span", { class: "tag" }, typeof access === "string" ? access : "rules"),
+      excerpt
+        ? h("span", { class: "excerpt" }, excerpt)
+        : h("span", { class: "tag" }, typeof access === "string" ? access : "rules"),
     );
   }
 }

@@ -11,7 +11,7 @@ import { dataPanel } from "./panels/data";
 import { historyPanel } from "./panels/history";
 import type { Description, Panel } from "./panels/panel";
 import { subscribersPanel } from "./panels/subscribers";
-import { link, remember, route } from "./route";
+import { link, listRoute, remember, route } from "./route";
 import { paced, poll } from "./schedule";
 import { dateAndTime, identityName, objectName } from "./text";
 import { failure, loading } from "./widgets/notice";
@@ -49,7 +49,7 @@ export class ObjectView {
     readonly name: string,
     private readonly onGone: () => void,
   ) {
-    const back = h("a", { class: "back", href: link({ q: route().q }) }, "‹ Objects");
+    const back = h("a", { class: "back", href: link(listRoute()) }, "‹ Objects");
     const header = h("header", {}, back, h("h1", { tabindex: -1 }, objectName(name)), this.facts);
     this.element = h("article", { class: "object fill" }, header, this.body);
     void this.open();

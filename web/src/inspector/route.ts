@@ -1,6 +1,6 @@
 // The page's state in the URL's fragment, so that every view has a link. Browsers do not send it.
 
-const FIELDS = ["view", "q", "object", "tab", "at", "who", "root", "path"] as const;
+const FIELDS = ["view", "q", "find", "sort", "object", "tab", "at", "who", "root", "path"] as const;
 
 /** A missing field is "". */
 export type Route = Record<(typeof FIELDS)[number], string>;
@@ -10,6 +10,12 @@ const listeners: (() => void)[] = [];
 export function route(): Route {
   const fragment = new URLSearchParams(location.hash.slice(1));
   return Object.fromEntries(FIELDS.map((field) => [field, fragment.get(field) ?? ""])) as Route;
+}
+
+/** The fields that say what the list of objects shows. */
+export function listRoute(): Partial<Route> {
+  const { q, find, sort } = route();
+  return { q, find, sort };
 }
 
 /** The link to a route that has only these fields. */

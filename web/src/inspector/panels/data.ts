@@ -7,7 +7,7 @@ import { LiveContent } from "../content/live_content";
 import { isPlainContainer, locationOf, printLocation } from "../content/nodes";
 import type { TreeNode } from "../content/nodes";
 import { TreeView } from "../content/tree_view";
-import { link, navigate, route } from "../route";
+import { link, listRoute, navigate } from "../route";
 import { throttled } from "../schedule";
 import { clip } from "../text";
 import { button } from "../widgets/form";
@@ -72,7 +72,7 @@ class ContentPane {
   }
 
   private open(node: TreeNode): boolean {
-    if (node.value instanceof Y.Doc) location.hash = link({ q: route().q, object: node.value.guid });
+    if (node.value instanceof Y.Doc) location.hash = link({ ...listRoute(), object: node.value.guid });
     else if (sourceOf(node.value)) this.dialogs.edit(node);
     else return false;
     return true;
