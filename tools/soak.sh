@@ -64,6 +64,7 @@ printf 'ledger_editions node tests/ledger/ledger.mjs build/release/syncline edit
 printf 'ledger_lost_objects node tests/ledger/ledger.mjs build/release/syncline lost_objects build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_stuck node tests/ledger/ledger.mjs build/release/syncline stuck build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_devices env SYNCLINE_SEEDS=%d node tests/ledger/ledger.mjs build/release/syncline devices build/dev/tests/ledger/ledger_writer\n' $((minutes * 20)) >>"$plan"
+printf 'queries env SYNCLINE_QUERY_SEEDS=%d node tests/e2e/query_model.mjs build/release/syncline\n' $((minutes * 2)) >>"$plan"
 printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"
 printf 'crossings_data node tests/crossings/data.mjs build/release/syncline --driver build/dev/tests/crossings/crossings_driver\n' >>"$plan"
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"

@@ -5,16 +5,19 @@ import { measureDeletions, measureFiles } from "./files.js";
 import { measureGroups } from "./groups.js";
 import { measureLists } from "./lists.js";
 import { measureMembers } from "./members.js";
+import { measureLargeQueries, measureQueries } from "./queries.js";
 import { measureSidebar } from "./sidebar.js";
 import { measureThumbnails } from "./thumbnails.js";
 
-const given = parseOptions({ rounds: 3, jobs: "files,deletions,thumbnails,lists,sidebar,members,groups", syncline: SYNCLINE });
+const given = parseOptions({ rounds: 3, jobs: "files,deletions,thumbnails,lists,queries,large-queries,sidebar,members,groups", syncline: SYNCLINE });
 const report = targetTable();
 
 if (given.jobs.includes("files")) await measureFiles(given.syncline, given.rounds, report);
 if (given.jobs.includes("thumbnails")) await measureThumbnails(given.syncline, report);
 if (given.jobs.includes("deletions")) await measureDeletions(given.syncline, given.rounds, report);
 if (given.jobs.includes("lists")) await measureLists(given.syncline, given.rounds, report);
+if (given.jobs.split(",").includes("queries")) await measureQueries(given.syncline, given.rounds, report);
+if (given.jobs.includes("large-queries")) await measureLargeQueries(given.syncline, report);
 if (given.jobs.includes("sidebar")) await measureSidebar(given.syncline, given.rounds, report);
 if (given.jobs.includes("members")) await measureMembers(given.syncline, given.rounds, report);
 if (given.jobs.includes("groups")) await measureGroups(given.syncline, given.rounds, report);

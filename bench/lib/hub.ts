@@ -2,7 +2,7 @@
 import { Syncer } from "@syncline/client";
 import type { SyncerOptions } from "@syncline/client";
 import { WebSocket } from "ws";
-import { type HubProcess, withHub } from "./hub_process.js";
+import { type HubProcess, withHub, withHubAt } from "./hub_process.js";
 import { cpuMicrosecondsOf } from "./measure.js";
 import { median } from "./median.mjs";
 
@@ -17,11 +17,18 @@ export class Hub {
 
   /** Runs `body` with a new hub, and returns the hub's log. `command` ends with the path of `syncline`. */
   static async run(command: string[], body: (hub: Hub) => Promise<void>, options: string[] = []): Promise<string> {
-    const [, log] = await withHub(command, (process) => {
-      const hub = new Hub(process);
-      return body(hub).finally(() => Promise.all(hub.clients.map((client) => client.close())));
-    }, undefined, options);
+    const [, log] = await withHub(command, (process) => new Hub(process).serve(body), undefined, options);
     return log;
+  }
+
+  /** Runs `body` with a hub that starts on the data in `directory`, and returns its result. */
+  static async runAt<T>(directory: string, syncline: string, body: (hub: Hub) => Promise<T>): Promise<T> {
+    const [result] = await withHubAt(directory, [syncline], (process) => new Hub(process).serve(body));
+    return result;
+  }
+
+  private serve<T>(body: (hub: Hub) => Promise<T>): Promise<T> {
+    return body(this).finally(() => Promise.all(this.clients.map((client) => client.close())));
   }
 
   get url(): string {

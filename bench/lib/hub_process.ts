@@ -33,14 +33,22 @@ export function withHub<T>(
   parent?: string,
   options: string[] = [],
 ): Promise<[T, string]> {
-  return withFolder(async (directory) => {
-    const hub = new Process([...command, "hub", "--listen", "127.0.0.1:0", "--data", directory, ...options]);
-    try {
-      const url = `ws://${await hub.address()}`;
-      const result = await hub.whileRunning(body({ url, pid: hub.pid, directory }));
-      return [result, await hub.end("SIGTERM")];
-    } finally {
-      await hub.end("SIGTERM");
-    }
-  }, parent);
+  return withFolder((directory) => withHubAt(directory, command, body, options), parent);
+}
+
+/** The same for a hub whose data is in `directory`, and stays there. */
+export async function withHubAt<T>(
+  directory: string,
+  command: string[],
+  body: (hub: HubProcess) => Promise<T>,
+  options: string[] = [],
+): Promise<[T, string]> {
+  const hub = new Process([...command, "hub", "--listen", "127.0.0.1:0", "--data", directory, ...options]);
+  try {
+    const url = `ws://${await hub.address()}`;
+    const result = await hub.whileRunning(body({ url, pid: hub.pid, directory }));
+    return [result, await hub.end("SIGTERM")];
+  } finally {
+    await hub.end("SIGTERM");
+  }
 }

@@ -62,6 +62,45 @@ paths:
         "201": {$ref: "#/components/responses/Created"}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/query:
+    post:
+      operationId: queryObjects
+      summary: Filter, sort, count and search objects
+      description: queries.md, beside this file, has the rules.
+      parameters:
+        - $ref: "#/components/parameters/bytes"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                glob: {type: string}
+                only: {type: array, items: {type: string}, description: The paths that each value has}
+                after: {type: string, description: The previous page's last URL. It excludes `order`.}
+                limit: {type: integer, minimum: 1, maximum: 10000, default: 1000}
+                where: {type: object, additionalProperties: true}
+                order: {type: array, items: {type: string}}
+                search: {type: string}
+                search_in: {type: array, items: {type: string}}
+                count: {type: boolean, default: false}
+                versions: {type: boolean, default: false}
+            example: {glob: "comm://example.org/**", where: {/title: {exists: true}}, order: [-created_ms], count: true}
+      responses:
+        "200":
+          description: The first matches that the caller may read, in their order
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [objects, more, total]
+                properties:
+                  objects: {type: array, items: {$ref: "#/components/schemas/QueryEntry"}}
+                  more: {type: boolean}
+                  total: {type: [integer, "null"], description: Null without `count`}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/objects/{object}:
     parameters:
       - $ref: "#/components/parameters/object"
@@ -1087,6 +1126,27 @@ components:
         durable: {type: boolean}
         created_ms: {type: integer, format: int64}
         deleted: {type: boolean, description: Only with `all`}
+    QueryEntry:
+      type: object
+      required: [url, value]
+      properties:
+        url: {type: string}
+        owner: {type: string}
+        access: {$ref: "#/components/schemas/Access"}
+        durable: {type: boolean}
+        created_ms: {type: integer, format: int64}
+        version: {type: string, description: "With `versions`: the ETag, without its quotes"}
+        changed_ms: {type: [integer, "null"], format: int64, description: With `versions`}
+        value: {type: object, additionalProperties: true, description: "The paths of `only`, `where` and `order`"}
+        excerpt: {type: string, description: The plain text around what `search` has found}
+        error:
+          type: object
+          description: Why `value` is empty
+          required: [code, reason, message]
+          properties:
+            code: {type: integer}
+            reason: {type: string}
+            message: {type: string}
     FileReference:
       type: object
       required: [file, size, type]

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <bitset>
+#include <cstdint>
+#include <cstring>
 #include <unordered_set>
 
 #include "base/function_ref.hpp"
@@ -46,6 +48,26 @@ void each_word(std::string_view text, FunctionRef<void(const Word&)> visit) {
     at += point.bytes;
   }
   end_word();
+}
+
+/// find() alone would stop at each space. This first tests eight places at once for the second and
+/// the last byte of `needle`, which has at least two.
+bool contains(std::string_view text, std::string_view needle) {
+  constexpr std::uint64_t kOnes = 0x0101010101010101;
+  const std::size_t last = needle.size() - 1;
+  const auto differences = [&](std::size_t start, std::size_t index) {
+    std::uint64_t bytes = 0;
+    std::memcpy(&bytes, text.data() + start + index, sizeof(bytes));
+    return bytes ^ (kOnes * static_cast<unsigned char>(needle[index]));
+  };
+  std::size_t at = 0;
+  for (; at + last + 8 <= text.size(); at += 8) {
+    const std::uint64_t both = differences(at, 1) | differences(at, last);
+    const bool has_zero_byte = ((both - kOnes) & ~both & (kOnes << 7)) != 0;
+    if (has_zero_byte && text.substr(at, last + 8).find(needle) != std::string_view::npos)
+      return true;
+  }
+  return text.find(needle, at) != std::string_view::npos;
 }
 
 /// Returns at most `units` UTF-16 code units from the start of `text`.
@@ -98,14 +120,8 @@ Result<Search> Search::parse(std::string_view text) {
 }
 
 bool Search::matches(std::string_view words) const {
-  return std::ranges::all_of(needles_, [words](std::string_view needle) {
-    if (!needle.starts_with(' ')) return words.find(needle) != std::string_view::npos;
-    // find() stops at each copy of the first byte, and spaces are the most frequent.
-    needle.remove_prefix(1);
-    std::size_t at = words.find(needle, 1);
-    while (at != std::string_view::npos && words[at - 1] != ' ') at = words.find(needle, at + 1);
-    return at != std::string_view::npos;
-  });
+  return std::ranges::all_of(needles_,
+                             [words](std::string_view needle) { return contains(words, needle); });
 }
 
 std::string Search::excerpt(std::span<const std::string> texts) const {

@@ -168,8 +168,9 @@ void Directory::read_page(std::uint64_t id) {
     return ports_.storage.list(listing.glob, listing.after, page, on_page({}));
   const std::size_t count = listing.candidates;
   listing.candidates = std::min(2 * count, kListCandidates);
-  std::vector<std::string> urls =
+  const std::vector<std::string_view> candidates =
       readers_.candidates(caller_of(listing), glob_prefix(listing.glob), listing.after, count);
+  std::vector<std::string> urls(candidates.begin(), candidates.end());
   if (urls.empty()) return finish_list(id);
   const auto done = on_page(urls.size() == count ? urls.back() : std::string());
   ports_.storage.head_source()->list_among(std::move(urls), listing.glob, page, done);

@@ -66,6 +66,8 @@ inline constexpr Duration kSlowRoundPause = std::chrono::seconds(1);
 inline constexpr int kQueryRetries = 3;
 /// Candidates that a scan takes at once. It may have to decode their heads in one turn.
 inline constexpr std::size_t kScanPage = 1000;
+/// How many rows ahead it prefetches cells.
+inline constexpr std::size_t kScanLookahead = 4;
 /// A scan lets others run after this time, or after reading this many rooms.
 inline constexpr Duration kScanSlice = std::chrono::milliseconds(5);
 inline constexpr std::size_t kScanSliceReads = 128;

@@ -22,7 +22,8 @@ test("files and lists survive the loss of their object's hub, and a backup has t
   });
   await ready(...hubs);
   const lists = await Promise.all(clients.map((client) => client.watchList("comm://example.org/*", { only: ["/kills"] })));
-  await clients[0].create(ALBUM);
+  const queries = await Promise.all(clients.map((client) => client.watchList("comm://example.org/*", { where: { "/kills": KILLS }, search: "done", count: true })));
+  await clients[0].create(ALBUM, { note: "done" });
   const album = await clients[1].subscribe(ALBUM);
   const send = filesOf(hubs[2], ALBUM, "alice");
 
@@ -46,6 +47,12 @@ test("files and lists survive the loss of their object's hub, and a backup has t
       await progress();
       album.value.kills = kills;
       await until(() => lists.every(({ entries }) => entries[0]?.value.kills === kills), "the lists of all hubs", RECOVERY);
+    }
+    await until(() => queries.every(({ total }) => total === 1), "the queries of all hubs", RECOVERY);
+    for (let step = 0; step < 9; step++) {
+      album.value.step = step;
+      await album.flush();
+      assert.equal((await clients[step % 3].readList("**", { where: { "/step": step }, count: true })).total, 1);
     }
   } finally {
     await uploader.stop();

@@ -26,6 +26,24 @@ const open = await startBrowser();
 const [alice, bob] = ["alice", "bob"].map((name) => rest(hub, { token: tokenOf(name) }));
 const openAs = (t, name, fragment, options) => open(t, hub, { token: tokenOf(name), ...fragment }, options);
 
+test("the list searches content, filters and sorts", async (t) => {
+  await alice.create("found/a", { title: "<img src=x> Crème brûlée", stage: "baked" });
+  await alice.create("found/b", { title: "Creme", stage: "raw" });
+  await alice.create("found/c", { title: "Creme", stage: "raw" }, "private");
+  const view = await openAs(t, "bob", { q: "CREME", find: "content", sort: "-created_ms" });
+  const shows = (...rows) => until(async () => (await view.objects.allTextContents()).join() === rows.join(), rows.join());
+  await shows("found/bCreme", "found/a<img src=x> Crème brûlée");
+  await view.sees("2 objects");
+  await view.page.getByLabel("How to search").selectOption("where");
+  await view.sees("A filter must be JSON");
+  await view.page.getByLabel("Search objects").fill('{"/stage": "baked"}');
+  await shows("found/aopen");
+  await view.objects.click();
+  await view.row("baked").waitFor();
+  assert.match(view.page.url(), /find=where&sort=-created_ms/);
+  for (const name of "abc") await alice.ok("DELETE", `found/${name}`);
+});
+
 test("a token signs in, shows only what it may see, and stays out of URLs and snippets", async (t) => {
   await alice.create("seen/public", { a: 1 }, "owner");
   await alice.create("seen/private", { a: 2 }, "private");

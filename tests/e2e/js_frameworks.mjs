@@ -165,7 +165,7 @@ for (const framework of ["vue", "svelte"]) {
       await lists("b:a");
     }));
 
-  test(`${framework}: useList follows the objects and the component's glob`, () =>
+  test(`${framework}: useList follows the objects, and the component's glob and limit`, () =>
     withPage(framework, "Steps", async (page) => {
       const [folder, other] = [unique(), unique()];
       const lists = (text) => eventually(async () => (await page.locator("nav").textContent()) === text, `the list "${text}"`);
@@ -181,8 +181,12 @@ for (const framework of ["vue", "svelte"]) {
       await bob.create(`${folder}/a`, { title: "Fence" });
       roof.value.title = "Shed";
       await lists("Fence,Shed");
+      await bob.create(`${folder}/c`, { title: "Attic" });
+      await lists("Attic,Fence");
+      await page.getByText("More of 3").click();
+      await lists("Attic,Fence,Shed");
       await bob.delete(roof.url);
-      await lists("Fence");
+      await lists("Attic,Fence");
       await watch(`${other}/*`);
       await lists("Pond");
     }));

@@ -14,7 +14,7 @@ import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique } from ".
 
 // The client's own React, which the hooks import too.
 const require = createRequire(new URL("../../clients/js/", import.meta.url));
-const { createElement: h, StrictMode } = require("react");
+const { createElement: h, StrictMode, useState } = require("react");
 const { act, create } = require("react-test-renderer");
 const hub = await startHub();
 const [alice, bob] = [syncer(hub, "alice"), syncer(hub, "bob")];
@@ -97,6 +97,28 @@ test("useList follows creations, changes and deletions", async () => {
   await page.shows("[Shed,Pond]");
   await page.unmount();
   await (await listing(alice, null)).shows("[]");
+});
+
+test("useList resizes its list when only the limit changes", async () => {
+  const folder = unique();
+  for (const n of [1, 2, 3]) await bob.create(`${folder}/${n}`, { n });
+  let setLimit;
+  let loadings = 0;
+  const page = await mount(() => {
+    const limit = useState(0);
+    setLimit = (to) => act(async () => limit[1](to));
+    const { entries, total, loading, error } = useList(alice, `${folder}/*`, { order: ["-/n"], limit: limit[0], count: true });
+    if (loading) loadings++;
+    return `${entries.map(({ value }) => value.n)} of ${total}${error ? ` ${error.code}` : ""}`;
+  });
+  await page.shows(" of null 400");
+  loadings = 0;
+  for (const [limit, text] of [[1, "3 of 3"], [3, "3,2,1 of 3"], [-1, "3,2,1 of 3 400"], [2, "3,2 of 3"]]) {
+    await setLimit(limit);
+    await page.shows(text);
+  }
+  assert.equal(loadings, 0);
+  await page.unmount();
 });
 
 test("with a storage, useList shows its last page after an offline start, and then catches up", async (t) => {

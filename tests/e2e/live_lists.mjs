@@ -137,7 +137,7 @@ test("a value that is too large is an error of its entry alone", async () => {
   list.close();
 });
 
-test("a page has up to 1,000 entries, and a connection up to 100 lists", async (t) => {
+test("a page has 1,000 entries by default, and a connection up to 100 lists", async (t) => {
   const [folder, carol] = [unique(), syncer(hub, "carol")];
   t.after(() => carol.close());
   const growing = await carol.watchList(`${folder}/*`, TITLE);
@@ -147,7 +147,7 @@ test("a page has up to 1,000 entries, and a connection up to 100 lists", async (
   const next = await carol.watchList(`${folder}/*`, { ...TITLE, after: growing.entries.at(-1).url });
   assert.deepEqual([growing.more, next.more, values(next)], [true, false, titles.slice(1000)]);
 
-  for (const options of [{ limit: 1001 }, { only: ["title"] }, { only: ["notes:"] }, { where: {} }]) await assert.rejects(carol.watchList("**", options), { code: 400 });
+  for (const options of [{ limit: 0 }, { only: ["title"] }, { only: ["notes:"] }, { filter: {} }]) await assert.rejects(carol.watchList("**", options), { code: 400 });
   await Promise.all(Array.from({ length: 98 }, () => carol.watchList("comm://none/*")));
   await assert.rejects(carol.watchList("comm://none/*"), { code: 429, reason: "too_many_lists" });
   next.close();

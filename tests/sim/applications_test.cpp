@@ -40,7 +40,10 @@ class Studio : SimulatedHubs {
     for (std::size_t i = 0; i < users_.size(); ++i) {
       if (!users_[i].list) continue;
       EXPECT_FALSE(users_[i].list->error);
-      EXPECT_EQ(shown(*users_[i].list), shown(*watch(i))) << "user " << i;
+      const Value live = shown(*users_[i].list);
+      // A new query must not agree only because it shares a stale cache.
+      hub(i % kHubs).hosts[0].live_lists()->cluster_changed({});
+      EXPECT_EQ(live, shown(*watch(i))) << "user " << i;
     }
     check_files();
   }
@@ -129,9 +132,15 @@ class Studio : SimulatedHubs {
     return std::move(answer->value());
   }
 
-  /// Each user has another limit, so that entries enter and leave the page.
+  /// Each user has another limit, so that entries enter and leave the page. Two have queries.
   static WatchListOptions options_of(std::size_t user) {
-    return {.only = {"/title"}, .limit = 1 + 2 * user};
+    WatchListOptions options{.only = {"/title"}, .limit = 1 + 2 * user};
+    if (user == 0) return options;
+    options.where = Value::parse(R"({"not": {"/other": {"less_than": 300}}})");
+    options.order = {user == 1 ? "-/title" : "-changed_ms"};
+    options.limit = user;
+    options.count = true;
+    return options;
   }
 
   std::shared_ptr<sync::WatchedList> watch(std::size_t user) {
@@ -148,7 +157,7 @@ class Studio : SimulatedHubs {
   }
 
   static Value shown(const sync::WatchedList& list) {
-    Value::Array all{list.more};
+    Value::Array all{list.more, list.total.value_or(0)};
     for (const auto& [url, entry] : list.entries)
       all.push_back(Value::array({url, entry.about, entry.value, entry.error.has_value()}));
     return all;

@@ -48,31 +48,37 @@ std::vector<UrlRange> granted_ranges(const access::Token* token, access::Role ro
 
 }  // namespace
 
-std::vector<std::string> ReaderIndex::candidates(const ListCaller& caller, std::string_view prefix,
-                                                 const std::string& after,
-                                                 std::size_t count) const {
+std::vector<std::string_view> ReaderIndex::candidates(const ListCaller& caller,
+                                                      std::string_view prefix,
+                                                      const std::string& after,
+                                                      std::size_t count) const {
   UrlRange within = range_with_prefix(prefix);
   if (after >= within.first) within.first = after + '\0';
-  std::set<std::string_view> found;
-  // Returns false if neither `url` nor a later one in `range` is among the first `count`.
-  const auto offer = [&](std::string_view url, const UrlRange& range) {
-    if (url >= range.end || (found.size() == count && url >= *found.rbegin())) return false;
-    found.insert(found.end(), url);
-    if (found.size() > count) found.erase(std::prev(found.end()));
-    return true;
+  if (within.first >= within.end) return {};
+  std::vector<std::string_view> found;
+  // Merges the URLs of a sorted container that are in `ranges` and among the first `count`.
+  const auto merge = [&](const auto& sorted, const std::vector<UrlRange>& ranges, auto url_of) {
+    const std::size_t before = found.size();
+    for (const UrlRange& range : ranges) {
+      const auto end = sorted.lower_bound(range.end);
+      for (auto at = sorted.lower_bound(range.first); at != end; ++at) {
+        const std::string_view url = std::invoke(url_of, *at);
+        if (found.size() - before == count || (before == count && url >= found[count - 1])) break;
+        found.push_back(url);
+      }
+    }
+    if (before == 0 || before == found.size()) return;
+    std::ranges::inplace_merge(found, found.begin() + static_cast<std::ptrdiff_t>(before));
+    found.erase(std::unique(found.begin(), found.end()), found.end());
+    found.resize(std::min(found.size(), count));
   };
-  for (const UrlRange& range : granted_ranges(caller.token, access::Role::kOwner, within))
-    for (auto at = objects_.lower_bound(range.first); at != objects_.end(); ++at)
-      if (!offer(at->first, range)) break;
+  merge(objects_, granted_ranges(caller.token, access::Role::kOwner, within),
+        &decltype(objects_)::value_type::first);
   const std::vector<UrlRange> visible = granted_ranges(caller.token, access::Role::kReader, within);
-  for (const std::string& name : audience_of(caller)) {
-    const auto named = by_name_.find(name);
-    if (named == by_name_.end()) continue;
-    for (const UrlRange& range : visible)
-      for (auto at = named->second.lower_bound(range.first); at != named->second.end(); ++at)
-        if (!offer(*at, range)) break;
-  }
-  return std::vector<std::string>(found.begin(), found.end());
+  for (const std::string& name : audience_of(caller))
+    if (const auto named = by_name_.find(name); named != by_name_.end())
+      merge(named->second, visible, std::identity());
+  return found;
 }
 
 void ReaderIndex::put(const storage::ListEntry& stored) {

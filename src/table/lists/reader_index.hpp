@@ -31,9 +31,9 @@ class ReaderIndex {
   bool is_ready() const { return state_ == State::kReady; }
 
   /// Returns the first `count` candidates that begin with `prefix` and come after `after`, in
-  /// ascending order. REQUIRES: is_ready(), and count > 0.
-  std::vector<std::string> candidates(const ListCaller& caller, std::string_view prefix,
-                                      const std::string& after, std::size_t count) const;
+  /// ascending order. They are valid in this turn. REQUIRES: is_ready(), and count > 0.
+  std::vector<std::string_view> candidates(const ListCaller& caller, std::string_view prefix,
+                                           const std::string& after, std::size_t count) const;
 
  private:
   enum class State { kEmpty, kBuilding, kBuilt, kReady };

@@ -95,7 +95,7 @@ void QueryScan::take_candidates() {
   source_.ports.storage.list(glob, *after_, kScanPage,
                              then([this](const Result<std::vector<storage::ListEntry>>& page) {
                                if (!page.ok()) return void(outcome_ = page.error());
-                               std::vector<std::string> urls;
+                               std::vector<std::string_view> urls;
                                for (const storage::ListEntry& entry : *page)
                                  if (!storage::is_attachment_key(entry.object))
                                    urls.push_back(entry.object);
@@ -103,9 +103,9 @@ void QueryScan::take_candidates() {
                              }));
 }
 
-void QueryScan::add_candidates(const std::vector<std::string>& urls) {
-  after_ = urls.size() == kScanPage ? std::optional(urls.back()) : std::nullopt;
-  for (const std::string& url : urls)
+void QueryScan::add_candidates(const std::vector<std::string_view>& urls) {
+  after_ = urls.size() == kScanPage ? std::optional<std::string>(urls.back()) : std::nullopt;
+  for (const std::string_view url : urls)
     if (glob_match(list_.request().glob, url)) queue_.push_back({source_.lease.rows->row(url)});
 }
 
@@ -116,6 +116,7 @@ void QueryScan::examine() {
     return read_heads();
   Item item = std::move(queue_.front());
   queue_.pop_front();
+  if (queue_.size() > kScanLookahead) queue_[kScanLookahead].row->prefetch();
   const RowCache::Row& row = *item.row;
   if (!row.has_head) return wait_for(std::move(item));
   if (!row.rights) return item.is_named ? read_room(item.row, nullptr) : void();

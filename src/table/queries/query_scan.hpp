@@ -78,7 +78,7 @@ class QueryScan {
   void advance();
   bool has_candidates() const;
   void take_candidates();
-  void add_candidates(const std::vector<std::string>& urls);
+  void add_candidates(const std::vector<std::string_view>& urls);
 
   /// Handles the first of `queue_`.
   void examine();

@@ -55,12 +55,14 @@ const Value* RowCache::Row::cell(ColumnId column, const SightKey& sight) const {
   return is_there ? &at->value : nullptr;
 }
 
-std::shared_ptr<RowCache::Row> RowCache::row(const std::string& url) {
-  if (const auto found = rows_.find(url); found != rows_.end()) return found->second;
-  auto added = std::make_shared<Row>(url);
-  if (const std::uint64_t bytes = sizeof(Row) + url.size() + 4 * kNodeBytes; space_.take(bytes)) {
+std::shared_ptr<RowCache::Row> RowCache::row(std::string_view url) {
+  if (next_ != rows_.end() && next_->first == url) return (next_++)->second;
+  next_ = rows_.lower_bound(url);
+  if (next_ != rows_.end() && next_->first == url) return (next_++)->second;
+  auto added = std::make_shared<Row>(std::string(url));
+  if (const std::uint64_t bytes = sizeof(Row) + url.size() + 5 * kNodeBytes; space_.take(bytes)) {
     added->bytes_ = bytes;
-    rows_.emplace(added->url, added);
+    rows_.emplace_hint(next_, added->url, added);
   }
   return added;
 }
@@ -102,10 +104,12 @@ void RowCache::release(Row& row) {
 
 void RowCache::drop(const std::string& url) {
   if (const auto dropped = rows_.extract(url)) release(*dropped.mapped());
+  next_ = rows_.end();
 }
 
 void RowCache::clear() {
   for (const auto& [url, row] : std::exchange(rows_, {})) release(*row);
+  next_ = rows_.end();
   for (const auto& [encoded, rights] : std::exchange(rights_, {}))
     space_.give_back(rights_bytes(encoded));
 }

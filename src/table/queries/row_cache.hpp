@@ -2,14 +2,17 @@
 // and a cell for each column and each sight that was read.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
 
+#include "base/compiler.hpp"
 #include "stored/head.hpp"
 #include "table/queries/cache_space.hpp"
 
@@ -28,6 +31,11 @@ class RowCache {
     explicit Row(std::string object) : url(std::move(object)) {}
     /// Returns null if the cell is not cached.
     const Value* cell(ColumnId column, const SightKey& sight) const;
+    /// A scan mostly waits for memory, so it announces the rows that it will test soon.
+    void prefetch() const {
+      for (std::size_t i = 0; i < std::min<std::size_t>(cells_.size(), 4); ++i)
+        SYNCLINE_PREFETCH(&cells_[i]);
+    }
 
     const std::string url;
     /// Only the fields that decide rights, shared by all rows with the same. Null until
@@ -61,7 +69,7 @@ class RowCache {
 
   /// Returns an empty row if there is none. Take it before the read that fills it, so that a
   /// notice in between discards the result.
-  std::shared_ptr<Row> row(const std::string& url);
+  std::shared_ptr<Row> row(std::string_view url);
   /// `stored` is the object's encoded head.
   void set_rights(Row& row, ByteView stored);
   /// Does nothing if the row is dropped, or the cell is there or does not fit.
@@ -78,7 +86,9 @@ class RowCache {
 
   CacheSpace& space_;
   /// The keys are the rows' own URLs.
-  std::unordered_map<std::string_view, std::shared_ptr<Row>> rows_;
+  std::map<std::string_view, std::shared_ptr<Row>> rows_;
+  /// Behind the row that was taken last. Scans go in the order of the URLs, so it saves a search.
+  decltype(rows_)::iterator next_ = rows_.end();
   /// By their encoding.
   std::unordered_map<std::string, std::shared_ptr<stored::Head>> rights_;
   const Handle topic_;

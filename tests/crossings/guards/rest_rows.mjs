@@ -4,6 +4,7 @@ import { objectPath } from "../../e2e/rest_client.mjs";
 import { ALLOWED, FILE, firstState } from "./cell.mjs";
 import { identity } from "./hub.mjs";
 import * as is from "./kinds.mjs";
+import { query } from "./query_row.mjs";
 import { User } from "./user.mjs";
 
 const OBJECTS = "/api/v1/objects";
@@ -24,6 +25,7 @@ const open = (path, instead) => ({ [`GET ${path}`]: { needs: ["nothing"], instea
 
 export const REST_ROWS = {
   [`GET ${OBJECTS}`]: { run: ({ bob, url }) => bob.http("GET", `${OBJECTS}?glob=${url}`) },
+  "POST /api/v1/query": query(async ({ bob, url }, options) => (await bob.http("POST", "/api/v1/query", { glob: url, ...options })).total),
   [`GET ${OBJECTS}, all`]: { ...is.LIST_ALL, run: ({ bob, url }) => bob.http("GET", `${OBJECTS}?all=true&glob=${url}`) },
   [`POST ${OBJECTS}`]: { ...is.CREATE, run: ({ bob, newUrl, schema }) => bob.http("POST", OBJECTS, { url: newUrl, schema, data: { items: ["new"] } }) },
   [`POST ${OBJECTS}/{object}/update, creating`]: {

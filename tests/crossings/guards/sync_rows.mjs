@@ -8,6 +8,7 @@ import { Running, temporaryDirectory } from "../../e2e/support.mjs";
 import { FILE, firstState, NO_BYTES } from "./cell.mjs";
 import { identity, token } from "./hub.mjs";
 import * as is from "./kinds.mjs";
+import { query } from "./query_row.mjs";
 
 const fieldsOf = (fields, cell) => (typeof fields === "function" ? fields(cell) : fields);
 
@@ -99,6 +100,7 @@ export const SYNC_ROWS = {
   describe: request("describe", is.READ),
   list: request("list", {}, ({ url }) => ({ glob: url, after: "", limit: 10 })),
   watch_list: request("watch_list", {}, ({ url }) => ({ list: 1, glob: url, after: "", limit: 10, only: ["/secret"] })),
+  watch_query: query(async ({ bob, url }, options) => (await bob.call("watch_query", { list: 1, glob: url, after: "", limit: 10, only: [], options })).summary.total),
   unwatch_list: notice("unwatch_list", {}, { list: 1 }),
   edit: request("edit", is.EDIT, { ...ROOT, ops: [{ op: "set", pointer: "/items/-", value: "new" }] }),
   conditional_edit: request("conditional_edit", is.EDIT, { ...ROOT, ops: [{ op: "add", pointer: "/items/-", value: "new", from: "" }] }),
@@ -134,6 +136,7 @@ export const SYNC_ROWS = {
   ...withOp("inspect", "rules", is.READ),
   ...withOp("inspect", "check", is.READ, { path: "/secret" }),
   ...withOp("inspect", "entry", is.READ, ["/secret"]),
+  ...withOp("inspect", "row", is.READ, { query: { order: ["/secret"], search: "class" }, only: ["/secret"] }),
   ...withOp("maintain", "usage", is.USAGE),
   ...withOp("maintain", "erase_history", is.ERASE_HISTORY),
   ...withOp("maintain", "list_all", is.LIST_ALL),

@@ -19,7 +19,8 @@
   const pending = usePending(() => opened.object);
   const connection = useConnectionState(syncer);
   let glob = $state(null);
-  const list = useList(syncer, () => glob, { only: ["/title"] });
+  let limit = $state(2);
+  const list = useList(syncer, () => glob, () => ({ order: ["/title"], limit, count: true }));
   const plan = useFileUrl(() => opened.object, () => board?.plan, () => ({ name }));
 </script>
 
@@ -29,6 +30,7 @@
 <h1>{Object.keys(board ?? {}).sort().join()}</h1>
 <input aria-label="Glob" onchange={(event) => (glob = event.target.value)} />
 <nav>{list.current.loading ? "loading" : list.current.entries.map((entry) => entry.value.title).join()}</nav>
+<button onclick={() => limit++}>More of {list.current.total}</button>
 <a href={plan.current.url}>Plan</a>
 <input aria-label="Name" bind:value={name} />
 <p>{connection.current}, {pending.current} pending, with {peers.current.map((peer) => peer.state.name).join()}, {snapshot.current?.steps.length} steps</p>

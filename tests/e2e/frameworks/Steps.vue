@@ -19,7 +19,8 @@ const history = useUndo(object);
 const pending = usePending(object);
 const state = useConnectionState(syncer);
 const glob = ref(null);
-const list = useList(syncer, glob, { only: ["/title"] });
+const limit = ref(2);
+const list = useList(syncer, glob, () => ({ order: ["/title"], limit: limit.value, count: true }));
 const plan = useFileUrl(object, () => board.value?.plan, () => ({ name: name.value }));
 </script>
 
@@ -30,6 +31,7 @@ const plan = useFileUrl(object, () => board.value?.plan, () => ({ name: name.val
   <h1>{{ Object.keys(board ?? {}).sort().join() }}</h1>
   <input aria-label="Glob" v-model.lazy="glob" />
   <nav>{{ list.loading ? "loading" : list.entries.map((entry) => entry.value.title).join() }}</nav>
+  <button @click="limit++">More of {{ list.total }}</button>
   <a :href="plan.url">Plan</a>
   <input aria-label="Name" v-model="name" />
   <p>{{ state }}, {{ pending }} pending, with {{ peers.map((peer) => peer.state.name).join() }}, {{ snapshot?.steps.length }} steps</p>

@@ -20,6 +20,25 @@ Json asks(int code, syncline_syncer* syncer, syncline_object* object, const char
                nullptr);
 }
 
+TEST_F(CApi, AListIsReadOnceOrWatched) {
+  const Json once = asks(0, bob, nullptr, "read_list", {{"glob", "**"}, {"search", "pla"}});
+  EXPECT_EQ(once["entries"][0]["excerpt"], "Plan");
+  EXPECT_EQ(once["total"], nullptr);
+
+  Recorder& list = recorder();
+  gives(400, syncline_watch_list, bob, "**", R"({"order": ["title"]})", &list.callback,
+        &list.listener);
+  ok(syncline_watch_list, bob, "**", R"({"where": {"/title": "Plan"}, "count": true})",
+     &list.callback, &list.listener);
+  EXPECT_EQ(next(list)["entries"][0]["value"], R"({"title": "Plan"})"_json);
+  ok(syncline_set, board, "/title", R"("Done")");
+  EXPECT_EQ(next(list), R"({"entries": [], "more": false, "total": 0, "error": null})"_json);
+  syncline_release(std::exchange(host, nullptr));
+  list.then = [&list] { list.stop(); };
+  EXPECT_EQ(next(list)["error"]["code"], 503);
+  EXPECT_EQ(list.drops, 2);
+}
+
 TEST_F(CApi, ADeviceCatchesUpAndClaimsAJobOnce) {
   ok(syncline_set, board, "/worker", "null");
   EXPECT_EQ(asks(0, ann, nullptr, "flush"), nullptr);

@@ -38,7 +38,7 @@ class TimedList : public RoomTest, public ::testing::WithParamInterface<std::tup
     return counters_.list_examined - before;
   }
 
-  LiveLists lists_{ports()};
+  LiveLists lists_{ports(), *directory_};
 };
 INSTANTIATE_TEST_SUITE_P(Objects, TimedList,
                          ::testing::Combine(::testing::Bool(), ::testing::Bool()));

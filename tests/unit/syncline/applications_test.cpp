@@ -133,6 +133,39 @@ TEST(LiveLists, AListFollowsUntilItIsClosed) {
   bob.reset();
   EXPECT_EQ(outliving.entries().size(), 1U);
   EXPECT_TRUE(outliving.error());
+  EXPECT_THROW(outliving.set_limit(5).get(), Error);
+}
+
+TEST(LiveLists, AHostingSyncerAnswersQueries) {
+  Syncer host({.identity = kAlice, .poll = true});
+  std::vector<DataObject> issues;
+  for (const char* const title : {"Zoe's roof", "éclair", "Roof", "door"})
+    issues.push_back(host.create("comm://example.org/" + std::to_string(issues.size()),
+                                 {{"title", title}, {"open", issues.size() < 3}})
+                         .get());
+  const auto titles = [](const std::vector<ListEntry>& entries) {
+    std::string all;
+    for (const auto& [url, about, value, error] : entries) all += value["title"].string() + ";";
+    return all;
+  };
+  const LiveList list =
+      host.watch_list("**",
+                      {.limit = 2, .where = {{"/open", true}}, .order = {"/title"}, .count = true})
+          .get();
+  EXPECT_EQ(titles(list.entries()), "éclair;Roof;");
+  EXPECT_EQ(list.total(), 3U);
+  list.set_limit(3).get();
+  EXPECT_EQ(titles(list.entries()), "éclair;Roof;Zoe's roof;");
+  EXPECT_FALSE(list.more());
+
+  issues[3]["title"] = "Roofing";
+  host.flush().get();
+  const ListResult found = host.read_list("**", {.order = {"-/title"}, .search = "roo"}).get();
+  EXPECT_EQ(titles(found.entries), "Zoe's roof;Roofing;Roof;");
+  EXPECT_EQ(found.entries[1].excerpt, "Roofing");
+  EXPECT_FALSE(found.total);
+  EXPECT_EQ(reason([&] { host.read_list("**", {.order = {"title"}}).get(); }), "malformed");
+  EXPECT_EQ(reason([&] { list.set_limit(10'001).get(); }), "malformed");
 }
 
 }  // namespace
