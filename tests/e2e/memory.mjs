@@ -205,7 +205,8 @@ test("a client's edit waits for the memory that deleted values free", async (t) 
   const before = await rejections();
   board.data.set("picture", noise(5 * MIB));
   await until(async () => (await rejections()) !== before, "the rejection");
-  for (let key = 0; key < 10; key++) await succeeds(hub, "DELETE", `/full/data/k${key}`);
+  // A document frees deleted values only once they are half of it, and the edit needs room for eight copies.
+  for (let key = 0; (await request(hub, "DELETE", `/full/data/k${key}`)).status === 204 && key < 100; ) key++;
   await until(async () => (await request(hub, "GET", "/board/data/picture")).status === 200, "the edit");
 });
 
