@@ -123,8 +123,11 @@ void WatchedLists::set_limit(std::uint64_t number, std::uint64_t limit, const Re
   const bus::WatchList request = watch_request(number, open.glob, open.options, bus::kResizeOption);
   ask_page(request, Repeat::kYes, [this, number, before, done](const Result<void>& resized) {
     const auto still = open_.find(number);
-    if (resized.ok() || resized.error().reason() != "unknown_message" || still == open_.end())
-      return done(resized);
+    if (resized.ok() || still == open_.end()) return done(resized);
+    // A new connection has opened the list again, behind this request.
+    if (resized.error().reason() == "cancelled")
+      return set_limit(number, still->second.options.limit, done);
+    if (resized.error().reason() != "unknown_message") return done(resized);
     // A host without queries opens a plain list again.
     Open& plain = still->second;
     if (!is_query(plain.options))

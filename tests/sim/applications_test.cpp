@@ -73,6 +73,20 @@ class Studio : SimulatedHubs {
     }
   }
 
+  void resize_while_offline() {
+    start(1);
+    for (const char* const url : {"comm://sim/boards/a", "comm://sim/boards/b"})
+      ASSERT_TRUE(await<sync::Syncer::Object>([&](auto done) {
+                    syncer(1).create(url, Value::object(), {}, done);
+                  }).ok());
+    const auto list = watch(1);
+    network.part({users_[1].node}, simulation::Partition::kBreak);
+    world.run_until([&] { return list->error.has_value(); }, std::chrono::minutes(1));
+    network.heal();
+    EXPECT_TRUE(await<void>([&](auto done) { list->set_limit(2, done); }).ok());
+    EXPECT_EQ(list->entries.size(), 2U);
+  }
+
   void watch_an_idle_object() {
     start(0);
     const std::string url = "comm://sim/boards/idle";
@@ -286,6 +300,10 @@ TEST(ApplicationsSimulation, FilesAreWholeOrGoneAndListsAreCurrent) {
 
 TEST(ApplicationsSimulation, AListFollowsRulesThatNameATime) {
   for (const bool durable : {true, false}) Studio(test::unit_seed()).follow_the_clock(durable);
+}
+
+TEST(ApplicationsSimulation, AListIsResizedAcrossAReconnection) {
+  Studio(test::unit_seed()).resize_while_offline();
 }
 
 TEST(ApplicationsSimulation, AListKeepsNoRoomAndOutlastsAnUpgrade) {

@@ -113,7 +113,10 @@ export class LiveLists {
       await this.ask(request, "resize", true);
     } catch (error) {
       if (!this.watched.has(number)) throw closedList();
-      if ((error as SynclineError).reason !== "unknown_message") throw error;
+      const { reason } = error as SynclineError;
+      // A new connection has opened the list again, behind this request.
+      if (reason === "cancelled") return this.resize(number, request.limit);
+      if (reason !== "unknown_message") throw error;
       // A hub without queries opens a plain list again.
       if (!request.isQuery) return this.ask(request, undefined, true);
       request.limit = before;
