@@ -183,6 +183,8 @@ int run(const Delete& arguments) {
 }
 
 int run(const List& arguments) {
+  if (arguments.usage && arguments.is_query())
+    throw Usage{"--usage lists all objects of the pattern, so it takes no option of a query"};
   if (arguments.watch) return watch_list(arguments);
   if (arguments.is_query()) return read_list(arguments);
   int status = kDone;

@@ -79,7 +79,7 @@ paths:
                 glob: {type: string}
                 only: {type: array, items: {type: string}, description: The paths that each value has}
                 after: {type: string, description: The previous page's last URL. It excludes `order`.}
-                limit: {type: integer, minimum: 1, maximum: 10000, default: 1000}
+                limit: {type: integer, format: int64, minimum: 1, maximum: 10000, default: 1000}
                 where: {type: object, additionalProperties: true}
                 order: {type: array, items: {type: string}}
                 search: {type: string}
@@ -98,7 +98,7 @@ paths:
                 properties:
                   objects: {type: array, items: {$ref: "#/components/schemas/QueryEntry"}}
                   more: {type: boolean}
-                  total: {type: [integer, "null"], description: Null without `count`}
+                  total: {type: [integer, "null"], format: int64, description: Null without `count`}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/objects/{object}:
@@ -1144,7 +1144,7 @@ components:
           description: Why `value` is empty
           required: [code, reason, message]
           properties:
-            code: {type: integer}
+            code: {type: integer, format: int64}
             reason: {type: string}
             message: {type: string}
     FileReference:

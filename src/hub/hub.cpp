@@ -177,9 +177,10 @@ Response Hub::answer(const Request& request) const {
                      options_.pages.contains(request.path);
   if (!known) {
     return error_response(
-        404, {Code::kNotFound, "no route for " + request.path +
-                                   ": expected /sync, /y/ROOM, /hocuspocus, /api/v1/objects, "
-                                   "/metrics, /healthz, /readyz or /"});
+        404, {Code::kNotFound,
+              "no route for " + request.path +
+                  ": expected /sync, /y/ROOM, /hocuspocus, /api/v1/objects, /api/v1/query, "
+                  "/metrics, /healthz, /readyz or /"});
   }
   if (request.method != "GET" && request.method != "HEAD")
     return wrong_method(request, "GET, HEAD");

@@ -160,15 +160,10 @@ void add_list(CommandLine& line) {
       ->type_name("");
   CLI::Option* watch = sub.add_flag(
       "--watch", to.watch, "Print each entry, then each change, as a JSON line, until interrupted");
-  CLI::Option* usage = sub.add_flag("--usage", to.usage,
-                                    "Add each object's bytes and last change; loads them in turn")
-                           ->excludes(watch);
-  const auto add = [&sub = sub, usage](const char* name, auto& field, const char* type,
-                                       const char* help) {
-    return sub.add_option(name, field, help)
-        ->type_name(type)
-        ->allow_extra_args(false)
-        ->excludes(usage);
+  sub.add_flag("--usage", to.usage, "Add each object's bytes and last change; loads them in turn")
+      ->excludes(watch);
+  const auto add = [&sub = sub](const char* name, auto& field, const char* type, const char* help) {
+    return sub.add_option(name, field, help)->type_name(type)->allow_extra_args(false);
   };
   add("--only", to.only, "POINTER", "Path whose value each entry shows; repeatable");
   add("--where", to.where, "JSON",
@@ -178,10 +173,8 @@ void add_list(CommandLine& line) {
   CLI::Option* search =
       add("--search", to.search, "TEXT", "Find objects that have words which begin like these");
   add("--search-in", to.search_in, "POINTER", "Path to search; repeatable [all]")->needs(search);
-  sub.add_flag("--versions", to.versions, "Add each object's version and last change")
-      ->excludes(usage);
-  sub.add_flag("--count", to.count, R"(Add a line {"total":N} with the number of all matches)")
-      ->excludes(usage);
+  sub.add_flag("--versions", to.versions, "Add each object's version and last change");
+  sub.add_flag("--count", to.count, R"(Add a line {"total":N} with the number of all matches)");
   add("--after", to.after, "URL", "Begin the page behind this URL");
   add("--limit", to.limit, "N", "Most entries of the page, up to 10000 [1000]");
   add_json(sub, to.json);

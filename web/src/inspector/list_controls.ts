@@ -4,8 +4,8 @@ import { h } from "../dom";
 import { remember } from "./route";
 import type { Route } from "./route";
 
-const PLACES = { "": "In names", content: "In content", where: "As a filter" };
-const ORDERS = { "": "By name", "-changed_ms": "Last changed", "-created_ms": "Newest" };
+const PLACES = { "": "Names", content: "Content", where: "Filter" };
+const ORDERS = { "": "By name", "-changed_ms": "Changed", "-created_ms": "Created" };
 
 const HINTS: Record<string, string> = {
   "": "The search is case-sensitive, and covers the objects that you may read.",
