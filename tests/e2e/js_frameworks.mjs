@@ -165,7 +165,7 @@ for (const framework of ["vue", "svelte"]) {
       await lists("b:a");
     }));
 
-  test(`${framework}: useList follows the objects, and the component's glob and limit`, () =>
+  test(`${framework}: useList follows the objects, and the component's glob, limit and search`, () =>
     withPage(framework, "Steps", async (page) => {
       const [folder, other] = [unique(), unique()];
       const lists = (text) => eventually(async () => (await page.locator("nav").textContent()) === text, `the list "${text}"`);
@@ -187,6 +187,9 @@ for (const framework of ["vue", "svelte"]) {
       await lists("Attic,Fence,Shed");
       await bob.delete(roof.url);
       await lists("Attic,Fence");
+      await page.getByLabel("Search").pressSequentially("fen");
+      await lists("Fence");
+      await page.getByLabel("Search").fill("po");
       await watch(`${other}/*`);
       await lists("Pond");
     }));

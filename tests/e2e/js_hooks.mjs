@@ -121,6 +121,48 @@ test("useList resizes its list when only the limit changes", async () => {
   await page.unmount();
 });
 
+test("useList keeps its entries until those of a new search have arrived", async () => {
+  const folder = unique();
+  for (const title of ["Roof", "Rose", "Shed"]) await bob.create(`${folder}/${title}`, { title });
+  let type;
+  const shown = new Set();
+  const page = await mount(() => {
+    const search = useState("r");
+    type = (to) => act(async () => search[1](to));
+    const { entries, loading, error } = useList(alice, `${folder}/*`, { only: ["/title"], search: search[0] });
+    const text = `[${entries.map(({ value }) => value.title)}]${loading ? " loading" : ""}${error ? ` ${error.code}` : ""}`;
+    shown.add(text);
+    return text;
+  });
+  await page.shows("[Roof,Rose]");
+  shown.clear();
+  await type("sh");
+  await page.shows("[Shed]");
+  assert.deepEqual([...shown].filter((text) => text !== "[Roof,Rose]"), ["[Roof,Rose] loading", "[Shed]"]);
+  for (const search of ["r", "ro", "roo"]) await type(search);
+  await page.shows("[Roof]");
+  await type("x".repeat(2000));
+  await page.shows("[] 400");
+  await type("ros");
+  await page.shows("[Rose]");
+  await page.unmount();
+});
+
+test("a hook follows an argument that changes with no change of the component's props or state", async (t) => {
+  const folder = unique();
+  await bob.create(`${folder}/a`, { title: "Roof" });
+  let url = `${folder}/missing`;
+  let glob = `${folder}/missing/*`;
+  const object = await mount(() => String(useObject(alice, url).object?.value.title));
+  t.after(() => object.unmount());
+  url = `${folder}/a`;
+  await object.shows("Roof");
+  const list = await mount(() => `[${useList(alice, glob, { only: ["/title"] }).entries.map(({ value }) => value.title)}]`);
+  t.after(() => list.unmount());
+  glob = `${folder}/*`;
+  await list.shows("[Roof]");
+});
+
 test("with a storage, useList shows its last page after an offline start, and then catches up", async (t) => {
   let away = await startHub();
   const path = join(temporaryDirectory(), "carol.db");

@@ -121,6 +121,12 @@ test("grants, and rules about creators, hold in a shared cache", async (t) => {
   }
 });
 
+test("a BigInt selects a 64-bit integer", async () => {
+  const [glob] = await folderOf({ a: { n: 2n ** 62n }, b: { n: 5 } });
+  assert.equal(names(await bob.readList(glob, { where: { "/n": 2n ** 62n } })), "a");
+  assert.equal(names(await bob.readList(glob, { where: { "/n": { less_than: 6n } } })), "b");
+});
+
 test("bad options get 400 with their cause", async () => {
   const cases = [
     [{ where: { "/a": undefined } }, /where\.\/a: is undefined/],
@@ -130,6 +136,7 @@ test("bad options get 400 with their cause", async () => {
     [{ order: "/a" }, /"order"/],
     [{ order: ["/a"], after: "comm://x/y" }, /"after" and "order"/],
     [{ limit: 10_001 }, /1 to 10000/],
+    [{ limit: "5" }, /invalid limit "5"/],
     [{ search: 1 }, /"search"/],
     [{ sort: [] }, /unknown option "sort"/],
   ];

@@ -153,8 +153,8 @@ export function useList<T extends object = Content>(
     () => listSource<T>(syncer, glob, options),
     [syncer, listKey(glob, options)],
   );
-  const limit = options?.limit;
-  useEffect(() => source.setLimit?.(limit), [source, limit]);
+  const { limit, search } = options ?? {};
+  useEffect(() => source.adjust?.({ limit, search }), [source, limit, search]);
   return useSource(() => source, [source], LOADING);
 }
 
@@ -293,15 +293,29 @@ export function useUndo(object: MaybeObject): UndoState {
 
 /** `onServer` is the result during server rendering. */
 function useSource<T>(create: () => Source<T>, dependencies: unknown[], onServer: T): T {
-  const { subscribe, read, keep } = useMemo(create, dependencies);
+  const { subscribe, read, keep, initial } = useMemo(() => boxed(create(), onServer), dependencies);
   // A hidden <Activity> ends all effects but those of this kind.
   useInsertionEffect(() => (HAS_ACTIVITY ? keep?.() : undefined), [keep]);
   // With a stable `read`, React 19.2 misses a change that was made while the component was hidden.
   return useSyncExternalStore(
     subscribe,
     () => read(),
-    () => onServer,
-  );
+    () => initial,
+  ).value;
+}
+
+/**
+ * Gives each source snapshots of its own. React discards a render whose snapshots are all unchanged, and would
+ * then not subscribe to a new source that is loading as the previous one was.
+ */
+function boxed<T>(source: Source<T>, value: T): Source<{ value: T }> & { initial: { value: T } } {
+  let box = { value };
+  const read = (): { value: T } => {
+    const current = source.read();
+    if (!Object.is(current, box.value)) box = { value: current };
+    return box;
+  };
+  return { ...source, read, initial: box };
 }
 
 /** As useSyncExternalStore, but keeps the previous result while `read` returns an equal one. */

@@ -153,8 +153,8 @@ export function useList<T extends object = Content>(
     () => (source = listSource<T>(syncer, valueOf(glob), valueOf(options))),
   );
   watch(
-    () => valueOf(options)?.limit,
-    (limit) => source?.setLimit?.(limit),
+    () => ({ limit: valueOf(options)?.limit, search: valueOf(options)?.search }),
+    (adjustable) => source?.adjust?.(adjustable),
   );
   return state;
 }

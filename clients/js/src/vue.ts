@@ -153,8 +153,8 @@ export function useList<T extends object = Content>(
     () => (source = listSource<T>(live.value, toValue(glob), toRaw(toValue(options)))),
   );
   watch(
-    () => toValue(options)?.limit,
-    (limit) => source?.setLimit?.(limit),
+    () => ({ limit: toValue(options)?.limit, search: toValue(options)?.search }),
+    (adjustable) => source?.adjust?.(adjustable),
   );
   return state;
 }

@@ -20,7 +20,8 @@
   const connection = useConnectionState(syncer);
   let glob = $state(null);
   let limit = $state(2);
-  const list = useList(syncer, () => glob, () => ({ order: ["/title"], limit, count: true }));
+  let search = $state();
+  const list = useList(syncer, () => glob, () => ({ order: ["/title"], limit, search, count: true }));
   const plan = useFileUrl(() => opened.object, () => board?.plan, () => ({ name }));
 </script>
 
@@ -28,6 +29,7 @@
 <input aria-label="Only" onchange={(event) => (only = event.target.value.split(" "))} />
 <h2>{label.current}:{children.current.join()}</h2>
 <h1>{Object.keys(board ?? {}).sort().join()}</h1>
+<input aria-label="Search" bind:value={search} />
 <input aria-label="Glob" onchange={(event) => (glob = event.target.value)} />
 <nav>{list.current.loading ? "loading" : list.current.entries.map((entry) => entry.value.title).join()}</nav>
 <button onclick={() => limit++}>More of {list.current.total}</button>

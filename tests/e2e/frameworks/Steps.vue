@@ -20,7 +20,8 @@ const pending = usePending(object);
 const state = useConnectionState(syncer);
 const glob = ref(null);
 const limit = ref(2);
-const list = useList(syncer, glob, () => ({ order: ["/title"], limit: limit.value, count: true }));
+const search = ref();
+const list = useList(syncer, glob, () => ({ order: ["/title"], limit: limit.value, search: search.value, count: true }));
 const plan = useFileUrl(object, () => board.value?.plan, () => ({ name: name.value }));
 </script>
 
@@ -29,6 +30,7 @@ const plan = useFileUrl(object, () => board.value?.plan, () => ({ name: name.val
   <input aria-label="Only" @change="only = $event.target.value.split(' ')" />
   <h2>{{ label }}:{{ children.join() }}</h2>
   <h1>{{ Object.keys(board ?? {}).sort().join() }}</h1>
+  <input aria-label="Search" v-model="search" />
   <input aria-label="Glob" v-model.lazy="glob" />
   <nav>{{ list.loading ? "loading" : list.entries.map((entry) => entry.value.title).join() }}</nav>
   <button @click="limit++">More of {{ list.total }}</button>

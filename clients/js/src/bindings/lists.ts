@@ -15,7 +15,7 @@ export interface ListState<T extends object> {
   more: boolean;
   /** The number of all matches. Null without the option `count`, and until the first page has arrived. */
   total?: number | null;
-  /** True until the first page has arrived, or has failed to. */
+  /** True until the first page, or that of a new `search`, has arrived or has failed to. */
   loading: boolean;
   /** Why the list does not follow the hub now. The entries are then the last known ones. */
   error: SynclineError | null;
@@ -29,15 +29,17 @@ export const LOADING: ListState<never> = {
   error: null,
 };
 
+/** The options that can change while the entries stay. */
+type Adjustable = Pick<WatchListOptions, "limit" | "search">;
+
 export interface ListSource<T extends object> extends Source<ListState<T>> {
-  /** Resizes the list, whose entries stay meanwhile. */
-  setLimit?(limit: number | undefined): void;
+  adjust?(wanted: Adjustable): void;
 }
 
-/** Changes when `listSource` would watch another list. A limit does not count. */
+/** Changes when `listSource` would watch another list. The adjustable options do not count. */
 export function listKey(glob: string | null | undefined, options?: WatchListOptions): string {
   const counted = Object.entries(options ?? {}).filter(
-    ([name, value]) => name !== "limit" && value !== undefined,
+    ([name, value]) => name !== "limit" && name !== "search" && value !== undefined,
   );
   return exactJson([glob, counted]);
 }
@@ -51,13 +53,13 @@ export function listSource<T extends object>(
   if (glob === null || glob === undefined) return constant({ ...LOADING, loading: false });
   if (syncer === null) return constant(LOADING);
   let state: ListState<T> = LOADING;
-  let limit = options?.limit;
-  /** Gives the subscription's list that limit. */
-  let resize: (() => void) | undefined;
+  let wanted: Adjustable = { limit: options?.limit, search: options?.search };
+  /** Gives the subscription's list those options. */
+  let update: (() => void) | undefined;
   const subscribe = (changed: () => void): (() => void) => {
     let list: LiveList<T> | undefined;
     let retry: ReturnType<typeof setTimeout> | undefined;
-    let asked = limit;
+    let asked = wanted;
     let isOpening = false;
     let isOver = false;
     const show = ({ entries, more, total = null, error }: Omit<ListState<T>, "loading">): void => {
@@ -75,24 +77,34 @@ export function listSource<T extends object>(
       if (isOver) return;
       isOpening = false;
       if (isTransient(error) && syncer.state !== "closed") retry = setTimeout(open, RETRY_PAUSE);
-      show({ ...state, error });
+      // The entries of another search are no answer.
+      show({ ...(state.loading ? LOADING : state), error });
       follow();
     };
     const open = (): void => {
       clearTimeout(retry);
-      [asked, isOpening] = [limit, true];
-      syncer.watchList<T>(glob, { ...options, limit }).then(opened, failed);
+      [asked, isOpening] = [wanted, true];
+      syncer.watchList<T>(glob, { ...options, ...wanted }).then(opened, failed);
+    };
+    const reopen = (): void => {
+      list?.close();
+      list = undefined;
+      state = { ...state, loading: true, error: null };
+      open();
+      changed();
     };
     const follow = (): void => {
-      if (isOver || isOpening || Object.is(asked, limit)) return;
+      if (isOver || isOpening) return;
+      if (!Object.is(asked.search, wanted.search)) return reopen();
+      if (Object.is(asked.limit, wanted.limit)) return;
       if (!list) return open();
-      asked = limit;
-      list.setLimit(limit ?? DEFAULT_LIMIT).catch((error: SynclineError) => {
+      asked = wanted;
+      list.setLimit(wanted.limit ?? DEFAULT_LIMIT).catch((error: SynclineError) => {
         // The list itself reports a lost connection, and takes the limit with the next one.
         if (!isOver && !isTransient(error)) show({ ...state, error });
       });
     };
-    resize = follow;
+    update = follow;
     open();
     return () => {
       isOver = true;
@@ -100,9 +112,9 @@ export function listSource<T extends object>(
       list?.close();
     };
   };
-  const setLimit = (wanted: number | undefined): void => {
-    limit = wanted;
-    resize?.();
+  const adjust = (to: Adjustable): void => {
+    wanted = to;
+    update?.();
   };
-  return { subscribe, read: () => state, setLimit };
+  return { subscribe, read: () => state, adjust };
 }

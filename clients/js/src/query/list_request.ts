@@ -68,7 +68,7 @@ export function checkLimit(limit: number): void {
     throw new SynclineError(
       400,
       "malformed",
-      `invalid limit ${limit}: a live list has 1 to ${LIMIT_MAX} entries`,
+      `invalid limit ${typeof limit === "number" ? limit : exactJson(limit)}: a live list has 1 to ${LIMIT_MAX} entries`,
     );
 }
 
