@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 const LAYERS = [
   "base",
   "protocol",
+  "query",
   "document",
   "writing",
   "view",
