@@ -10,6 +10,7 @@ namespace {
 /// Returns nullopt unless `name` is a notice of the whole syncer.
 std::optional<Handle> listen_to_syncer(Syncer& syncer, const std::string& name, const auto& send) {
   if (name == "connection") return syncer.on_connection(send);
+  if (name == "sync_status") return syncer.on_sync_status(send);
   if (name == "rejected" || name == "refused") return syncer.on_refused(send);
   if (name == "invitation") return syncer.on_invitation(send);
   if (name == "offer") return syncer.on_offer(send);
@@ -33,7 +34,7 @@ Handle listen_to(syncline_syncer* handle, syncline_object* object, const std::st
       receiver.send(notices::to_value(why));
     });
   throw_invalid("name \"" + name + '"',
-                object == nullptr ? "expected connection, rejected, invitation, offer or declined"
+                object == nullptr ? "expected connection, sync_status, rejected, invitation, offer or declined"
                                   : "expected presence, event or ended; for a notice of the whole "
                                     "syncer, pass NULL as the object");
 }

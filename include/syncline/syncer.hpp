@@ -26,6 +26,7 @@
 #include "syncline/live_list.hpp"
 #include "syncline/peer.hpp"
 #include "syncline/pending.hpp"
+#include "syncline/sync_status.hpp"
 #include "syncline/value.hpp"
 #include "syncline/versions.hpp"
 
@@ -338,6 +339,10 @@ class Syncer {
   Pending<Unit> reconnect();
   /// Calls `callback` with the status once that is known, and then whenever it changes.
   Handle on_connection(Callback<void(const ConnectionStatus&)> callback);
+  /// The unsent and the rejected work of all objects, including closed ones. A write counts at once.
+  SyncStatus sync_status() const;
+  /// Calls `callback` with that status in a later turn, and then whenever it changes.
+  Handle on_sync_status(Callback<void(const SyncStatus&)> callback);
 
   // The default options are not `{}`, which g++ before 12.3 destroys twice in a co_await.
 

@@ -37,6 +37,7 @@ syncline_layer(sync SOURCES
   replica_lifecycle.cpp
   replica_store.cpp
   requests.cpp
+  status_watch.cpp
   syncer.cpp
   syncer_kept.cpp
   syncer_objects.cpp

@@ -32,6 +32,12 @@ std::vector<JournalEntry> ParkedEdits::remove_all(const std::string& url) {
   return entries;
 }
 
+std::size_t ParkedEdits::size() const {
+  std::size_t count = 0;
+  for (const auto& [url, edits] : by_url_) count += edits.size();
+  return count;
+}
+
 std::vector<Parked> ParkedEdits::list(const std::string& author) const {
   std::vector<Parked> all;
   for (const auto& [url, edits] : by_url_)

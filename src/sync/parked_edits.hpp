@@ -25,6 +25,7 @@ class ParkedEdits {
   bool remove(const std::string& url, std::uint64_t id);
   /// Removes all edits of `url`, and returns the journal entries that release them.
   std::vector<JournalEntry> remove_all(const std::string& url);
+  std::size_t size() const;
   /// Returns all edits, ordered by URL and ID. `author` is the syncer's identity.
   std::vector<Parked> list(const std::string& author) const;
 

@@ -82,6 +82,8 @@ class ReplicaContext {
   /// The replica follows its room on this channel from here on, or does no more.
   virtual void on_open(Replica& replica, bus::Channel channel) = 0;
   virtual void on_close(bus::Channel channel) = 0;
+  /// A local change was queued.
+  virtual void on_queued() = 0;
   /// A local change was acknowledged, refused or dropped.
   virtual void on_settled(Replica& replica) = 0;
   /// Local changes were refused, and are gone from the object.

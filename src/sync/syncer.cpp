@@ -216,6 +216,7 @@ void Syncer::on_sent() {
 
 void Syncer::on_body(bus::Body body) {
   trace(false, body);
+  status_.touch();
   if (const auto* invitation = std::get_if<bus::Invitation>(&body)) {
     if (options_.hooks.on_invitation) options_.hooks.on_invitation(*invitation);
     return;
@@ -467,10 +468,12 @@ void Syncer::on_close(bus::Channel channel) {
 void Syncer::on_settled(Replica& replica) {
   if (!is_being_created(replica)) requests_.release(replica.url(), why_not_created(replica));
   flushes_.finish_later();
+  status_.touch();
   if (closed_) closed_->unload_later();
 }
 
 void Syncer::on_refused(Replica& replica, const Error& error) {
+  status_.touch();
   if (options_.hooks.on_refused) options_.hooks.on_refused(replica.url(), error);
 }
 
@@ -481,6 +484,7 @@ void Syncer::on_violation(Replica& replica, const Error& error) {
 void Syncer::on_ended(Replica& replica) {
   const auto self = replica.shared_from_this();
   leaving_.erase(&replica);
+  status_.touch();
   // One that awaits an upgrade keeps its URL, so that no new copy replaces its stored queue.
   if (!replica.awaits_upgrade()) {
     if (ended_.empty()) later([this] { retire_ended(); });

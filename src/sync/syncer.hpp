@@ -24,6 +24,7 @@
 #include "sync/replica.hpp"
 #include "sync/replica_store.hpp"
 #include "sync/requests.hpp"
+#include "sync/status_watch.hpp"
 #include "sync/talks.hpp"
 #include "sync/transfers.hpp"
 #include "sync/watched_lists.hpp"
@@ -232,6 +233,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void set_auto_compact(const std::string& url, bool enabled, Done<void> done);
 
   WatchedLists& lists() { return lists_; }
+  StatusWatch& status() { return status_; }
   /// Its calls fail at once while the host is out of reach: kUnavailable "offline".
   Transfers& transfers() { return transfers_; }
 
@@ -319,6 +321,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void give_up_connection(const std::string& why) override;
   void on_open(Replica& replica, bus::Channel channel) override;
   void on_close(bus::Channel channel) override;
+  void on_queued() override { status_.note_write(); }
   void on_settled(Replica& replica) override;
   void on_refused(Replica& replica, const Error& error) override;
   void on_violation(Replica& replica, const Error& error) override;
@@ -453,6 +456,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::map<std::string, Error> denied_;
   std::map<std::string, std::vector<Done<Object>>> subscribing_;
   Flushes flushes_;
+  StatusWatch status_{executor_, replicas_, parked_};
   /// Repeats the questions of reconnect() about lost grants once.
   Handle grant_timer_;
   /// Whether the last prepare_sign_out() has left no copy behind, until take_losses().

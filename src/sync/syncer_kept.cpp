@@ -148,6 +148,7 @@ void Syncer::forget_now(const std::string& name, const Done<void>& done) {
       known->erase();
     }
   }
+  status_.touch();
   save(done);
 }
 
@@ -166,6 +167,7 @@ void Syncer::create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc,
     const auto made =
         std::make_shared<Replica>(context(), url, std::move(*held), store_->journal(url));
     replicas_[url] = made;
+    status_.note_write();
     Creating& creating = creating_[url];
     creating.done = done;
     creating.timeout = executor_.after(tuning::kCreateOnline, [this, url] { create_offline(url); });
@@ -319,6 +321,7 @@ void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {
 }
 
 void Syncer::resume_now(const std::string& url, std::uint64_t id, const Done<void>& done) {
+  status_.touch();
   const auto known = replica(url);
   if (!known && parked_.find(url, id) == nullptr) return done(no_rejected_edit(url, id));
   if (!known) return resume_closed(url, id, clock_.now() + tuning::kCreateOnline, done);
@@ -354,6 +357,7 @@ void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {
   later([this, url, id, done = std::move(done)] {
     const Result<std::string> canonical = own_url(url, identity_);
     if (!canonical.ok()) return done(canonical.error());
+    status_.touch();
     if (id == 0) {
       const auto known = replica(*canonical);
       if (!known || !known->resolver().undecided())

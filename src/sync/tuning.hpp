@@ -45,6 +45,8 @@ inline constexpr Duration kRetryMost = seconds(10);
 /// A little longer than a hub caches a denial of its authorization backend. reconnect() asks about
 /// lost grants once more after it.
 inline constexpr Duration kCachedDenial = milliseconds(3500);
+/// Between two counts for the listeners of the sync status, since each visits all replicas.
+inline constexpr Duration kStatusPause = milliseconds(50);
 
 /// A connection that was silent for this long is asked (ping), and asked again after as much.
 /// WebSockets have pings of their own; this one also crosses transports that have none, and finds a

@@ -26,6 +26,9 @@ inline Value notice_of(const ConnectionStatus& status) {
   return {{"connected", status.connected},
           {"error", status.error ? to_value(*status.error) : Value()}};
 }
+inline Value notice_of(const SyncStatus& status) {
+  return {{"unsent", status.unsent}, {"rejected", status.rejected}};
+}
 inline Value notice_of(const InvitationNotice& notice) {
   return {{"url", notice.url}, {"by", notice.from}};
 }

@@ -1,5 +1,5 @@
-// The parts of the public Syncer for programs with an event loop: opening, the connection's status
-// and waking up.
+// The parts of the public Syncer for programs with an event loop: opening, the status of the
+// connection and of the edits, and waking up.
 #include <utility>
 
 #include "base/log.hpp"
@@ -46,6 +46,23 @@ void Syncer::Impl::note_connection(const Error* down) {
   // Posted, because the syncer has yet to resume its objects and requests.
   runtime->executor().post([this, status = *connection] {
     if (!closed) connection_changes.call(status);
+  });
+}
+
+SyncStatus Syncer::sync_status() const {
+  const Executor::Guard guard = impl_->runtime->enter();
+  return impl_->syncer->status().current();
+}
+
+Handle Syncer::on_sync_status(Callback<void(const SyncStatus&)> callback) {
+  const Executor::Guard guard = impl_->runtime->enter();
+  impl_->syncer->status().report_to([impl = impl_.get()](const SyncStatus& status) {
+    if (!impl->closed) impl->status_counts.call(status);
+  });
+  const auto listener = std::make_shared<decltype(callback)>(std::move(callback));
+  const auto last = std::make_shared<std::optional<SyncStatus>>();
+  return impl_->status_counts.add(impl_->runtime, [listener, last](const SyncStatus& status) {
+    if (std::exchange(*last, status) != status) (*listener)(status);
   });
 }
 

@@ -134,6 +134,7 @@ class Syncer::Impl {
   Callbacks<const std::string&, const Error&> refusals;
   Callbacks<const std::string&, const Error&> violations;
   Callbacks<const ConnectionStatus&> connection_changes;
+  Callbacks<const SyncStatus&> status_counts;
   /// Nullopt until the first attempt to connect has ended.
   std::optional<ConnectionStatus> connection;
   /// Set before `syncer` is destroyed, so that the callbacks which that runs cannot reach it.

@@ -12,6 +12,8 @@ export type { InputOptions, StringKey } from "./input/binding.js";
 export type { TextElement } from "./input/field.js";
 export { Syncer } from "./client/syncer.js";
 export type { Asked, CompactResult, OpenOptions, SignOutOptions, SubscribeOptions, SyncerEvents, SyncerOptions } from "./client/syncer.js";
+export type { SyncStatus } from "./client/sync_status.js";
+export type { SyncerRejection } from "./rejected/events.js";
 export type { DocumentFormat, EditorDescription, EditorPreset, EditorSchema, ReadOptions } from "./protocol/place.js";
 export type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from "./replica/edit.js";
 export type { SetSchemaOptions, SetSchemaResult } from "./client/schema_change.js";

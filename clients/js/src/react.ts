@@ -36,6 +36,7 @@ import {
   objectSource,
   peersSource,
   pendingSource,
+  syncStatusSource,
   undoSource,
 } from "./bindings/sources.js";
 import type {
@@ -55,6 +56,7 @@ import { bindInput, viewOfRecord } from "./input/binding.js";
 import type { InputOptions, StringKey } from "./input/binding.js";
 import type { TextElement } from "./input/field.js";
 import type { WatchListOptions } from "./query/list_request.js";
+import type { SyncStatus } from "./client/sync_status.js";
 import type { Syncer, SyncerOptions } from "./client/syncer.js";
 import { nodeOf } from "./view/node.js";
 import { occupant } from "./view/place.js";
@@ -279,6 +281,11 @@ export function usePresence<P extends object = Record<string, Json>>(
 /** Returns the state of the syncer's connection. */
 export function useConnectionState(syncer: Syncer | null): ConnectionState {
   return useSource(() => connectionSource(syncer), [syncer], "connecting");
+}
+
+/** The unsent and the rejected work of all objects, as `syncer.syncStatus`. Null until the storage is read. */
+export function useSyncStatus(syncer: Syncer | null): SyncStatus | null {
+  return useSource(() => syncStatusSource(syncer), [syncer], null);
 }
 
 /** Returns the number of local updates that the hub has not acknowledged. */

@@ -22,6 +22,7 @@ import {
   objectSource,
   peersSource,
   pendingSource,
+  syncStatusSource,
   undoSource,
   viewSource,
 } from "./bindings/sources.js";
@@ -38,6 +39,7 @@ import type { ConnectionState } from "./protocol/connection.js";
 import type { Content } from "./client/data_object.js";
 import type { FileUrlOptions } from "./protocol/files.js";
 import type { WatchListOptions } from "./query/list_request.js";
+import type { SyncStatus } from "./client/sync_status.js";
 import type { Syncer } from "./client/syncer.js";
 
 export type {
@@ -210,6 +212,11 @@ export function usePresence<P extends object = Record<string, Json>>(
 export function useConnectionState(syncer: Syncer): Current<ConnectionState> {
   // A server renders the state with which the browser begins.
   return useSource(typeof document === "undefined" ? null : syncer, connectionSource);
+}
+
+/** The unsent and the rejected work of all objects, as `syncer.syncStatus`. Null until the storage is read. */
+export function useSyncStatus(syncer: Syncer): Current<SyncStatus | null> {
+  return useSource(typeof document === "undefined" ? null : syncer, syncStatusSource);
 }
 
 /** The number of local updates that the hub has not acknowledged. */

@@ -32,6 +32,7 @@ import {
   objectSource,
   peersSource,
   pendingSource,
+  syncStatusSource,
   undoSource,
   viewSource,
 } from "./bindings/sources.js";
@@ -49,6 +50,7 @@ import type { Content, DataObject } from "./client/data_object.js";
 import type { SynclineError } from "./base/error.js";
 import type { FileUrlOptions } from "./protocol/files.js";
 import type { WatchListOptions } from "./query/list_request.js";
+import type { SyncStatus } from "./client/sync_status.js";
 import type { Syncer } from "./client/syncer.js";
 
 export type {
@@ -210,6 +212,11 @@ export function usePresence<P extends object = Record<string, Json>>(
 
 export function useConnectionState(syncer: Syncer): Readonly<Ref<ConnectionState>> {
   return useSource(useLive(syncer), connectionSource);
+}
+
+/** The unsent and the rejected work of all objects, as `syncer.syncStatus`. Null until the storage is read. */
+export function useSyncStatus(syncer: Syncer): Readonly<Ref<SyncStatus | null>> {
+  return useSource(useLive(syncer), syncStatusSource);
 }
 
 /** The number of local updates that the hub has not acknowledged. */

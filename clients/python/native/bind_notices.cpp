@@ -26,6 +26,7 @@ Registration listen(const std::shared_ptr<Session>& session, const std::string& 
   Syncer& syncer = session->syncer();
   const Poster post{*session, receiver};
   if (name == "connection") return {session, syncer.on_connection(post)};
+  if (name == "sync_status") return {session, syncer.on_sync_status(post)};
   if (name == "invitation") return {session, syncer.on_invitation(post)};
   if (name == "offer") return {session, syncer.on_offer(post)};
   if (name == "declined") return {session, syncer.on_declined(post)};

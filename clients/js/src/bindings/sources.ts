@@ -8,6 +8,7 @@ import type { ViewNode } from "../view/node.js";
 import { occupant, watchPlace } from "../view/place.js";
 import type { Content, DataObject } from "../client/data_object.js";
 import type { OpenOptions, Syncer } from "../client/syncer.js";
+import type { SyncStatus } from "../client/sync_status.js";
 import { History, NO_HISTORY } from "../undo/history.js";
 import type { UndoState } from "../undo/history.js";
 import { gracePeriodOf } from "./grace.js";
@@ -162,6 +163,14 @@ export function nodeSource(view: unknown, hook: string): Source<ViewNode | null 
 export function connectionSource(syncer: Syncer | null): Source<ConnectionState> {
   if (syncer === null) return constant("connecting");
   return { subscribe: (changed) => syncer.on("state", changed), read: () => syncer.state };
+}
+
+export function syncStatusSource(syncer: Syncer | null): Source<SyncStatus | null> {
+  if (syncer === null) return constant(null);
+  return {
+    subscribe: (changed) => syncer.on("syncStatus", changed),
+    read: () => syncer.syncStatus,
+  };
 }
 
 export function pendingSource(object: MaybeObject): Source<number> {

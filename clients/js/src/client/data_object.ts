@@ -98,7 +98,10 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
           this.questions.opened();
         },
         received: (message) => this.received(message),
-        emit: (name, event) => this.emit(name, event),
+        emit: (name, event) => {
+          wire.touch(url);
+          return this.emit(name, event);
+        },
         end: (error) => this.end(error),
       },
       journal,
@@ -338,6 +341,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.over = error;
     this.updates.stop();
     this.replica.stop(error);
+    this.wire.touch(this.url);
     undisturbed(() => this.presence.destroy());
     if (error.code === 410) this.emit("deleted", error);
     this.emit("ended", error);

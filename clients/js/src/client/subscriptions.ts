@@ -17,6 +17,8 @@ import { DataObject } from "./data_object.js";
 import { StoredEdits } from "./stored_edits.js";
 import { Subscription } from "./subscription.js";
 import type { Intent, Session } from "./subscription.js";
+import { StatusWatch } from "./sync_status.js";
+import type { SyncStatus } from "./sync_status.js";
 
 /** Opens a copy with the paths that the storage has for it. */
 const AS_STORED: Intent = { creation: null, patient: false, only: null };
@@ -25,14 +27,20 @@ const AS_STORED: Intent = { creation: null, patient: false, only: null };
 export class Subscriptions extends Emitter<{ retry: null }> {
   /** Null without a storage. */
   readonly stored: StoredEdits | null;
+  readonly status: StatusWatch;
   private readonly all = new Map<string, Subscription>();
 
   constructor(
     private readonly session: Session,
     private readonly wire: Wire,
     private readonly store: Store | null,
+    statusChanged: (status: SyncStatus | null) => void,
   ) {
     super();
+    this.status = new StatusWatch(
+      { copies: this.all, index: store?.unsent, rejected: wire.rejected },
+      statusChanged,
+    );
     this.stored = store && new StoredEdits(this, session, wire.hub, store.unsent);
   }
 
@@ -93,9 +101,11 @@ export class Subscriptions extends Emitter<{ retry: null }> {
 
   /** Reads the rejected edits from the storage, and opens the objects that have edits to send. */
   async resume(): Promise<void> {
+    this.status.setRead(!this.store);
     const keys = (await this.store?.unsent.load()) ?? [];
     for (const url of urlsOf(keys.filter(([, key]) => key.startsWith(REJECTED))))
       await this.wire.rejected.read(url);
+    this.status.setRead(true);
     if (this.session.state() === "closed") return;
     await Promise.allSettled(
       urlsOf(keys.filter(([, key]) => isUnsent(key))).map((url) => {
@@ -195,10 +205,15 @@ export class Subscriptions extends Emitter<{ retry: null }> {
 
   /** Handles records that some tab, possibly this one, has written or deleted. */
   storageChanged(records: RecordNotice[]): void {
-    for (const url of new Set(
-      records.filter(({ key }) => key.startsWith(REJECTED)).map(({ url }) => url),
-    ))
-      this.wire.rejected.read(url).catch(() => {});
+    const rejected = records.filter(({ key }) => key.startsWith(REJECTED));
+    const news = rejected.filter(
+      ({ key, value }) => value !== null && !this.wire.rejected.has(key.slice(REJECTED.length)),
+    );
+    const doubtful = new Set(news.map(({ url }) => url));
+    for (const url of new Set(rejected.map(({ url }) => url))) {
+      const read = this.wire.rejected.read(url).catch(() => {});
+      if (doubtful.has(url)) this.status.doubt(url, read);
+    }
     for (const { url, key, value } of records) {
       const copy = this.all.get(url);
       copy?.tabs?.changed(key);
@@ -261,6 +276,7 @@ export class Subscriptions extends Emitter<{ retry: null }> {
       return object;
     });
     this.all.set(url, subscription);
+    this.status.touch(url);
     this.session.shown.add(subscription.object);
     return subscription;
   }

@@ -28,6 +28,7 @@ import { duplicateOf } from "../document/duplicates.js";
 import { baseOf, stateOf } from "../document/incarnation.js";
 import { fill, withTypedForms } from "../document/json.js";
 import { firstDocument } from "../document/updates.js";
+import type { SyncerRejection } from "../rejected/events.js";
 import { RejectedEdits } from "../rejected/rejected.js";
 import type { RejectedEdit } from "../rejected/rejected.js";
 import { requireNoLoss } from "../storage/losses.js";
@@ -53,6 +54,7 @@ import type { SetSchemaOptions, SetSchemaResult } from "./schema_change.js";
 import { checkStrictLists } from "./strict_operations.js";
 import type { Shown } from "./subscription.js";
 import { Subscriptions } from "./subscriptions.js";
+import type { SyncStatus } from "./sync_status.js";
 
 export interface SyncerOptions {
   /** Pass 1 in new programs: the `strict` options are then on, and an exception undoes its transaction. docs/reference/editions.md has the list. */
@@ -126,6 +128,12 @@ export type SyncerEvents = {
   storageError: SynclineError;
   /** The hub delays this identity's edits because of the quota that `reason` names. No edit is lost. */
   throttled: SynclineError;
+  /** `syncStatus` has changed. */
+  syncStatus: SyncStatus | null;
+  /** An edit of any object was undone, also of one that is not open. It follows the object's own event. */
+  rejected: SyncerRejection;
+  /** The older name of `rejected`. */
+  refused: SyncerRejection;
 };
 
 // commonjs/format.cts reads this, so that `require` does not load a second client.
@@ -209,7 +217,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
     this.wire = this.makeWire(trace, { typedForms, settings });
     const session = { requests: this.requests, shown: this.shown, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
-    this.subscriptions = new Subscriptions(session, this.wire, this.store);
+    this.subscriptions = new Subscriptions(session, this.wire, this.store, (status) => this.emit("syncStatus", status));
     const creations: Creations = new Creations(this.subscriptions, this.store?.unsent);
     this.store?.watch((records) => this.subscriptions.storageChanged(records));
     this.resumeStored();
@@ -223,6 +231,19 @@ export class Syncer extends Emitter<SyncerEvents> {
   get state(): ConnectionState {
     return this.link.state;
   }
+  /**
+   * The unsent and the rejected work of all objects, including closed ones and those of other tabs. A write counts at
+   * once. Null until the storage is read. After `close` it stays as it was.
+   */
+  get syncStatus(): SyncStatus | null {
+    return this.subscriptions.status.current;
+  }
+
+  override on<N extends keyof SyncerEvents>(name: N, listener: (event: SyncerEvents[N]) => void): () => void {
+    if (name === "syncStatus") this.subscriptions.status.start();
+    return super.on(name, listener);
+  }
+
   /** The time of the next connection attempt, as Date.now() counts; 0 if none is planned. */
   get retryAt(): number {
     return this.link.retryAt;
@@ -569,6 +590,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   close(): Promise<void> {
     const error = closedError();
     const { objects, unsent } = this.subscriptions;
+    this.subscriptions.status.close();
     this.hasLeftEdits ||= unsent.length > 0;
     for (const object of objects) object.end(error);
     this.lists.close();
@@ -623,6 +645,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   private dropContent(): void {
     this.wire.rejected.wiped();
+    this.subscriptions.status.wiped();
     for (const each of this.shown.take()) each.wiped();
   }
 
@@ -706,10 +729,12 @@ export class Syncer extends Emitter<SyncerEvents> {
       ...writes,
       hub: this,
       channels: new Map(),
-      rejected: new RejectedEdits(this.store, writes.settings.dividesReports),
+      rejected: new RejectedEdits(this.store, writes.settings.dividesReports, () => this.subscriptions.status.touch()),
       files: new Files(requests, link),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
       changesRights: (url) => requests.isWaiting(url, "set_access", "set_member", "transfer", "take_over"),
+      touch: (url) => this.subscriptions.status.touch(url),
+      reportRejection: (event) => [this.emit("rejected", event), this.emit("refused", event)].includes(true),
       send: (message) => link.send(message),
       edit: (url, ops) => this.edit(url, ops),
     };

@@ -19,6 +19,11 @@ export interface Refusal {
 /** The value of the event `rejected`. */
 export type Rejection = Refusal;
 
+/** The value of a syncer's event `rejected`. */
+export interface SyncerRejection extends Pick<Rejection, "error" | "edit"> {
+  url: string;
+}
+
 export type DataObjectEvents = {
   /** Something changed, here or elsewhere. */
   changed: Change[];

@@ -68,7 +68,16 @@ export class RejectedEdits {
   constructor(
     private readonly store: RecordStore | null,
     readonly divides = false,
+    private readonly changed?: () => void,
   ) {}
+
+  get size(): number {
+    return this.edits.size;
+  }
+
+  has(id: string): boolean {
+    return this.edits.has(id);
+  }
 
   /** The edits of one object, or of all, oldest first. */
   list(url?: string): RejectedEdit[] {
@@ -172,6 +181,7 @@ export class RejectedEdits {
 
   put(edit: RejectedEdit): RejectedEdit {
     this.edits.set(edit.id, edit);
+    this.changed?.();
     this.store?.put(edit.url, REJECTED + edit.id, this.encode(edit));
     return edit;
   }
@@ -197,6 +207,7 @@ export class RejectedEdits {
 
   discard({ id, url }: RejectedEdit): void {
     this.edits.delete(id);
+    this.changed?.();
     this.store?.put(url, REJECTED + id, null);
   }
 
@@ -228,6 +239,7 @@ export class RejectedEdits {
       if (!old && this.loaded.has(url)) this.news.add(id);
     }
     this.loaded.add(url);
+    this.changed?.();
     return records;
   }
 }

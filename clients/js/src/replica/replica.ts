@@ -753,7 +753,11 @@ export class Replica {
     for (const notice of this.notices.take().filter(filter)) {
       this.trace("object", "hyperty", `refused: ${notice.error.reason}`);
       const event = { ...notice, doc: this.doc };
-      const heard = [this.host.emit("rejected", event), this.host.emit("refused", event)];
+      const heard = [
+        this.host.emit("rejected", event),
+        this.host.emit("refused", event),
+        this.wire.reportRejection({ url: this.url, error: notice.error, edit: notice.edit }),
+      ];
       if (!heard.includes(true)) this.notices.warn(notice);
     }
   }

@@ -4,6 +4,7 @@ import type { EditOp, Message } from "../protocol/codec.js";
 import type { Connection } from "../protocol/connection.js";
 import type { Files } from "../protocol/files.js";
 import type { RightsQueries } from "../protocol/members.js";
+import type { SyncerRejection } from "../rejected/events.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
 import type { ConditionalEditResult } from "./edit.js";
 
@@ -43,6 +44,10 @@ export interface Wire {
   supports(feature: "tentative" | "whole" | "moves" | "compaction"): boolean;
   /** Whether a request to change the object's rules or owner is waiting for its answer. */
   changesRights(url: string): boolean;
+  /** Notes that the object's unsent work may have changed. */
+  touch(url: string): void;
+  /** Emits the syncer's events for a rejection. Returns whether they have a listener. */
+  reportRejection(event: SyncerRejection): boolean;
   send(message: Message): boolean;
   edit(url: string, ops: EditOp[]): Promise<ConditionalEditResult>;
 }

@@ -19,6 +19,8 @@ export function isUnsent(key: string): boolean {
 export class UnsentIndex {
   /** Settles with the first scan, and is null afterwards. */
   loading: Promise<unknown> | null = null;
+  /** Called after each note about an edit or a creation. */
+  onChange: ((url: string) => void) | null = null;
   private readonly byUrl = new Map<string, Set<string>>();
   private isComplete = false;
 
@@ -32,6 +34,7 @@ export class UnsentIndex {
     else keys.add(key);
     if (keys.size > 0) this.byUrl.set(url, keys);
     else this.byUrl.delete(url);
+    this.onChange?.(url);
   }
 
   /** The next `list` scans the storage, since notices may have been missed. */
@@ -54,11 +57,16 @@ export class UnsentIndex {
     return [...(this.byUrl.get(url) ?? [])];
   }
 
+  /** As `list`, without asking the storage. */
+  get known(): string[] {
+    return [...this.byUrl.keys()];
+  }
+
   /** The URLs of the objects that may have such records. */
   async list(): Promise<string[]> {
     const { poll } = this.records;
     await (this.isComplete && poll ? poll() : this.scan());
-    return [...this.byUrl.keys()];
+    return this.known;
   }
 
   /** Reads the object, and resolves to the keys that it has. */

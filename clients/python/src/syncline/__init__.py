@@ -67,6 +67,7 @@ from ._records import (
     RejectedEdit,
     Reverted,
     SchemaChange,
+    SyncStatus,
     Version,
 )
 from ._syncer import Syncer
@@ -127,6 +128,7 @@ __all__ = [
     "SharedText",
     "SharedXml",
     "Subscription",
+    "SyncStatus",
     "Syncer",
     "Ticket",
     "TimedOutError",

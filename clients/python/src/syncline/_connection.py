@@ -17,7 +17,7 @@ from ._conflicts import ConflictHook
 from ._dispatch import Dispatcher, Subscription, report_log_records
 from ._errors import Error, MalformedError, TimedOutError, error_or_none
 from ._peers import PeerOptions
-from ._records import ConnectionStatus
+from ._records import ConnectionStatus, SyncStatus
 from ._requests import Request
 from ._tokens import TokenFunction, TokenSource
 from ._updates import Update
@@ -248,6 +248,14 @@ class Connection(ABC):
             callback,
             lambda status: (ConnectionStatus(status["connected"], error_or_none(status["error"])),),
         )
+
+    def sync_status(self) -> SyncStatus:
+        """Counts the unsent and the rejected work of all objects, including closed ones."""
+        return SyncStatus(**self._session.sync_status())
+
+    def on_sync_status(self, callback: Callable[[SyncStatus], object]) -> Subscription:
+        """Calls `callback` with `sync_status()` soon, and then whenever that changes."""
+        return self._listen("sync_status", callback, lambda status: (SyncStatus(**status),))
 
     def _note_connection(self, status: ConnectionStatus) -> None:
         self._offline_because = status.error

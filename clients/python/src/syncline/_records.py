@@ -74,6 +74,16 @@ class ConnectionStatus:
 
 
 @dataclass(frozen=True, slots=True)
+class SyncStatus:
+    """All work is saved at the hub if both numbers are 0."""
+
+    unsent: int
+    """The number of objects with work that the hub lacks."""
+    rejected: int
+    """The number of rejected edits."""
+
+
+@dataclass(frozen=True, slots=True)
 class Event:
     """An event that another subscriber has sent."""
 

@@ -1,0 +1,47 @@
+#include "sync/status_watch.hpp"
+
+#include <utility>
+
+#include "sync/tuning.hpp"
+
+namespace syncline::sync {
+
+SyncStatus StatusWatch::current() const {
+  SyncStatus status{.rejected = parked_.size()};
+  for (const auto& [url, replica] : replicas_) {
+    if (replica->has_unsent() || replica->is_missing() || !replica->confirmed()) ++status.unsent;
+    if (replica->resolver().undecided()) ++status.rejected;
+  }
+  return status;
+}
+
+void StatusWatch::report_to(std::function<void(const SyncStatus&)> listener) {
+  listener_ = std::move(listener);
+  post();
+}
+
+void StatusWatch::touch() {
+  is_due_ = true;
+  if (!pause_) post();
+}
+
+void StatusWatch::note_write() { reported_.unsent == 0 ? post() : touch(); }
+
+void StatusWatch::post() {
+  if (listener_ && !std::exchange(is_posted_, true))
+    executor_.post(scope_.bind([this] { report(); }));
+}
+
+void StatusWatch::report() {
+  is_due_ = is_posted_ = false;
+  pause_ = executor_.after(tuning::kStatusPause, [this] {
+    pause_.reset();
+    if (is_due_) post();
+  });
+  const SyncStatus status = reported_ = current();
+  // The listener may replace itself.
+  const auto listener = listener_;
+  listener(status);
+}
+
+}  // namespace syncline::sync

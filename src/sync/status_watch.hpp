@@ -1,0 +1,50 @@
+// StatusWatch: counts a syncer's unsent objects and rejected edits, and reports them.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "base/callback_scope.hpp"
+#include "sync/parked_edits.hpp"
+#include "sync/replica.hpp"
+#include "syncline/sync_status.hpp"
+
+namespace syncline::sync {
+
+/// A closed copy keeps its replica while it has unsent work, so the replicas suffice.
+/// Identity. Thread: its syncer's executor.
+class StatusWatch {
+ public:
+  using Replicas = std::map<std::string, std::shared_ptr<Replica>>;
+
+  /// All must outlive it.
+  StatusWatch(Executor& executor, const Replicas& replicas, const ParkedEdits& parked)
+      : executor_(executor), replicas_(replicas), parked_(parked) {}
+
+  SyncStatus current() const;
+  /// Calls `listener` in a later turn, and then whenever the status may have changed. It replaces
+  /// the previous one.
+  void report_to(std::function<void(const SyncStatus&)> listener);
+  /// Notes that the status may have changed.
+  void touch();
+  /// Notes a local write. If nothing was unsent, it is reported without a pause.
+  void note_write();
+
+ private:
+  void post();
+  void report();
+
+  Executor& executor_;
+  const Replicas& replicas_;
+  const ParkedEdits& parked_;
+  std::function<void(const SyncStatus&)> listener_;
+  SyncStatus reported_;
+  bool is_due_ = false;
+  bool is_posted_ = false;
+  Handle pause_;
+  CallbackScope scope_;
+};
+
+}  // namespace syncline::sync
