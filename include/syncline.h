@@ -184,7 +184,7 @@ SYNCLINE_API int syncline_cancel(syncline_pending* pending, char** out);
 
 /// Subscribes to an object, and creates it with the JSON `initial` (NULL: empty) if it is missing.
 /// With `done`, the object is that callback's handle, and `object` may be NULL.
-/// Options for creating: access, invite, durable, schema, typed_forms, min_app_version.
+/// Options for creating: access, invite, durable, schema, typed_forms, min_app_version, members.
 SYNCLINE_API int syncline_open(syncline_syncer* syncer, const char* url, const char* initial,
                                const char* options, const syncline_callback* done,
                                syncline_object** object, char** out);

@@ -201,6 +201,7 @@ struct Create {
   std::string schema;
   std::string min_app_version = "0";
   std::vector<std::string> invite;
+  std::vector<std::string> members;
   bool no_typed = false;
   bool base64 = false;
 };

@@ -74,6 +74,18 @@ Value describe_with_usage(Client& hub, const std::string& url) {
   return about;
 }
 
+std::vector<ObjectMembers::Member> first_members(const std::vector<std::string>& pairs) {
+  std::vector<ObjectMembers::Member> members;
+  for (const std::string& pair : pairs) {
+    const std::size_t equals = pair.rfind('=');
+    if (equals == std::string::npos)
+      throw Usage{"invalid --member " + Value(pair).to_json() +
+                  ": expected ID=ROLE, such as group:eng=editor"};
+    members.push_back({.identity = pair.substr(0, equals), .role = pair.substr(equals + 1)});
+  }
+  return members;
+}
+
 }  // namespace
 
 int run(const Create& arguments) {
@@ -84,7 +96,8 @@ int run(const Create& arguments) {
                               .invite = identities_of(arguments.invite),
                               .schema = schema_of(arguments.schema),
                               .typed_forms = !arguments.no_typed,
-                              .min_app_version = min_app_version_of(arguments.min_app_version)};
+                              .min_app_version = min_app_version_of(arguments.min_app_version),
+ .members = first_members(arguments.members)};
   const bool on_peer = url.starts_with("peer://");
   if (is_kept(arguments.caller)) {
     create_kept(arguments.caller, url, data, options);

@@ -3,6 +3,7 @@
 
 #include "results.hpp"
 #include "syncline/edition.hpp"
+#include "syncline/named_requests.hpp"
 #include "syncline/notices.hpp"
 
 using namespace syncline;
@@ -69,6 +70,7 @@ CreateOptions create_options(const char* json) {
   given.read("schema", options.schema);
   given.read("typed_forms", options.typed_forms);
   given.read("min_app_version", options.min_app_version);
+  if (Value members; given.read("members", members)) options.members = named::members_from(members);
   given.reject_others();
   return options;
 }

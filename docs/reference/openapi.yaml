@@ -55,6 +55,10 @@ paths:
                 access: {$ref: "#/components/schemas/Access"}
                 schema: {description: A JSON Schema}
                 invite: {type: array, items: {$ref: "#/components/schemas/Identity"}}
+                members:
+                  type: object
+                  description: The role of each identity or `group:NAME`, or null for none
+                  additionalProperties: {type: [string, "null"]}
                 durable: {type: boolean, default: true}
                 min_app_version: {$ref: "#/components/schemas/MinAppVersion"}
             example: {url: "comm://example.org/new-board", data: {title: Plan}, access: open}

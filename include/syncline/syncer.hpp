@@ -147,6 +147,24 @@ struct SyncerOptions {
 void rekey_data(const std::string& path, const Value::Binary& old_key,
                 const Value::Binary& new_key);
 
+/// The identities that an object has invited, and those that it has banned.
+struct ObjectMembers {
+  struct Member {
+    std::string identity{};
+    std::optional<std::string> role{};
+    friend bool operator==(const Member&, const Member&) = default;
+  };
+  struct Kick {
+    std::string identity{};
+    std::string reason{};
+    friend bool operator==(const Kick&, const Kick&) = default;
+  };
+
+  std::vector<Member> members{};
+  /// nullopt without the right `administer`.
+  std::optional<std::vector<Kick>> kicked{};
+};
+
 struct CreateOptions {
   /// "owner", "open", "private", "members", or a rule set.
   Value access = "owner";
@@ -161,6 +179,9 @@ struct CreateOptions {
   bool typed_forms = true;
   /// The lowest SyncerOptions::app_version that may subscribe.
   std::uint64_t min_app_version = 0;
+  /// The first members, as for set_member(). They need the right `administer`. If one is invalid,
+  /// nothing is created.
+  std::vector<ObjectMembers::Member> members{};
 };
 
 /// The paths of a partial subscription, such as `{"/rooms/kitchen", "/players/*/name"}`.
@@ -188,24 +209,6 @@ struct UnsubscribeOptions {
 struct RevertOptions {
   /// The members to restore, such as `{"/text"}`. A path has only map keys.
   SelectedPaths only{};
-};
-
-/// The identities that an object has invited, and those that it has banned.
-struct ObjectMembers {
-  struct Member {
-    std::string identity{};
-    std::optional<std::string> role{};
-    friend bool operator==(const Member&, const Member&) = default;
-  };
-  struct Kick {
-    std::string identity{};
-    std::string reason{};
-    friend bool operator==(const Kick&, const Kick&) = default;
-  };
-
-  std::vector<Member> members{};
-  /// nullopt without the right `administer`.
-  std::optional<std::vector<Kick>> kicked{};
 };
 
 struct TransferOptions {

@@ -1,1 +1,1 @@
-syncline_layer(bus SOURCES address.cpp app_version.cpp bus.cpp codec.cpp edit_operations.cpp message.cpp requests.cpp)
+syncline_layer(bus SOURCES address.cpp app_version.cpp creation_access.cpp bus.cpp codec.cpp edit_operations.cpp message.cpp requests.cpp)

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <utility>
 
 #include "encoding/json.hpp"
 
@@ -49,22 +48,6 @@ Result<void> check_app_version(std::uint64_t version, std::uint64_t minimum,
   return Error(Code::kDenied, kUpgradeRequired,
                "upgrade required: this program has app version " + std::to_string(version) +
                    ", but " + url + " needs " + std::to_string(minimum));
-}
-
-Value access_with_minimum(Value access, std::uint64_t minimum) {
-  if (minimum == 0) return access;
-  return Value::object(
-      {{"min_app_version", static_cast<double>(minimum)}, {"access", std::move(access)}});
-}
-
-const Value* minimum_in(const Value& access) {
-  const bool is_pair =
-      access.is_object() && access.members().size() == 2 && access.find("access") != nullptr;
-  return is_pair ? access.find("min_app_version") : nullptr;
-}
-
-const Value& rules_in(const Value& access) {
-  return minimum_in(access) != nullptr ? *access.find("access") : access;
 }
 
 }  // namespace syncline::bus

@@ -29,12 +29,4 @@ Result<std::uint64_t> read_min_app_version(const Value& value);
 Result<void> check_app_version(std::uint64_t version, std::uint64_t minimum,
                                const std::string& url);
 
-// `create` carries the minimum inside `access`, where a hub that cannot enforce it rejects it.
-
-Value access_with_minimum(Value access, std::uint64_t minimum);
-/// Returns null if `access` has none.
-const Value* minimum_in(const Value& access);
-/// Returns the preset or rule set in `access`.
-const Value& rules_in(const Value& access);
-
 }  // namespace syncline::bus

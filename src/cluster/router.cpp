@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "bus/address.hpp"
-#include "bus/app_version.hpp"
+#include "bus/creation_access.hpp"
 #include "bus/maintenance.hpp"
 #include "cluster/balancer.hpp"
 #include "cluster/envelope.hpp"
@@ -66,7 +66,7 @@ bool names_member(const Value& access) {
 /// Whether a hub that cannot read head format 16 would fail at the request, or at its result.
 bool needs_head_16(const bus::Body& body) {
   if (const auto* const create = std::get_if<bus::Create>(&body))
-    return bus::minimum_in(create->access) != nullptr || names_member(create->access);
+    return bus::minimum_in(create->access) != nullptr || bus::members_in(create->access) != nullptr || names_member(create->access);
   if (const auto* const change = std::get_if<bus::SetAccess>(&body))
     return names_member(change->access);
   return std::holds_alternative<bus::SetSchema>(body) ||
@@ -75,6 +75,11 @@ bool needs_head_16(const bus::Body& body) {
 }
 
 bool needs_head_18(const bus::Body& body) {
+  if (const auto* const create = std::get_if<bus::Create>(&body)) {
+    const Value* const members = bus::members_in(create->access);
+    return members != nullptr && members->is_object() &&
+           std::ranges::any_of(members->members(), [](const auto& one) { return access::is_group(one.first); });
+  }
   const auto* const change = std::get_if<bus::SetMember>(&body);
   return change != nullptr && !change->remove && access::is_group(change->identity);
 }

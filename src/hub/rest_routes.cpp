@@ -8,6 +8,7 @@
 
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
+#include "bus/creation_access.hpp"
 #include "bus/edit_operations.hpp"
 #include "bus/maintenance.hpp"
 #include "encoding/json.hpp"
@@ -138,7 +139,7 @@ Result<bus::Create> creation_options(const std::string& url, const Value& fields
 
 Result<void> create(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(fields, request.fields({"url", "data", "access", "invite", "schema",
-                                              "durable", "min_app_version"}));
+                                              "durable", "min_app_version", "members"}));
   if (fields.find("url") == nullptr)
     return Error(Code::kMalformed,
                  R"(missing field "url": send a body such as {"url":"comm://example.org/board"})");
@@ -156,10 +157,10 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   options.state = doc.encode_state_as_update_v1();
   if (const Result<access::Rules> rules = access::Rules::parse(options.access); rules.ok())
     call.warnings().add_from_room(access::data_warnings_of(*rules, doc));
-  if (const Value* const given = fields.find("min_app_version")) {
-    SYNCLINE_TRY_ASSIGN(minimum, bus::read_min_app_version(*given));
-    options.access = bus::access_with_minimum(std::move(options.access), minimum);
-  }
+  SYNCLINE_TRY_ASSIGN(version, field<Value>(fields, "min_app_version", Value(0)));
+  SYNCLINE_TRY_ASSIGN(minimum, bus::read_min_app_version(version));
+  SYNCLINE_TRY_ASSIGN(members, field<Value>(fields, "members", Value()));
+  options.access = bus::creation_access(std::move(options.access), minimum, std::move(members));
   const auto on_created = [&call, &request, url](const Result<bus::Body>& reply) {
     if (reply.ok()) return call.answer(created(request, url));
     const Error& error = reply.error();

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "bus/app_version.hpp"
+#include "bus/creation_access.hpp"
 #include "peer/replies.hpp"
 #include "room/gate.hpp"
 #include "table/table.hpp"
@@ -159,6 +159,8 @@ Result<void> Gateway::check_create(const bus::Create& request, const PublicKey& 
                                   "another path");
   if (bus::minimum_in(request.access) != nullptr)
     return unsupported("a minimum app version", "only a hub can turn a program away");
+  if (bus::members_in(request.access) != nullptr)
+    return unsupported("the roles of a hub", "use `syncline invite --role`");
   if (request.access != Value("owner") && request.access != Value("private"))
     return unsupported_rules();
   if (!request.schema.is_null() && !request.schema.is_undefined()) return unsupported_schemas();

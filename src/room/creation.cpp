@@ -1,12 +1,15 @@
 #include "room/creation.hpp"
 
 #include "access/blind_writes.hpp"
+#include "access/decide.hpp"
 #include "access/initial_content.hpp"
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
+#include "bus/creation_access.hpp"
 #include "crdt/doc.hpp"
 #include "object/live_object.hpp"
 #include "object/schema_guard.hpp"
+#include "room/members/people.hpp"
 #include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
 #include "room/write/placement.hpp"
@@ -39,6 +42,25 @@ Result<void> check_schema(const Value& schema, const std::optional<crdt::Update>
   if (initial) doc.apply(*initial);
   SYNCLINE_TRY_ASSIGN(tree, doc.root(object::kDataRoot, crdt::TypeKind::kMap));
   return object::check(compiled, tree->to_json(), url);
+}
+
+/// Does what `set_member` requests of the owner would do.
+Result<void> add_members(stored::Head& head, const Value& members, const access::Token* token,
+                         const access::Circumstances& now) {
+  if (!members.is_object())
+    return Error(Code::kMalformed,
+                 R"(invalid "members": expected an object such as {"group:eng": "editor"})");
+  if (!access::decide(head.rules, head.subject(head.owner, token, now.hub),
+                      access::Action::kAdminister, {}, head.circumstances(now.now_ms, now.hub))
+           .allow)
+    return Error(Code::kDenied, "denied",
+                 "cannot create " + head.url + " with members: that needs the right to administer it");
+  const std::uint64_t epoch = head.epoch;
+  const Requester owner{.identity = head.owner, .now_ms = now.now_ms, .policy = now.hub};
+  for (const auto& [identity, role] : members.members())
+    SYNCLINE_TRY(change_people(head, owner, bus::SetMember{.url = head.url, .identity = identity, .role = role}));
+  head.epoch = epoch;
+  return {};
 }
 
 }  // namespace
@@ -82,13 +104,15 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
   out.head.durable = request.durable;
   for (const std::string& text : request.invite) {
     if (access::is_group(text))
-      return Error(Code::kMalformed, "a group cannot be invited; set it as a member afterwards");
+      return Error(Code::kMalformed, "a group cannot be invited; make it a member instead");
     SYNCLINE_TRY_ASSIGN(invited, bus::identity_url(text));
     if (access::is_anonymous(invited))
       return Error(Code::kMalformed, "anonymous sessions cannot be invited");
     out.head.invited.set({invited, std::string(identity), true});
   }
   SYNCLINE_TRY(stored::check_invited(out.head.invited, request.url, 0));
+  if (const Value* const members = bus::members_in(request.access))
+    SYNCLINE_TRY(add_members(out.head, *members, token, now));
   if (initial)
     SYNCLINE_TRY(access::check_initial_content(
         *initial, out.head.rules, out.head.subject(identity, token, now.hub),

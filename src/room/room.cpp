@@ -240,7 +240,8 @@ void Room::create(const bus::Message& message, std::optional<crdt::Update> initi
     if (!jobs_.is_large()) access::log_data_warnings(url(), state_.head.rules, *state_.doc);
     answer_created(request);
     for (const stored::Invited& invited : state_.head.invited)
-      announce({invited.identity, bus::Invitation{.url = url(), .from = invited.from}});
+      if (!access::is_group(invited.identity))
+        announce({invited.identity, bus::Invitation{.url = url(), .from = invited.from}});
   });
 }
 

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "bus/creation_access.hpp"
 #include "access/view_mark.hpp"
 #include "base/check.hpp"
 #include "base/log.hpp"

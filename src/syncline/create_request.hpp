@@ -3,14 +3,17 @@
 
 #include <utility>
 
-#include "bus/app_version.hpp"
+#include "bus/creation_access.hpp"
 #include "sync/syncer.hpp"
 #include "syncline/syncer.hpp"
 
 namespace syncline {
 
 inline sync::CreateRequest request_of(CreateOptions options) {
-  return {.access = bus::access_with_minimum(std::move(options.access), options.min_app_version),
+  Value members = Value::object();
+  for (const auto& [identity, role] : options.members)
+    members.set(identity, role ? Value(*role) : Value());
+  return {.access = bus::creation_access(std::move(options.access), options.min_app_version, std::move(members)),
           .invite = std::move(options.invite),
           .durable = options.durable,
           .schema = std::move(options.schema),

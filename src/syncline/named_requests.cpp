@@ -116,7 +116,8 @@ CreateOptions create_options(const Arguments& given) {
           .invite = given.texts("invite"),
           .durable = given.flag("durable"),
           .schema = given.value("schema"),
-          .min_app_version = given.count("min_app_version")};
+          .min_app_version = given.count("min_app_version"),
+          .members = members_from(given.value("members"))};
 }
 
 VersionId version_of(const Arguments& given) {
@@ -215,7 +216,7 @@ using C = const Call&;
 
 constexpr std::string_view kUrlOnly = R"({"url": null})";
 constexpr std::string_view kCreation = R"({"url": null, "initial": null, "access": "owner",
-    "invite": [], "durable": true, "schema": null, "min_app_version": 0})";
+    "invite": [], "durable": true, "schema": null, "min_app_version": 0, "members": null})";
 constexpr std::string_view kAtVersion = R"({"url": null, "at": null, "at_time": null})";
 
 // NOLINTNEXTLINE(modernize-avoid-c-arrays): it counts its rows
@@ -376,6 +377,17 @@ constexpr Request kRequests[] = {
 };
 
 }  // namespace
+
+std::vector<ObjectMembers::Member> members_from(const Value& roles) {
+  std::vector<ObjectMembers::Member> members;
+  if (roles.is_null()) return members;
+  const auto is_role = [](const auto& one) { return one.second.is_null() || one.second.is_string(); };
+  if (!roles.is_object() || !std::ranges::all_of(roles.members(), is_role))
+    throw Error(Code::kMalformed, R"(invalid members: expected roles, such as {"group:eng": "editor"})");
+  for (const auto& [identity, role] : roles.members())
+    members.push_back({identity, role.is_null() ? std::nullopt : std::optional(role.string())});
+  return members;
+}
 
 WatchListOptions list_options(const Arguments& given) {
   return {.only = given.texts("only"),

@@ -80,6 +80,8 @@ struct Request {
   const char* explicit_null = nullptr;
 };
 
+/// Reads null, or an object with the role of each identity. Throws kMalformed.
+std::vector<ObjectMembers::Member> members_from(const Value& roles);
 /// Reads the parameters of `read_list` but `glob`.
 WatchListOptions list_options(const Arguments& given);
 /// Returns [{"url", "about", "value", "error", "excerpt"}].

@@ -51,6 +51,9 @@ void add_create(CommandLine& line) {
                  "Identity to invite, which may then read a private object; repeatable")
       ->type_name("ID")
       ->allow_extra_args(false);
+  sub.add_option("--member", to.members, "Identity or group:NAME with its role; repeatable")
+      ->type_name("ID=ROLE")
+      ->allow_extra_args(false);
   sub.add_option("--schema", to.schema, "JSON Schema that the object must always satisfy")
       ->type_name("FILE");
   sub.add_option("--min-app-version", to.min_app_version, "Turn away programs of a lower version")

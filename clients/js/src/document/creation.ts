@@ -31,9 +31,12 @@ export interface CreateOptions {
   durable?: boolean;
   /** The lowest `appVersion` that may subscribe. */
   minAppVersion?: number;
+  /** The first members, such as `{ "group:eng": "editor" }`. They need `administer`. If one is invalid, nothing is created. */
+  members?: Readonly<Record<string, string | null>>;
 }
 
-export interface Creation extends CreateOptions {
+export interface Creation extends Omit<CreateOptions, "members"> {
+  /** The rules, or `{ members, access }`. A tab of version 0.6 sends that on, and would drop another field. */
   access: Json;
   schema: Json;
   invite: string[];
@@ -54,13 +57,17 @@ export function creationOf(state: Uint8Array, options: CreateOptions, orOpen: bo
     invite = [],
     durable = true,
     minAppVersion = 0,
+    members = {},
     ...rest
   } = options;
   refuseUnknown(rest);
   if (!Array.isArray(invite)) throw invalidOption("invite", "an array of identities");
   checkInteger("minAppVersion", minAppVersion);
+  const isRole = (role: unknown): boolean => role === null || typeof role === "string";
+  if (typeof members !== "object" || !members || Symbol.iterator in members || !Object.values(members).every(isRole))
+    throw invalidOption("members", 'an object with roles, such as { "group:eng": "editor" }');
   return {
-    access: access as Json,
+    access: (Object.keys(members).length > 0 ? { members: { ...members }, access } : access) as Json,
     schema: schema as Json,
     invite,
     durable,
@@ -69,6 +76,12 @@ export function creationOf(state: Uint8Array, options: CreateOptions, orOpen: bo
     state,
     orOpen,
   };
+}
+
+/** The preset or rule set of the new object. */
+export function rulesOf({ access }: Creation): Json {
+  const { members, access: rules = null } = Object(access) as Record<string, Json | undefined>;
+  return members ? rules : access;
 }
 
 /**

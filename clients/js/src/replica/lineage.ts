@@ -3,6 +3,7 @@ import * as Y from "yjs";
 import { undisturbed } from "../base/error.js";
 import type { Metadata, Subscribed } from "../protocol/metadata.js";
 import { ANONYMOUS, letsAnyoneAdminister } from "../protocol/rules.js";
+import { rulesOf } from "../document/creation.js";
 import type { Creation } from "../document/creation.js";
 import {
   baseOf,
@@ -53,7 +54,8 @@ export class Lineage {
   /** Makes this the replica of an object that does not exist yet. */
   propose(creation: Creation): void {
     this.creation = creation;
-    const { access, schema, durable } = creation;
+    const { schema, durable } = creation;
+    const access = rulesOf(creation);
     this.copy.rights.learn({ owner: this.wire.identity, access, schema, durable, mayWrite: "all" });
     this.inbox.apply([creation.state]);
     this.copy.journal?.proposed(creation);
@@ -69,7 +71,7 @@ export class Lineage {
     const mark = emptied([{ client: successorMark(this.url, this.incarnation), from: 0, to: 1 }]);
     // The queued edits follow one by one, so that an invalid one does not fail the creation.
     const state = Y.mergeUpdates([stateOf(this.copy.confirmedDoc), mark]);
-    // The owner may have removed the identities that `open` would invite.
+    // The owner may have removed the invited and the members that `open` names.
     return { ...wanted, access, schema, durable, invite: [], state };
   }
 

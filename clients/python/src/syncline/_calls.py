@@ -85,17 +85,19 @@ class Calls(Connection):
         durable: bool = True,
         schema: Mapping[str, Any] | None = None,
         min_app_version: int = 0,
+        members: Mapping[str, str | None] | None = None,
         timeout: float | None = None,
     ) -> Request[DataObject]:
         """Subscribes to an object, and creates it with the other arguments if it does not exist.
 
         `invite` names identities that may read a private object. Unless `durable`, the hub keeps
         it in memory only. `schema` is a JSON Schema. Programs whose `app_version` is below
-        `min_app_version` cannot subscribe. With a data file, this works offline.
+        `min_app_version` cannot subscribe. `members` maps identities and groups to roles, as
+        `set_member` takes them. With a data file, this works offline.
         """
         options = {"access": access, "invite": invite, "durable": durable, "schema": schema}
         start = {"url": url, "initial": initial, "min_app_version": min_app_version}
-        return Request("open", timeout, {**start, **options})
+        return Request("open", timeout, {**start, **options, "members": members})
 
     @request
     def create(
@@ -108,12 +110,13 @@ class Calls(Connection):
         durable: bool = True,
         schema: Mapping[str, Any] | None = None,
         min_app_version: int = 0,
+        members: Mapping[str, str | None] | None = None,
         timeout: float | None = None,
     ) -> Request[DataObject]:
         """As `open`, but raises ConflictError if the object exists."""
         options = {"access": access, "invite": invite, "durable": durable, "schema": schema}
         start = {"url": url, "initial": initial, "min_app_version": min_app_version}
-        return Request("create", timeout, {**start, **options})
+        return Request("create", timeout, {**start, **options, "members": members})
 
     @request
     def subscribe(

@@ -1,0 +1,20 @@
+// `create` carries a minimum app version and the first members inside `access`, where a hub that
+// does not support them rejects them (docs/reference/protocol.md).
+#pragma once
+
+#include <cstdint>
+
+#include "syncline/value.hpp"
+
+namespace syncline::bus {
+
+/// `members` maps identities and groups to roles, and may be null.
+Value creation_access(Value rules, std::uint64_t minimum, Value members);
+
+// These two return null if `access` has none.
+const Value* minimum_in(const Value& access);
+const Value* members_in(const Value& access);
+/// Returns the preset or rule set in `access`.
+const Value& rules_in(const Value& access);
+
+}  // namespace syncline::bus
