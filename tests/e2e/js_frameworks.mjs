@@ -237,6 +237,7 @@ for (const framework of ["vue", "svelte"]) {
       await sleep(500); // a later edit is an undo step of its own
       await click("sand", "Remove");
       await page.getByText("connected, 0 pending, with Bob, 1 steps").waitFor();
+      await page.getByText("0 unsent objects").waitFor();
       await click("Undo");
       await lists("varnish!,sand,1 done");
 

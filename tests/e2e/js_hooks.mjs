@@ -8,7 +8,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocket } from "ws";
 import { Syncer } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
-import { useFileUrl, useList, useObject, useValue } from "@syncline/client/react";
+import { useFileUrl, useList, useObject, useSyncStatus, useValue } from "@syncline/client/react";
+import { offlineSyncer } from "./js_support.mjs";
 import { startTokenHub, tokenOf } from "./links_support.mjs";
 import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 
@@ -182,6 +183,20 @@ test("with a storage, useList shows its last page after an offline start, and th
   await page.shows("[Fence]");
   await carol.delete(url);
   await page.shows("[]");
+});
+
+test("useSyncStatus shows an unsent write", async (t) => {
+  const carol = offlineSyncer(hub, "carol");
+  t.after(() => carol.close());
+  await carol.goOnline();
+  const object = await carol.create(unique(), {});
+  const page = await mount(() => JSON.stringify(useSyncStatus(carol)));
+  await carol.goOffline();
+  await act(async () => (object.value.title = "Roof"));
+  await page.shows('{"unsent":1,"rejected":0}');
+  await act(() => carol.goOnline());
+  await page.shows('{"unsent":0,"rejected":0}');
+  await page.unmount();
 });
 
 test("a storage keeps the pages of 32 lists", async () => {

@@ -1,7 +1,7 @@
 <!-- Uses every function of @syncline/client/svelte. Steps.vue is the same page. -->
 <script>
   import { Tree } from "@syncline/client";
-  import { useChildren, useConnectionState, useFileUrl, useList, useNodeValue, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/svelte";
+  import { useChildren, useConnectionState, useFileUrl, useList, useNodeValue, useObject, usePending, usePresence, useSyncStatus, useUndo, useValue } from "@syncline/client/svelte";
   import { syncer } from "./syncer.js";
 
   let url = $state(null);
@@ -18,6 +18,7 @@
   const history = useUndo(() => opened.object);
   const pending = usePending(() => opened.object);
   const connection = useConnectionState(syncer);
+  const status = useSyncStatus(syncer);
   let glob = $state(null);
   let limit = $state(2);
   let search = $state();
@@ -29,6 +30,7 @@
 <input aria-label="Only" onchange={(event) => (only = event.target.value.split(" "))} />
 <h2>{label.current}:{children.current.join()}</h2>
 <h1>{Object.keys(board ?? {}).sort().join()}</h1>
+<small>{status.current?.unsent} unsent objects</small>
 <input aria-label="Search" bind:value={search} />
 <input aria-label="Glob" onchange={(event) => (glob = event.target.value)} />
 <nav>{list.current.loading ? "loading" : list.current.entries.map((entry) => entry.value.title).join()}</nav>

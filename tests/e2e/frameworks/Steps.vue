@@ -1,7 +1,7 @@
 <!-- Uses every composable of @syncline/client/vue. Steps.svelte is the same page. -->
 <script setup>
 import { Tree } from "@syncline/client";
-import { useChildren, useConnectionState, useFileUrl, useList, useNodeValue, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/vue";
+import { useChildren, useConnectionState, useFileUrl, useList, useNodeValue, useObject, usePending, usePresence, useSyncStatus, useUndo, useValue } from "@syncline/client/vue";
 import { ref } from "vue";
 import { syncer } from "./syncer.js";
 
@@ -18,6 +18,7 @@ const children = useChildren(() => board.value && new Tree(board.value, "nodes")
 const history = useUndo(object);
 const pending = usePending(object);
 const state = useConnectionState(syncer);
+const status = useSyncStatus(syncer);
 const glob = ref(null);
 const limit = ref(2);
 const search = ref();
@@ -30,6 +31,7 @@ const plan = useFileUrl(object, () => board.value?.plan, () => ({ name: name.val
   <input aria-label="Only" @change="only = $event.target.value.split(' ')" />
   <h2>{{ label }}:{{ children.join() }}</h2>
   <h1>{{ Object.keys(board ?? {}).sort().join() }}</h1>
+  <small>{{ status?.unsent }} unsent objects</small>
   <input aria-label="Search" v-model="search" />
   <input aria-label="Glob" v-model.lazy="glob" />
   <nav>{{ list.loading ? "loading" : list.entries.map((entry) => entry.value.title).join() }}</nav>

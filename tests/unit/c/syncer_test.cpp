@@ -159,6 +159,22 @@ TEST_F(CApi, UnderEdition1UnsubscribeKeepsTheCopyAndForgetDeletesIt) {
   EXPECT_EQ(objects(), Json::array());
 }
 
+TEST_F(CApi, TheSyncStatusIsANotice) {
+  stop_bob();
+  ok(syncline_new, options(kBob).c_str(), nullptr, &bob);
+  const Recorder& status = on(bob, nullptr, "sync_status");
+  if (status.calls == 0) next(status);
+  EXPECT_EQ(status.last, R"({"unsent": 0, "rejected": 0})"_json);
+}
+
+TEST_F(CApi, ANewObjectTakesMembers) {
+  const char* const url = "comm://example.org/shared";
+  gives(400, syncline_open, ann, url, "{}", R"({"members": ["a"]})", nullptr, nullptr);
+  ok(syncline_open, ann, url, "{}", R"({"members": {"group:eng": "editor"}})", nullptr, nullptr);
+  EXPECT_EQ(asks(0, ann, nullptr, "members", {{"url", url}})["members"],
+            R"([{"identity": "group:eng", "role": "editor"}])"_json);
+}
+
 TEST_F(CApi, ATokenIsRefusedOrAnsweredFromAnyThread) {
   stop_bob();
   Recorder& token = recorder();

@@ -1,6 +1,7 @@
 // The option edition, forget(), and the names that go with them.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <atomic>
 #include <filesystem>
 #include <syncline/described.hpp>
@@ -309,6 +310,49 @@ TEST_F(Edition, ForgetSparesTheOnlyCopyOfAHost) {
   EXPECT_EQ(reason([&] { host.forget(kBoard).get(); }), "malformed");
   EXPECT_FALSE(hosted.ended());
   EXPECT_EQ(reason([&] { alice_.forget("no URL").get(); }), "malformed");
+}
+
+TEST_F(Edition, TheSyncStatusCoversClosedCopies) {
+  store_all_kinds();
+  {
+    Syncer offline(bob(1, Link::kOffline));
+    EXPECT_EQ(offline.sync_status(), (SyncStatus{.unsent = 1, .rejected = 1}));
+    offline.create("comm://example.org/new").get();
+    EXPECT_EQ(offline.sync_status().unsent, 2U);
+  }
+  Syncer online(bob(1));
+  online.flush().get();
+  EXPECT_EQ(online.sync_status(), (SyncStatus{.rejected = 1}));
+  online.forget(kBoard).get();
+  EXPECT_EQ(online.sync_status(), SyncStatus());
+}
+
+TEST_F(Edition, ARejectionNeverPassesThroughSaved) {
+  store_copy();
+  edit_offline("rejected");
+  alice_.set_member(kBoard, kBob, "viewer").get();
+  std::vector<SyncStatus> shown;
+  SyncerOptions options = bob(1);
+  options.poll = true;
+  Syncer online(options);
+  const Handle showing =
+      online.on_sync_status([&](const SyncStatus& now) { shown.push_back(now); });
+  const auto await = [&](const SyncStatus& wanted) {
+    while (shown.empty() || shown.back() != wanted) online.catch_up(kBoard).get();
+  };
+  const DataObject copy = online.subscribe(kBoard).get();
+  await({.rejected = 1});
+  EXPECT_EQ(std::ranges::count(shown, SyncStatus()), 0);
+  online.discard(online.rejected().front()).get();
+  await({});
+
+  alice_.set_member(kBoard, kBob, "editor").get();
+  online.catch_up(kBoard).get();
+  shown.clear();
+  copy["title"] = "accepted";
+  EXPECT_EQ(online.sync_status().unsent, 1U);
+  await({});
+  EXPECT_EQ(shown, (std::vector<SyncStatus>{{.unsent = 1}, {}}));
 }
 
 }  // namespace

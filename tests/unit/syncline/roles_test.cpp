@@ -85,5 +85,20 @@ TEST_F(Roles, ARevertOfAPartLeavesTheRest) {
             Value::parse(R"({"page": {"text": "a", "by": "b"}, "notes": ["a", "b"]})"));
 }
 
+TEST_F(Roles, ANewObjectHasAllOfItsFirstMembersOrDoesNotExist) {
+  const std::string url = "comm://example.org/shared";
+  CreateOptions options{.access = "members", .members = {{"group:eng", "editor"}, {kBob, "chief"}}};
+  EXPECT_EQ(reason([&] { alice_.create(url, {}, options).get(); }), "malformed");
+  EXPECT_EQ(reason([&] { alice_.subscribe(url).get(); }), "not_found");
+  options.members.back().role = "viewer";
+  alice_.open(url, {}, options).get();
+  EXPECT_EQ(alice_.members(url).get().members, options.members);
+  EXPECT_TRUE(bob_.can(url, "read").get());
+
+  Syncer peer({.peer = PeerOptions()});
+  EXPECT_EQ(reason([&] { peer.create("peer://self/a", {}, {.members = options.members}).get(); }),
+            "unsupported");
+}
+
 }  // namespace
 }  // namespace syncline
