@@ -169,8 +169,10 @@ TEST_F(CApi, TheSyncStatusIsANotice) {
 
 TEST_F(CApi, ANewObjectTakesMembers) {
   const char* const url = "comm://example.org/shared";
-  gives(400, syncline_open, ann, url, "{}", R"({"members": ["a"]})", nullptr, nullptr);
-  ok(syncline_open, ann, url, "{}", R"({"members": {"group:eng": "editor"}})", nullptr, nullptr);
+  syncline_object* shared = nullptr;
+  gives(400, syncline_open, ann, url, "{}", R"({"members": ["a"]})", nullptr, &shared);
+  ok(syncline_open, ann, url, "{}", R"({"members": {"group:eng": "editor"}})", nullptr, &shared);
+  syncline_release(shared);
   EXPECT_EQ(asks(0, ann, nullptr, "members", {{"url", url}})["members"],
             R"([{"identity": "group:eng", "role": "editor"}])"_json);
 }

@@ -30,7 +30,11 @@ export type LiveListEvents<T extends object> = {
   changed: readonly ListEntry<T>[];
 };
 
-/** @internal What one message of the hub says. */
+/**
+ * What one message of the hub says.
+ * @internal
+ * @shortKeys
+ */
 export interface PageChange {
   isWhole: boolean;
   entries: Entry[];
@@ -39,7 +43,10 @@ export interface PageChange {
   total: number | null;
 }
 
-/** @internal */
+/**
+ * @internal
+ * @shortKeys
+ */
 export interface ListLink {
   request: ListRequest;
   resize(limit: number): Promise<void>;

@@ -13,6 +13,7 @@ import type { ListResult, PageChange } from "./live_list.js";
 
 type Changed = MessageOf<"list_changed"> | MessageOf<"query_changed">;
 
+/** @shortKeys */
 interface Watched {
   request: ListRequest;
   list: LiveList<object>;

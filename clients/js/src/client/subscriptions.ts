@@ -206,14 +206,8 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   /** Handles records that some tab, possibly this one, has written or deleted. */
   storageChanged(records: RecordNotice[]): void {
     const rejected = records.filter(({ key }) => key.startsWith(REJECTED));
-    const news = rejected.filter(
-      ({ key, value }) => value !== null && !this.wire.rejected.has(key.slice(REJECTED.length)),
-    );
-    const doubtful = new Set(news.map(({ url }) => url));
-    for (const url of new Set(rejected.map(({ url }) => url))) {
-      const read = this.wire.rejected.read(url).catch(() => {});
-      if (doubtful.has(url)) this.status.doubt(url, read);
-    }
+    for (const url of new Set(rejected.map(({ url }) => url)))
+      this.status.hold(this.wire.rejected.read(url));
     for (const { url, key, value } of records) {
       const copy = this.all.get(url);
       copy?.tabs?.changed(key);

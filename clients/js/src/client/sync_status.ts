@@ -31,8 +31,7 @@ export class StatusWatch {
   private reported: SyncStatus | null | undefined;
   private isRead: boolean;
   private isClosed = false;
-  /** The number of running reads of each object's rejected edits. */
-  private readonly inDoubt = new Map<string, number>();
+  private holds = 0;
   private isDue = false;
   private isPosted = false;
   private pause: ReturnType<typeof setTimeout> | undefined;
@@ -50,8 +49,10 @@ export class StatusWatch {
     if (this.isClosed) return this.counted;
     if (!this.isRead) return (this.counted = null);
     const { facts, counted } = this;
-    const urls = [...facts.copies.keys(), ...(facts.index?.known ?? [])].filter((url) => this.isUnsent(url));
-    const unsent = new Set([...urls, ...this.inDoubt.keys()]).size;
+    const urls = [...facts.copies.keys(), ...(facts.index?.known ?? [])].filter((url) =>
+      this.isUnsent(url),
+    );
+    const unsent = Math.max(new Set(urls).size, this.holds && (counted?.unsent ?? 0));
     const rejected = facts.rejected.size;
     if (counted?.unsent === unsent && counted.rejected === rejected) return counted;
     return (this.counted = { unsent, rejected });
@@ -78,15 +79,11 @@ export class StatusWatch {
     this.touch();
   }
 
-  /** Counts the object as unsent until `read` has settled. Another tab may have turned its stored edits into rejected ones. */
-  doubt(url: string, read: Promise<unknown>): void {
-    const { inDoubt } = this;
-    inDoubt.set(url, (inDoubt.get(url) ?? 0) + 1);
-    this.touch();
+  /** Keeps `unsent` from falling until `read` has settled. Another tab may have turned stored edits into the rejected ones that it reads. */
+  hold(read: Promise<unknown>): void {
+    ++this.holds;
     void Promise.allSettled([read]).then(() => {
-      const left = inDoubt.get(url)! - 1;
-      if (left > 0) inDoubt.set(url, left);
-      else inDoubt.delete(url);
+      --this.holds;
       this.touch();
     });
   }

@@ -75,10 +75,6 @@ export class RejectedEdits {
     return this.edits.size;
   }
 
-  has(id: string): boolean {
-    return this.edits.has(id);
-  }
-
   /** The edits of one object, or of all, oldest first. */
   list(url?: string): RejectedEdit[] {
     return [...this.edits.values()]

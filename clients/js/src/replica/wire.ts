@@ -8,7 +8,10 @@ import type { SyncerRejection } from "../rejected/events.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
 import type { ConditionalEditResult } from "./edit.js";
 
-/** The behaviour that the syncer's edition and options select. */
+/**
+ * The behaviour that the syncer's edition and options select.
+ * @shortKeys
+ */
 export interface Settings {
   /** Whether reordering a plain list throws. */
   readonly strictLists: boolean;
