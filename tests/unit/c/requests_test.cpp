@@ -159,6 +159,16 @@ TEST_F(CApi, CountersSizesAndTheStateOfUndo) {
   syncline_release(history);
 }
 
+TEST_F(CApi, ANewObjectTakesMembers) {
+  const char* const url = "comm://example.org/shared";
+  syncline_object* shared = nullptr;
+  gives(400, syncline_open, ann, url, "{}", R"({"members": ["a"]})", nullptr, &shared);
+  ok(syncline_open, ann, url, "{}", R"({"members": {"group:eng": "editor"}})", nullptr, &shared);
+  syncline_release(shared);
+  EXPECT_EQ(asks(0, ann, nullptr, "members", {{"url", url}})["members"],
+            R"([{"identity": "group:eng", "role": "editor"}])"_json);
+}
+
 TEST_F(CApi, TheLogReachesItsSink) {
   Recorder& log = recorder();
   ok(syncline_set_log_sink, &log.callback);

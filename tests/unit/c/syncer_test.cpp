@@ -167,16 +167,6 @@ TEST_F(CApi, TheSyncStatusIsANotice) {
   EXPECT_EQ(status.last, R"({"unsent": 0, "rejected": 0})"_json);
 }
 
-TEST_F(CApi, ANewObjectTakesMembers) {
-  const char* const url = "comm://example.org/shared";
-  syncline_object* shared = nullptr;
-  gives(400, syncline_open, ann, url, "{}", R"({"members": ["a"]})", nullptr, &shared);
-  ok(syncline_open, ann, url, "{}", R"({"members": {"group:eng": "editor"}})", nullptr, &shared);
-  syncline_release(shared);
-  EXPECT_EQ(asks(0, ann, nullptr, "members", {{"url", url}})["members"],
-            R"([{"identity": "group:eng", "role": "editor"}])"_json);
-}
-
 TEST_F(CApi, ATokenIsRefusedOrAnsweredFromAnyThread) {
   stop_bob();
   Recorder& token = recorder();
