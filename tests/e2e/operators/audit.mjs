@@ -48,7 +48,7 @@ const ROUTES = {
 
 /** The other operations that are not reads. They change content, or only concern their caller. */
 const UNAUDITED = `createObject writeRoot patchRoot writeValue removeValue patchValue editObject importUpdate uploadFile
-  nameVersion unnameVersion revertObject checkAccess decline execute sendEvent`.split(/\s+/);
+  nameVersion unnameVersion revertObject checkAccess decline execute sendEvent queryObjects`.split(/\s+/);
 
 /** The audit lines of all hubs, each as its fields. */
 function auditOf(site) {

@@ -88,11 +88,17 @@ class Printer {
 inline Value to_value(const Body& body) {
   return std::visit(
       [&](const auto& message) {
-        Printer printer;
-        printer.start(
-            Value::object({{"type", std::string(name_of(body))}, {"request", request_of(body)}}));
-        Layout<std::decay_t<decltype(message)>>::fields(printer, message);
-        return printer.take();
+        using M = std::decay_t<decltype(message)>;
+        const auto print = [&]<typename L>(L, std::string_view type) {
+          Printer printer;
+          printer.start(
+              Value::object({{"type", std::string(type)}, {"request", request_of(body)}}));
+          L::fields(printer, message);
+          return printer.take();
+        };
+        if constexpr (std::is_same_v<M, WatchList> || std::is_same_v<M, ListChanged>)
+          if (is_extended(message)) return print(Layout<Extended<M>>(), Layout<Extended<M>>::kName);
+        return print(Layout<M>(), name_of(body));
       },
       body);
 }

@@ -85,6 +85,7 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(wipe, "h", ann);
   SPOIL(rekey_data, "r..", file.c_str(), nullptr, nullptr);
   SPOIL(on, "hhrrr", ann, board, "event", callback, &listener);
+  SPOIL(watch_list, "hrorr", ann, "**", "{}", callback, &listener);
   SPOIL(open, "hr.o.r", ann, kUrl, "{}", "{}", nullptr, &object);
   SPOIL(subscribe, "hro.r", ann, kUrl, "{}", nullptr, &object);
   SPOIL(unsubscribe, "hr.", ann, kUrl, nullptr);

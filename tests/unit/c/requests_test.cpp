@@ -85,7 +85,7 @@ TEST_F(CApi, EachDocumentedRequestTakesItsDocumentedArguments) {
                 "unknown argument \"?\": " + at->str(1) + " takes " +
                     (expected.empty() ? "none" : expected));
   }
-  EXPECT_EQ(count, 58U);
+  EXPECT_EQ(count, 59U);
 }
 
 TEST_F(CApi, AnUploadCanBeCancelled) {
