@@ -143,7 +143,8 @@ SYNCLINE_API int syncline_rekey_data(const char* path, const char* old_key, cons
                                      char** out);
 /// Registers a callback for the notices called `name`. These need NULL as `object`:
 /// - "connection": {"connected", "error"}, once the status is known and at each change;
-/// - "sync_status": {"unsent", "rejected"}, at first and at each change: the numbers of objects with
+/// - "sync_status": {"unsent", "rejected"}, at first and at each change: the numbers of objects
+/// with
 ///   work that the hub lacks, and of rejected edits;
 /// - "rejected": {"url", "error"}, when the hub has rejected a local write; "refused" is the same;
 /// - "invitation": {"url", "by"};

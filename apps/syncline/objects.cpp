@@ -97,7 +97,7 @@ int run(const Create& arguments) {
                               .schema = schema_of(arguments.schema),
                               .typed_forms = !arguments.no_typed,
                               .min_app_version = min_app_version_of(arguments.min_app_version),
- .members = first_members(arguments.members)};
+                              .members = first_members(arguments.members)};
   const bool on_peer = url.starts_with("peer://");
   if (is_kept(arguments.caller)) {
     create_kept(arguments.caller, url, data, options);

@@ -34,9 +34,10 @@ Handle listen_to(syncline_syncer* handle, syncline_object* object, const std::st
       receiver.send(notices::to_value(why));
     });
   throw_invalid("name \"" + name + '"',
-                object == nullptr ? "expected connection, sync_status, rejected, invitation, offer or declined"
-                                  : "expected presence, event or ended; for a notice of the whole "
-                                    "syncer, pass NULL as the object");
+                object == nullptr
+                    ? "expected connection, sync_status, rejected, invitation, offer or declined"
+                    : "expected presence, event or ended; for a notice of the whole "
+                      "syncer, pass NULL as the object");
 }
 
 Error refusal(int code, const Value& given) {

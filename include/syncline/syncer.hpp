@@ -342,7 +342,8 @@ class Syncer {
   Pending<Unit> reconnect();
   /// Calls `callback` with the status once that is known, and then whenever it changes.
   Handle on_connection(Callback<void(const ConnectionStatus&)> callback);
-  /// The unsent and the rejected work of all objects, including closed ones. A write counts at once.
+  /// The unsent and the rejected work of all objects, including closed ones. A write counts at
+  /// once.
   SyncStatus sync_status() const;
   /// Calls `callback` with that status in a later turn, and then whenever it changes.
   Handle on_sync_status(Callback<void(const SyncStatus&)> callback);

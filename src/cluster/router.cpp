@@ -66,7 +66,8 @@ bool names_member(const Value& access) {
 /// Whether a hub that cannot read head format 16 would fail at the request, or at its result.
 bool needs_head_16(const bus::Body& body) {
   if (const auto* const create = std::get_if<bus::Create>(&body))
-    return bus::minimum_in(create->access) != nullptr || bus::members_in(create->access) != nullptr || names_member(create->access);
+    return bus::minimum_in(create->access) != nullptr ||
+           bus::members_in(create->access) != nullptr || names_member(create->access);
   if (const auto* const change = std::get_if<bus::SetAccess>(&body))
     return names_member(change->access);
   return std::holds_alternative<bus::SetSchema>(body) ||
@@ -78,7 +79,8 @@ bool needs_head_18(const bus::Body& body) {
   if (const auto* const create = std::get_if<bus::Create>(&body)) {
     const Value* const members = bus::members_in(create->access);
     return members != nullptr && members->is_object() &&
-           std::ranges::any_of(members->members(), [](const auto& one) { return access::is_group(one.first); });
+           std::ranges::any_of(members->members(),
+                               [](const auto& one) { return access::is_group(one.first); });
   }
   const auto* const change = std::get_if<bus::SetMember>(&body);
   return change != nullptr && !change->remove && access::is_group(change->identity);

@@ -53,12 +53,14 @@ Result<void> add_members(stored::Head& head, const Value& members, const access:
   if (!access::decide(head.rules, head.subject(head.owner, token, now.hub),
                       access::Action::kAdminister, {}, head.circumstances(now.now_ms, now.hub))
            .allow)
-    return Error(Code::kDenied, "denied",
-                 "cannot create " + head.url + " with members: that needs the right to administer it");
+    return Error(
+        Code::kDenied, "denied",
+        "cannot create " + head.url + " with members: that needs the right to administer it");
   const std::uint64_t epoch = head.epoch;
   const Requester owner{.identity = head.owner, .now_ms = now.now_ms, .policy = now.hub};
   for (const auto& [identity, role] : members.members())
-    SYNCLINE_TRY(change_people(head, owner, bus::SetMember{.url = head.url, .identity = identity, .role = role}));
+    SYNCLINE_TRY(change_people(
+        head, owner, bus::SetMember{.url = head.url, .identity = identity, .role = role}));
   head.epoch = epoch;
   return {};
 }

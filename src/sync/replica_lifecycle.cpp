@@ -4,11 +4,11 @@
 #include <iterator>
 #include <utility>
 
-#include "bus/creation_access.hpp"
 #include "access/view_mark.hpp"
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
+#include "bus/creation_access.hpp"
 #include "bus/incarnation.hpp"
 #include "crdt/redo.hpp"
 #include "crdt/update.hpp"

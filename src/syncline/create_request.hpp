@@ -13,7 +13,8 @@ inline sync::CreateRequest request_of(CreateOptions options) {
   Value members = Value::object();
   for (const auto& [identity, role] : options.members)
     members.set(identity, role ? Value(*role) : Value());
-  return {.access = bus::creation_access(std::move(options.access), options.min_app_version, std::move(members)),
+  return {.access = bus::creation_access(std::move(options.access), options.min_app_version,
+                                         std::move(members)),
           .invite = std::move(options.invite),
           .durable = options.durable,
           .schema = std::move(options.schema),

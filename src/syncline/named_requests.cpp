@@ -381,9 +381,12 @@ constexpr Request kRequests[] = {
 std::vector<ObjectMembers::Member> members_from(const Value& roles) {
   std::vector<ObjectMembers::Member> members;
   if (roles.is_null()) return members;
-  const auto is_role = [](const auto& one) { return one.second.is_null() || one.second.is_string(); };
+  const auto is_role = [](const auto& one) {
+    return one.second.is_null() || one.second.is_string();
+  };
   if (!roles.is_object() || !std::ranges::all_of(roles.members(), is_role))
-    throw Error(Code::kMalformed, R"(invalid members: expected roles, such as {"group:eng": "editor"})");
+    throw Error(Code::kMalformed,
+                R"(invalid members: expected roles, such as {"group:eng": "editor"})");
   for (const auto& [identity, role] : roles.members())
     members.push_back({identity, role.is_null() ? std::nullopt : std::optional(role.string())});
   return members;

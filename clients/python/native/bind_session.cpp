@@ -175,7 +175,8 @@ void bind_session(nb::module_& module) {
       .def("identity", reading_syncer([](Syncer& syncer) { return syncer.identity(); }))
       .def("address", reading_syncer([](Syncer& syncer) { return syncer.address(); }))
       .def("connected", reading_syncer([](Syncer& syncer) { return syncer.connected(); }))
-      .def("sync_status", reading_syncer([](Syncer& syncer) { return notice_of(syncer.sync_status()); }))
+      .def("sync_status",
+           reading_syncer([](Syncer& syncer) { return notice_of(syncer.sync_status()); }))
       .def("parked", reading_syncer(parked_edits));
 
   nb::class_<TokenRequest>(module, "TokenRequest")

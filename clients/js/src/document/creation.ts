@@ -64,10 +64,17 @@ export function creationOf(state: Uint8Array, options: CreateOptions, orOpen: bo
   if (!Array.isArray(invite)) throw invalidOption("invite", "an array of identities");
   checkInteger("minAppVersion", minAppVersion);
   const isRole = (role: unknown): boolean => role === null || typeof role === "string";
-  if (typeof members !== "object" || !members || Symbol.iterator in members || !Object.values(members).every(isRole))
+  if (
+    typeof members !== "object" ||
+    !members ||
+    Symbol.iterator in members ||
+    !Object.values(members).every(isRole)
+  )
     throw invalidOption("members", 'an object with roles, such as { "group:eng": "editor" }');
   return {
-    access: (Object.keys(members).length > 0 ? { members: { ...members }, access } : access) as Json,
+    access: (Object.keys(members).length > 0
+      ? { members: { ...members }, access }
+      : access) as Json,
     schema: schema as Json,
     invite,
     durable,
