@@ -14,7 +14,7 @@ namespace syncline::room {
 Value row_request(const query::Query& query);
 /// The same for an object in the window, whose entry has the paths `only` as well.
 Value row_request(const query::Query& query, const std::vector<std::string>& only);
-/// Asks whether the cells hold for everybody whose Sight::key() is `sight`, which is empty if
+/// Asks whether the cells hold for each caller whose Sight::key() is `sight`, which is empty if
 /// rules hide nothing.
 void expect_sight(Value& request, const Bytes& sight);
 

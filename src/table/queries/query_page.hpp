@@ -29,7 +29,7 @@ class QueryPage final : public ListRounds, private QueryScan::Results {
   const query::Query& query() const { return source_.query; }
 
   void start_round(std::set<std::string> touched, bool is_all) override;
-  /// Without `urls`, it ranks everything anew.
+  /// Without `urls`, the scan ranks all objects again.
   void scan(std::optional<std::vector<std::string>> urls);
   void found(const std::string& url, query::Cells cells) override;
   void found_unreadable(const std::string& url) override;
