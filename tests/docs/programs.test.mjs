@@ -97,6 +97,7 @@ for (const template of templates) {
     write(join(shell.cwd, file), complete(source));
     const { status, output } = await shell.run(script);
     if (status === NO_NATS_SERVER && !process.env.SYNCLINE_REQUIRE_CLUSTER_TESTS) return t.skip(output);
-    assert.equal(status, 0, output);
+    // The output ends with the cause, and a shell program's can be long enough for a CI log to cut it.
+    assert.equal(status, 0, output.split("\n").slice(-80).join("\n"));
   });
 }
