@@ -11,6 +11,8 @@ inline constexpr std::size_t kFilePartBytes = std::size_t{256} << 10;
 /// The values of File::op.
 namespace file_op {
 inline constexpr const char* kBegin = "begin";
+/// Begins or continues the upload of a file whose ID the client has derived (file_proof.hpp).
+inline constexpr const char* kAttach = "attach";
 inline constexpr const char* kWrite = "write";
 inline constexpr const char* kFinish = "finish";
 inline constexpr const char* kAbort = "abort";

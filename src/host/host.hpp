@@ -70,6 +70,8 @@ struct HostOptions {
   stored::MemoryBudget* memory = nullptr;
   /// Whether administrative requests are logged.
   bool audits = false;
+  /// Null: files cannot be attached.
+  bus::Sha256 sha256 = nullptr;
 };
 
 /// What one host is doing and has done.

@@ -52,7 +52,7 @@ RoomGate::Question RoomGate::file_question(const std::string& op) {
   if (op == kList) return {.action = access::Action::kAdminister};
   if (op == kDescribe || op == kRead)
     return {.action = access::Action::kRead, .or_subscribe = true};
-  if (op == kBegin || op == kWrite || op == kFinish)
+  if (op == kBegin || op == kAttach || op == kWrite || op == kFinish)
     return {.write = true, .action = access::Action::kChange};
   return {.known = false};
 }

@@ -8,6 +8,7 @@
 #include "base/executor.hpp"
 #include "base/workers.hpp"
 #include "bus/bus.hpp"
+#include "bus/file_proof.hpp"
 #include "room/counters.hpp"
 #include "room/state/backlog.hpp"
 #include "room/tuning.hpp"
@@ -52,6 +53,8 @@ struct Ports {
   stored::EventRecorder* recorder = nullptr;
   /// Null if memory is not limited.
   stored::MemoryBudget* memory = nullptr;
+  /// Null if files cannot be attached.
+  bus::Sha256 sha256 = nullptr;
 };
 
 }  // namespace syncline::room

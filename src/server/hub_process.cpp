@@ -137,7 +137,8 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .replicator = peer_ ? &peer_->replicator() : nullptr,
                           .quotas = &quotas_,
                           .memory = peer_ ? nullptr : &memory_,
-                          .audits = !peer_});
+                          .audits = !peer_,
+                          .sha256 = adapters::sha256});
     if (shard == 0 && !options.cluster)
       default_link_secret_ = host::draw_link_secret(thread.runtime.random());
     if (options.http_client) thread.http_client = options.http_client(executor);

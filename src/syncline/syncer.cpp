@@ -248,7 +248,9 @@ void Syncer::Impl::open(const SyncerOptions& options) {
 void Syncer::Impl::host_objects(const SyncerOptions& options) {
   adapters::AsioExecutor& executor = runtime->executor();
   if (!storage) storage = std::make_unique<storage::MemoryStorage>(executor);
-  if (!host) host = std::make_unique<host::Host>(executor, executor, runtime->random(), *storage);
+  if (!host)
+    host = std::make_unique<host::Host>(executor, executor, runtime->random(), *storage,
+                                        host::HostOptions{.sha256 = adapters::sha256});
   host->file_sweep()->start();
   if (options.listen.empty()) return;
   host->links().configure(host::draw_link_secret(runtime->random()), adapters::hmac_sha256);

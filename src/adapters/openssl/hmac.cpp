@@ -15,4 +15,11 @@ Bytes hmac_sha256(ByteView key, ByteView message) {
   return mac;
 }
 
+Bytes sha256(ByteView message) {
+  Bytes hash(SHA256_DIGEST_LENGTH);
+  const bool computed = SHA256(message.data(), message.size(), hash.data()) != nullptr;
+  SYNCLINE_CHECK(computed, "OpenSSL cannot compute a SHA-256");
+  return hash;
+}
+
 }  // namespace syncline::adapters

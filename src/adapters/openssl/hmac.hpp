@@ -1,4 +1,4 @@
-// HMAC-SHA256, for the signatures of webhooks.
+// HMAC-SHA256 for signatures, and SHA-256 for the IDs of attached files.
 #pragma once
 
 #include "base/bytes.hpp"
@@ -7,5 +7,6 @@ namespace syncline::adapters {
 
 /// Thread: any.
 Bytes hmac_sha256(ByteView key, ByteView message);
+Bytes sha256(ByteView message);
 
 }  // namespace syncline::adapters

@@ -21,6 +21,15 @@ Value file_reference(const std::string& file, std::uint64_t size, const std::str
   return Value::object({{"file", file}, {"size", size}, {"type", type}});
 }
 
+Result<void> check_attached_id(bus::Sha256 sha256, const bus::File& request) {
+  if (sha256 == nullptr)
+    return Error(Code::kMalformed, "unsupported", "this host does not support attached files");
+  if (request.bytes && request.bytes->size() == bus::kFileSaltBytes + bus::kFileDigestBytes &&
+      request.file == bus::attached_file_id(sha256, *request.bytes, request.type))
+    return {};
+  return Error(Code::kMalformed, "invalid attached file: its ID does not match its proof and type");
+}
+
 Result<void> check_upload_step(const bus::File& request, std::uint64_t size) {
   if (request.op == bus::file_op::kFinish) {
     if (request.size == size) return {};

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/result.hpp"
+#include "bus/file_proof.hpp"
 #include "bus/message.hpp"
 #include "room/tuning.hpp"
 
@@ -14,6 +15,8 @@ namespace syncline::room {
 Result<std::string> media_type(const std::string& type);
 Value file_reference(const std::string& file, std::uint64_t size, const std::string& type);
 
+/// Whether the ID of an `attach` follows from its proof and type. `sha256` may be null.
+Result<void> check_attached_id(bus::Sha256 sha256, const bus::File& request);
 /// Whether a `write` or `finish` continues an upload that has `size` bytes.
 Result<void> check_upload_step(const bus::File& request, std::uint64_t size);
 /// Whether a file may have `bytes`, when all files of the object have `total` with it.

@@ -92,6 +92,7 @@ void Files::dispatch(Call call) {
   }
   const bus::File& request = request_of(call);
   if (request.op == file_op::kBegin) return begin(call);
+  if (request.op == file_op::kAttach) return attach(call);
   if (request.op == file_op::kWrite || request.op == file_op::kFinish) return enqueue(call);
   if (request.op == file_op::kAbort) return abort_uploads(call);
   if (request.op == file_op::kList) return list(call);
@@ -139,7 +140,9 @@ void Files::settle(const std::string& file) {
   ++unsettled_;
   store_.load(file, in_turn<Loaded>([this, file](const Result<Loaded>& record) {
                 if (!record.ok()) return finish_loading(record.error());
-                if (*record) (*record)->complete ? add_file(file, **record) : store_.erase(file);
+                if (*record)
+                  (*record)->complete ? add_file(file, **record)
+                                      : store_.erase(file, nullptr, mark_erasing(file));
                 if (--unsettled_ == 0) finish_loading({});
               }));
 }
@@ -173,21 +176,44 @@ void Files::begin(Call call) {
     return await_space(room_, scope_, check, [this, call](const Result<void>& checked) {
       if (!open_.contains(call)) return;
       if (room_.life != Life::kOpen) return reject(call, room_.ended());
-      checked.ok() ? begin(call) : reject(call, checked.error());
+      checked.ok() ? dispatch(call) : reject(call, checked.error());
     });
   if (!fits.ok()) return reject(call, fits.error());
-  std::string file = stored::draw_incarnation(room_.ports.random);
-  file += stored::draw_incarnation(room_.ports.random);
-  uploads_.emplace(file,
-                   Upload{.session = message.from,
-                          .record = {.url = room_.url(), .type = *type, .by = message.identity},
-                          .announced_bytes = request.size,
-                          .calls = {call}});
+  Upload upload{.session = message.from,
+                .record = {.url = room_.url(), .type = *type, .by = message.identity},
+                .announced_bytes = request.size,
+                .calls = {call}};
+  std::string file = request.file;
+  if (request.op == file_op::kAttach) {
+    upload.digest.emplace(room_.ports.sha256);
+    upload.promised_digest.assign(request.bytes->begin() + bus::kFileSaltBytes, request.bytes->end());
+  } else {
+    file = stored::draw_incarnation(room_.ports.random);
+    file += stored::draw_incarnation(room_.ports.random);
+  }
+  uploads_.emplace(file, std::move(upload));
   // The deletion of the object looks for files only if the head says so.
   if (!std::exchange(room_.state.head.has_files, true)) room_.log_head(message.identity);
   room_.when_durable(scope_.bind([this, file] {
     if (uploads_.contains(file)) store_next(file);
   }));
+}
+
+void Files::attach(Call call) {
+  const bus::File& request = request_of(call);
+  if (const Result<void> valid = check_attached_id(room_.ports.sha256, request); !valid.ok())
+    return reject(call, valid.error());
+  if (const auto found = files_.find(request.file); found != files_.end()) {
+    Value reference = reference_to(found->first, found->second);
+    reference.set("complete", true);
+    return reply_value(call, std::move(reference));
+  }
+  if (erasing_->contains(request.file))
+    return reject(call, interrupted_upload(room_.url(), "an earlier attempt is being erased"));
+  const auto found = uploads_.find(request.file);
+  if (found == uploads_.end()) return begin(call);
+  found->second.session = open_.at(call).message.from;
+  enqueue(call);
 }
 
 void Files::enqueue(Call call) {
@@ -206,7 +232,8 @@ void Files::store_next(const std::string& file) {
   const bus::File& request = request_of(upload.calls.front());
   const auto done =
       in_turn<void>([this, file](const Result<void>& result) { stored(file, result); });
-  if (request.op == file_op::kBegin) return store_.store(file, record, done);
+  if (request.op == file_op::kBegin || request.op == file_op::kAttach)
+    return store_.store(file, record, done);
   const auto check = [this, file, call = upload.calls.front()] {
     return uploads_.contains(file) ? check_write(uploads_.at(file), request_of(call))
                                    : Result<void>();
@@ -221,8 +248,12 @@ void Files::store_next(const std::string& file) {
   if (request.op == file_op::kWrite) {
     store_.store_part(file, record.parts(), *request.bytes, done);
     record.size += request.bytes->size();
+    if (upload.digest) upload.digest->add(*request.bytes);
     return;
   }
+  if (upload.digest && upload.digest->value() != upload.promised_digest)
+    return end_upload(file, {Code::kMalformed, "wrong_content",
+                             "the uploaded bytes are not those that the file's ID stands for"});
   record.complete = true;
   record.created_ms = room_.ports.clock.wall_ms();
   store_.store(file, record, done);
@@ -282,10 +313,11 @@ void Files::abort_uploads(Call call) {
   const bus::Message& message = open_.at(call).message;
   if (!named.empty() && !uploads_.contains(named) &&
       access::role_on(message.token.get(), room_.url()) == access::Role::kAdmin)
-    store_.erase_if_incomplete(named);
+    store_.erase_if_incomplete(named, mark_erasing(named));
   std::vector<std::string> aborted;
+  // An attached file waits for its client's next connection.
   for (const auto& [file, upload] : uploads_)
-    if (upload.session == message.from && (named.empty() || named == file)) aborted.push_back(file);
+    if (upload.session == message.from && (named.empty() ? !upload.digest : named == file)) aborted.push_back(file);
   for (const std::string& file : aborted)
     end_upload(file, interrupted_upload(room_.url(), "it was aborted"));
   // The session's other uploads wait for space to begin.
@@ -299,9 +331,13 @@ void Files::abort_uploads(Call call) {
 }
 
 void Files::end_upload(const std::string& file, const Error& why) {
-  store_.erase(file);
+  store_.erase(file, nullptr, mark_erasing(file));
   const auto ended = uploads_.extract(file);
   for (const Call call : ended.mapped().calls) reject(call, why);
+}
+
+std::function<void()> Files::mark_erasing(const std::string& file) {
+  return [erasing = erasing_, mark = erasing_->insert(file)] { erasing->erase(mark); };
 }
 
 // ---- stored files ----
@@ -340,7 +376,7 @@ void Files::remove(Call call, const stored::FileRecord& record) {
                  room_.subscribers.send(open_.at(call).message.from,
                                         bus::Done{.request = request_of(call).request});
                  open_.erase(call);
-               }));
+               }), mark_erasing(file));
 }
 
 void Files::list(Call call) {

@@ -6,8 +6,11 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "base/callback_scope.hpp"
@@ -52,6 +55,9 @@ class Files {
     /// Its open requests. The first one is being stored.
     std::deque<Call> calls = {};
     Handle timeout = {};
+    /// For an attached file: the digest of the stored parts, and the one that its ID stands for.
+    std::optional<bus::FileDigest> digest = {};
+    Bytes promised_digest = {};
   };
 
   const bus::File& request_of(Call call) const;
@@ -73,6 +79,7 @@ class Files {
   void dispatch(Call call);
 
   void begin(Call call);
+  void attach(Call call);
   void enqueue(Call call);
   void store_next(const std::string& file);
   Result<void> check_write(const Upload& upload, const bus::File& request) const;
@@ -81,6 +88,8 @@ class Files {
   void stored(const std::string& file, const Result<void>& result);
   void abort_uploads(Call call);
   void end_upload(const std::string& file, const Error& why);
+  /// Keeps `file` from being attached until the returned function is called.
+  std::function<void()> mark_erasing(const std::string& file);
 
   void read(Call call, const stored::FileRecord& record);
   void remove(Call call, const stored::FileRecord& record);
@@ -97,6 +106,9 @@ class Files {
   /// The incomplete files that the load has yet to settle.
   std::size_t unsettled_ = 0;
   std::map<std::string, Upload> uploads_;
+  /// The files whose keys are being erased. An erasure can outlive the room.
+  const std::shared_ptr<std::multiset<std::string>> erasing_ =
+      std::make_shared<std::multiset<std::string>>();
   CallbackScope scope_;
 };
 

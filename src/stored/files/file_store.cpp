@@ -214,12 +214,12 @@ void FileStore::erase(const std::string& file, Done<void> marked,
                       });
 }
 
-void FileStore::erase_if_incomplete(const std::string& file) const {
-  load(file, [*this, file](const Result<std::optional<FileRecord>>& record) {
-    if (!record.ok()) return;
+void FileStore::erase_if_incomplete(const std::string& file, std::function<void()> ended) const {
+  load(file, [*this, file, ended = std::move(ended)](const Result<std::optional<FileRecord>>& record) {
+    if (!record.ok()) return ended();
     // A cluster still lists a record whose erasure was interrupted.
-    if (!*record) return erase_parts({.files = {file}}, 0);
-    if (!(*record)->complete) erase_content({.files = {file}});
+    if (!*record) return erase_parts({.files = {file}, .ended = ended}, 0);
+    (*record)->complete ? ended() : erase_content({.files = {file}, .ended = ended});
   });
 }
 

@@ -86,8 +86,9 @@ class FileStore {
   void erase(
       const std::string& file, Done<void> marked = nullptr,
       std::function<void()> ended = [] {}) const;
-  /// REQUIRES: this hub owns the object, and the file is not being uploaded.
-  void erase_if_incomplete(const std::string& file) const;
+  /// REQUIRES: this hub owns the object, and the file is not being uploaded. Calls `ended` in any
+  /// case.
+  void erase_if_incomplete(const std::string& file, std::function<void()> ended = [] {}) const;
   /// Erases all files of a deleted object, one after another. Stops if the object is restored.
   void erase_all() const;
   /// Erases the keys of a file whose record is missing or empty. Calls `ended` in any case.

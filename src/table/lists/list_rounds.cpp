@@ -1,5 +1,7 @@
 #include "table/lists/list_rounds.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "encoding/lib0.hpp"
@@ -158,10 +160,32 @@ void ListRounds::publish(bool more, const Value& total) {
     change.list = request().list;
     change.more = more;
     const bool is_whole = !std::exchange(is_answered_, true);
-    if (!request().options.is_null() || (answered != 0 && !is_whole))
+    if (have_ || !request().options.is_null() || (answered != 0 && !is_whole))
       change.summary = Value::object({{"whole", is_whole}, {"total", total}});
+    if (have_) add_hashes(change);
     send(std::move(change));
   }
+}
+
+void ListRounds::add_hashes(bus::ListChanged& change) {
+  const auto hash_of = [this](const bus::Entry& entry) {
+    const auto found = sent_.find(entry.url);
+    return bus::entry_hash(entry.url, found != sent_.end() ? ByteView(*found->second) : ByteView());
+  };
+  if (bus::BucketSums differences = std::exchange(*have_, {}); differences.size() > 0) {
+    for (const bus::Entry& entry : change.entries) differences.add(hash_of(entry));
+    std::erase_if(change.entries, [&](const bus::Entry& entry) {
+      return differences.is_zero(differences.bucket_of(hash_of(entry)));
+    });
+    Bytes buckets;
+    for (std::size_t bucket = 0; bucket < differences.size(); ++bucket)
+      if (!differences.is_zero(bucket)) buckets.push_back(static_cast<std::uint8_t>(bucket));
+    change.summary.set("buckets", std::move(buckets));
+  }
+  Bytes hashes;
+  for (const bus::Entry& entry : change.entries)
+    std::ranges::copy(hash_of(entry), std::back_inserter(hashes));
+  change.summary.set("hashes", std::move(hashes));
 }
 
 }  // namespace syncline::table

@@ -10,11 +10,13 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/callback_scope.hpp"
+#include "bus/list_hashes.hpp"
 #include "room/ports.hpp"
 #include "table/lists/audience.hpp"
 
@@ -60,6 +62,9 @@ class ListRounds {
   void watch_clock();
   /// No round starts while the caller's connection is congested.
   void set_congested(bool congested);
+  /// Sends each entry's hash, and leaves out of the first answer the buckets that the caller has.
+  /// REQUIRES: no round has started.
+  void compare_with(bus::BucketSums have) { have_ = std::move(have); }
   /// The next round has the limit of `resize`, and answers it. Error: kTooFast.
   Result<void> resize(const bus::WatchList& resize);
   /// Tells the caller why the list ends. If it has closed the list itself, only pending requests
@@ -92,6 +97,8 @@ class ListRounds {
 
  private:
   void wake();
+  /// Adds the hashes to `change`, whose summary is an object.
+  void add_hashes(bus::ListChanged& change);
   void send(bus::Body body) const;
 
   const room::Ports& ports_;
@@ -103,6 +110,8 @@ class ListRounds {
   bool sent_more_ = false;
   Value sent_total_;
   bus::ListChanged change_;
+  /// Set if the caller wants hashes. It has no buckets after the first answer.
+  std::optional<bus::BucketSums> have_;
   bool is_answered_ = false;
   /// The requests that the next message answers.
   std::vector<bus::RequestId> unanswered_;

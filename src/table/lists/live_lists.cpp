@@ -25,11 +25,25 @@ Result<void> check_limit(const bus::WatchList& request) {
                                      (is_plain ? "; use `after` for the next page" : ""));
 }
 
-/// Removes the option that asks for a resize. Returns whether it was there.
-bool take_resize(Value& options) {
-  return options.is_object() && std::erase_if(options.members(), [](const Value::Member& option) {
-                                  return option.first == bus::kResizeOption;
-                                }) > 0;
+/// Removes an option that is not part of the query, and returns its value.
+std::optional<Value> take_option(Value& options, std::string_view name) {
+  const Value* const found = options.find(name);
+  if (found == nullptr) return std::nullopt;
+  const Value value = *found;
+  std::erase_if(options.members(), [&](const Value::Member& option) { return option.first == name; });
+  return value;
+}
+
+/// Removes the option `have`. A request that has no other one is for a plain list, if its limit
+/// allows that.
+Result<std::optional<bus::BucketSums>> take_bucket_sums(bus::WatchList& request) {
+  const std::optional<Value> have = take_option(request.options, bus::kHaveOption);
+  if (!have) return std::optional<bus::BucketSums>();
+  if (have->kind() != Value::Kind::kBinary || have->binary().size() % sizeof(bus::EntryHash) != 0 ||
+      have->binary().size() > bus::kListBucketsMax * sizeof(bus::EntryHash))
+    return Error(Code::kMalformed, R"(invalid option "have": expected up to 256 sums of 8 bytes)");
+  if (request.options.members().empty() && request.limit <= room::kListEntries) request.options = {};
+  return std::optional(bus::BucketSums{have->binary()});
 }
 
 /// The paths whose edits concern a query that selects `only`.
@@ -107,8 +121,9 @@ Result<void> LiveLists::validate(const bus::Address& session, bus::WatchList& re
 Result<void> LiveLists::watch(bus::Message message) {
   auto& request = std::get<bus::WatchList>(message.body);
   const ListId id(message.from, request.list);
+  SYNCLINE_TRY_ASSIGN(have, take_bucket_sums(request));
   // A list that has ended meanwhile is opened again.
-  if (take_resize(request.options) && lists_.contains(id)) {
+  if (take_option(request.options, bus::kResizeOption) && lists_.contains(id)) {
     SYNCLINE_TRY(check_limit(request));
     return lists_.at(id).page->resize(request);
   }
@@ -126,11 +141,12 @@ Result<void> LiveLists::watch(bus::Message message) {
   if (!request.options.is_null()) {
     SYNCLINE_TRY_ASSIGN(opened, open_query(message, std::move(hooks)));
     lists_.emplace(id, std::move(opened));
-    return {};
+  } else {
+    auto page = std::make_unique<ListPage>(ports_, message, std::move(hooks));
+    Handle topic = topics_.watch(request.glob, request.only, page.get());
+    lists_.emplace(id, Watched{std::move(page), std::move(topic)});
   }
-  auto page = std::make_unique<ListPage>(ports_, message, std::move(hooks));
-  Handle topic = topics_.watch(request.glob, request.only, page.get());
-  lists_.emplace(id, Watched{std::move(page), std::move(topic)});
+  if (have) lists_.at(id).page->compare_with(*std::move(have));
   return {};
 }
 
