@@ -19,8 +19,9 @@ export type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from
 export type { SetSchemaOptions, SetSchemaResult } from "./client/schema_change.js";
 export type { UpdateFunction, UpdateOptions } from "./client/value_updates.js";
 export type { FileReference, FileUrlOptions, StoredFile, TransferOptions, UploadOptions } from "./protocol/files.js";
-export { LiveList } from "./client/live_list.js";
-export type { ListEntry, ListResult, LiveListEvents } from "./client/live_list.js";
+export type { AttachOptions, DownloadOptions } from "./client/offline/attachments.js";
+export { LiveList } from "./client/lists/live_list.js";
+export type { ListEntry, ListResult, LiveListEvents } from "./client/lists/live_list.js";
 export type { WatchListOptions, Where, WhereTest, WhereTests } from "./query/list_request.js";
 export type { Description } from "./protocol/description.js";
 export type { Kick, Member, ObjectMembers } from "./protocol/members.js";

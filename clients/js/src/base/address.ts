@@ -33,6 +33,20 @@ function roomUrl(name: string): string {
   }
 }
 
+/** The canonical form of a glob over URLs or room names. Throws 400. */
+export function urlGlob(text: string): string {
+  const isOfRooms = !/^($|\*\*|[a-z][a-z0-9+.-]*:\*\*)|:\/\//i.test(text);
+  const start = isOfRooms ? "" : (/^.*?:\/\/[^/]*|^[a-z][a-z0-9+.-]*:/is.exec(text)?.[0] ?? "");
+  const rest = text.slice(start.length);
+  try {
+    if (!isOfRooms && /[?#]/.test(rest)) throw new URIError();
+    const path = rest.split("*").map((part) => encodePath(isOfRooms ? part : decodeURIComponent(part)));
+    return (isOfRooms ? "yjs://local/" : start.toLowerCase()) + path.join("*");
+  } catch {
+    throw malformed(text, "glob", "it can match no URL", "a URL with the wildcards * and **");
+  }
+}
+
 function encodePath(path: string): string {
   const escape = (character: string): string => `%${character.charCodeAt(0).toString(16).toUpperCase()}`;
   return encodeURIComponent(path).replace(/[!'()*]/g, escape).replaceAll("%2F", "/");

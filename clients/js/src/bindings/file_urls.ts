@@ -20,6 +20,8 @@ export const NO_FILE_URL: FileUrlState = { url: undefined, error: null };
 
 /** A link is renewed after this share of its time. */
 const RENEW_AT = 0.8;
+/** The longest pause between two requests for a file that the hub lacks, in milliseconds. */
+const MISSING_PAUSE_MAX = 30_000;
 
 /** Changes when `fileUrlSource` would link another file. */
 export function fileUrlKey(object: MaybeObject, file: MaybeFile, options?: FileUrlOptions): string {
@@ -39,6 +41,7 @@ export function fileUrlSource(
   const subscribe = (changed: () => void): (() => void) => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     let latest = 0;
+    let misses = 0;
     const cancel = (): number => {
       clearTimeout(timer);
       return ++latest;
@@ -54,10 +57,13 @@ export function fileUrlSource(
         changed();
       };
       const failed = (error: SynclineError): void => {
-        if (object.ended || !isTransient(error)) show({ url: undefined, error }, null);
+        // Its author may still be uploading it.
+        const isAwaited = error.reason === "no_file" && !object.ended;
+        const pause = isAwaited ? Math.min(RETRY_PAUSE * 2 ** misses++, MISSING_PAUSE_MAX) : null;
+        if (object.ended || !isTransient(error)) show({ url: undefined, error }, pause);
         else show({ url: state.url, error }, error.reason === "offline" ? null : RETRY_PAUSE);
       };
-      object.fileCalls
+      object.attachments
         .link(object, id, options)
         .then(({ url, validFor }) => show({ url, error: null }, RENEW_AT * validFor), failed);
     };

@@ -248,7 +248,7 @@ export class Lease {
     while (object && !object.ended && object.pending > 0)
       await (object.waiting
         ? Promise.race([object.once("waiting"), object.once("ended")])
-        : object.flush().catch(() => {}));
+        : object.flushEdits().catch(() => {}));
     if (leases.get(syncer)!.has(url) || object?.ended) return;
     await syncer.unsubscribe(url).catch(logFailure);
   }

@@ -1,9 +1,9 @@
 // A live list as the React, Vue and Svelte bindings show it.
 import type { SynclineError } from "../base/error.js";
 import { isTransient, RETRY_PAUSE } from "../protocol/requests.js";
-import type { ListEntry, LiveList } from "../client/live_list.js";
+import type { ListEntry, LiveList } from "../client/lists/live_list.js";
 import type { Syncer } from "../client/syncer.js";
-import { DEFAULT_LIMIT, exactJson } from "../query/list_request.js";
+import { defaultLimit, exactJson } from "../query/list_request.js";
 import type { WatchListOptions } from "../query/list_request.js";
 import { constant } from "./sources.js";
 import type { Source } from "./sources.js";
@@ -19,6 +19,10 @@ export interface ListState<T extends object> {
   loading: boolean;
   /** Why the list does not follow the hub now. The entries are then the last known ones. */
   error: SynclineError | null;
+  /** Whether the list follows the hub now. Always set. */
+  confirmed?: boolean;
+  /** With the option `keep`: the number of entries whose stored copy is current. Always set. */
+  kept?: number;
 }
 
 export const LOADING: ListState<never> = {
@@ -27,6 +31,8 @@ export const LOADING: ListState<never> = {
   total: null,
   loading: true,
   error: null,
+  confirmed: false,
+  kept: 0,
 };
 
 /** The options that can change while the entries stay. */
@@ -62,8 +68,9 @@ export function listSource<T extends object>(
     let asked = wanted;
     let isOpening = false;
     let isOver = false;
-    const show = ({ entries, more, total = null, error }: Omit<ListState<T>, "loading">): void => {
-      state = { entries, more, total, error, loading: false };
+    const show = (shown: Omit<ListState<T>, "loading">): void => {
+      const { entries, more, total = null, error, confirmed = false, kept = 0 } = shown;
+      state = { entries, more, total, error, confirmed, kept, loading: false };
       changed();
     };
     const opened = (watched: LiveList<T>): void => {
@@ -89,7 +96,7 @@ export function listSource<T extends object>(
     const reopen = (): void => {
       list?.close();
       list = undefined;
-      state = { ...state, loading: true, error: null };
+      state = { ...state, loading: true, error: null, confirmed: false };
       open();
       changed();
     };
@@ -99,7 +106,7 @@ export function listSource<T extends object>(
       if (Object.is(asked.limit, wanted.limit)) return;
       if (!list) return open();
       asked = wanted;
-      list.setLimit(wanted.limit ?? DEFAULT_LIMIT).catch((error: SynclineError) => {
+      list.setLimit(wanted.limit ?? defaultLimit(options?.keep)).catch((error: SynclineError) => {
         // The list itself reports a lost connection, and takes the limit with the next one.
         if (!isOver && !isTransient(error)) show({ ...state, error });
       });

@@ -7,7 +7,7 @@ import { isPeerUrl } from "../base/address.js";
 import { Emitter } from "../base/emitter.js";
 import { SynclineError, undisturbed } from "../base/error.js";
 import type { Json, Message } from "../protocol/codec.js";
-import type { FileReference, Files, FileUrlOptions, StoredFile, TransferOptions, UploadOptions } from "../protocol/files.js";
+import type { FileReference, Files, FileUrlOptions, StoredFile, UploadOptions } from "../protocol/files.js";
 import type { MayWrite } from "../protocol/metadata.js";
 import { Questions } from "../protocol/questions.js";
 import type { Answerer } from "../protocol/questions.js";
@@ -36,6 +36,8 @@ import type { Journal } from "../storage/journal.js";
 import type { AttachmentOwner } from "../replica/attachment.js";
 import { Replica } from "../replica/replica.js";
 import type { Wire } from "../replica/wire.js";
+import type { Attachments, AttachOptions, DownloadOptions } from "./offline/attachments.js";
+import type { OfflineWork } from "./offline/offline_work.js";
 import { ValueUpdates } from "./value_updates.js";
 import type { UpdateFunction, UpdateOptions } from "./value_updates.js";
 
@@ -82,6 +84,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     doc: Y.Doc,
     journal: Journal | null,
     owner: AttachmentOwner,
+    private readonly work: OfflineWork,
   ) {
     super();
     this.reporting = wire.trace !== null;
@@ -255,17 +258,31 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     return this.wire.files.upload(this, data as Blob | BufferSource, options);
   }
 
-  /** Fetches a file by its reference or ID. Errors: 403; 404 "no_file"; 503 "offline". */
-  download(file: Pick<FileReference, "file"> | string, options: TransferOptions = {}): Promise<Blob> {
-    return this.wire.files.download(this, file, options);
+  /**
+   * As `upload`, but it resolves once the device has stored the bytes, also offline. The upload follows, and counts
+   * as an unsent edit. If the hub rejects it, it becomes a rejected edit. Errors: 400, 403; 500 if the storage is full.
+   */
+  attach(data: Blob | ArrayBuffer | ArrayBufferView, options: AttachOptions = {}): Promise<FileReference> {
+    return this.work.attachments.attach(this, data as Blob | BufferSource, options);
+  }
+
+  /** Fetches a file by its reference or ID, unless the device has it. Errors: 403; 404 "no_file"; 503 "offline". */
+  download(file: Pick<FileReference, "file"> | string, options: DownloadOptions = {}): Promise<Blob> {
+    return this.work.attachments.download(this, file, options);
+  }
+
+  /** Deletes the bytes that the option `keep` has stored. The hub's file stays. */
+  forgetFile(file: Pick<FileReference, "file"> | string): Promise<void> {
+    return this.work.attachments.forget(this, file);
   }
 
   /**
    * Resolves to an HTTP link to a file, for `<img>`, `<video>` and downloads. It holds no token, and has this syncer's right to
-   * read, for at most two hours and no longer than its token. Errors: as `download`; 400 "no_link_secret" from a cluster.
+   * read, for at most two hours and no longer than its token. An unsent file, and a kept one offline, has a `blob:` URL.
+   * Errors: as `download`; 400 "no_link_secret" from a cluster.
    */
   async fileUrl(file: Pick<FileReference, "file"> | string, options: FileUrlOptions = {}): Promise<string> {
-    return (await this.wire.files.link(this, file, options)).url;
+    return (await this.work.attachments.link(this, file, options)).url;
   }
 
   /** @internal */
@@ -273,9 +290,14 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     return this.wire.files;
   }
 
-  /** Deletes a file, even if the object or its history refers to it. Errors: as `download`. */
+  /** @internal */
+  get attachments(): Attachments {
+    return this.work.attachments;
+  }
+
+  /** Deletes a file, even if the object or its history refers to it. It cancels an unsent one, also offline. Errors: as `download`. */
   deleteFile(file: Pick<FileReference, "file"> | string): Promise<void> {
-    return this.wire.files.delete(this, file);
+    return this.work.attachments.delete(this, file);
   }
 
   /** All files of the object. Needs the right `administer`. */
@@ -283,8 +305,15 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     return this.wire.files.list(this);
   }
 
-  /** Resolves when the hub has acknowledged or rejected every local change so far. Rejects if the copy ends, waits for its owner, or has edits and no grant. */
+  /** Resolves when the hub has acknowledged or rejected every local change and attached file so far. Rejects if the copy ends, waits for its owner, or has edits and no grant. */
   flush(): Promise<void> {
+    const { requests } = this.work;
+    if (!requests.has(this.url)) return this.flushEdits();
+    return Promise.all([this.flushEdits(), requests.flush(this.url)]).then(() => {});
+  }
+
+  /** @internal The same without the files. */
+  flushEdits(): Promise<void> {
     if (this.over) return Promise.reject(this.over);
     this.seal();
     const { attachment, grant, ownerWait } = this.replica;
@@ -320,6 +349,12 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   /** @internal The number of the channel in use, or 0. */
   get channel(): number {
     return this.replica.channel.id;
+  }
+
+  /** @internal Emits the events for a rejected file. Returns whether they have a listener. */
+  reportRejection(edit: RejectedEdit): boolean {
+    const event = { error: edit.error, paths: [], edit, doc: this.document };
+    return [this.emit("rejected", event), this.emit("refused", event)].includes(true);
   }
 
   /** @internal Queues the view writes of this turn. */

@@ -5,7 +5,7 @@ import type { Settings } from "../replica/wire.js";
 const LATEST_EDITION = 1;
 
 type Explicit = Partial<
-  Record<"strictLists" | "strictDefaults" | "strictResume", boolean | undefined>
+  Record<"strictLists" | "strictDefaults" | "strictResume" | "localFirst", boolean | undefined>
 >;
 
 /** An option in `explicit` wins over the edition. 0 is no edition. Throws 400 for an unknown one. */
@@ -27,5 +27,6 @@ export function settingsOf(edition: number, explicit: Explicit): Settings {
     rollsBack: isFirst,
     rejectsDeniedEdits: isFirst,
     outlivesGrants: isFirst,
+    localFirst: explicit.localFirst ?? isFirst,
   };
 }

@@ -23,7 +23,7 @@ export class StoredEdits {
   private readonly open: Owners = (url) => this.copies.get(url);
 
   constructor(
-    private readonly copies: Pick<Subscriptions, "get" | "borrow">,
+    private readonly copies: Pick<Subscriptions, "get" | "borrow" | "requests">,
     private readonly session: Session,
     private readonly hub: Wire["hub"],
     private readonly index: UnsentIndex,
@@ -62,7 +62,7 @@ export class StoredEdits {
           `the stored edits of ${url} cannot be sent while it is open with another Y.Doc`,
         );
       if (this.unqueued(url, this.index.keysOf(url)).length > 0) await tabs.collect();
-      await object.flush();
+      await object.flushEdits();
     });
   }
 
@@ -136,6 +136,8 @@ export class StoredEdits {
   }
 
   private async hasAny(url: string, owners = this.open): Promise<boolean> {
+    // Those of a deleted object go with it, unless the hub rejects the deletion.
+    if (this.copies.requests.isDeleting(url)) return false;
     if (this.unqueued(url, this.index.keysOf(url), owners).length === 0) return false;
     return this.unqueued(url, await this.index.verify(url).catch(asEmpty), owners).length > 0;
   }

@@ -8,7 +8,9 @@ import type { Only } from "../protocol/selection.js";
 import type { Creation } from "../document/creation.js";
 import { StorageFailure } from "../storage/store.js";
 import type { AttachmentOwner } from "../replica/attachment.js";
+import { PendingDeletion } from "../replica/pending_deletion.js";
 import type { DataObject } from "./data_object.js";
+import type { StoredRequests } from "./offline/stored_requests.js";
 import { Tabs } from "./tabs.js";
 
 /** The objects, lists and bindings that hold a user's data, even after they were closed. A wipe empties them. */
@@ -21,6 +23,10 @@ export interface Session {
   state(): ConnectionState;
   /** Resolves when the hub cannot be reached, or when `until` settles. */
   offline(until: Promise<unknown>): Promise<void>;
+  /** Resolves when the current connection attempt has ended or is late. */
+  attempted(): Promise<ConnectionState>;
+  /** Resolves when the storage has every change so far. */
+  save(): Promise<void>;
 }
 
 /** @shortKeys */
@@ -57,6 +63,7 @@ export class Subscription implements AttachmentOwner {
   constructor(
     readonly session: Session,
     intent: Intent,
+    private readonly storedRequests: StoredRequests,
     makeObject: (owner: AttachmentOwner) => DataObject,
   ) {
     const object = (this.object = makeObject(this));
@@ -84,6 +91,7 @@ export class Subscription implements AttachmentOwner {
   async select(only: Only): Promise<DataObject> {
     const { object, session } = this;
     const { replica } = await this.opened;
+    replica.journal?.claim();
     if (JSON.stringify(only) === JSON.stringify(replica.selection.wanted)) return object;
     replica.selection.wanted = only;
     if (!replica.lineage.creation) replica.reopen();
@@ -121,6 +129,9 @@ export class Subscription implements AttachmentOwner {
     replica.selection.wanted = only;
     const { requests } = this.session;
     const earlier = requests.heldFor(this.object.url);
+    const { storedRequests } = this;
+    if ((replica.journal && storedRequests.loading) || storedRequests.isDeleting(this.object.url))
+      await this.awaitDeletion(creation !== null);
     const stored = replica.journal && (await replica.journal.load());
     // A `delete` that waits for the storage's index is meant for the object before this one.
     if (earlier && replica.journal && !stored) await atMost(requests.timeout, earlier);
@@ -149,6 +160,18 @@ export class Subscription implements AttachmentOwner {
       ]);
     this.handedOut = true;
     this.tabs?.catchUp();
+  }
+
+  /** Throws if a stored deletion of the object cannot be finished now. */
+  private async awaitDeletion(creates: boolean): Promise<void> {
+    const { storedRequests, object } = this;
+    const { url } = object;
+    await storedRequests.loading;
+    if (storedRequests.isDeleting(url)) await this.session.offline(storedRequests.flush(url));
+    if (!storedRequests.isDeleting(url)) return;
+    throw creates
+      ? new SynclineError(409, "deleting", `${url} cannot be created until the hub has its deletion`)
+      : new PendingDeletion(url);
   }
 
   /** Attaches in the background. A new object waits for the hub's answer only while there is a connection. */
@@ -180,7 +203,7 @@ export class Subscription implements AttachmentOwner {
   private async drain(): Promise<void> {
     const { object, session } = this;
     const flushed = (async () => {
-      do await object.flush();
+      do await object.flushEdits();
       while (object.pending > 0);
     })();
     await atMost(

@@ -2,7 +2,7 @@
 import * as Y from "yjs";
 import { Emitter } from "../base/emitter.js";
 import { closedError, SynclineError } from "../base/error.js";
-import { CREATION, EDIT, OBJECT } from "../base/records.js";
+import { CACHED, CREATION, EDIT, OBJECT, REQUESTS } from "../base/records.js";
 import { isTransient } from "../protocol/requests.js";
 import { editorDocuments } from "../document/duplicates.js";
 import { firstDocument } from "../document/updates.js";
@@ -12,8 +12,11 @@ import type { RecordNotice } from "../storage/storage.js";
 import type { Store } from "../storage/store.js";
 import { isUnsent } from "../storage/unsent_index.js";
 import { lacksGrant } from "../replica/grant.js";
+import { PendingDeletion } from "../replica/pending_deletion.js";
 import type { Wire } from "../replica/wire.js";
 import { DataObject } from "./data_object.js";
+import type { OfflineWork } from "./offline/offline_work.js";
+import type { StoredRequests } from "./offline/stored_requests.js";
 import { StoredEdits } from "./stored_edits.js";
 import { Subscription } from "./subscription.js";
 import type { Intent, Session } from "./subscription.js";
@@ -28,17 +31,22 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   /** Null without a storage. */
   readonly stored: StoredEdits | null;
   readonly status: StatusWatch;
+  readonly requests: StoredRequests;
   private readonly all = new Map<string, Subscription>();
 
   constructor(
     private readonly session: Session,
     private readonly wire: Wire,
     private readonly store: Store | null,
+    private readonly work: OfflineWork,
     statusChanged: (status: SyncStatus | null) => void,
   ) {
     super();
+    this.requests = work.requests;
+    this.requests.on("changed", (url) => wire.touch(url));
+    if (store) store.unsent.onChange = (url) => wire.touch(url);
     this.status = new StatusWatch(
-      { copies: this.all, index: store?.unsent, rejected: wire.rejected },
+      { copies: this.all, index: store?.unsent, rejected: wire.rejected, storedRequests: this.requests },
       statusChanged,
     );
     this.stored = store && new StoredEdits(this, session, wire.hub, store.unsent);
@@ -96,19 +104,21 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     const copy = this.all.get(url) ?? this.add(url, AS_STORED);
     copy.keepOpen();
     copy.isBorrowed = false;
-    await copy.opened;
+    (await copy.opened).replica.journal?.claim();
   }
 
   /** Reads the rejected edits from the storage, and opens the objects that have edits to send. */
   async resume(): Promise<void> {
     this.status.setRead(!this.store);
-    const keys = (await this.store?.unsent.load()) ?? [];
+    const [keys = []] = await Promise.all([this.store?.unsent.load(), this.requests.load()]);
     for (const url of urlsOf(keys.filter(([, key]) => key.startsWith(REJECTED))))
       await this.wire.rejected.read(url);
     this.status.setRead(true);
     if (this.session.state() === "closed") return;
+    const hasEdits = ([url, key]: [string, string]): boolean =>
+      isUnsent(key) && url !== REQUESTS && !this.requests.isDeleting(url);
     await Promise.allSettled(
-      urlsOf(keys.filter(([, key]) => isUnsent(key))).map((url) => {
+      urlsOf(keys.filter(hasEdits)).map((url) => {
         const copy = this.all.get(url) ?? this.add(url, AS_STORED);
         copy.isBorrowed = false;
         return copy.opened;
@@ -116,15 +126,23 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     );
   }
 
-  /** As `Syncer.flush`. Neither a lost grant nor the failure of an object that is not open ends the wait for the others. */
+  /** As `Syncer.flush`. */
   async flush(): Promise<void> {
+    if (this.requests.urls.length === 0) return this.flushEdits();
+    await Promise.all([this.requests.flush(), this.flushEdits()]);
+    // A rejected deletion brings its copy's edits back.
+    await this.flushEdits();
+  }
+
+  /** Neither a lost grant nor the failure of an object that is not open ends the wait for the others. */
+  private async flushEdits(): Promise<void> {
     const open = new Map([...this.all].filter(([, { isBorrowed }]) => !isBorrowed));
     const stored = this.stored?.flush(open);
     stored?.catch(() => {});
     let ungranted: SynclineError | undefined;
     const flush = ({ object }: Subscription): Promise<void> => {
       const hadEdits = object.pending > 0;
-      return object.flush().catch((error: SynclineError) => {
+      return object.flushEdits().catch((error: SynclineError) => {
         if (lacksGrant(error)) ungranted ??= hadEdits || object.pending > 0 ? error : undefined;
         else if (!object.ended || !object.replica.rejectsEditsAt(error)) throw error;
       });
@@ -137,13 +155,15 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   /** Returns the URL of each copy, with a function that resolves when the hub has all of that copy. */
   async uploads(): Promise<Map<string, () => Promise<void>>> {
     const unqueued = new Set(await this.stored?.urls());
-    const urls = [...unqueued, ...this.unsent, ...(await this.urls())];
-    return new Map(
-      urls.map((url) => [
-        url,
-        () => (unqueued.has(url) ? this.stored!.send(url) : this.syncCopy(url)),
-      ]),
-    );
+    const copies = new Set([...unqueued, ...(await this.urls(false))]);
+    const upload = async (url: string): Promise<void> => {
+      const isDeleting = this.requests.isDeleting(url);
+      if (this.requests.has(url)) await this.requests.flush(url);
+      if (isDeleting || !(copies.has(url) || this.all.has(url))) return;
+      await (unqueued.has(url) ? this.stored!.send(url) : this.syncCopy(url));
+    };
+    const urls = [...unqueued, ...this.unsent, ...copies];
+    return new Map(urls.map((url) => [url, () => upload(url)]));
   }
 
   /** Runs `work` with the copy of `url`. A closed one is opened for that time. */
@@ -159,22 +179,25 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     }
   }
 
-  /** The URLs of the open objects with edits that the hub lacks, or which it has lost. */
+  /** The URLs of the open objects with edits that the hub lacks, or which it has lost, and those of stored requests. */
   get unsent(): string[] {
     return this.objects
       .filter(
         ({ pending, replica }) =>
           pending > 0 || replica.ownerWait.error || replica.lineage.creation?.orOpen === false,
       )
-      .map(({ url }) => url);
+      .map(({ url }) => url)
+      .concat(this.requests.urls);
   }
 
   /** The sorted URLs of the open and the stored objects. */
-  async urls(): Promise<string[]> {
+  async urls(withCaches = true): Promise<string[]> {
     await this.store?.save().catch(() => {}); // the store reports that itself
-    const stored = ((await this.store?.keys()) ?? [])
-      .filter(([, key]) => key === OBJECT || key === CREATION)
-      .map(([url]) => url);
+    const keys = (await this.store?.keys()) ?? [];
+    const caches = new Set(withCaches ? [] : urlsOf(keys.filter(([, key]) => key === CACHED)));
+    const stored = urlsOf(keys.filter(([, key]) => key === OBJECT || key === CREATION)).filter(
+      (url) => !caches.has(url) && !this.requests.isDeleting(url),
+    );
     const open = this.objects
       .filter(({ replica }) => replica.lineage.confirmed || replica.lineage.creation)
       .map(({ url }) => url);
@@ -183,15 +206,27 @@ export class Subscriptions extends Emitter<{ retry: null }> {
 
   /** Ends the copy of `url` at once, and deletes everything that is stored for it. */
   async forget(url: string): Promise<void> {
-    const object = this.all.get(url)?.object;
-    const channel = object?.channel;
-    object?.end(new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
-    if (channel) this.wire.send({ type: "unsubscribe", request: 0, channel });
+    const object = this.end(url, new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
+    for (const request of this.requests.of(url)) this.work.attachments.cancel(request);
     for (const edit of this.wire.rejected.list(url)) this.wire.rejected.discard(edit);
     // This keeps a running compaction from writing the base again.
     object?.replica.journal?.clear();
     await this.store?.deleteAll(url);
     await this.store?.save();
+  }
+
+  /** Ends the copy of `url` at once, and returns its object. */
+  end(url: string, error: SynclineError): DataObject | undefined {
+    const object = this.all.get(url)?.object;
+    const channel = object?.channel;
+    object?.end(error);
+    if (channel) this.wire.send({ type: "unsubscribe", request: 0, channel });
+    return object;
+  }
+
+  /** Sends the stored edits of the closed objects, or of one, in the background. */
+  sendStored(url?: string): void {
+    this.stored?.sendClosed(url).catch(() => {});
   }
 
   /** Deletes the stored copy of `url` after a request has shown a kick. An open copy, here or in a tab with unsent edits, does that itself. */
@@ -208,7 +243,10 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     const rejected = records.filter(({ key }) => key.startsWith(REJECTED));
     for (const url of new Set(rejected.map(({ url }) => url)))
       this.status.hold(this.wire.rejected.read(url));
+    const reading = this.requests.storageChanged(records);
+    if (reading) this.status.hold(reading);
     for (const { url, key, value } of records) {
+      if (url === REQUESTS) continue;
       const copy = this.all.get(url);
       copy?.tabs?.changed(key);
       if (value !== null && isUnsent(key) && copy?.object.replica.journal?.lacks(key) !== false)
@@ -221,10 +259,12 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     this.store?.unsent.invalidate();
     for (const { replica } of this.objects) replica.storageCleared();
     this.wire.rejected.rewrite();
+    this.requests.rewrite();
   }
 
   connected(): void {
     for (const { object } of this.all.values()) void object.replica.attachment.attach(true);
+    this.requests.connected();
   }
 
   /** Lets the open copies without a grant ask the hub again: that of `only`, or all. */
@@ -242,15 +282,15 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   }
 
   /** Waits for the hub's answer to the copy of `url`, which shows what a restored hub lacks, and sends that. */
-  private async syncCopy(url: string): Promise<void> {
+  async syncCopy(url: string): Promise<void> {
     // Without the right to read, a subscription would send the owner a join request.
     if (!this.all.has(url) && (await this.isDenied(url))) return;
     await this.borrow(url, async ({ object }) => {
       if (object.channel === 0 && !object.waiting && !object.ended)
         await Promise.race([object.once("synced"), object.once("waiting"), object.once("ended")]);
-      await object.flush();
+      await object.flushEdits();
       // What has arrived meanwhile may need a correction, such as the removal of a doubled record.
-      if (object.pending > 0) await object.flush();
+      if (object.pending > 0) await object.flushEdits();
     });
   }
 
@@ -264,20 +304,23 @@ export class Subscriptions extends Emitter<{ retry: null }> {
   private add(url: string, intent: Intent, doc = firstDocument()): Subscription {
     const { store, wire } = this;
     const journal = store && !intent.patient ? new Journal(store, url, wire.rejected) : null;
-    const subscription = new Subscription(this.session, intent, (owner) => {
-      const object = new DataObject(wire, url, doc, journal, owner);
+    const subscription = new Subscription(this.session, intent, this.requests, (owner) => {
+      const object = new DataObject(wire, url, doc, journal, owner, this.work);
       this.forgetAtEnd(url, object);
       return object;
     });
     this.all.set(url, subscription);
-    this.status.touch(url);
+    wire.touch(url);
     this.session.shown.add(subscription.object);
     return subscription;
   }
 
   /** A listener that `add` makes would keep the first document alive. */
   private forgetAtEnd(url: string, object: DataObject): void {
-    object.on("ended", ({ reason }) => {
+    object.on("ended", (error) => {
+      const { code, reason } = error;
+      const isGone = (code === 410 && !(error instanceof PendingDeletion)) || reason === "kicked";
+      if (isGone) this.wire.touch(url, "gone");
       if (this.all.get(url)?.object === object) this.all.delete(url);
       const { grant, ownerWait } = object.replica;
       this.stored?.ended(

@@ -1,6 +1,7 @@
 // One status for all of a syncer's objects, open or not.
 import type { RejectedEdits } from "../rejected/rejected.js";
 import type { UnsentIndex } from "../storage/unsent_index.js";
+import type { StoredRequests } from "./offline/stored_requests.js";
 import type { Subscription } from "./subscription.js";
 
 /** All work is saved at the hub if both are 0. */
@@ -20,6 +21,7 @@ interface StatusFacts {
   /** Undefined without a storage. */
   index: UnsentIndex | undefined;
   rejected: RejectedEdits;
+  storedRequests: StoredRequests;
 }
 
 /** Milliseconds between two counts for the listeners, since each visits all open objects. */
@@ -41,7 +43,6 @@ export class StatusWatch {
     private readonly emit: (status: SyncStatus | null) => void,
   ) {
     this.isRead = !facts.index;
-    if (facts.index) facts.index.onChange = (url) => this.touch(url);
   }
 
   /** The same object while the numbers stay the same. */
@@ -49,13 +50,16 @@ export class StatusWatch {
     if (this.isClosed) return this.counted;
     if (!this.isRead) return (this.counted = null);
     const { facts, counted } = this;
-    const urls = [...facts.copies.keys(), ...(facts.index?.known ?? [])].filter((url) =>
-      this.isUnsent(url),
-    );
-    const unsent = Math.max(new Set(urls).size, this.holds && (counted?.unsent ?? 0));
+    const unsent = Math.max(this.unsentUrls.size, this.holds && (counted?.unsent ?? 0));
     const rejected = facts.rejected.size;
     if (counted?.unsent === unsent && counted.rejected === rejected) return counted;
     return (this.counted = { unsent, rejected });
+  }
+
+  get unsentUrls(): Set<string> {
+    const { copies, index, storedRequests } = this.facts;
+    const urls = [...copies.keys(), ...(index?.known ?? []), ...storedRequests.urls];
+    return new Set(urls.filter((url) => this.isUnsent(url)));
   }
 
   /** Begins to emit the changes. */
@@ -102,7 +106,8 @@ export class StatusWatch {
     this.touch();
   }
 
-  private isUnsent(url: string): boolean {
+  isUnsent(url: string): boolean {
+    if (this.facts.storedRequests.has(url)) return true;
     const object = this.facts.copies.get(url)?.object;
     const keys = this.facts.index?.keysOf(url) ?? [];
     if (!object) return keys.length > 0;

@@ -15,7 +15,7 @@ import { Files } from "../protocol/files.js";
 import type { ObjectMembers } from "../protocol/members.js";
 import { placeOf } from "../protocol/place.js";
 import type { ReadOptions } from "../protocol/place.js";
-import { after, atMost, isTransient, Requests } from "../protocol/requests.js";
+import { after, atMost, Requests } from "../protocol/requests.js";
 import type { Request, RequestOptions } from "../protocol/requests.js";
 import { ANONYMOUS } from "../protocol/rules.js";
 import { selectionOf } from "../protocol/selection.js";
@@ -25,12 +25,13 @@ import type { RevertOptions, RevertResult, Version, VersionId, VersionList, Vers
 import { creationOf, initialState } from "../document/creation.js";
 import type { CreateOptions, Initial } from "../document/creation.js";
 import { duplicateOf } from "../document/duplicates.js";
-import { baseOf, stateOf } from "../document/incarnation.js";
+import { stateOf } from "../document/incarnation.js";
 import { fill, withTypedForms } from "../document/json.js";
 import { firstDocument } from "../document/updates.js";
 import type { SyncerRejection } from "../rejected/events.js";
 import { RejectedEdits } from "../rejected/rejected.js";
 import type { RejectedEdit } from "../rejected/rejected.js";
+import { deleteParts, readFile } from "../storage/file_bytes.js";
 import { requireNoLoss } from "../storage/losses.js";
 import type { Losses } from "../storage/losses.js";
 import type { Storage } from "../storage/storage.js";
@@ -46,18 +47,22 @@ import { Creations } from "./creations.js";
 import type { Content, DataObject } from "./data_object.js";
 import { settingsOf } from "./edition.js";
 import { uploadAll } from "./final_upload.js";
-import type { ListResult, LiveList } from "./live_list.js";
-import { LiveLists } from "./live_lists.js";
+import { CachedCopies } from "./lists/cached_copies.js";
+import type { ListResult, LiveList } from "./lists/live_list.js";
+import { LiveLists } from "./lists/live_lists.js";
+import { LocalCopies } from "./lists/local_copies.js";
+import { CONNECT_WAIT, endpoint, loginOf } from "./login.js";
+import { OfflineWork } from "./offline/offline_work.js";
 import type { WatchListOptions } from "../query/list_request.js";
 import { changeSchema } from "./schema_change.js";
 import type { SetSchemaOptions, SetSchemaResult } from "./schema_change.js";
 import { checkStrictLists } from "./strict_operations.js";
-import type { Shown } from "./subscription.js";
+import type { Session, Shown } from "./subscription.js";
 import { Subscriptions } from "./subscriptions.js";
 import type { SyncStatus } from "./sync_status.js";
 
 export interface SyncerOptions {
-  /** Pass 1 in new programs: the `strict` options are then on, and an exception undoes its transaction. docs/reference/editions.md has the list. */
+  /** Pass 1 in new programs: `localFirst` and the `strict` options are then on, and an exception undoes its transaction. docs/reference/editions.md has the list. */
   edition?: number;
   /** This client's identity, `hyperty://DOMAIN/NAME`. It may be left out if the token names it. */
   identity?: string;
@@ -81,6 +86,8 @@ export interface SyncerOptions {
   strictDefaults?: boolean;
   /** If true, `resume` fails with 409 "ambiguous_key" where it would change another user's list element that only its value or index identifies. */
   strictResume?: boolean;
+  /** If true, lists open from the storage and show this user's own work, and `delete` works offline. */
+  localFirst?: boolean;
   /** This program's version, 0 by default. An object with a higher `minAppVersion` ends with 403 "upgrade_required". */
   appVersion?: number;
   /** Receives every step of every change, for charts and debugging. */
@@ -145,8 +152,6 @@ const REPEATABLE: RequestOptions = { repeatable: true };
 const READS: MessageName[] = ["subscribe", "partial_subscribe", "read", "describe", "list", "watch_list", "watch_query"];
 /** The most entries that the hub returns in one answer. */
 const LIST_PAGE = 1000;
-/** Milliseconds that a connection attempt may delay an object that the storage could open. */
-const CONNECT_WAIT = 3000;
 /** Milliseconds: a little longer than a hub caches a denial of its authorization backend. */
 const CACHED_DENIAL = 3500;
 
@@ -168,6 +173,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   /** @internal */
   readonly shown: Shown = new WeakList();
   private readonly lists: LiveLists;
+  private readonly localCopies: LocalCopies;
+  private readonly work: OfflineWork;
   /** Resolves when the storage has been searched for unsent and rejected edits. */
   private resumed: Promise<void> = Promise.resolve();
   /** Whether `close` has ended an object whose edits the hub lacked. */
@@ -189,8 +196,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   constructor(options: SyncerOptions) {
     super();
     const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, appVersion = 0, ...others } = options ?? {};
-    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], edition = 0, strictLists, strictDefaults, strictResume, ...rest } = others;
-    const settings = settingsOf(edition, { strictLists, strictDefaults, strictResume });
+    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], edition = 0, strictLists, strictDefaults, strictResume, localFirst, ...rest } = others;
+    const settings = settingsOf(edition, { strictLists, strictDefaults, strictResume, localFirst });
     refuseUnknown(rest);
     if (!Array.isArray(formerUrls)) throw invalidOption("formerUrls", "an array of hub URLs");
     checkInteger("appVersion", appVersion);
@@ -211,16 +218,28 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.requests = new Requests(this.link, timeout, { kicked: (url) => this.subscriptions.kicked(url), ahead: (url, deletes) => creations.ahead(url, deletes) });
     const unblocked = (): unknown => this.state === "closed" || this.storageUnblocked();
     this.watchdog = new Watchdog(storage!, timeout, { isConnected: () => this.state === "connected", blocked: storageFailed, unblocked });
-    this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(this.watchdog.storage, { hub, formerHubs }, token);
+    const session: Session = {
+      requests: this.requests,
+      shown: this.shown,
+      state: () => this.state,
+      offline: (until) => this.offline(until),
+      attempted: () => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state),
+      save: () => this.save(),
+    };
+    this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(this.watchdog.storage, { hub, formerHubs }, token, session);
     this.store = this.userStorage && new Store(this.userStorage, this.watchdog, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
-    const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
-    this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
+    const { store } = this;
     this.wire = this.makeWire(trace, { typedForms, settings });
-    const session = { requests: this.requests, shown: this.shown, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
-    this.subscriptions = new Subscriptions(session, this.wire, this.store, (status) => this.emit("syncStatus", status));
-    const creations: Creations = new Creations(this.subscriptions, this.store?.unsent);
-    this.store?.watch((records) => this.subscriptions.storageChanged(records));
+    const localCopies = (this.localCopies = new LocalCopies(() => this.subscriptions, store, this.wire));
+    this.work = new OfflineWork(session, this.wire, store, { openCopies: () => this.subscriptions, localCopies, findEntry: (url) => this.lists.find(url) });
+    this.subscriptions = new Subscriptions(session, this.wire, store, this.work, (status) => this.emit("syncStatus", status));
+    const storedLists = store && new StoredLists(store);
+    const cachedCopies = store && new CachedCopies(store, storedLists!, this.subscriptions, localCopies, this.requests);
+    this.lists = new LiveLists(session, (message) => this.link.send(message), { localCopies, storedLists, cachedCopies }, settings.localFirst);
+    const creations: Creations = new Creations(this.subscriptions, store?.unsent);
+    store?.watch((records) => [this.subscriptions, localCopies.notes, cachedCopies!].forEach((each) => each.storageChanged(records)));
     this.resumeStored();
+    if (settings.localFirst) void localCopies.start();
     this.link.open();
   }
 
@@ -305,9 +324,10 @@ export class Syncer extends Emitter<SyncerEvents> {
     await this.subscriptions.get(objectUrl(url))?.close();
   }
 
-  /** Ends the local copy at once and deletes it from the storage, with its unsent and rejected edits. */
+  /** Ends the local copy at once and deletes it from the storage, with its unsent and rejected edits and files. */
   async forget(url: string): Promise<void> {
     await this.resumed;
+    this.localCopies.forget(objectUrl(url));
     await this.subscriptions.forget(objectUrl(url));
   }
 
@@ -328,13 +348,15 @@ export class Syncer extends Emitter<SyncerEvents> {
    * keys, and puts back those whose removal has overtaken it. Errors: those of `subscribe`; 403; 404 if its place
    * is gone; 409 `text_changed`, `ambiguous_key`, `moved_meanwhile` or `not_resumable`. An error changes nothing,
    * except under edition 1: there the independent edits of a report are repeated, and it keeps those that fail.
+   * A file or a deletion is queued again.
    */
   async resume(edit: RejectedEdit): Promise<void> {
     const { url, id } = edit;
     const { rejected, settings } = this.wire;
     const copy = this.subscriptions.get(url);
     const isOpen = copy && !copy.isBorrowed && !copy.closing;
-    if (isOpen ? !copy.object.replica.lineage.confirmed : rejected.list(url).some((each) => each.id === id)) await this.subscriptions.reopen(url);
+    const needsCopy = isOpen ? !copy.object.replica.lineage.confirmed : rejected.list(url).some((each) => each.id === id);
+    if (needsCopy && !rejected.isRequest(edit)) await this.subscriptions.reopen(url);
     return rejected.resume(edit, (patches) => {
       const object = this.subscriptions.get(url)?.object;
       if (!object?.replica.lineage.confirmed && !object?.replica.lineage.creation) throw new SynclineError(404, "not_found", `${url} is not open, so the edit cannot be reapplied`);
@@ -342,14 +364,23 @@ export class Syncer extends Emitter<SyncerEvents> {
     });
   }
 
-  /** Drops a rejected edit, also from the storage. */
+  /** The bytes of a rejected edit of the kind "file", also if its object is gone. Errors: 400, 410. */
+  async rejectedFile({ url, file }: RejectedEdit): Promise<Blob> {
+    if (!file) throw new SynclineError(400, "malformed", "the rejected edit is not that of a file");
+    return readFile(this.work.requests.parts, url, file);
+  }
+
+  /** Drops a rejected edit, also from the storage, with the bytes of its file. */
   discard(edit: RejectedEdit): void {
     this.wire.rejected.discard(edit);
   }
 
-  /** Deletes the object everywhere. It cancels a `create` that was never sent, also offline. */
-  async delete(url: string): Promise<void> {
-    await this.requests.send({ type: "delete", url });
+  /**
+   * Deletes the object everywhere. It cancels a `create` that was never sent, also offline. With `localFirst` and a
+   * storage, it stores the deletion while offline, if the device has the object from the hub. That spares a newer object.
+   */
+  delete(url: string): Promise<void> {
+    return this.work.delete(url);
   }
 
   /**
@@ -530,7 +561,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   /**
    * As `list`, but the hub keeps the page current, and each entry has the values at the paths `only`.
    * It can also filter, sort, count and search (docs/guides/lists.md).
-   * With a storage and offline, it resolves to the page that this query had last.
+   * With a storage and offline, it resolves to the page that this query had last. With `localFirst` or `keep`,
+   * it does so at once, and the list shows this user's own work.
    * Close the list when it is no longer needed. Errors: 400, 408; 429 for too many lists.
    */
   async watchList<T extends object = Content>(glob = "**", options: WatchListOptions = {}): Promise<LiveList<T>> {
@@ -594,6 +626,9 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.hasLeftEdits ||= unsent.length > 0;
     for (const object of objects) object.end(error);
     this.lists.close();
+    this.localCopies.close();
+    this.work.requests.close();
+    this.work.attachments.revokeLinks();
     this.wire.files.disconnected(error);
     this.requests.failAll(error);
     this.link.close();
@@ -645,6 +680,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   private dropContent(): void {
     this.wire.rejected.wiped();
+    this.work.requests.wiped();
     this.subscriptions.status.wiped();
     for (const each of this.shown.take()) each.wiped();
   }
@@ -677,34 +713,14 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   private sendStored(url?: string): void {
-    const { stored } = this.subscriptions;
-    if (stored) this.resumed.then(() => stored.sendClosed(url)).catch(() => {});
+    if (this.store) this.resumed.then(() => this.subscriptions.sendStored(url)).catch(() => {});
   }
 
   /** The part of `storage` that belongs to this syncer's identity and hub. */
-  private partOf(storage: Storage, { hub, formerHubs }: Pick<Login, "hub" | "formerHubs">, token: NonNullable<SyncerOptions["token"]>): UserStorage {
+  private partOf(storage: Storage, { hub, formerHubs }: Pick<Login, "hub" | "formerHubs">, token: NonNullable<SyncerOptions["token"]>, session: Session): UserStorage {
     if (typeof storage?.write !== "function") throw invalidOption("storage", "indexedDbStorage(name) or fileStorage(path)");
-    let isTokenLate = false;
-    const login: Login = {
-      hub,
-      formerHubs,
-      identity: this.identityNow,
-      token: async () => {
-        let fetched: string | null = null;
-        const fetching = (async () => (fetched = typeof token === "function" ? ((await token()) ?? "") : token || (new URL(hub).searchParams.get("token") ?? "")))();
-        isTokenLate = true;
-        await atMost(CONNECT_WAIT, fetching.finally(() => (isTokenLate = false)));
-        return fetched;
-      },
-      isRejected: async () => !isTokenLate && this.offline(this.once("state")).then(() => this.failure?.code === 401),
-      has: async (url, incarnation) => {
-        let has: boolean | null = null;
-        // Other requests wait for the storage, which waits for this one.
-        const described = this.requests.send({ type: "describe", url }, { repeatable: true, overtakes: true }).then((answer) => expect(answer, "value").value as Description);
-        await this.offline(described.then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) || error.code === 401 ? null : false)));
-        return has;
-      },
-    };
+    const isUnauthorized = (): Promise<boolean> => this.offline(this.once("state")).then(() => this.failure?.code === 401);
+    const login = loginOf({ hub, formerHubs, identity: this.identityNow }, token, session, isUnauthorized);
     return new UserStorage(storage, login, {
       cleared: () => this.subscriptions.storageCleared(),
       wiped: () => {
@@ -729,11 +745,18 @@ export class Syncer extends Emitter<SyncerEvents> {
       ...writes,
       hub: this,
       channels: new Map(),
-      rejected: new RejectedEdits(this.store, writes.settings.dividesReports, () => this.subscriptions.status.touch()),
+      rejected: new RejectedEdits(this.store, writes.settings.dividesReports, () => this.subscriptions.status.touch(), {
+        // A file goes to the object that has the URL now.
+        resumed: (request) => this.work.requests.repeat(request.file ? { ...request, target: null } : request),
+        discarded: ({ url, file }) => file && deleteParts(this.work.requests.parts, url, file),
+      }),
       files: new Files(requests, link),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
       changesRights: (url) => requests.isWaiting(url, "set_access", "set_member", "transfer", "take_over"),
-      touch: (url) => this.subscriptions.status.touch(url),
+      touch: (url, change) => {
+        if (!change) this.subscriptions.status.touch(url);
+        this.localCopies.touch(url, change);
+      },
       reportRejection: (event) => [this.emit("rejected", event), this.emit("refused", event)].includes(true),
       send: (message) => link.send(message),
       edit: (url, ops) => this.edit(url, ops),
@@ -786,7 +809,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   private welcomed(welcome: MessageOf<"welcome">): void {
     const identity = welcome.identity || this.identityNow;
     const earlier = this.lastUser !== identity && this.lastUser;
-    const hasObjects = earlier && this.subscriptions.objects.some(({ replica }) => replica.lineage.confirmed || replica.pending > 0);
+    const hasObjects = earlier && (this.work.requests.urls.length > 0 || this.subscriptions.objects.some(({ replica }) => replica.lineage.confirmed || replica.pending > 0));
     const user = hasObjects ? earlier : this.userStorage?.confirm(identity, this.link.token, this.subscriptions.unsent.length > 0);
     if (user) return this.link.refuse(new SynclineError(401, "other_identity", `the objects of ${user} are open, but the hub names ${identity}: use a new Syncer`));
     if (earlier && !this.wasRefused) this.requests.failAll(new SynclineError(401, "other_identity", `the request was made as ${earlier}, but the hub now names ${identity}`), READS);
@@ -829,16 +852,4 @@ function throwStorageError(error: unknown): never {
 function expect<N extends MessageName>(answer: Message, type: N): MessageOf<N> {
   if (answer.type === type) return answer as MessageOf<N>;
   throw new SynclineError(500, "internal", `unexpected answer "${answer.type}" from the hub: expected "${type}"`);
-}
-
-/** The WebSocket URL of a hub: `/sync` if no path is given, and ws(s) for http(s). */
-function endpoint(text: string): string {
-  let url: URL;
-  try {
-    url = new URL(text.replace(/^http/, "ws"));
-  } catch {
-    throw new SynclineError(400, "malformed", `invalid hub URL "${text}": expected ws://HOST:PORT`);
-  }
-  if (url.pathname === "/" || url.pathname === "") url.pathname = "/sync";
-  return url.href;
 }

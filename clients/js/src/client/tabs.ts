@@ -74,7 +74,7 @@ export class Tabs {
     if (object.pending === 0 && !object.replica.compacted && !object.replica.rebuilding)
       return release();
     this.hasTurn = true;
-    void atMost(UPLOAD_MAX, object.flush()).then(async () => {
+    void atMost(UPLOAD_MAX, object.flushEdits()).then(async () => {
       this.hasTurn = false;
       await journal.save().catch(() => {});
       release();

@@ -75,7 +75,7 @@ export class ValueUpdates {
   }
 
   private async run<V>(pointer: string, change: UpdateFunction<V>, until: number): Promise<V> {
-    await this.whileOnline(this.object.flush());
+    await this.whileOnline(this.object.flushEdits());
     for (let limit = PAUSE_FIRST; ; limit = Math.min(2 * limit, PAUSE_MOST)) {
       const [before] = await this.whileOnline(this.edit([{ op: "get", pointer }]));
       // The function may change its argument.

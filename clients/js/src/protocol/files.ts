@@ -9,6 +9,9 @@ import { TransferWindow } from "./transfer_window.js";
 /** The result of an upload. Write it into the object. */
 export type FileReference = { file: string; size: number; type: string };
 
+/** A reference, or the ID in it. */
+export type FileOrId = Pick<FileReference, "file"> | string;
+
 /** An entry of `DataObject.files`. */
 export interface StoredFile extends FileReference {
   /** The identity that has uploaded it. */
@@ -49,7 +52,7 @@ type Ask = (op: string, fields?: Fields) => Promise<Message>;
 type Started = { reply: Promise<unknown> };
 
 /** The size of each part but the last. It is fixed by the protocol. */
-const PART_BYTES = 256 * 1024;
+export const PART_BYTES = 256 * 1024;
 /** Transfers of more than a part that are in progress. Uploads are fewer, since the hub ends one that pauses too long. */
 const UPLOADS_AT_ONCE = 2;
 const DOWNLOADS_AT_ONCE = 6;
@@ -84,10 +87,11 @@ class Direction {
     stop: AbortSignal,
     onProgress: TransferOptions["onProgress"],
     start: (offset: number) => Promise<Started>,
+    from = 0,
   ): Promise<void> {
     const open: Promise<unknown>[] = [];
     let reported: Promise<void> = Promise.resolve();
-    for (let offset = 0; offset < total; offset += PART_BYTES) {
+    for (let offset = from; offset < total; offset += PART_BYTES) {
       if (open.length === PARTS_AT_ONCE) await open.shift();
       const bytes = Math.min(offset + PART_BYTES, total);
       const { reply } = await (isSmall(total)
@@ -169,6 +173,30 @@ export class Files {
           this.send(object.url, isStored ? "delete" : "abort", { file }).catch(() => {});
           throw error;
         }
+      }),
+    );
+  }
+
+  /** Uploads a file with a derived ID, or what the hub still lacks of it. Its object need not be open. */
+  attach(
+    url: string,
+    { file, size, type }: FileReference,
+    proof: Uint8Array,
+    read: (offset: number) => Promise<Uint8Array>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const object = { url, ended: null, waiting: null, channel: -1 };
+    return this.call(object, signal, (ask, stop) =>
+      this.uploads.run(size, async () => {
+        const stored = valueOf<{ size: number; complete?: true }>(
+          await ask("attach", { file, size, media_type: type, bytes: proof }),
+        );
+        if (stored.complete) return;
+        const write = async (offset: number): Promise<Started> => ({
+          reply: ask("write", { file, offset, bytes: await read(offset) }),
+        });
+        await this.uploads.eachPart(size, stop, undefined, write, stored.size);
+        await ask("finish", { file, size });
       }),
     );
   }
@@ -341,14 +369,14 @@ function report(
   stop.throwIfAborted();
 }
 
-function checked<Options extends TransferOptions>(options: Options): Options {
+export function checked<Options extends object>(options: Options): Options {
   if (typeof options !== "object" || options === null)
     throw new SynclineError(
       400,
       "malformed",
       'invalid options: expected an object, such as { type: "image/png" }',
     );
-  const { signal, onProgress } = options;
+  const { signal, onProgress } = options as TransferOptions;
   if (signal !== undefined && typeof signal?.throwIfAborted !== "function")
     throw invalidOption("signal", "an AbortSignal, such as controller.signal");
   if (onProgress !== undefined && typeof onProgress !== "function")
@@ -360,17 +388,17 @@ function offline(why: string): SynclineError {
   return new SynclineError(503, "offline", `files need a connection to the hub: ${why}`);
 }
 
-function blobOf(data: Blob | BufferSource): Blob {
+export function blobOf(data: Blob | BufferSource): Blob {
   if (data instanceof ArrayBuffer || ArrayBuffer.isView(data)) return new Blob([data]);
   if (typeof data?.arrayBuffer === "function" && typeof data.slice === "function") return data;
   throw new SynclineError(
     400,
     "malformed",
-    "upload() takes a Blob, a File, an ArrayBuffer or a typed array",
+    "a file must be a Blob, a File, an ArrayBuffer or a typed array",
   );
 }
 
-function idOf(reference: Pick<FileReference, "file"> | string): string {
+export function idOf(reference: FileOrId): string {
   const id: unknown = typeof reference === "string" ? reference : reference?.file;
   if (typeof id === "string" && id !== "") return id;
   throw new SynclineError(

@@ -20,3 +20,8 @@ export interface Metadata {
 
 /** The answer to a subscription. Only a partial copy gets `read_paths`. */
 export type Subscribed = MessageOf<"subscribed"> & { read_paths?: string[] };
+
+export function metadataOf(message: Subscribed): Metadata {
+  const { owner, access, epoch, durable, schema, read_paths: readPaths = [] } = message;
+  return { owner, access, epoch, durable, mayWrite: message.may_write as MayWrite, schema, readPaths };
+}

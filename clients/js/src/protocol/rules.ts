@@ -119,7 +119,7 @@ export function mayLackPartOf(place: Place, only: Only, readPaths: readonly stri
   });
 }
 
-function patternOf(path: string): string[] {
+export function patternOf(path: string): string[] {
   return path.split("/").slice(1).map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
 }
 
@@ -150,10 +150,18 @@ function is(writer: Writer, who: string): Known {
   if (who === "owner" || who === "subscriber") return writer[who];
   if (who === "anonymous") return writer.identity === ANONYMOUS;
   if (!/^[^:]*:\/\//.test(who) || /^(group|role|at):/.test(who)) return null;
-  const glob = who.match(/\*+|[^*]/gu)!;
+  return matchesGlob(who, writer.identity);
+}
+
+/** `*` stands for any characters but "/", and `**` for any. The empty glob matches everything. */
+export function matchesGlob(pattern: string, text: string): boolean {
+  const wildcard = pattern.indexOf("*");
+  if (wildcard < 0) return pattern === "" || pattern === text;
+  if (!text.startsWith(pattern.slice(0, wildcard))) return false;
+  const glob = pattern.slice(wildcard).match(/\*+|[^*]/gu)!;
   const repeats = (part: string): boolean => part.startsWith("*");
   const fits = (part: string, letter: string): boolean => (part === "*" ? letter !== "/" : repeats(part) || part === letter);
-  return reached(glob, [...writer.identity], repeats, fits).at(-1)![glob.length]!;
+  return reached(glob, [...text.slice(wildcard)], repeats, fits).at(-1)![glob.length]!;
 }
 
 /** A rule is asked at the deepest node that it names; what happens below is a change of that. */

@@ -2,6 +2,8 @@
 import { invalidOption, refuseUnknown, SynclineError } from "../base/error.js";
 import type { Json, MessageOf } from "../protocol/codec.js";
 import { selectionOf } from "../protocol/selection.js";
+import { comparisonOf } from "./order.js";
+import type { Sorted } from "./order.js";
 
 type Operand = string | number | bigint | boolean | null;
 
@@ -54,14 +56,16 @@ export interface WatchListOptions {
   count?: boolean | undefined;
   /** Whether `about` has `version` and `changed_ms`. */
   versions?: boolean | undefined;
+  /** Whether the storage keeps a current copy of each entry. It implies `versions`, and a default limit of 10,000. */
+  keep?: boolean | undefined;
 }
 
-export const DEFAULT_LIMIT = 1000;
+const DEFAULT_LIMIT = 1000;
 const LIMIT_MAX = 10_000;
 /** More than the hub allows, and far less than the stack. */
 const DEPTH_MAX = 64;
 
-type Message = Omit<MessageOf<"watch_list">, "request"> | Omit<MessageOf<"watch_query">, "request">;
+export const defaultLimit = (keep = false): number => (keep ? LIMIT_MAX : DEFAULT_LIMIT);
 
 export function checkLimit(limit: number): void {
   if (!Number.isInteger(limit) || limit < 1 || limit > LIMIT_MAX)
@@ -97,9 +101,11 @@ export class ListRequest {
   limit: number;
   /** Names its stored page. Null for a search, which has none. */
   readonly key: string | null;
-  private readonly page: { list: number; glob: string; after: string; only: string[] };
+  readonly keeps: boolean;
+  readonly compare: (a: Sorted, b: Sorted) => number;
+  readonly page: { list: number; glob: string; after: string; only: string[] };
   /** Those of a query, as the hub names them. */
-  private readonly options: Record<string, Json>;
+  readonly options: Record<string, Json>;
 
   /** Throws 400. */
   constructor(
@@ -108,7 +114,8 @@ export class ListRequest {
     {
       only = [],
       after = "",
-      limit = DEFAULT_LIMIT,
+      keep = false,
+      limit = defaultLimit(keep),
       where,
       order,
       search,
@@ -127,7 +134,9 @@ export class ListRequest {
       !(Array.isArray(order) && order.every((term) => typeof term === "string"))
     )
       throw invalidOption("order", 'a list of attributes, such as ["-/due", "/title"]');
+    if (typeof keep !== "boolean") throw invalidOption("keep", "true or false");
     this.limit = limit;
+    this.keeps = keep;
     this.page = { list: number, glob, after, only: selectionOf(only) ?? [] };
     const given = Object.entries({
       where,
@@ -135,11 +144,12 @@ export class ListRequest {
       search,
       search_in: searchIn,
       count,
-      versions,
+      versions: keep || versions,
     }).filter(([, value]) => value !== undefined);
     this.options = Object.fromEntries(given.map(([name, value]) => [name, copyOf(value, name)]));
     const parts = [glob, after, limit, this.page.only, ...(given.length > 0 ? [this.options] : [])];
-    this.key = search ? null : exactJson(parts);
+    this.key = search ? null : exactJson(keep ? [...parts, keep] : parts);
+    this.compare = this.isQuery ? comparisonOf(this.order) : (a, b) => (a.url < b.url ? -1 : 1);
   }
 
   /** Whether only a hub with queries can serve it. */
@@ -151,16 +161,15 @@ export class ListRequest {
     return (this.options.order as string[] | undefined) ?? [];
   }
 
-  /** The request that opens the list. With a `flag`, it is a query that has this option too. */
-  message(flag?: "once" | "resize"): Message {
+  /** The request that opens the list, with `further` options. */
+  query(further: object): Omit<MessageOf<"watch_query">, "request"> {
     const { page, limit, options } = this;
-    if (!flag && !this.isQuery) return { type: "watch_list", ...page, limit };
-    return {
-      type: "watch_query",
-      ...page,
-      limit,
-      options: flag ? { ...options, [flag]: true } : options,
-    };
+    return { type: "watch_query", ...page, limit, options: { ...options, ...further } };
+  }
+
+  /** The same for a hub of version 0.6. */
+  plain(): Omit<MessageOf<"watch_list">, "request"> {
+    return { type: "watch_list", ...this.page, limit: this.limit };
   }
 }
 

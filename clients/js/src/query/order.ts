@@ -2,7 +2,7 @@
 import { fold } from "./folding.js";
 
 /** What the order reads of an entry. */
-interface Sorted {
+export interface Sorted {
   url: string;
   about: unknown;
   value: unknown;
@@ -12,7 +12,7 @@ interface Sorted {
 /** Undefined for a value that has no order. A string is its folded and its exact form. */
 type Key = boolean | number | [string, string] | undefined;
 
-const isMap = (value: unknown): value is Record<string, unknown> =>
+export const isMap = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" &&
   value !== null &&
   !Array.isArray(value) &&
@@ -64,10 +64,13 @@ function compareKeys(a: Key, b: Key, direction: number): number {
   return direction * (Number(a > b) - Number(a < b));
 }
 
+/** The attribute that a term of `order` names. */
+export const attributeIn = (term: string): string => term.replace(/^-?(exact:)?/, "");
+
 /** Returns the comparison for a valid `order`. It assumes that an entry never changes. */
 export function comparisonOf(order: readonly string[]): (a: Sorted, b: Sorted) => number {
   const terms = order.map((term) => ({
-    name: term.replace(/^-?(exact:)?/, ""),
+    name: attributeIn(term),
     direction: term.startsWith("-") ? -1 : 1,
     isExact: /^-?exact:/.test(term),
   }));

@@ -2,9 +2,11 @@
 import { errorFrom, SynclineError } from "../base/error.js";
 import { randomId } from "../base/random.js";
 import { decodeRecord, encodeRecord } from "../base/records.js";
+import type { FileReference } from "../protocol/files.js";
 import type { Kept } from "./resume/describe.js";
 import type { Patch, PatchPart } from "./resume/patch.js";
 import { typedText } from "./resume/typed_text.js";
+import type { StoredRequest } from "./stored_request.js";
 import type { Write } from "./writes.js";
 
 /** A local edit that is no longer in its object. */
@@ -20,10 +22,14 @@ export interface RejectedEdit {
   readonly writes: readonly Write[];
   /** The characters that it has typed into live texts and editors, joined. Each passage is on a line of its own. */
   readonly text: string;
+  /** Always set. The upload of an attached file and a stored deletion have no `writes`. */
+  readonly kind?: "edit" | "file" | "deletion";
+  /** The reference of an attached file. */
+  readonly file?: FileReference;
 }
 
 /** A record has `parts` if there are several, and otherwise a `patch`. Those of version 0.3 have neither. */
-type Stored = { patch?: Patch | undefined; parts?: PatchPart[] | undefined } & Pick<
+type Stored = { patch?: Patch | undefined; parts?: PatchPart[] | undefined; request?: StoredRequest | undefined } & Pick<
   RejectedEdit,
   "time" | "writes"
 > &
@@ -48,6 +54,15 @@ interface Round {
   saved: Promise<void>;
 }
 
+/**
+ * What becomes of a rejected file or deletion.
+ * @shortKeys
+ */
+interface RequestHandlers {
+  resumed(request: StoredRequest): void;
+  discarded(request: StoredRequest): void;
+}
+
 export const REJECTED = "rejected/";
 const ORDER_DIGITS = 8;
 /** The name of a lock. */
@@ -57,6 +72,8 @@ export class RejectedEdits {
   private readonly edits = new Map<string, RejectedEdit>();
   /** Empty if only the JSON of an edit is known. */
   private readonly parts = new WeakMap<RejectedEdit, PatchPart[]>();
+  /** Those of the files and deletions. */
+  private readonly requests = new WeakMap<RejectedEdit, StoredRequest>();
   /** The IDs of the edits that other tabs have added while this one was open, until they are announced. */
   private readonly news = new Set<string>();
   private readonly loaded = new Set<string>();
@@ -69,6 +86,7 @@ export class RejectedEdits {
     private readonly store: RecordStore | null,
     readonly divides = false,
     private readonly changed?: () => void,
+    private readonly ofRequests?: RequestHandlers,
   ) {}
 
   get size(): number {
@@ -94,10 +112,30 @@ export class RejectedEdits {
     return writes.length === 0 ? null : this.put(this.withParts(edit, parts));
   }
 
-  private withParts(fields: Omit<RejectedEdit, "text">, parts: PatchPart[]): RejectedEdit {
+  /** Keeps a rejected file or deletion. Tabs that are both told write the same record. */
+  addRequest(request: StoredRequest, error: SynclineError): RejectedEdit {
+    const { id, url } = request;
+    return this.put(this.withParts({ id, url, error, time: Date.now(), writes: [] }, [], request));
+  }
+
+  isRequest({ id }: RejectedEdit): boolean {
+    return this.requests.has(this.edits.get(id)!);
+  }
+
+  private withParts(
+    fields: Omit<RejectedEdit, "text">,
+    parts: PatchPart[],
+    request?: StoredRequest,
+  ): RejectedEdit {
     const patches = parts.map(({ patch }) => patch);
-    const edit = { ...fields, text: typedText(patches, fields.writes) };
+    const edit: RejectedEdit = {
+      ...fields,
+      text: typedText(patches, fields.writes),
+      kind: request ? (request.file ? "file" : "deletion") : "edit",
+      ...(request?.file && { file: { ...request.file } }),
+    };
     this.parts.set(edit, parts);
+    if (request) this.requests.set(edit, request);
     return edit;
   }
 
@@ -108,6 +146,11 @@ export class RejectedEdits {
       const edit = this.edits.get(id);
       if (!edit)
         throw new SynclineError(404, "not_found", `${url} has no rejected edit with the ID ${id}`);
+      const request = this.requests.get(edit);
+      if (request) {
+        this.remove(edit);
+        return this.ofRequests?.resumed(request);
+      }
       const parts = this.parts.get(edit) ?? [];
       if (parts.length === 0)
         throw new SynclineError(
@@ -188,7 +231,9 @@ export class RejectedEdits {
     const { code, reason, message, rule } = edit.error;
     const parts = this.parts.get(edit) ?? [];
     const patches = parts.length > 1 ? { parts } : { patch: parts[0]?.patch };
-    return encodeRecord<Stored>({ time, writes, code, reason, message, rule, ...patches });
+    const request = this.requests.get(edit);
+    const content = request ? { request } : patches;
+    return encodeRecord<Stored>({ time, writes, code, reason, message, rule, ...content });
   }
 
   /** Forgets all edits, which the storage no longer has. */
@@ -201,7 +246,13 @@ export class RejectedEdits {
     for (const edit of this.edits.values()) this.put(edit);
   }
 
-  discard({ id, url }: RejectedEdit): void {
+  discard(edit: RejectedEdit): void {
+    const request = this.requests.get(this.edits.get(edit.id)!);
+    if (request) this.ofRequests?.discarded(request);
+    this.remove(edit);
+  }
+
+  private remove({ id, url }: RejectedEdit): void {
     this.edits.delete(id);
     this.changed?.();
     this.store?.put(url, REJECTED + id, null);
@@ -230,7 +281,7 @@ export class RejectedEdits {
       if (parts.length >= count) continue;
       this.edits.set(
         id,
-        this.withParts({ id, url, error: errorFrom(stored), time, writes }, parts),
+        this.withParts({ id, url, error: errorFrom(stored), time, writes }, parts, stored.request),
       );
       if (!old && this.loaded.has(url)) this.news.add(id);
     }

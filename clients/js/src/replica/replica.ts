@@ -50,6 +50,7 @@ import { Inbox } from "./inbox.js";
 import { takeIn } from "./intake.js";
 import { Lineage } from "./lineage.js";
 import { OwnerWait } from "./owner_wait.js";
+import { PendingDeletion } from "./pending_deletion.js";
 import { planAnswer, planCatchUp, planReader } from "./plan.js";
 import type { CatchUp, Want } from "./plan.js";
 import { Rights } from "./rights.js";
@@ -264,6 +265,7 @@ export class Replica {
   stop(error: SynclineError): void {
     this.closeChannel();
     this.channel.cancelRetry();
+    if (error instanceof PendingDeletion) return;
     // Any other denial may pass, so the stored copy outlives it.
     const isFinal = error.code === 410 || error.reason === "kicked";
     const isRejection = this.rejectsEditsAt(error);
@@ -489,6 +491,7 @@ export class Replica {
     if (!edit.relayed) this.rights.foresight.noteAuthor(update, this.wire.identity, this.doc);
     this.doubling?.check(edit, this.doc);
     edit.unaware = this.recovery.hidesEdits;
+    this.wire.touch(this.url, "local");
     this.sender.enqueue(edit);
   }
 
@@ -573,6 +576,7 @@ export class Replica {
       this.rights.foresight.noteAuthor(update, by, this.doc);
       const content = unmarked(update);
       this.journal?.received(content);
+      this.wire.touch(this.url, "remote");
       this.inbox.applyRemote([content], by, accepted[at], at + 1 < parts.length);
     }
   }
@@ -746,6 +750,7 @@ export class Replica {
       doc,
     );
     compactions.clear();
+    this.wire.touch(this.url, "remote");
     this.host.replaceDocument(rebuilt, cause);
   }
 

@@ -2,7 +2,8 @@
 import type * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
 import type { Message } from "../protocol/codec.js";
-import type { MayWrite, Metadata, Subscribed } from "../protocol/metadata.js";
+import { metadataOf } from "../protocol/metadata.js";
+import type { Metadata, Subscribed } from "../protocol/metadata.js";
 import { ANONYMOUS, mayLackPartOf } from "../protocol/rules.js";
 import type { Only } from "../protocol/selection.js";
 import { Draft } from "../writing/draft.js";
@@ -42,9 +43,7 @@ export class Rights {
   }
 
   subscribed(message: Subscribed): void {
-    const { owner, access, epoch, durable, schema, read_paths: readPaths = [] } = message;
-    const mayWrite = message.may_write as MayWrite;
-    this.learn({ owner, access, epoch, durable, mayWrite, schema, readPaths });
+    this.learn(metadataOf(message));
     // Unlike the log, a state does not say who wrote what.
     if (!message.complete) this.foresight.forgetAuthors();
   }

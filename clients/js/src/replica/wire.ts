@@ -27,7 +27,12 @@ export interface Settings {
   readonly rejectsDeniedEdits: boolean;
   /** Whether every copy stays open when no grant covers its object any more. */
   readonly outlivesGrants: boolean;
+  /** Whether lists show the device's copies, and deletions are stored offline. */
+  readonly localFirst: boolean;
 }
+
+/** What has happened to a copy: an edit here, one of another client, or its object's end. */
+export type CopyChange = "local" | "remote" | "gone";
 
 /** @shortKeys */
 export interface Wire {
@@ -47,8 +52,8 @@ export interface Wire {
   supports(feature: "tentative" | "whole" | "moves" | "compaction"): boolean;
   /** Whether a request to change the object's rules or owner is waiting for its answer. */
   changesRights(url: string): boolean;
-  /** Notes that the object's unsent work may have changed. */
-  touch(url: string): void;
+  /** Notes that the object's unsent work may have changed, and perhaps its content. */
+  touch(url: string, change?: CopyChange): void;
   /** Emits the syncer's events for a rejection. Returns whether they have a listener. */
   reportRejection(event: SyncerRejection): boolean;
   send(message: Message): boolean;

@@ -4,6 +4,8 @@
 //   creation               the request that will create the object, until then
 //   draft                  the nonce of a `create` that no tab has sent. Without `creation`, a `delete` has cancelled it.
 //   lost                   the hub has answered that it does not know the object, and has not had it since
+//   cached                 a kept list has stored the copy, and the program has never opened it
+//   file/ID                the reference of a kept file (file_bytes.ts)
 //   rebuilt                "ID INCARNATION", with a new ID whenever a tab rebuilds the copy
 //   base/INCARNATION/ID    an update that the hub has (base.ts)
 //   edit/ID                a local update that the hub has not acknowledged (edit_record.ts)
@@ -20,19 +22,22 @@
 import type * as Y from "yjs";
 import { randomId } from "../base/random.js";
 import {
+  CACHED,
   CREATION,
   decodeRecord,
   EDIT,
   encodeRecord,
+  KEPT_FILE,
   LOST,
   MERGED,
   OBJECT,
   REBUILT,
 } from "../base/records.js";
-import type { Metadata } from "../protocol/metadata.js";
+import { metadataOf } from "../protocol/metadata.js";
+import type { Metadata, Subscribed } from "../protocol/metadata.js";
 import type { Only } from "../protocol/selection.js";
 import type { Creation } from "../document/creation.js";
-import { baseOf } from "../document/incarnation.js";
+import { baseOf, unmarked } from "../document/incarnation.js";
 import { placesOf } from "../document/paths.js";
 import { otherIncarnation } from "../queue/edit.js";
 import type { Edit, Queued } from "../queue/edit.js";
@@ -43,6 +48,7 @@ import type { MapAnswers } from "../recovery/compaction.js";
 import type { Crossing } from "../recovery/id_map.js";
 import { Base, BASE } from "./base.js";
 import { decodeEdit, encodeEdit } from "./edit_record.js";
+import type { RecordChange } from "./storage.js";
 import { StorageBlocked, StorageFailure } from "./store.js";
 import type { Store } from "./store.js";
 
@@ -106,6 +112,24 @@ export const writerOf = (key: string): string => key.slice(key.lastIndexOf("-") 
 export const precedes = (key: string, edit: Edit, otherKey: string, other: Edit): boolean =>
   !edit.rebased === !other.rebased ? key < otherKey : !!edit.rebased;
 
+/** The records of a cached copy, from the hub's answer to a subscription that had nothing. */
+export function firstCopy(url: string, answer: Subscribed): RecordChange[] {
+  const { incarnation } = answer.position;
+  const writer = randomId().slice(0, 12);
+  const records: [string, unknown][] = [
+    [CACHED, true],
+    [OBJECT, { metadata: metadataOf(answer), incarnation } satisfies ObjectRecord],
+    ...answer.missing.map(({ update }, at): [string, unknown] => [
+      `${BASE}${incarnation}/${recordId(at + 1, writer)}`,
+      unmarked(update),
+    ]),
+  ];
+  return records.map(([key, value]) => ({ url, key, value: encodeRecord(value) }));
+}
+
+const recordId = (order: number, writer: string): string =>
+  `${String(order).padStart(ORDER_DIGITS, "0")}-${writer}`;
+
 export class Journal {
   readonly reported = new ReportedUnits((record) => this.put(REPORTED, record));
   /** Whether another tab may have sent the `create` that was a draft here. */
@@ -124,6 +148,7 @@ export class Journal {
   private order = 0;
   /** Whether the storage was blocked at `load`. It may have a copy that this journal has not seen. */
   private isUnread = false;
+  private isCached = false;
   private readonly writer = randomId().slice(0, 12);
 
   constructor(
@@ -143,6 +168,7 @@ export class Journal {
   async load(): Promise<StoredCopy | null> {
     const copy = await this.read((records, incarnation, view) => {
       Object.assign(this, { incarnation, view });
+      this.isCached = records.has(CACHED);
       this.store.unread.delete(this.url);
       if (records.has(DRAFT) && records.has(CREATION) && !records.has(OBJECT))
         this.draft = decodeRecord<Creation>(records.get(CREATION)!).nonce;
@@ -160,6 +186,17 @@ export class Journal {
     if (!copy) return null;
     this.only = copy.only;
     return copy.metadata || copy.creation ? copy : null;
+  }
+
+  /** Reads the stored copy for a caller that will not write to it. */
+  peek(): Promise<StoredCopy> {
+    return this.read();
+  }
+
+  /** Notes that the program uses the copy, which is then more than a cache. */
+  claim(): void {
+    if (this.isCached) this.delete(CACHED);
+    this.isCached = false;
   }
 
   /** Reads what other tabs have stored since. */
@@ -384,9 +421,9 @@ export class Journal {
   erase(): void {
     this.clear();
     if (!this.ownsCopy) return;
-    const prefix = BASE + baseOf(this.incarnation);
+    const prefixes = [BASE + baseOf(this.incarnation), CACHED, KEPT_FILE];
     this.store
-      .deleteAll(this.url, (keys) => keys.filter((key) => key.startsWith(prefix)))
+      .deleteAll(this.url, (keys) => keys.filter((key) => prefixes.some((prefix) => key.startsWith(prefix))))
       .catch(this.store.failed);
   }
 
@@ -464,7 +501,7 @@ export class Journal {
   }
 
   private nextId(): string {
-    return `${String(++this.order).padStart(ORDER_DIGITS, "0")}-${this.writer}`;
+    return recordId(++this.order, this.writer);
   }
 
   private put(key: string, value: unknown): void {

@@ -1,8 +1,9 @@
 // What deleting a user's data would lose.
 import { SynclineError } from "../base/error.js";
-import { LOST } from "../base/records.js";
+import { LOST, REQUESTS } from "../base/records.js";
 import { REJECTED } from "../rejected/rejected.js";
 import { editedIn, keysIn } from "./parts.js";
+import { urlInRequestKey } from "./request_record.js";
 import type { Storage } from "./storage.js";
 
 /**
@@ -21,8 +22,9 @@ const NAMED_URLS_MAX = 3;
 export async function lossesIn(storage: Storage, prefixes: string[]): Promise<Losses> {
   const losses: Losses = { unsent: [], rejected: [] };
   for (const prefix of prefixes) {
-    losses.unsent.push(...(await editedIn(storage, prefix)));
+    for (const url of await editedIn(storage, prefix)) if (url !== REQUESTS) losses.unsent.push(url);
     for (const [url, key] of await keysIn(storage, prefix)) {
+      if (url === REQUESTS) losses.unsent.push(urlInRequestKey(key));
       if (key === LOST) losses.unsent.push(url);
       if (key.startsWith(REJECTED)) losses.rejected.push(url);
     }

@@ -1,6 +1,6 @@
 // Joins two parts of a storage that turn out to belong to one hub. The second began while that hub did not
 // answer at its new address.
-import { CREATION, EDIT, MERGED, OBJECT } from "../base/records.js";
+import { CREATION, EDIT, KEPT_FILE, MERGED, OBJECT } from "../base/records.js";
 import { REJECTED } from "../rejected/rejected.js";
 import type { RecordChange, Storage } from "./storage.js";
 
@@ -23,7 +23,7 @@ export async function movesBetween(
     }
     for (const [key, value] of earlier) {
       const isWanted =
-        !present.has(OBJECT) || [EDIT, MERGED, REJECTED].some((prefix) => key.startsWith(prefix));
+        !present.has(OBJECT) || [EDIT, KEPT_FILE, MERGED, REJECTED].some((prefix) => key.startsWith(prefix));
       if (isWanted && !present.has(key)) changes.push({ url: to + url, key, value });
       // The initial content of an object that was created offline is nowhere else.
       if (isWanted || key !== CREATION) changes.push({ url: from + url, key, value: null });

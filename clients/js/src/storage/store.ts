@@ -1,5 +1,7 @@
 // Writes to a Storage in the background, with group commit. The changes of one turn are atomic.
 import { SynclineError } from "../base/error.js";
+import { decodeRecord, KEPT_FILE } from "../base/records.js";
+import { deleteParts } from "./file_bytes.js";
 import type { RecordChange, RecordNotice, Storage } from "./storage.js";
 import { protect, replacesCopy } from "./unread_copy.js";
 import { UnsentIndex } from "./unsent_index.js";
@@ -92,14 +94,27 @@ export class Store {
     this.additions.add(this.waiting.get(`${url} ${key}`)!);
   }
 
-  /** Deletes the records of an object whose keys `select` returns, or all. They are durable after the next `save`. */
+  /** Deletes the records of an object whose keys `select` returns, or all, with the bytes of their files. They are durable after the next `save`. */
   deleteAll(url: string, select = (keys: string[]): string[] => keys): Promise<void> {
     const deleted = this.read(url).then((records) => {
       this.unread.delete(url);
-      for (const key of select([...records.keys()])) this.put(url, key, null);
+      for (const key of select([...records.keys()])) {
+        this.put(url, key, null);
+        if (key.startsWith(KEPT_FILE)) deleteParts(this, url, decodeRecord(records.get(key)!));
+      }
     });
     this.deleting = Promise.allSettled([this.deleting, deleted]).then(() => {});
     return deleted;
+  }
+
+  /** Makes `changes` in a transaction of their own. If that fails, it is not repeated, and keeps no other change waiting. */
+  writeNow(changes: RecordChange[]): Promise<void> {
+    return this.watchdog.required(() =>
+      repeated(async () => {
+        await this.written().catch(() => {});
+        await this.storage.write(changes);
+      }),
+    );
   }
 
   /** Resolves when every change so far is durable. */
@@ -146,6 +161,16 @@ export class Store {
       else records.delete(change.key);
     }
     return records;
+  }
+
+  /** Reads one record. It does not wait for the writes of others. */
+  async readOne(url: string, key: string): Promise<Uint8Array | undefined> {
+    const unwritten = (): RecordChange | undefined =>
+      this.waiting.get(`${url} ${key}`) ?? this.writing.get(`${url} ${key}`);
+    const before = unwritten();
+    const stored = await this.watchdog.optional(() => repeated(() => this.storage.read(url, key)));
+    const change = unwritten() ?? before;
+    return change ? (change.value ?? undefined) : stored.get(key);
   }
 
   /** Whether the last change of this record has not reached the storage. */

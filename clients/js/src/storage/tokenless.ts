@@ -1,14 +1,16 @@
 // Passes the edits that were made without a token to the user who signs in.
 import * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
-import { CREATION, decodeRecord, EDIT, OBJECT } from "../base/records.js";
+import { CREATION, decodeRecord, EDIT, OBJECT, REQUESTS } from "../base/records.js";
 import type { Creation } from "../document/creation.js";
 import { Notices } from "../rejected/notices.js";
 import { REJECTED, RejectedEdits } from "../rejected/rejected.js";
 import { writesOf } from "../rejected/writes.js";
 import { BASE } from "./base.js";
 import { decodeEdit } from "./edit_record.js";
+import { partsUrl } from "./file_bytes.js";
 import { editedIn } from "./parts.js";
+import { decodeRequest, requestRecord } from "./request_record.js";
 import type { RecordChange, Storage } from "./storage.js";
 
 type Records = Map<string, Uint8Array>;
@@ -23,18 +25,29 @@ export async function tokenlessEdits(
   { from, to, maySend }: { from: string; to: string; maySend: boolean },
 ): Promise<RecordChange[]> {
   const changes: RecordChange[] = [];
-  for (const url of await editedIn(storage, from)) {
+  const unsigned = (url: string): SynclineError =>
+    new SynclineError(401, "signed_out", `${url} was edited while no user was signed in`);
+  const edited = await editedIn(storage, from);
+  for (const bytes of edited.delete(REQUESTS) ? (await storage.read(from + REQUESTS)).values() : []) {
+    const request = decodeRequest(bytes);
+    const { url, file } = request;
+    const kept = new RejectedEdits(null);
+    const edit = kept.addRequest(request, unsigned(url));
+    const record = maySend ? requestRecord(request) : { url, key: REJECTED + edit.id, value: kept.encode(edit) };
+    changes.push({ ...record, url: to + record.url });
+    // Its object may have no other edit.
+    if (maySend) edited.add(url);
+    for (const [key, value] of file ? await storage.read(from + partsUrl(url, file)) : [])
+      changes.push({ url: to + partsUrl(url, file!), key, value });
+  }
+  for (const url of edited) {
     const [records, present] = [await storage.read(from + url), await storage.read(to + url)];
     const bytes = records.get(CREATION);
     const creation = bytes && decodeRecord<Creation>(bytes);
     const isTaken = present.has(OBJECT) || present.has(CREATION);
     const fits = maySend && (!isTaken || (creation?.orOpen && beginsWith(present, creation)));
     if (isTaken) records.delete(CREATION);
-    const error = new SynclineError(
-      401,
-      "signed_out",
-      `${url} was edited while no user was signed in`,
-    );
+    const error = unsigned(url);
     for (const [key, value] of fits ? records : asRejected(url, creation, records, error))
       if (!present.has(key)) changes.push({ url: to + url, key, value });
   }

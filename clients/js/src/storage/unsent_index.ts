@@ -2,7 +2,7 @@
 //
 // One scan fills the index. This tab's writes and the storage's notices keep it complete. It may also list
 // records that are gone, since not every notice says that it is of a deletion.
-import { CREATION, EDIT } from "../base/records.js";
+import { CREATION, EDIT, REQUESTS } from "../base/records.js";
 
 /** @shortKeys */
 export interface IndexedRecords {
@@ -28,7 +28,7 @@ export class UnsentIndex {
 
   /** Notes that a record was written or deleted. */
   note(url: string, key: string, isDeleted: boolean): void {
-    if (!isUnsent(key)) return;
+    if (!isUnsent(key) || url === REQUESTS) return;
     const keys = this.byUrl.get(url) ?? new Set();
     if (isDeleted) keys.delete(key);
     else keys.add(key);

@@ -5,7 +5,7 @@
 import { equalityDeep } from "lib0/function";
 import { SynclineError } from "../base/error.js";
 import { randomId } from "../base/random.js";
-import { decodeRecord, encodeRecord, LISTS, OBJECT } from "../base/records.js";
+import { decodeRecord, encodeRecord, OBJECT } from "../base/records.js";
 import { lossesIn } from "./losses.js";
 import type { Losses } from "./losses.js";
 import { movesBetween } from "./moved_part.js";
@@ -159,9 +159,9 @@ export class UserStorage implements Storage {
     return keys;
   }
 
-  async read(url: string): Promise<Map<string, Uint8Array>> {
+  async read(url: string, only?: string): Promise<Map<string, Uint8Array>> {
     const part = await this.part();
-    const records = await this.storage.read(part.prefix + url);
+    const records = await this.storage.read(part.prefix + url, only);
     await this.verify(part);
     return records;
   }
@@ -453,7 +453,7 @@ export class UserStorage implements Storage {
   /** Whether the hub has one of a part's objects. Null if it does not answer. */
   private async probe(prefix: string): Promise<boolean | null> {
     const urls = (await keysIn(this.storage, prefix))
-      .filter(([url, key]) => key === OBJECT && url !== LISTS)
+      .filter(([, key]) => key === OBJECT)
       .map(([url]) => url);
     const has = async (url: string): Promise<boolean | null> => {
       const record = (await this.storage.read(prefix + url)).get(OBJECT);

@@ -1,16 +1,13 @@
 // A live list: a page of objects that the hub keeps current.
-import { equalityDeep } from "lib0/function";
-import { Emitter } from "../base/emitter.js";
-import { errorFrom, SynclineError } from "../base/error.js";
-import type { Entry, Json } from "../protocol/codec.js";
-import type { ListRequest } from "../query/list_request.js";
-import { comparisonOf } from "../query/order.js";
-import type { Content } from "./data_object.js";
+import { Emitter } from "../../base/emitter.js";
+import { SynclineError } from "../../base/error.js";
+import type { Entry } from "../../protocol/codec.js";
+import type { Content } from "../data_object.js";
 
 export interface ListEntry<T extends object = Content> extends Entry {
   /** The selected paths that the object has and the caller may read. */
   value: Partial<T>;
-  /** Why `value` is empty: it is too large, or the hub cannot read the object. */
+  /** Why `value` is empty: it is too large, or the hub cannot read the object. With `keep`, also why its copy is not stored. */
   error?: SynclineError;
   /** The plain text around what a search has found. */
   excerpt?: string;
@@ -26,21 +23,15 @@ export interface ListResult<T extends object = Content> {
 }
 
 export type LiveListEvents<T extends object> = {
-  /** `entries`, `more`, `total` or `error` has changed. */
+  /** One of the list's properties has changed. */
   changed: readonly ListEntry<T>[];
 };
 
-/**
- * What one message of the hub says.
- * @internal
- * @shortKeys
- */
-export interface PageChange {
-  isWhole: boolean;
-  entries: Entry[];
-  removed: string[];
-  more: boolean;
-  total: number | null;
+/** @internal */
+export interface ListView<T extends object = object> extends ListResult<T> {
+  error: SynclineError | null;
+  confirmed: boolean;
+  kept: number;
 }
 
 /**
@@ -48,44 +39,49 @@ export interface PageChange {
  * @shortKeys
  */
 export interface ListLink {
-  request: ListRequest;
   resize(limit: number): Promise<void>;
   unwatch(): void;
+  deleteStored(): Promise<void>;
 }
 
 /** @internal */
 export const closedList = (): SynclineError =>
   new SynclineError(503, "closed", "the list was closed");
 
+const EMPTY = { entries: [], more: false, total: null, confirmed: false, kept: 0 };
+
 /** The objects that match a glob and that this identity may read. Get one from `Syncer.watchList`. */
 export class LiveList<T extends object = Content> extends Emitter<LiveListEvents<T>> {
-  private page: ListResult<T> = { entries: [], more: false, total: null };
-  private fault: SynclineError | null = null;
-  private readonly compare: (a: ListEntry<T>, b: ListEntry<T>) => number;
+  private view: ListView<T> = { ...EMPTY, error: null };
 
   /** @internal */
   constructor(private readonly link: ListLink) {
     super();
-    this.compare = link.request.isQuery
-      ? comparisonOf(link.request.order)
-      : (a, b) => (a.url < b.url ? -1 : 1);
   }
 
   /** In the list's order, or else that of their URLs. A change replaces the array and the changed entries. Offline, these are the last known ones. */
   get entries(): readonly ListEntry<T>[] {
-    return this.page.entries;
+    return this.view.entries;
   }
   /** Whether more objects follow the page. */
   get more(): boolean {
-    return this.page.more;
+    return this.view.more;
   }
   /** The number of all matches; null without the option `count`. */
   get total(): number | null {
-    return this.page.total;
+    return this.view.total;
   }
   /** Why the list does not follow the hub now, or null. Unless it is closed, it catches up when it can. */
   get error(): SynclineError | null {
-    return this.fault;
+    return this.view.error;
+  }
+  /** Whether the list follows the hub now. A list that has opened from the storage does not at first. */
+  get confirmed(): boolean {
+    return this.view.confirmed;
+  }
+  /** With the option `keep`: the number of entries whose stored copy is current. */
+  get kept(): number {
+    return this.view.kept;
   }
 
   /**
@@ -99,50 +95,23 @@ export class LiveList<T extends object = Content> extends Emitter<LiveListEvents
   /** Stops following the hub. No event comes afterwards, unless a wipe empties the list. */
   close(): void {
     this.link.unwatch();
-    this.fault = closedList();
+    this.view = { ...this.view, error: closedList(), confirmed: false };
+  }
+
+  /** Closes the list, and deletes it from the storage, with the copies that only it has kept. Errors: 500, 503. */
+  forget(): Promise<void> {
+    this.close();
+    return this.link.deleteStored();
   }
 
   /** @internal */
-  apply({ isWhole, entries, removed, more, total }: PageChange): void {
-    // A change builds on an answer that this list has not got.
-    if (!isWhole && this.fault) return;
-    const before = new Map(this.entries.map((entry) => [entry.url, entry]));
-    const after = isWhole ? new Map<string, ListEntry<T>>() : new Map(before);
-    for (const url of removed) after.delete(url);
-    for (const entry of entries.map(entryOf<T>)) {
-      const known = before.get(entry.url);
-      after.set(entry.url, known && !known.error && equalityDeep(known, entry) ? known : entry);
-    }
-    this.page = { entries: [...after.values()].sort(this.compare), more, total };
-    this.fault = null;
-    this.emit("changed", this.entries);
+  show(view: ListView<T>): void {
+    this.view = view;
+    this.emit("changed", view.entries);
   }
 
   /** @internal Drops the entries. REQUIRES: it is closed. */
   wiped(): void {
-    this.page = { entries: [], more: false, total: null };
-    this.emit("changed", this.entries);
+    this.show({ ...this.view, ...EMPTY });
   }
-
-  /** @internal */
-  fail(error: SynclineError): void {
-    const isNews = this.fault?.reason !== error.reason;
-    this.fault = error;
-    if (isNews) this.emit("changed", this.entries);
-  }
-}
-
-/** @internal The inverse of `entryOf`. */
-export function listedOf({ url, about, value, error }: ListEntry<object>): Entry {
-  const fault = error ? { code: error.code, reason: error.reason, message: error.message } : null;
-  return { url, about: { ...(about as object), value: value as Json, error: fault } };
-}
-
-/** @internal */
-export function entryOf<T extends object>({ url, about: listed }: Entry): ListEntry<T> {
-  const { value, error, excerpt, ...about } = listed as Record<string, Json>;
-  const entry: ListEntry<T> = { url, about, value: value as Partial<T> };
-  if (error) entry.error = errorFrom(error as { code: number; reason: string; message: string });
-  if (typeof excerpt === "string") entry.excerpt = excerpt;
-  return entry;
 }

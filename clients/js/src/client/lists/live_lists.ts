@@ -1,178 +1,221 @@
-// A syncer's live lists. It asks for each again on a new connection, and stores their pages.
-import { errorFrom, SynclineError } from "../base/error.js";
-import type { Message, MessageOf } from "../protocol/codec.js";
-import type { ConnectionState } from "../protocol/connection.js";
-import { RETRY_PAUSE } from "../protocol/requests.js";
-import type { RequestOptions, Requests } from "../protocol/requests.js";
-import { checkLimit, ListRequest } from "../query/list_request.js";
-import type { WatchListOptions } from "../query/list_request.js";
-import { comparisonOf } from "../query/order.js";
-import type { StoredLists } from "../storage/stored_lists.js";
-import { closedList, entryOf, listedOf, LiveList } from "./live_list.js";
-import type { ListResult, PageChange } from "./live_list.js";
+// A syncer's live lists. It asks the hub for each, and again on a new connection.
+import { closedError, errorFrom, SynclineError } from "../../base/error.js";
+import type { Entry, Message } from "../../protocol/codec.js";
+import { atMost, isTransient, RETRY_PAUSE } from "../../protocol/requests.js";
+import { checkLimit, ListRequest } from "../../query/list_request.js";
+import type { WatchListOptions } from "../../query/list_request.js";
+import { comparisonOf } from "../../query/order.js";
+import type { Session } from "../subscription.js";
+import { bucketSums, entryOf, summaryOf } from "./hub_page.js";
+import type { Changed } from "./hub_page.js";
+import { ListState } from "./list_state.js";
+import type { ListSources } from "./list_state.js";
+import { closedList, LiveList } from "./live_list.js";
+import type { ListResult } from "./live_list.js";
 
-type Changed = MessageOf<"list_changed"> | MessageOf<"query_changed">;
-
-/** @shortKeys */
-interface Watched {
-  request: ListRequest;
-  list: LiveList<object>;
-  /** The limit that it was opened with. Its stored page has no more entries. */
-  storedLimit: number;
-  retry?: ReturnType<typeof setTimeout>;
-}
+/** Milliseconds without an answer until a ping is sent, and until its lateness means a dead link. */
+const PING_AFTER = 500;
+const PING_WAIT = 3000;
 
 export class LiveLists {
-  private readonly watched = new Map<number, Watched>();
+  private readonly watched = new Map<number, ListState>();
+  private readonly retries = new Map<number, ReturnType<typeof setTimeout>>();
   private lastNumber = 0;
   private isConnected = false;
 
   constructor(
-    private readonly requests: Requests,
+    private readonly session: Session,
     private readonly send: (message: Message) => boolean,
-    private readonly stored: StoredLists | null,
-    /** Resolves when the current connection attempt has ended or is late. */
-    private readonly attempted: () => Promise<ConnectionState>,
+    private readonly sources: ListSources,
+    private readonly isLocalFirst: boolean,
   ) {}
 
   async open(glob: string, options: WatchListOptions): Promise<LiveList<object>> {
     const request = new ListRequest(++this.lastNumber, glob, options);
-    const { number, key } = request;
-    const list = new LiveList<object>({
-      request,
-      resize: (limit) => this.resize(number, limit),
-      unwatch: () => this.unwatch(number),
+    if (request.keeps && !(this.sources.storedLists && request.key))
+      throw new SynclineError(400, "malformed", '"keep" needs the option "storage", and no "search"');
+    const list: LiveList<object> = new LiveList({
+      resize: (limit) => this.resize(request.number, limit),
+      unwatch: () => this.unwatch(state),
+      deleteStored: () => this.deleteStored(state),
     });
-    const watched = { request, list, storedLimit: request.limit };
-    if (this.stored && key) {
-      if (!this.isConnected && (await this.restore(watched, this.stored, key))) return list;
-      await this.stored.makeRoomFor(key);
+    const state = new ListState(request, list, this.sources, this.isLocalFirst || request.keeps);
+    try {
+      if (state.id ?? state.isLocalFirst)
+        await state.load(Array.from(this.watched.values(), ({ id }) => id ?? ""));
+      await this.start(state);
+      if (this.session.state() === "closed") throw closedError();
+    } catch (error) {
+      // After a timeout, the hub may still open it.
+      this.unwatch(state);
+      throw error;
     }
-    const answered = (answer: Message): void => {
-      this.watched.set(number, watched);
-      this.received(answer);
-    };
-    await this.askFirst(request, undefined, answered);
     return list;
   }
 
   async read(glob: string, options: WatchListOptions): Promise<ListResult<object>> {
     const request = new ListRequest(++this.lastNumber, glob, options);
-    const { entries, more, total } = changeOf((await this.askFirst(request, "once")) as Changed);
-    return { entries: entries.map(entryOf<object>).sort(comparisonOf(request.order)), more, total };
+    if (request.keeps) throw new SynclineError(400, "malformed", '"keep" needs watchList()');
+    const answer = (await this.session.requests
+      .send(request.query({ once: true }), { feature: "queries", repeatable: true })
+      .catch((error: SynclineError) => {
+        this.sendUnwatch(request.number);
+        throw error;
+      })) as Changed;
+    return {
+      entries: answer.entries.map(entryOf).sort(comparisonOf(request.order)),
+      more: answer.more,
+      total: summaryOf(answer).total ?? null,
+    };
+  }
+
+  /** The hub's entry of an object in an open list, or else in a stored one. */
+  async find(url: string): Promise<Entry | undefined> {
+    const open = [...this.watched.values()].find(({ page }) => page.rows.has(url));
+    return open?.page.rows.get(url)?.listed ?? this.sources.storedLists?.find(url);
   }
 
   /** Takes the messages `list_changed`, `query_changed` and `list_ended`. */
-  received(message: Message): void {
-    if (message.type === "list_changed" || message.type === "query_changed") this.apply(message);
-    else if (message.type === "list_ended") this.fail(message.list, errorFrom(message));
+  received(message: Extract<Message, { list: number }>): void {
+    const state = this.watched.get(message.list);
+    if (message.type === "list_changed" || message.type === "query_changed") state?.apply(message);
+    else if (state && message.type === "list_ended") this.fail(state, errorFrom(message));
   }
 
   connected(): void {
     this.isConnected = true;
-    for (const watched of this.watched.values()) this.reopen(watched);
+    for (const state of this.watched.values()) this.reopen(state);
   }
 
   disconnected(error: SynclineError): void {
     this.isConnected = false;
-    for (const number of [...this.watched.keys()]) this.fail(number, error);
+    const isAttempt = this.session.state() === "connecting";
+    for (const state of [...this.watched.values()])
+      if (!isAttempt || state.list.confirmed) this.fail(state, error);
   }
 
   close(): void {
     for (const { list } of [...this.watched.values()]) list.close();
   }
 
-  private askFirst(
-    request: ListRequest,
-    flag?: "once",
-    answered: RequestOptions["answered"] = () => {},
-  ): Promise<Message> {
-    const feature = flag || request.isQuery ? "queries" : "live lists";
-    return this.requests
-      .send(request.message(flag), { feature, repeatable: true, answered })
-      .catch((error: SynclineError) => {
-        // After a timeout, the hub may still open it.
-        this.unwatch(request.number);
-        throw error;
-      });
+  /** Resolves when the list has the hub's page, or what the device knows in its place. */
+  private async start(state: ListState): Promise<void> {
+    const { session } = this;
+    const canStandIn = state.id !== null && (state.hasPage || state.isLocalFirst);
+    if (!canStandIn) return this.ask(state, { isFirst: true, repeatable: true });
+    const isAtOnce = state.hasPage && state.isLocalFirst;
+    if (!isAtOnce && !this.isConnected) await session.attempted();
+    if (!isAtOnce && ["refused", "closed"].includes(session.state()))
+      return this.ask(state, { isFirst: true });
+    const asked = !isAtOnce && this.isConnected ? this.ask(state, { isFirst: true }) : null;
+    if (asked && (await this.isAnswered(asked))) return;
+    this.watched.set(state.request.number, state);
+    const isLate = asked && this.isConnected;
+    if (isLate) asked.catch((error: SynclineError) => this.fail(state, error));
+    else if (this.isConnected) this.reopen(state);
+    const isOffline = !this.isConnected && !(isAtOnce && session.state() === "connecting");
+    if (isLate || isOffline)
+      state.fail(new SynclineError(503, "unavailable", "not connected to the hub"));
+    await state.standIn();
   }
 
-  /** Applies the answer to the open list. */
-  private async ask(request: ListRequest, flag?: "resize", repeatable = false): Promise<void> {
-    const answered = (answer: Message): void =>
-      this.watched.has(request.number) ? this.received(answer) : this.unwatch(request.number);
-    await this.requests.send(request.message(flag), { feature: "queries", repeatable, answered });
+  /** Resolves to false if the connection ends first, or seems dead. Otherwise it fails with `asked`. */
+  private async isAnswered(asked: Promise<void>): Promise<boolean> {
+    let isSettled = false;
+    const settled = Promise.allSettled([asked]).then(() => (isSettled = true));
+    for (let isAlive = true; isAlive && !isSettled;) {
+      await atMost(PING_AFTER, settled);
+      if (isSettled) break;
+      isAlive = false;
+      const pong = this.session.requests.ping().then(() => (isAlive = true));
+      await atMost(PING_WAIT, Promise.race([settled, pong]));
+    }
+    const isLost = (error: SynclineError): false => {
+      if (this.isConnected || !isTransient(error)) throw error;
+      return false;
+    };
+    return isSettled && asked.then(() => true, isLost);
+  }
+
+  /** Applies the answer. With `isFirst`, that makes the list one of the watched. */
+  private async ask(
+    state: ListState,
+    { isFirst = false, resizes = false, repeatable = false } = {},
+  ): Promise<void> {
+    const { request } = state;
+    const had = resizes ? new Map() : state.page.rows;
+    const answered = (answer: Message): void => {
+      if (isFirst && state.list.error?.reason !== "closed") this.watched.set(request.number, state);
+      if (this.watched.has(request.number)) state.apply(answer as Changed, had);
+      else this.sendUnwatch(request.number);
+    };
+    const options = { feature: request.isQuery ? "queries" : "live lists", repeatable, answered };
+    const have = bucketSums(had);
+    const { requests } = this.session;
+    await requests
+      .send(request.query({ have, ...(resizes && { resize: true }) }), options)
+      .catch((error: SynclineError) => {
+        // A hub without queries opens a plain list again, and sends all of it.
+        if (error.reason !== "unknown_message" || request.isQuery) throw error;
+        return requests.send(request.plain(), options);
+      });
   }
 
   private async resize(number: number, limit: number): Promise<void> {
     checkLimit(limit);
-    const request = this.watched.get(number)?.request;
-    if (!request) throw closedList();
+    const state = this.watched.get(number);
+    if (!state) throw closedList();
+    const { request } = state;
     const before = request.limit;
     request.limit = limit;
+    if (state.isLocalFirst && !state.list.confirmed) state.show();
     try {
-      await this.ask(request, "resize", true);
+      await this.ask(state, { resizes: true, repeatable: true });
     } catch (error) {
       if (!this.watched.has(number)) throw closedList();
       const { reason } = error as SynclineError;
       // A new connection has opened the list again, behind this request.
       if (reason === "cancelled") return this.resize(number, request.limit);
-      if (reason !== "unknown_message") throw error;
-      // A hub without queries opens a plain list again.
-      if (!request.isQuery) return this.ask(request, undefined, true);
-      request.limit = before;
+      if (reason === "unknown_message") request.limit = before;
       throw error;
     }
   }
 
-  /** Gives the list its stored page if the hub is out of reach. Returns whether it did. */
-  private async restore(watched: Watched, stored: StoredLists, key: string): Promise<boolean> {
-    const page = await stored.read(key);
-    if (!page) return false;
-    const state = await this.attempted();
-    if (this.isConnected || state === "refused" || state === "closed") return false;
-    this.watched.set(watched.request.number, watched);
-    watched.list.apply({ ...page, total: page.total ?? null, isWhole: true, removed: [] });
-    watched.list.fail(new SynclineError(503, "unavailable", "not connected to the hub"));
-    return true;
+  private reopen(state: ListState): void {
+    this.ask(state).catch((error: SynclineError) => this.fail(state, error));
   }
 
-  private apply(message: Changed): void {
-    const watched = this.watched.get(message.list);
-    if (!watched) return;
-    const { request, list, storedLimit } = watched;
-    list.apply(changeOf(message));
-    if (list.error || !request.key) return;
-    this.stored?.write(request.key, {
-      entries: list.entries.slice(0, storedLimit).map(listedOf),
-      more: list.more || list.entries.length > storedLimit,
-      total: list.total,
-    });
+  private fail(state: ListState, error: SynclineError): void {
+    const { number } = state.request;
+    if (!this.watched.has(number)) return;
+    clearTimeout(this.retries.get(number));
+    if (this.isConnected)
+      this.retries.set(
+        number,
+        setTimeout(() => this.reopen(state), RETRY_PAUSE),
+      );
+    state.fail(error);
   }
 
-  private reopen({ request }: Watched): void {
-    this.ask(request).catch((error: SynclineError) => this.fail(request.number, error));
-  }
-
-  private fail(number: number, error: SynclineError): void {
-    const watched = this.watched.get(number);
-    if (!watched) return;
-    clearTimeout(watched.retry);
-    if (this.isConnected) watched.retry = setTimeout(() => this.reopen(watched), RETRY_PAUSE);
-    watched.list.fail(error);
-  }
-
-  private unwatch(number: number): void {
-    clearTimeout(this.watched.get(number)?.retry);
+  private unwatch(state: ListState): void {
+    const { number } = state.request;
+    clearTimeout(this.retries.get(number));
+    this.retries.delete(number);
     this.watched.delete(number);
-    if (this.isConnected) this.send({ type: "unwatch_list", request: 0, list: number });
+    state.close();
+    this.sendUnwatch(number);
   }
-}
 
-function changeOf(message: Changed): PageChange {
-  const { whole = message.request !== 0, total = null } =
-    message.type === "query_changed"
-      ? (message.summary as { whole: boolean; total: number | null })
-      : {};
-  return { ...message, isWhole: whole, total };
+  private sendUnwatch(list: number): void {
+    if (this.isConnected) this.send({ type: "unwatch_list", request: 0, list });
+  }
+
+  private async deleteStored({ id, request }: ListState): Promise<void> {
+    if (this.session.state() === "closed") throw closedError();
+    // Another open list of the same query goes on storing its changes.
+    if (!id || [...this.watched.values()].some((other) => other.id === id)) return;
+    await this.sources.storedLists!.delete(id);
+    if (request.keeps) await this.sources.cachedCopies!.sweep();
+    await this.session.save();
+  }
 }
