@@ -143,9 +143,8 @@ SYNCLINE_API int syncline_rekey_data(const char* path, const char* old_key, cons
                                      char** out);
 /// Registers a callback for the notices called `name`. These need NULL as `object`:
 /// - "connection": {"connected", "error"}, once the status is known and at each change;
-/// - "sync_status": {"unsent", "rejected"}, at first and at each change: the numbers of objects
-/// with
-///   work that the hub lacks, and of rejected edits;
+/// - "sync_status": {"unsent", "rejected"}, at first and at each change: the numbers of
+///   objects with work that the hub lacks, and of rejected edits;
 /// - "rejected": {"url", "error"}, when the hub has rejected a local write; "refused" is the same;
 /// - "invitation": {"url", "by"};
 /// - "offer": {"url", "by", "until_ms"}, of an object's ownership;
@@ -159,13 +158,19 @@ SYNCLINE_API int syncline_on(syncline_syncer* syncer, syncline_object* object, c
                              const syncline_callback* callback, syncline_listener** listener,
                              char** out);
 /// Watches the objects that match `glob`, until the listener is released. `options` may be NULL, or
-/// has "only", "after", "limit", "where", "order", "search", "search_in", "count" and "versions"
-/// (docs/reference/queries.md). It does not wait. The callback gets {"entries", "more", "total",
-/// "error"} with the first page and at each change. While "error" is not null, the entries are the
-/// last known ones, and the list tries again.
+/// has "only", "after", "limit", "where", "order", "search", "search_in", "count", "versions" and
+/// "keep" (docs/reference/queries.md). It does not wait. The callback gets {"entries", "more",
+/// "total", "error", "confirmed", "kept"} with the first page and at each change. While "error" is
+/// not null, the entries are the last known ones, and the list tries again.
 SYNCLINE_API int syncline_watch_list(syncline_syncer* syncer, const char* glob, const char* options,
                                      const syncline_callback* callback,
                                      syncline_listener** listener, char** out);
+
+/// Stores a file on the device, also offline, and uploads it later (docs/guides/workspace.md). It
+/// copies the `size` bytes. `options` may be NULL, or has "type" and "keep". The result is {"file",
+/// "size", "type"}, which the program writes into the object.
+SYNCLINE_API int syncline_attach(syncline_object* object, const void* bytes, size_t size,
+                                 const char* options, const syncline_callback* done, char** out);
 
 // ---- Requests by name (docs/reference/c.md#requests) ----
 

@@ -17,6 +17,7 @@
 #include "forms.hpp"
 #include "object/live_object.hpp"
 #include "peer_copy.hpp"
+#include "syncline/notices.hpp"
 #include "syncline/syncer.hpp"
 #include "terminal.hpp"
 
@@ -260,13 +261,15 @@ ConflictHook chosen(const ParkedEdits& arguments, const std::string& url,
 std::string line_of(const Parked& parked) {
   Value changes = Value::array();
   for (const Change& change : parked.changes) changes.items().push_back(to_value(change));
-  return encoding::write_json(Value::object({{"url", parked.url},
-                                             {"id", parked.id},
-                                             {"reason", parked.why.reason()},
-                                             {"message", parked.why.message()},
-                                             {"time_ms", parked.time_ms},
-                                             {"changes", std::move(changes)}})) +
-         "\n";
+  Value line = Value::object({{"url", parked.url},
+                              {"id", parked.id},
+                              {"reason", parked.why.reason()},
+                              {"message", parked.why.message()},
+                              {"time_ms", parked.time_ms},
+                              {"changes", std::move(changes)}});
+  if (parked.kind != Parked::Kind::kEdit) line.set("kind", notices::name_of(parked.kind));
+  if (parked.kind == Parked::Kind::kFile) line.set("file", parked.file);
+  return encoding::write_json(line) + "\n";
 }
 
 }  // namespace

@@ -24,8 +24,8 @@
 #include "stored/history/check.hpp"
 #include "stored/object_state.hpp"
 #include "stored/read_head.hpp"
+#include "sync/local/record_table.hpp"
 #include "sync/queue/kept.hpp"
-#include "sync/replica_store.hpp"
 #include "temporary_directory.hpp"
 #include "terminal.hpp"
 
@@ -136,13 +136,13 @@ std::string database_at(const std::string& path) {
 
 adapters::Findings check_file(const std::string& file) {
   ObjectDecoder decoder;
-  bool has_owner_record = false;
+  std::size_t own_keys = 0;
   const auto decode = [&](const std::string& url, const storage::Stored& stored) {
-    if (url == sync::kOwnerRecord) has_owner_record = true;
+    if (sync::is_own_key(url)) ++own_keys;
     return decoder.decode(url, stored);
   };
   adapters::Findings findings = adapters::check_database(file, decode).take_or_throw();
-  if (has_owner_record) --findings.objects;
+  findings.objects -= own_keys;
   decoder.finish(findings);
   return findings;
 }

@@ -84,19 +84,19 @@ class ListPrinter {
     if (std::exchange(is_interrupted_, list.error.has_value()) != list.error.has_value())
       note(list.error ? "the list is out of date (" + list.error->message() + "); reconnecting"
                       : "the list is current again");
-    if (!std::exchange(has_more_, list.more) && list.more) note_more();
+    const ListResult& sorted = list.result();
+    if (!std::exchange(has_more_, sorted.more) && sorted.more) note_more();
     std::string out;
     std::erase_if(lines_, [&](const auto& line) {
-      if (list.entries.contains(line.first)) return false;
+      if (list.page->rows.contains(line.first)) return false;
       out += encoding::write_json(Value::object({{"url", line.first}, {"removed", true}})) + "\n";
       return true;
     });
-    const ListResult sorted = list.result();
     for (const ListEntry& entry : sorted.entries) {
       const std::string line = entry_line(entry);
       if (std::exchange(lines_[entry.url], line) != line) out += line;
     }
-    if (std::exchange(total_, list.total) != list.total) out += total_line(list.total);
+    if (std::exchange(total_, sorted.total) != sorted.total) out += total_line(sorted.total);
     print(out);
   }
 

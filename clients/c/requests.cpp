@@ -1,4 +1,4 @@
-// The C functions that make and cancel a request by its name, and that watch a list.
+// The C functions that make and cancel a request by its name, attach a file, and watch a list.
 #include <algorithm>
 
 #include "results.hpp"
@@ -116,6 +116,23 @@ int syncline_request(syncline_syncer* syncer, syncline_object* object, const cha
   });
 }
 
+int syncline_attach(syncline_object* object, const void* bytes, size_t size, const char* options,
+                    const syncline_callback* done, char** out) {
+  return guarded(out, [&]() -> std::optional<Value> {
+    const Receiver receiver(done);
+    if (bytes == nullptr && size > 0) throw_invalid("bytes", "it is NULL");
+    const JsonArguments given({"attach", R"({"type": "", "keep": false})", nullptr}, options, {},
+                              nullptr);
+    const auto* const first = static_cast<const std::uint8_t*>(bytes);
+    const named::Running running(held(object).attach(Value::Binary(first, first + size),
+                                                     {given.text("type"), given.flag("keep")}),
+                                 std::identity());
+    if (!receiver) return result_of(running, {}, kTransferTimeout);
+    running.when_done([running, receiver] { send_result(running, {}, receiver); });
+    return std::nullopt;
+  });
+}
+
 int syncline_watch_list(syncline_syncer* syncer, const char* glob, const char* options,
                         const syncline_callback* callback, syncline_listener** listener,
                         char** out) {
@@ -124,9 +141,11 @@ int syncline_watch_list(syncline_syncer* syncer, const char* glob, const char* o
     const JsonArguments given(*named::find_request("read_list"), options, form, nullptr);
     if (given.has("glob")) throw_invalid("options", "pass the glob as its own parameter");
     return follow_list(held(syncer), required(glob, "glob"), named::list_options(given),
-                       [receiver, form](const ListResult& list, const std::optional<Error>& error) {
-                         Value state = named::list_value(list);
-                         state.set("error", error ? notices::to_value(*error) : Value());
+                       [receiver, form](const detail::ListState& list) {
+                         Value state = named::list_value(list.result);
+                         state.set("error", list.error ? notices::to_value(*list.error) : Value());
+                         state.set("confirmed", list.confirmed);
+                         state.set("kept", list.kept);
                          receiver.send(form.tagged(std::move(state)));
                        });
   });

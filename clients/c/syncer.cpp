@@ -34,6 +34,7 @@ detail::EditionSettings edition_settings(Options& given) {
   given.read("strict_lists", settings.strict_lists);
   given.read("strict_defaults", settings.strict_defaults);
   given.read("strict_resume", settings.strict_resume);
+  given.read("local_first", settings.local_first);
   return settings;
 }
 

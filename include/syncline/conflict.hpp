@@ -13,10 +13,12 @@
 // offline at a URL that is taken.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <variant>
 
@@ -101,6 +103,8 @@ using ConflictHook = std::function<Resolution(const Conflict&)>;
 /// old backup was put back, and does not take from here. Whose that was is not known (Change::by is
 /// empty). Others may bring it back: resuming makes anew what is still missing then.
 struct Parked {
+  enum class Kind { kEdit, kFile, kDeletion };
+
   std::string url{};
   /// Names it beside the URL. 0: the object itself, which stopped syncing; its edits are in it.
   std::uint64_t id = 0;
@@ -109,8 +113,29 @@ struct Parked {
   std::int64_t time_ms = 0;
   /// What was edited, where it is no longer in the object.
   Changes changes{};
+  /// The upload of an attached file and a stored deletion have no `changes`.
+  Kind kind = Kind::kEdit;
+  /// The reference of an attached file.
+  Value file{};
+
+  /// A structured binding has the first five fields.
+  template <std::size_t I>
+  auto& get() {
+    return std::get<I>(std::tie(url, id, why, time_ms, changes));
+  }
+  template <std::size_t I>
+  const auto& get() const {
+    return std::get<I>(std::tie(url, id, why, time_ms, changes));
+  }
 };
 /// An edit that the hub did not accept. `Parked` is the older name.
 using RejectedEdit = Parked;
 
 }  // namespace syncline
+
+template <>
+struct std::tuple_size<syncline::Parked> : std::integral_constant<std::size_t, 5> {};
+template <std::size_t I>
+struct std::tuple_element<I, syncline::Parked>
+    : std::tuple_element<I, std::tuple<std::string, std::uint64_t, syncline::Error, std::int64_t,
+                                       syncline::Changes>> {};

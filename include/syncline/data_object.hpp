@@ -402,6 +402,13 @@ class DataObject {
   /// The same for the local file at `path`, which is read part by part.
   Pending<Value> upload_from(const std::string& path,
                              UploadOptions options = UploadOptions()) const;
+  /// As upload(), but it completes once the device has stored the bytes, also offline. The upload
+  /// follows, and counts as an unsent edit. If the hub rejects it, it becomes a rejected edit.
+  /// Further errors: kInternal "storage" if the disk is full.
+  Pending<Value> attach(Value::Binary bytes, const AttachOptions& options = AttachOptions()) const;
+  Pending<Value> attach_from(const std::string& path,
+                             const AttachOptions& options = AttachOptions()) const;
+  /// Needs no connection if the device has the bytes.
   Pending<Value::Binary> download(const Value& file,
                                   DownloadOptions options = DownloadOptions()) const;
   /// Replaces the local file at `path` once the download is complete.
@@ -411,7 +418,10 @@ class DataObject {
   /// for at most two hours and no longer than its token. Further errors: kMalformed
   /// "no_link_secret" from a cluster, and "unsupported" with neither `hub` nor `listen`.
   Pending<std::string> file_url(const Value& file, FileUrlOptions options = FileUrlOptions()) const;
-  /// Deletes a file, even if the object or its history refers to it.
+  /// Deletes the bytes that the option `keep` has stored. The hub's file stays.
+  Pending<Unit> forget_file(const Value& file) const;
+  /// Deletes a file, even if the object or its history refers to it. It cancels an unsent one, also
+  /// offline.
   Pending<Unit> remove_file(const Value& file) const;
   /// Returns `{file, size, type, by, created_ms}` for each file. Needs the right `administer`.
   Pending<std::vector<Value>> files() const;

@@ -1,4 +1,4 @@
-// The options of DataObject::upload(), download() and file_url() (docs/guides/files.md).
+// The options of DataObject::upload(), attach(), download() and file_url() (docs/guides/files.md).
 #pragma once
 
 #include <cstdint>
@@ -21,9 +21,18 @@ struct UploadOptions {
   Callback<void(const TransferProgress&)> on_progress{};
 };
 
+struct AttachOptions {
+  /// As in UploadOptions.
+  std::string type{};
+  /// Whether the bytes stay in the data file after the upload.
+  bool keep = false;
+};
+
 struct DownloadOptions {
   /// Runs as a callback of the syncer, after each part.
   Callback<void(const TransferProgress&)> on_progress{};
+  /// Whether the bytes stay in the data file, for use offline.
+  bool keep = false;
 };
 
 struct FileUrlOptions {

@@ -33,6 +33,9 @@ struct WatchListOptions {
   bool count = false;
   /// Whether `about` has `version` and `changed_ms`.
   bool versions = false;
+  /// Whether the data file keeps a current copy of each entry. It implies `versions`, and a `limit`
+  /// of 1,000 then stands for 10,000.
+  bool keep = false;
 };
 
 struct ListEntry {
@@ -41,7 +44,8 @@ struct ListEntry {
   Value about{};
   /// An object with the selected paths that the caller may read.
   Value value{};
-  /// Why `value` is empty: it is too large, or the hub cannot read the object.
+  /// Why `value` is empty: it is too large, or the hub cannot read the object. With `keep`, also
+  /// why its copy is not stored.
   std::optional<Error> error{};
   /// The plain text around what a search has found.
   std::string excerpt{};

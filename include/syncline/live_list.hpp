@@ -4,6 +4,7 @@
 //     auto watching = boards.observe([](const std::vector<syncline::ListEntry>& entries) { ... });
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -32,14 +33,20 @@ class LiveList {
   /// when it can.
   std::optional<Error> error() const;
 
+  /// Whether it follows the hub now. A list that has opened from the data file does not at first.
+  bool confirmed() const;
+  /// With the option `keep`: the number of entries whose stored copy is current.
+  std::size_t kept() const;
+
   /// Resizes the page, and transfers only the difference. Errors: kMalformed; kUnavailable if the
   /// list is closed. After kTimeout, the limit takes effect with the next connection.
   Pending<Unit> set_limit(std::uint64_t limit) const;
-  /// Calls `observer`, as a callback of the syncer, after entries(), more(), total() or error() has
-  /// changed.
+  /// Calls `observer`, as a callback of the syncer, after one of the above has changed.
   Handle observe(Callback<void(const std::vector<ListEntry>&)> observer) const;
   /// Stops following the hub. No observer is called afterwards.
   void close() const;
+  /// Closes the list, and deletes it from the data file, with the copies that only it has kept.
+  Pending<Unit> forget() const;
 
  private:
   friend class Syncer;

@@ -37,6 +37,7 @@ struct SyncerOptions;
 
 namespace detail {
 struct EditionSettings;
+struct ListState;
 struct TokenRequestState;
 Syncer start_syncer(SyncerOptions options, const EditionSettings& settings);
 }  // namespace detail
@@ -133,9 +134,12 @@ struct SyncerOptions {
   /// (docs/reference/merging.md#strict-resume).
   bool strict_resume = false;
   /// The edition that this program is written for (docs/reference/editions.md); 0 for none. New
-  /// programs set 1. It turns on the strict options, whatever their fields say, and changes
-  /// DataObject::transact() and unsubscribe().
+  /// programs set 1. It turns on `local_first` and the strict options, whatever their fields say,
+  /// and changes DataObject::transact() and unsubscribe().
   int edition = 0;
+  /// If true, lists open from `data` and show this user's own work, and remove() works offline
+  /// (docs/guides/workspace.md). Without a hub it has no effect.
+  bool local_first = false;
 };
 
 /// Changes the `data_key` of a closed data file. An empty key means a plain file, so this also
@@ -377,12 +381,13 @@ class Syncer {
   /// with a hub but no `data`; the errors of save(). Without `keep`, it is unsubscribe(url) without
   /// an edition.
   Pending<Unit> unsubscribe(const std::string& url, const UnsubscribeOptions& options);
-  /// Ends the local copy at once, and deletes it from `data` with its unsent and rejected edits. It
-  /// also works offline, for a closed or damaged copy, and without one. The hub's object stays.
-  /// Errors: kMalformed without a hub; those of save().
+  /// Ends the local copy at once, and deletes it from `data` with its unsent and rejected edits and
+  /// its files. It also works offline, for a closed or damaged copy, and without one. The hub's
+  /// object stays. Errors: kMalformed without a hub; those of save().
   Pending<Unit> forget(const std::string& url);
-  /// Deletes the object for all subscribers. Offline, this works only for an object that was never
-  /// uploaded. Errors: kNotFound, kDenied, kGone.
+  /// Deletes the object for all subscribers. Offline, it cancels a create() that was never sent.
+  /// With `local_first` and `data`, it also stores the deletion of an object that the device has
+  /// from the hub. That spares a newer object at the URL. Errors: kNotFound, kDenied, kGone.
   Pending<Unit> remove(const std::string& url);
   /// Lets an identity read a private object, and notifies it.
   Pending<Unit> invite(const std::string& url, const std::string& identity);
@@ -489,9 +494,9 @@ class Syncer {
   /// Calls `callback` with all other subscribers' presence whenever one changes.
   Handle on_presence(const std::string& url, Callback<void(const std::vector<Presence>&)> callback);
 
-  /// Completes when every local change so far is acknowledged, rejected or undecided. Errors:
-  /// kUnauthenticated and others if the hub rejects this syncer; kNotFound if it does not know an
-  /// edited object (docs/guides/offline.md).
+  /// Completes when every local change, attached file and stored deletion so far is acknowledged,
+  /// rejected or undecided. Errors: kUnauthenticated and others if the hub rejects this syncer;
+  /// kNotFound if it does not know an edited object (docs/guides/offline.md).
   Pending<Unit> flush();
   /// Completes when the local copy and the hub have each other's changes. Errors: kUnavailable, at
   /// once, while offline; kNotFound if the object is not subscribed or the hub does not know it;
@@ -519,6 +524,10 @@ class Syncer {
   /// The same, but it returns the page once.
   Pending<ListResult> read_list(const std::string& glob,
                                 const WatchListOptions& options = WatchListOptions());
+  /// Deletes from `data` the list that has this glob and these options, with the copies that only
+  /// it has kept. An open list stays. See also LiveList::forget().
+  Pending<Unit> forget_list(const std::string& glob,
+                            const WatchListOptions& options = WatchListOptions());
 
   /// Local edits that wait for a decision: rejected ones, and objects that stopped syncing.
   std::vector<RejectedEdit> rejected() const { return parked(); }
@@ -528,6 +537,9 @@ class Syncer {
   /// listed, or if it needs a copy while offline; those of subscribe() and of the edit. Under
   /// edition 1, an error leaves in the report only the edits that have failed.
   Pending<Unit> resume(const RejectedEdit& parked);
+  /// Returns the bytes of a rejected file, also if its object is gone. resume() uploads them again,
+  /// and discard() deletes them. Errors: kNotFound.
+  Pending<Value::Binary> rejected_file(const RejectedEdit& edit);
   /// Discards a rejected edit, or the local edits of an object that stopped syncing. An object that
   /// was created offline at a URL in use ends with kConflict "dropped"; subscribe() then returns
   /// the hub's.
@@ -578,9 +590,9 @@ class Syncer {
   friend Syncer detail::start_syncer(SyncerOptions options,
                                      const detail::EditionSettings& settings);
   friend Pending<Unit> prepare_sign_out(Syncer& syncer, std::chrono::milliseconds timeout);
-  friend Handle follow_list(
-      Syncer& syncer, const std::string& glob, const WatchListOptions& options,
-      std::function<void(const ListResult&, const std::optional<Error>&)> observer);
+  friend Handle follow_list(Syncer& syncer, const std::string& glob,
+                            const WatchListOptions& options,
+                            std::function<void(const detail::ListState&)> observer);
   friend void trace_messages(Syncer& syncer,
                              std::function<void(bool, std::string_view, const std::string&)> trace);
   Syncer(const detail::EditionSettings& settings, SyncerOptions&& options);

@@ -2,11 +2,20 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
+
+#include "base/result.hpp"
 
 namespace syncline::bus {
 
 /// The size of each part of a file but its last. It is fixed by the protocol and the stored format.
 inline constexpr std::size_t kFilePartBytes = std::size_t{256} << 10;
+
+/// The longest media type.
+inline constexpr std::size_t kMediaTypeBytes = 255;
+
+/// Returns the default for an empty type. A media type goes into an HTTP header as it is.
+Result<std::string> media_type(const std::string& type);
 
 /// The values of File::op.
 namespace file_op {

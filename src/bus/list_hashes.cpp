@@ -26,7 +26,8 @@ EntryHash entry_hash(std::string_view url, ByteView about) {
 }
 
 void BucketSums::add(const EntryHash& hash) {
-  for (std::size_t i = 0; i < hash.size(); ++i) bytes[(bucket_of(hash) * hash.size()) + i] ^= hash[i];
+  for (std::size_t i = 0; i < hash.size(); ++i)
+    bytes[(bucket_of(hash) * hash.size()) + i] ^= hash[i];
 }
 
 bool BucketSums::is_zero(std::size_t bucket) const {

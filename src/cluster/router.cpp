@@ -6,6 +6,7 @@
 
 #include "bus/address.hpp"
 #include "bus/creation_access.hpp"
+#include "bus/files.hpp"
 #include "bus/maintenance.hpp"
 #include "cluster/balancer.hpp"
 #include "cluster/envelope.hpp"
@@ -86,6 +87,12 @@ bool needs_head_18(const bus::Body& body) {
   return change != nullptr && !change->remove && access::is_group(change->identity);
 }
 
+/// Attached files came in the same version as queries.
+bool is_attach(const bus::Body& body) {
+  const auto* const file = std::get_if<bus::File>(&body);
+  return file != nullptr && file->op == bus::file_op::kAttach;
+}
+
 }  // namespace
 
 Router::Router(table::RoomTable& table, ClusterStorage& storage, Peers& peers)
@@ -125,7 +132,8 @@ bool Router::take(bus::Message& message) {
     }
   }
   if ((view_->lacks_head_16 && needs_head_16(message.body)) ||
-      (view_->lacks_head_18 && needs_head_18(message.body))) {
+      (view_->lacks_head_18 && needs_head_18(message.body)) ||
+      (view_->lacks_queries && is_attach(message.body))) {
     ports_.bus.refuse(message,
                       {Code::kUnavailable, bus::kUpgrading,
                        "a hub of this cluster is too old for this request: finish the upgrade"});

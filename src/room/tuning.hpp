@@ -233,8 +233,6 @@ inline constexpr std::size_t kFilesSearched = 10'000;
 inline constexpr std::size_t kUploadsPerObject = 1000;
 /// How long an upload waits for its next part. Past it: the upload is erased.
 inline constexpr Duration kUploadPause = std::chrono::minutes(2);
-/// Past it: 400.
-inline constexpr std::size_t kMediaTypeBytes = 255;
 /// An upload that does not fit waits in rounds: this pause, and a trip through the storage's queue.
 inline constexpr Duration kSpaceRoundPause = std::chrono::milliseconds(40);
 /// Rounds in which no space is freed; an erasure needs a few to begin. Past it: 500 "storage".

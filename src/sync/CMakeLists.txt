@@ -7,7 +7,19 @@ syncline_layer(sync SOURCES
   closed_copies.cpp
   copy_index.cpp
   flushes.cpp
+  hub_page.cpp
   link.cpp
+  local/attachments.cpp
+  local/list_keeper.cpp
+  local/list_overlay.cpp
+  local/local_copies.cpp
+  local/local_list.cpp
+  local/local_work.cpp
+  local/projection.cpp
+  local/record_table.cpp
+  local/request_store.cpp
+  local/stored_lists.cpp
+  local/stored_requests.cpp
   losses.cpp
   queue/outbox.cpp
   queue/pending_edits.cpp
@@ -40,6 +52,7 @@ syncline_layer(sync SOURCES
   status_watch.cpp
   syncer.cpp
   syncer_kept.cpp
+  syncer_local.cpp
   syncer_objects.cpp
   syncer_open.cpp
   syncer_talks.cpp
@@ -50,6 +63,6 @@ syncline_layer(sync SOURCES
   transfers.cpp
   value_updates.cpp
   strict_operations.cpp
-  watched_lists.cpp list_messages.cpp
+  watched_list.cpp watched_lists.cpp list_messages.cpp
   write_rights.cpp
   absent_parts.cpp)

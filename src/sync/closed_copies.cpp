@@ -22,22 +22,49 @@ Replica& ClosedCopies::restore(const std::string& url, const Kept& kept) {
   return *replica;
 }
 
-void ClosedCopies::load(const std::string& url, Callback done) {
-  std::vector<Callback>& waiting = loading_[url];
-  waiting.push_back(std::move(done));
-  if (waiting.size() == 1)
+ClosedCopies::Waiting& ClosedCopies::read(const std::string& url) {
+  if (!loading_.contains(url))
     store_.load(url, scope_.bind([this, url](const Result<Kept>& kept) { loaded(url, kept); }));
+  return loading_[url];
+}
+
+void ClosedCopies::load(const std::string& url, Callback done) {
+  read(url).loads.push_back(std::move(done));
+}
+
+void ClosedCopies::peek(const std::string& url, std::function<void(const Result<Kept>&)> done) {
+  read(url).peeks.push_back(std::move(done));
+}
+
+void ClosedCopies::erase(const std::string& url, Callback done, std::function<bool()> is_meant) {
+  peek(url, [this, url, done = std::move(done),
+             is_meant = std::move(is_meant)](const Result<Kept>& kept) {
+    if (kept.ok() && contains(url) && (!is_meant || is_meant())) restore(url, *kept).erase();
+    done(kept.ok() ? Result<void>() : kept.error());
+  });
 }
 
 void ClosedCopies::loaded(const std::string& url, const Result<Kept>& kept) {
-  const std::vector<Callback> waiting = std::move(loading_.extract(url).mapped());
-  if (kept.ok() && contains(url)) {
+  const Waiting waiting = std::move(loading_.extract(url).mapped());
+  for (const auto& done : waiting.peeks) done(kept);
+  if (kept.ok() && contains(url) && !waiting.loads.empty()) {
     Replica& replica = restore(url, *kept);
     unwanted_[url] = replica.weak_from_this();
     if (context_.up()) replica.on_up();
     unload_later();
   }
-  for (const Callback& done : waiting) done(kept.ok() ? Result<void>() : kept.error());
+  for (const Callback& done : waiting.loads) done(kept.ok() ? Result<void>() : kept.error());
+}
+
+void ClosedCopies::release(Replica& replica) {
+  unwanted_[replica.url()] = replica.weak_from_this();
+  unload_later();
+}
+
+void ClosedCopies::shelve(Replica& replica, const Error& why) {
+  const std::shared_ptr<Replica> held = replica.shared_from_this();
+  unload(replica);
+  held->live()->retire(why);
 }
 
 void ClosedCopies::close(Replica& replica, const Error& why) {
@@ -69,8 +96,10 @@ void ClosedCopies::unload_later() {
 
 void ClosedCopies::fail_all(const Error& why) {
   scope_.close();
-  for (const auto& [url, waiting] : std::exchange(loading_, {}))
-    for (const Callback& done : waiting) done(why);
+  for (const auto& [url, waiting] : std::exchange(loading_, {})) {
+    for (const auto& done : waiting.peeks) done(why);
+    for (const Callback& done : waiting.loads) done(why);
+  }
 }
 
 bool ClosedCopies::is_idle(const Replica& replica) const {

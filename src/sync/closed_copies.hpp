@@ -40,7 +40,16 @@ class ClosedCopies {
   /// Gives a closed copy its replica, in a later turn. That is unloaded again unless `done` calls
   /// keep_open(). Errors: those of the storage. REQUIRES: contains(url).
   void load(const std::string& url, Callback done);
+  /// Reads a closed copy, in a later turn, and leaves it closed. REQUIRES: contains(url).
+  void peek(const std::string& url, std::function<void(const Result<Kept>&)> done);
+  /// Deletes a closed copy with its edits, in a later turn, unless it was opened meanwhile or
+  /// `is_meant` then returns false. REQUIRES: contains(url).
+  void erase(const std::string& url, Callback done, std::function<bool()> is_meant = nullptr);
   void keep_open(const std::string& url) { unwanted_.erase(url); }
+  /// Unloads a replica that the program does not have, once it has nothing left to do.
+  void release(Replica& replica);
+  /// As close(), but it unloads the replica with its unsent edits.
+  void shelve(Replica& replica, const Error& why);
   /// Ends the program's object with `why`. REQUIRES: no callback of that object is running.
   void close(Replica& replica, const Error& why);
   /// Unloads, in a later turn, the unwanted replicas that have nothing left to do.
@@ -49,6 +58,13 @@ class ClosedCopies {
   void fail_all(const Error& why);
 
  private:
+  struct Waiting {
+    std::vector<std::function<void(const Result<Kept>&)>> peeks;
+    std::vector<Callback> loads;
+  };
+
+  /// Begins to read the copy, unless that is under way.
+  Waiting& read(const std::string& url);
   bool is_idle(const Replica& replica) const;
   void unload(Replica& replica);
   void loaded(const std::string& url, const Result<Kept>& kept);
@@ -56,7 +72,7 @@ class ClosedCopies {
   ReplicaContext& context_;
   ReplicaStore& store_;
   Replicas& replicas_;
-  std::map<std::string, std::vector<Callback>> loading_;
+  std::map<std::string, Waiting> loading_;
   /// The replicas whose objects the program does not have.
   std::map<std::string, std::weak_ptr<Replica>> unwanted_;
   bool is_unload_posted_ = false;

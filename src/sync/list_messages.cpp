@@ -1,6 +1,7 @@
 #include "sync/list_messages.hpp"
 
 #include "encoding/lib0.hpp"
+#include "query/tuning.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -16,19 +17,24 @@ Value query_options(const WatchListOptions& options) {
   if (!options.search.empty()) given.set("search", options.search);
   if (!options.search_in.empty()) given.set("search_in", options.search_in);
   if (options.count) given.set("count", true);
-  if (options.versions) given.set("versions", true);
+  if (options.versions || options.keep) given.set("versions", true);
   return given;
 }
 
+std::uint64_t limit_of(const WatchListOptions& options) {
+  return options.keep && options.limit == WatchListOptions().limit ? query::kLimitMax
+                                                                   : options.limit;
+}
+
 bus::WatchList watch_request(std::uint64_t list, const std::string& glob,
-                             const WatchListOptions& options, const char* flag) {
+                             const WatchListOptions& options, const Value& further) {
   bus::WatchList request{.list = list,
                          .glob = glob,
                          .after = options.after,
                          .limit = options.limit,
-                         .only = options.only};
-  if (flag != nullptr || is_query(options)) request.options = query_options(options);
-  if (flag != nullptr) request.options.set(flag, true);
+                         .only = options.only,
+                         .options = query_options(options)};
+  for (const auto& [name, value] : further.members()) request.options.set(name, value);
   return request;
 }
 
@@ -51,6 +57,16 @@ ListEntry entry_from(const bus::Entry& listed) {
     entry.error = invalid;
   }
   return entry;
+}
+
+Value listed_form(const ListEntry& entry) {
+  Value listed = entry.about;
+  listed.set("value", entry.value);
+  if (entry.error)
+    listed.set("error", Value::object({{"code", static_cast<int>(entry.error->code())},
+                                       {"reason", entry.error->reason()},
+                                       {"message", entry.error->message()}}));
+  return listed;
 }
 
 bool is_whole(const bus::ListChanged& change) {

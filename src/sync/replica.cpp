@@ -617,7 +617,7 @@ void Replica::on_local_update(SharedBytes update) {
   // An undo can only cancel a removal that is still queued.
   if (edits_.empty()) live_->tentative().restored.clear();
   edits_.add(resolver_.with_originals(std::move(update), live_->doc()), live_->tentative());
-  if (context_) context_->on_queued();
+  if (context_) context_->on_queued(*this);
   pump();
 }
 
@@ -632,7 +632,7 @@ Result<void> Replica::import(Bytes update) {
   const Journal::Batch batch = edits_.batch();
   SYNCLINE_TRY(live_->apply_remote({&part, 1}));
   edits_.add_import(share(std::move(update)));
-  context_->on_queued();
+  context_->on_queued(*this);
   pump();
   return {};
 }

@@ -83,7 +83,7 @@ class ReplicaContext {
   virtual void on_open(Replica& replica, bus::Channel channel) = 0;
   virtual void on_close(bus::Channel channel) = 0;
   /// A local change was queued.
-  virtual void on_queued() = 0;
+  virtual void on_queued(Replica& replica) = 0;
   /// A local change was acknowledged, refused or dropped.
   virtual void on_settled(Replica& replica) = 0;
   /// Local changes were refused, and are gone from the object.
@@ -170,6 +170,9 @@ class Replica final : public object::LiveObjectEvents,
                                                                                  : nullptr;
   }
 
+  /// That of the room; empty before one has answered.
+  std::string incarnation() const { return position_ ? position_->incarnation : std::string(); }
+  Facts facts() const;
   /// Up to where the room's log is known to be here.
   std::uint64_t seq() const { return position_ ? position_->seq : 0; }
 
@@ -291,7 +294,6 @@ class Replica final : public object::LiveObjectEvents,
   /// Tells the program that `count` local changes are undone. A data file keeps `edit`.
   void report(ParkedEdit edit, std::uint64_t count = 0);
 
-  Facts facts() const;
   /// What the next run is to resume from: a position that no room knows while this is not done.
   std::uint64_t safe_position() const;
   void send_create();

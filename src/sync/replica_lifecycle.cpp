@@ -84,7 +84,7 @@ Result<void> remake_decided(object::LiveObject& live, ConflictResolver::Decision
 Facts Replica::facts() const {
   return {.owner = owner_,
           .epoch = epoch_,
-          .incarnation = position_ ? position_->incarnation : std::string(),
+          .incarnation = incarnation(),
           .creation = creation_.to_keep(),
           .schema = schema_,
           .missing = missing_,

@@ -7,8 +7,8 @@
 #include "base/log.hpp"
 #include "encoding/lib0.hpp"
 #include "storage/contents.hpp"
-#include "storage/copy_index_key.hpp"
 #include "sync/damaged_copy.hpp"
+#include "sync/local/record_table.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -86,11 +86,12 @@ ReplicaStore::~ReplicaStore() {
   index_->write();
 }
 
-void ReplicaStore::open(std::string identity, Visit visit, std::function<void(Result<void>)> done) {
+void ReplicaStore::open(std::string identity, Visit visit, std::function<void(Result<void>)> done,
+                        Prepare prepare) {
   auto opening = std::make_shared<Opening>();
   opening->visit = std::move(visit);
   opening->done = std::move(done);
-  read_owner(ports_.storage, scope_.bind([this, identity,
+  read_owner(ports_.storage, scope_.bind([this, identity, prepare = std::move(prepare),
                                           opening](Result<std::optional<StoreOwner>> found) {
     if (!found.ok()) return opening->done(found.error());
     if (!*found)
@@ -102,7 +103,10 @@ void ReplicaStore::open(std::string identity, Visit visit, std::function<void(Re
       return opening->done(Error(Code::kConflict, "other_identity",
                                  "the data file belongs to " + owner_.identity + ", not to " +
                                      identity + ": use that identity, or choose another file"));
-    read_index(opening);
+    if (!prepare) return read_index(opening);
+    prepare(scope_.bind([this, opening](const Result<void>& prepared) {
+      prepared.ok() ? read_index(opening) : opening->done(prepared);
+    }));
   }));
 }
 
@@ -152,8 +156,7 @@ void ReplicaStore::list_next(std::shared_ptr<Opening> opening) {
         if (entries->empty()) return finish(*opening);
         std::vector<std::string> urls;
         for (auto entry = entries->rbegin(); entry != entries->rend(); ++entry)
-          if (entry->object != kOwnerRecord && entry->object != storage::kCopyIndexKey)
-            urls.push_back(entry->object);
+          if (!is_own_key(entry->object)) urls.push_back(entry->object);
         opening->after = entries->back().object;
         load_next(opening, std::move(urls));
       }));

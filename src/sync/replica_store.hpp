@@ -48,10 +48,13 @@ class ReplicaStore {
   ~ReplicaStore();
 
   using Visit = std::function<void(const std::string& url, const Kept& kept)>;
+  using Prepare = std::function<void(std::function<void(Result<void>)> next)>;
   /// Shows `visit` everything that is kept, but for what is damaged(), and makes the storage
   /// `identity`'s if it has no owner. Errors: {kConflict, "other_identity" or "other_use"}, and
-  /// whatever concerns the whole storage. Call once; `done` comes in a later turn.
-  void open(std::string identity, Visit visit, std::function<void(Result<void>)> done);
+  /// whatever concerns the whole storage. Call once; `done` comes in a later turn. `prepare` may be
+  /// null, or runs before the first visit, once the file is known to be that identity's.
+  void open(std::string identity, Visit visit, std::function<void(Result<void>)> done,
+            Prepare prepare = nullptr);
 
   /// Whether a copy of the object is stored, and the sorted URLs of all such objects.
   bool has_copy(const std::string& url) const;

@@ -7,9 +7,12 @@
 namespace syncline::sync {
 
 SyncStatus StatusWatch::current() const {
-  SyncStatus status{.rejected = parked_.size()};
+  const std::set<std::string> requested = requests_.unsent_urls();
+  SyncStatus status{requested.size(), parked_.size() + requests_.rejected().size()};
   for (const auto& [url, replica] : replicas_) {
-    if (replica->has_unsent() || replica->is_missing() || !replica->confirmed()) ++status.unsent;
+    if ((replica->has_unsent() || replica->is_missing() || !replica->confirmed()) &&
+        !requested.contains(url))
+      ++status.unsent;
     if (replica->resolver().undecided()) ++status.rejected;
   }
   return status;

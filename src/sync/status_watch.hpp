@@ -7,21 +7,23 @@
 #include <string>
 
 #include "base/callback_scope.hpp"
+#include "sync/local/stored_requests.hpp"
 #include "sync/parked_edits.hpp"
 #include "sync/replica.hpp"
 #include "syncline/sync_status.hpp"
 
 namespace syncline::sync {
 
-/// A closed copy keeps its replica while it has unsent work, so the replicas suffice.
+/// A closed copy keeps its replica while it has unsent work, unless its deletion is stored.
 /// Identity. Thread: its syncer's executor.
 class StatusWatch {
  public:
   using Replicas = std::map<std::string, std::shared_ptr<Replica>>;
 
   /// All must outlive it.
-  StatusWatch(Executor& executor, const Replicas& replicas, const ParkedEdits& parked)
-      : executor_(executor), replicas_(replicas), parked_(parked) {}
+  StatusWatch(Executor& executor, const Replicas& replicas, const ParkedEdits& parked,
+              const StoredRequests& requests)
+      : executor_(executor), replicas_(replicas), parked_(parked), requests_(requests) {}
 
   SyncStatus current() const;
   /// Calls `listener` in a later turn, and then whenever the status may have changed. It replaces
@@ -39,6 +41,7 @@ class StatusWatch {
   Executor& executor_;
   const Replicas& replicas_;
   const ParkedEdits& parked_;
+  const StoredRequests& requests_;
   std::function<void(const SyncStatus&)> listener_;
   SyncStatus reported_;
   bool is_due_ = false;

@@ -98,10 +98,16 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
           .has_data_file = options_.storage != nullptr && !options_.is_storage_volatile,
           .app_version = options_.link.app_version,
           .on_conflict = options_.on_conflict},
+      store_(options_.storage == nullptr
+                 ? nullptr
+                 : std::make_unique<ReplicaStore>(
+                       JournalPorts{executor, clock, *options_.storage, options_.storage_hooks},
+                       options_.load_on_demand)),
       requests_(
           executor, clock, [this](const bus::Body& body) { send_request(body); },
           [this] { return link_.busy(); }),
       link_(executor, clock, random, connector, options_.link, *this),
+      closed_(store_ ? std::make_unique<ClosedCopies>(context(), *store_, replicas_) : nullptr),
       talks_(context(), clock),
       flushes_(executor, [this] {
         return Flushes::Connection{.is_up = link_.up(),
@@ -112,8 +118,7 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
   if (options_.storage != nullptr) {
     open_store();
   } else {
-    ready_ = Result<void>();
-    link_.start();
+    opened({});
   }
 }
 
@@ -123,6 +128,7 @@ Syncer::~Syncer() {
   for (const auto& [url, replica] : replicas_) replica->detach();
   for (const auto& replica : ended_) replica->detach();
   const Error ended(Code::kUnavailable, "the syncer was destroyed");
+  local_.close(ended);
   if (closed_) closed_->fail_all(ended);
   lists_.close(ended);
   transfers_.fail_all(ended);
@@ -133,6 +139,7 @@ Syncer::~Syncer() {
     for (const Done<Object>& done : creating.subscribing) done(ended);
   }
   for (const Done<void>& waiting : std::exchange(waiting_, {})) waiting(ended);
+  end_attempt_waits();
 }
 
 void Syncer::abandon() {
@@ -146,6 +153,7 @@ std::map<std::string, std::size_t> Syncer::unacknowledged() const {
   std::map<std::string, std::size_t> counts;
   for (const auto& [url, replica] : replicas_)
     if (const std::size_t count = replica->live()->unacknowledged()) counts.emplace(url, count);
+  for (const std::string& url : local_.requests().unsent_urls()) ++counts[url];
   return counts;
 }
 
@@ -184,6 +192,8 @@ void Syncer::on_up(const bus::Welcome& welcome) {
   // Subscribing calls nobody back, so the map stays as it is.
   for (const auto& [url, replica] : replicas_) replica->on_up();
   lists_.on_up();
+  local_.requests().on_up();
+  end_attempt_waits();
   flushes_.finish_later();
 }
 
@@ -206,6 +216,8 @@ void Syncer::on_down(const Error& why, bool final) {
   } else {
     requests_.on_down(why);
   }
+  if (hopeless() != nullptr) local_.requests().fail_waits(why);
+  end_attempt_waits();
 }
 
 void Syncer::on_sent() {
@@ -253,8 +265,11 @@ void Syncer::on_answer(bus::Body body) {
   const auto* asked = std::get_if<bus::Subscribe>(requests_.find(bus::request_of(body)));
   const auto known = asked != nullptr && asked->live ? replica(asked->url) : nullptr;
   const bool displaced = known && known->listens();
-  // Only a replica sees this reason. Programs get "not_found".
-  if (auto* refused = std::get_if<bus::Refused>(&body); known && refused != nullptr &&
+  // Only replicas and stored deletions see this reason. Programs get "not_found".
+  const auto* described = std::get_if<bus::Describe>(requests_.find(bus::request_of(body)));
+  const bool is_own =
+      known || (described != nullptr && local_.requests().has_deletion(described->url));
+  if (auto* refused = std::get_if<bus::Refused>(&body); is_own && refused != nullptr &&
                                                         refused->code == Code::kNotFound &&
                                                         refused->rule == bus::kGrantRule)
     refused->reason = bus::kNoGrant;
@@ -276,7 +291,10 @@ void Syncer::to_replica(const bus::Body& body) {
     if (const auto replica = find(message.channel)) ((*replica).*handler)(message);
   };
   if (const auto* updated = std::get_if<bus::Updated>(&body)) {
-    hand(*updated, &Replica::on_updated);
+    if (const auto replica = find(updated->channel)) {
+      local_.copies().touch(replica->url(), LocalCopies::Change::kRemote);
+      replica->on_updated(*updated);
+    }
   } else if (const auto* ack = std::get_if<bus::Ack>(&body)) {
     hand(*ack, &Replica::on_ack);
     // An undo may have waited for this answer.
@@ -457,6 +475,7 @@ void Syncer::on_open(Replica& replica, bus::Channel channel) {
   held_back_.erase(replica.url());  // It sends by itself once it is ready.
   channels_[channel] = replica.weak_from_this();
   talks_.follow(replica.url(), channel);
+  local_.copies().touch(replica.url(), LocalCopies::Change::kRemote);
 }
 
 void Syncer::on_close(bus::Channel channel) {
@@ -465,7 +484,14 @@ void Syncer::on_close(bus::Channel channel) {
   if (const auto replica = node.mapped().lock()) talks_.follow(replica->url(), 0);
 }
 
+void Syncer::on_queued(Replica& replica) {
+  status_.note_write();
+  local_.copies().touch(replica.url(), LocalCopies::Change::kLocal);
+}
+
 void Syncer::on_settled(Replica& replica) {
+  local_.requests().on_settled(replica);
+  local_.copies().touch(replica.url());
   if (!is_being_created(replica)) requests_.release(replica.url(), why_not_created(replica));
   flushes_.finish_later();
   status_.touch();
@@ -496,6 +522,7 @@ void Syncer::on_ended(Replica& replica) {
       on_not_created(replica, *replica.ended());  // Where its create still waits.
     }
   }
+  local_.on_ended(replica);
   talks_.forget(replica.url());
   denied_.erase(replica.url());
   if (replica.ended()->code() == Code::kDenied) denied_.emplace(replica.url(), *replica.ended());

@@ -16,9 +16,11 @@
 
 #include "base/callback_scope.hpp"
 #include "bus/edit_operations.hpp"
+#include "storage/memory.hpp"
 #include "sync/closed_copies.hpp"
 #include "sync/flushes.hpp"
 #include "sync/link.hpp"
+#include "sync/local/local_work.hpp"
 #include "sync/losses.hpp"
 #include "sync/parked_edits.hpp"
 #include "sync/replica.hpp"
@@ -123,6 +125,10 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     /// Whether the settled copies in `storage` start closed.
     bool load_on_demand = false;
     StorageHooks storage_hooks = {};
+    /// Whether lists show the device's copies, and remove() stores a deletion while offline.
+    bool local_first = false;
+    /// Null: files cannot be attached.
+    bus::Sha256 sha256 = nullptr;
   };
 
   /// All must outlive the syncer.
@@ -188,7 +194,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void close(const std::string& url, Done<void> done);
   /// Deletes the object everywhere, or cancels a create() that was never sent. Any other object
   /// that no hub has confirmed is only forgotten while that cannot happen, with a warning, unless
-  /// `removes_at_hub` is set.
+  /// `removes_at_hub` is set. See also LocalWork::remove().
   void remove(const std::string& url, Done<void> done);
 
   // Whom it is about, and who answers for it (syncer_talks.cpp).
@@ -233,6 +239,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void set_auto_compact(const std::string& url, bool enabled, Done<void> done);
 
   WatchedLists& lists() { return lists_; }
+  Attachments& attachments() { return local_.attachments(); }
   StatusWatch& status() { return status_; }
   /// Its calls fail at once while the host is out of reach: kUnavailable "offline".
   Transfers& transfers() { return transfers_; }
@@ -321,7 +328,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void give_up_connection(const std::string& why) override;
   void on_open(Replica& replica, bus::Channel channel) override;
   void on_close(bus::Channel channel) override;
-  void on_queued() override { status_.note_write(); }
+  void on_queued(Replica& replica) override;
   void on_settled(Replica& replica) override;
   void on_refused(Replica& replica, const Error& error) override;
   void on_violation(Replica& replica, const Error& error) override;
@@ -374,7 +381,20 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void resume_closed(const std::string& url, std::uint64_t id, Duration deadline, Done<void> done);
   void await_subscriptions(Done<void> done);
 
+  // What `local_` needs (syncer_local.cpp).
+  LocalPorts local_ports();
+  void after_attempt(std::function<void()> then);
+  void end_attempt_waits();
+  void sync_copy(const std::string& url, Done<void> done);
+  /// If `url` has a stored deletion, calls `retry` once that is done, or else `fail`, and returns
+  /// true.
+  bool await_deletion(const std::string& url, std::function<void()> retry,
+                      std::function<void()> fail);
+  /// The closed copies that a sign-out must compare with the hub.
+  std::vector<std::string> closed_copies_in_use();
+
   ReplicaContext& context() { return *this; }
+  void remove_at_hub(const std::string& url, Done<void> done);
   /// Applies the options `strict_lists` and `typed_forms` to JSON operations.
   Result<void> prepare(std::vector<bus::EditOp>& ops) const;
   void warn_of_pending();
@@ -423,7 +443,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   const std::string identity_;
   const Options options_;
   const ReplicaOptions replica_options_;
-  std::unique_ptr<ReplicaStore> store_;
+  /// Null without a storage.
+  const std::unique_ptr<ReplicaStore> store_;
   /// Nothing before the store was read; then whether it could be.
   std::optional<Result<void>> ready_;
   std::vector<Done<void>> waiting_;
@@ -438,7 +459,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
 
   std::map<std::string, std::shared_ptr<Replica>> replicas_;
   /// Null without `store_`.
-  std::unique_ptr<ClosedCopies> closed_;
+  const std::unique_ptr<ClosedCopies> closed_;
   std::unordered_map<bus::Channel, std::weak_ptr<Replica>> channels_;
   /// Those that had to wait for the connection, by URL.
   std::map<std::string, std::weak_ptr<Replica>> held_back_;
@@ -456,15 +477,22 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::map<std::string, Error> denied_;
   std::map<std::string, std::vector<Done<Object>>> subscribing_;
   Flushes flushes_;
-  StatusWatch status_{executor_, replicas_, parked_};
+  Transfers transfers_{executor_, std::bind_front(&Syncer::request_file, this)};
+  /// Holds the attached files if there is no storage.
+  storage::MemoryStorage memory_{executor_};
+  LocalWork local_{local_ports(), transfers_};
+  /// The calls of after_attempt(), and the timer that ends their wait.
+  std::vector<std::function<void()>> attempt_waits_;
+  Handle attempt_timer_;
+  StatusWatch status_{executor_, replicas_, parked_, local_.requests()};
   /// Repeats the questions of reconnect() about lost grants once.
   Handle grant_timer_;
   /// Whether the last prepare_sign_out() has left no copy behind, until take_losses().
   bool was_in_step_ = false;
   WatchedLists lists_{
       executor_,
-      {std::bind_front(&Syncer::request_for_caller, this), std::bind_front(&Syncer::send, this)}};
-  Transfers transfers_{executor_, std::bind_front(&Syncer::request_file, this)};
+      {std::bind_front(&Syncer::request_for_caller, this), std::bind_front(&Syncer::send, this)},
+      local_};
   MessageTrace message_trace_;
   /// Of the request that is being made.
   std::shared_ptr<Withdrawal> withdrawal_;

@@ -27,23 +27,21 @@ bool is_behind(const Replica& replica, bool has_hub) {
 }  // namespace
 
 void Syncer::open_store() {
-  store_ = std::make_unique<ReplicaStore>(JournalPorts{.executor = executor_,
-                                                       .clock = clock_,
-                                                       .storage = *options_.storage,
-                                                       .hooks = options_.storage_hooks},
-                                          options_.load_on_demand);
-  closed_ = std::make_unique<ClosedCopies>(context(), *store_, replicas_);
   const auto visit = [this](const std::string& url, const Kept& kept) {
     parked_.restore(url, kept);
-    if (kept.facts.followed && !(options_.load_on_demand && kept.is_settled()))
+    const bool may_rest = options_.load_on_demand || local_.copies().note(url).is_cache;
+    if (kept.facts.followed && !(may_rest && kept.is_settled()) &&
+        !local_.requests().has_deletion(url))
       closed_->restore(url, kept);
   };
-  store_->open(identity_, visit, scope_.bind([this](const Result<void>& read) { opened(read); }));
+  const auto done = scope_.bind([this](const Result<void>& read) { opened(read); });
+  store_->open(identity_, visit, done, [this](Finished next) { local_.read(std::move(next)); });
 }
 
 void Syncer::opened(const Result<void>& read) {
   ready_ = read;
   if (read.ok()) {
+    if (options_.local_first) local_.copies().start();
     link_.start();
   } else {
     replicas_.clear();
@@ -67,6 +65,11 @@ bool Syncer::load_first(const std::string& url, std::function<void()> retry,
                         const Done<void>& fail) {
   const Result<std::string> canonical = own_url(url, identity_);
   if (!canonical.ok() || !is_closed(*canonical)) return false;
+  // Its edits must not be sent.
+  if (local_.requests().has_deletion(*canonical)) {
+    later([fail, url] { fail(Error(Code::kGone, url + " was deleted")); });
+    return true;
+  }
   closed_->load(*canonical, withdrawable([this, url = *canonical, retry = std::move(retry),
                                           fail](const Result<void>& loaded) {
     loaded.ok() || damaged(url) != nullptr ? retry() : fail(loaded);
@@ -126,6 +129,8 @@ void Syncer::forget(const std::string& url, Done<void> done) {
   // In a turn of its own, since the caller may be in a transaction or an observer.
   when_ready([this, url, done = std::move(done)](const Result<void>& ready) {
     if (!ready.ok()) return done(ready);
+    if (const Result<std::string> canonical = own_url(url, identity_); canonical.ok())
+      local_.forget(*canonical);
     if (!load_first(url, [=, this] { forget_now(url, done); }, done)) forget_now(url, done);
   });
 }
@@ -161,13 +166,21 @@ void Syncer::create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc,
   when_ready(withdrawable([this, url, held, create = std::move(create),
                            done = std::move(done)](const Result<void>& ready) {
     if (!ready.ok()) return done(ready.error());
+    const auto refuse = [url, done] {
+      done(Error(Code::kConflict, "deleting",
+                 url + " cannot be created until the hub has its deletion"));
+    };
+    if (await_deletion(
+            url, [=, this] { create_kept(url, std::move(*held), create, done); }, refuse))
+      return;
     if (const Error* damage = damaged(url)) return done(*damage);
     if (has_copy(url))
       return done(Error(Code::kConflict, "exists", "this syncer already has a copy of " + url));
     const auto made =
         std::make_shared<Replica>(context(), url, std::move(*held), store_->journal(url));
     replicas_[url] = made;
-    status_.note_write();
+    local_.copies().claim(url);
+    on_queued(*made);
     Creating& creating = creating_[url];
     creating.done = done;
     creating.timeout = executor_.after(tuning::kCreateOnline, [this, url] { create_offline(url); });
@@ -231,6 +244,9 @@ void Syncer::on_renamed(Replica& replica, const std::string& from) {
   replicas_[replica.url()] = replica.shared_from_this();
   replicas_.erase(from);
   talks_.rename(from, replica.url());
+  local_.requests().on_renamed(from, replica.url());
+  local_.copies().forget(from);
+  local_.copies().touch(replica.url(), LocalCopies::Change::kLocal);
   requests_.release(from, Error(Code::kConflict, "exists", from + " is another object"));
   log::info("sync", from + " was renamed to " + replica.url());
 }
@@ -245,13 +261,14 @@ std::vector<Parked> Syncer::parked() const {
     if (replica->resolver().undecided())
       all.push_back({.url = url, .id = 0, .why = *replica->resolver().undecided()});
   std::ranges::move(parked_.list(identity_), std::back_inserter(all));
+  std::ranges::move(local_.requests().rejected(), std::back_inserter(all));
   return all;
 }
 
 Losses Syncer::take_losses() {
   // A copy that was in step when the wait ended loses nothing, even if it is catching up again.
   const bool awaits_hub = !std::exchange(was_in_step_, false) && link_.up();
-  Losses losses;
+  Losses losses{.unsent = local_.requests().unsent_urls(), .rejected = {}, .cause = {}};
   for (const auto& [url, replica] : replicas_) {
     // A restored hub may lack the object, or edits that it had acknowledged.
     if (!replica->has_unsent() && !replica->is_missing() && !is_behind(*replica, awaits_hub))
@@ -260,8 +277,8 @@ Losses Syncer::take_losses() {
     if (const Error* const why = replica->unknown()) losses.cause = why->message();
   }
   // The wait has ended before the hub was asked about all closed copies.
-  if (awaits_hub && closed_ && losses.unsent.empty())
-    for (std::string& url : closed_->urls()) losses.unsent.insert(std::move(url));
+  if (awaits_hub && losses.unsent.empty())
+    for (std::string& url : closed_copies_in_use()) losses.unsent.insert(std::move(url));
   if (down_) losses.cause = down_->message();
   for (const Parked& edit : parked()) {
     losses.rejected.insert(edit.url);
@@ -277,14 +294,14 @@ void Syncer::prepare_sign_out(Duration timeout, Done<void> done) {
     link_.connect_now();
     for (const auto& [url, replica] : replicas_)
       if (replica->has_unsent()) replica->ask_for_grant();
-    const auto closed = std::make_shared<std::vector<std::string>>();
-    if (closed_) *closed = closed_->urls();
-    continue_sign_out({.timeout = timeout,
-                       .connect_by = clock_.now() + tuning::kSignOutConnect,
-                       .deadline = clock_.now() + timeout,
-                       .copies = replicas_.size() + closed->size(),
-                       .closed = closed,
-                       .done = done});
+    const auto closed = std::make_shared<std::vector<std::string>>(closed_copies_in_use());
+    continue_sign_out(
+        {.timeout = timeout,
+         .connect_by = clock_.now() + tuning::kSignOutConnect,
+         .deadline = clock_.now() + timeout,
+         .copies = replicas_.size() + closed->size() + local_.requests().unsent_count(),
+         .closed = closed,
+         .done = done});
   });
 }
 
@@ -299,6 +316,7 @@ void Syncer::continue_sign_out(SignOut wait) {
   auto copies = static_cast<std::size_t>(std::ranges::count_if(
       replicas_, [&](const auto& entry) { return is_behind(*entry.second, has_hub); }));
   if (has_hub && closed_) copies += closed.size() + closed_->loading();
+  if (has_hub) copies += local_.requests().unsent_count();
   if (copies < wait.copies) {
     wait.copies = copies;
     wait.deadline = now + wait.timeout;
@@ -315,6 +333,7 @@ void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {
   later([this, url, id, done = std::move(done)] {
     const Result<std::string> canonical = own_url(url, identity_);
     if (!canonical.ok()) return done(canonical.error());
+    if (local_.requests().resume(*canonical, id)) return done({});
     if (!load_first(url, [=, this] { resume_now(*canonical, id, done); }, done))
       resume_now(*canonical, id, done);
   });
@@ -358,6 +377,7 @@ void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {
     const Result<std::string> canonical = own_url(url, identity_);
     if (!canonical.ok()) return done(canonical.error());
     status_.touch();
+    if (local_.requests().discard(*canonical, id)) return done({});
     if (id == 0) {
       const auto known = replica(*canonical);
       if (!known || !known->resolver().undecided())
@@ -375,7 +395,8 @@ void Syncer::save(Done<void> done) {
   when_ready([this, done = std::move(done)](const Result<void>& ready) {
     if (!ready.ok()) return done(ready.error());
     if (!store_) return done({});
-    store_->saved(done);
+    store_->saved(
+        [this, done](const Result<void>& saved) { saved.ok() ? local_.save(done) : done(saved); });
   });
 }
 

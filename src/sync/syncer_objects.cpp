@@ -128,6 +128,7 @@ void Syncer::subscribe(const std::string& url, const Value& only, Done<Object> d
     return later([done, error = selection.error()] { done(error); });
   get_copy(url, only, [this, alive = scope_.watch(), only, done](Result<Object> copy) {
     const auto known = copy.ok() && !alive.expired() ? replica((*copy)->url()) : nullptr;
+    if (known && local_.copies().claim(known->url())) closed_->keep_open(known->url());
     if (!known || !known->select(only)) return done(std::move(copy));
     catch_up(known->url(), [known, copy, done](const Result<void>&) {
       done(known->ended() ? Result<Object>(*known->ended()) : copy);
@@ -149,6 +150,10 @@ void Syncer::get_copy(const std::string& url, const Value& only, Done<Object> do
   }
   if (const Error* damage = damaged(*canonical))
     return later([done, error = *damage] { done(error); });
+  if (await_deletion(
+          *canonical, [=, this] { get_copy(url, only, done); },
+          [url, done] { done(Error(Code::kGone, url + " was deleted")); }))
+    return;
   if (load_first(
           url, [=, this] { get_copy(url, only, done); },
           [done](const Result<void>& failed) { done(failed.error()); }))
@@ -278,7 +283,13 @@ void Syncer::unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void>
 }
 
 void Syncer::remove(const std::string& url, Done<void> done) {
-  if (load_first(url, [=, this] { remove(url, done); }, done)) return;
+  const Result<std::string> canonical = own_url(url, identity_);
+  if (!canonical.ok()) return remove_at_hub(url, std::move(done));
+  local_.remove(*canonical, std::bind_front(&Syncer::remove_at_hub, this, url), std::move(done));
+}
+
+void Syncer::remove_at_hub(const std::string& url, Done<void> done) {
+  if (load_first(url, [=, this] { remove_at_hub(url, done); }, done)) return;
   const Result<std::string> canonical = own_url(url, identity_);
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   if (known && closed_) closed_->keep_open(*canonical);
@@ -457,12 +468,19 @@ void Syncer::warn_of_pending() {
 void Syncer::flush(Done<void> done) {
   for (const auto& [url, replica] : replicas_)
     if (replica->has_unsent()) replica->ask_for_grant();
-  flushes_.add(replicas_, std::move(done));
+  if (const Error* const why = hopeless(); why != nullptr && local_.requests().unsent_count() > 0)
+    return later([done, error = *why] { done(error); });
+  // A rejected deletion brings its copy's edits back, so these come second.
+  local_.requests().flush([this, done = std::move(done)](const Result<void>& sent) {
+    sent.ok() ? flushes_.add(replicas_, done) : done(sent);
+  });
 }
 
 std::vector<std::string> Syncer::urls() const {
   std::vector<std::string> urls = closed_ ? closed_->urls() : std::vector<std::string>();
   for (const auto& [url, replica] : replicas_) urls.push_back(url);
+  std::erase_if(urls,
+                [this](const std::string& url) { return local_.requests().has_deletion(url); });
   std::ranges::sort(urls);
   return urls;
 }

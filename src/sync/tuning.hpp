@@ -128,6 +128,34 @@ inline constexpr std::uint64_t kPlainListEntries = 1000;
 /// Until a live list that the host has ended, or has not taken again, is asked for once more.
 inline constexpr Duration kListRetryPause = std::chrono::seconds(1);
 
+/// The entries that share one hash sum when a list is opened again. One change resends as many.
+inline constexpr std::size_t kEntriesPerBucket = 4;
+/// After an acknowledgement, the hub's lists are expected to show the edit within this time.
+inline constexpr Duration kListGrace = std::chrono::seconds(2);
+/// The most kept lists in a data file, and the most others. Past it: the oldest is deleted.
+inline constexpr std::size_t kStoredListsMax = 32;
+/// The copies that a list fetches, or reads from the data file, at a time.
+inline constexpr std::size_t kCopiesAtOnce = 64;
+/// Between two fetches of one object for a kept list.
+inline constexpr Duration kKeepPause = std::chrono::seconds(10);
+/// How far the times in a copy's stored note may be behind. It is less than kListGrace.
+inline constexpr std::int64_t kNoteSlackMs = 1000;
+/// After this long, the note of a deleted object is dropped.
+inline constexpr std::int64_t kGoneNoteMs = std::int64_t{30} * 24 * 3600 * 1000;
+/// A table's log is replaced when it is twice the size of its rows, plus this. Each of its records
+/// counts as the second number more.
+inline constexpr std::size_t kTableSlackBytes = std::size_t{16} << 10;
+inline constexpr std::size_t kTableRecordBytes = 32;
+
+/// The stored requests that are on their way. Each upload has one part in memory.
+inline constexpr std::size_t kStoredUploadsAtOnce = 3;
+inline constexpr std::size_t kStoredDeletionsAtOnce = 16;
+/// The pause after one of them has failed for now doubles between these two.
+inline constexpr Duration kRequestRetryFirst = std::chrono::seconds(1);
+inline constexpr Duration kRequestRetryMost = std::chrono::seconds(30);
+/// The parts of an attached file that are in memory, and share one write to the data file.
+inline constexpr std::size_t kStoredPartsAtOnce = 16;
+
 /// Transfers of more than a part that are in progress. Uploads are fewer, since the hub ends one
 /// that pauses too long. More wait for their turn.
 inline constexpr std::size_t kUploadsAtOnce = 2;

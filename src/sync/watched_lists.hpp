@@ -11,36 +11,11 @@
 #include <utility>
 
 #include "base/callback_scope.hpp"
-#include "query/query.hpp"
+#include "sync/local/local_list.hpp"
 #include "sync/requests.hpp"
-#include "syncline/list_result.hpp"
+#include "sync/watched_list.hpp"
 
 namespace syncline::sync {
-
-Error closed_list_error();
-
-using Resized = std::function<void(const Result<void>&)>;
-
-struct WatchedList {
-  /// Returns the entries in their order.
-  ListResult result() const;
-
-  query::Query query;
-  /// Whether `query` sorts it. A plain list has its entries with errors among the others.
-  bool is_ranked = false;
-  /// By URL.
-  std::map<std::string, ListEntry> entries;
-  bool more = false;
-  std::optional<std::uint64_t> total;
-  /// Why it does not follow the host now.
-  std::optional<Error> error;
-  /// Called after each change of the fields above. May be null.
-  std::function<void()> on_change;
-  /// Resetting it closes the list.
-  Handle watching;
-  /// Calls back in a later turn. REQUIRES: `watching` is set.
-  std::function<void(std::uint64_t limit, const Resized& done)> set_limit;
-};
 
 /// Identity. Thread: its executor.
 class WatchedLists {
@@ -52,7 +27,9 @@ class WatchedLists {
     std::function<void(const bus::Body&)> send;
   };
 
-  WatchedLists(Executor& executor, Link link) : executor_(executor), link_(std::move(link)) {}
+  /// `work` must outlive it.
+  WatchedLists(Executor& executor, Link link, LocalWork& work)
+      : executor_(executor), link_(std::move(link)), work_(work) {}
 
   /// Calls `done` with the first page. Errors: kMalformed, and the host's.
   void open(const std::string& glob, const WatchListOptions& options, Opened done);
@@ -62,12 +39,14 @@ class WatchedLists {
   /// Returns an empty list at once, which changes with its first page or error. Error: kMalformed.
   Result<std::shared_ptr<WatchedList>> follow(const std::string& glob,
                                               const WatchListOptions& options);
+  /// Deletes a stored list, unless it is open, with the copies that only it has kept.
+  void forget(const std::string& glob, const WatchListOptions& options, Finished done);
 
   void on_up();
   void on_down(const Error& why);
   /// Returns false unless `body` is for a list.
   bool receive(const bus::Body& body);
-  /// Ends all lists, and calls none of them back.
+  /// Ends all lists, and calls none of their observers.
   void close(const Error& why);
 
  private:
@@ -75,25 +54,37 @@ class WatchedLists {
     std::string glob;
     WatchListOptions options;
     std::weak_ptr<WatchedList> list = {};
+    /// Null unless it is local first.
+    std::unique_ptr<LocalList> local = {};
+    /// Whether it is asked for again after a failure, and on each connection.
+    bool is_started = false;
+    /// Set while a caller waits for the first page, which holds the list meanwhile.
+    Finished first = {};
     Handle retry = {};
   };
 
   static Result<std::shared_ptr<WatchedList>> make_list(const WatchListOptions& options);
-  static void apply(const bus::ListChanged& change, WatchedList& list);
-  /// Returns null if the list is closed.
-  std::shared_ptr<WatchedList> find(std::uint64_t number) const;
-  void add(std::uint64_t number, Open open, const std::shared_ptr<WatchedList>& list);
-  /// `flag`: as for watch_request(). With one, the list is not followed.
-  void ask_first_page(const std::string& glob, const WatchListOptions& options, const char* flag,
-                      Opened done);
+  /// These two return null if the list is closed.
+  Open* find_open(std::uint64_t number);
+  std::shared_ptr<WatchedList> find(std::uint64_t number);
+  /// Adds a list under the number `last_list_`.
+  Result<std::shared_ptr<WatchedList>> add(const std::string& glob, WatchListOptions options);
+  void unwatch(std::uint64_t number);
+  /// Reads what the device has of the list, and then starts it.
+  void load(std::uint64_t number);
+  void start(std::uint64_t number);
+  void start_without_page(std::uint64_t number);
   /// Applies the answer to the open list.
-  void ask_page(const bus::WatchList& request, Repeat repeat, Resized done);
+  void ask_page(std::uint64_t number, Repeat repeat, bool resizes, Resized done);
   void set_limit(std::uint64_t number, std::uint64_t limit, const Resized& done);
+  void apply(std::uint64_t number, const bus::ListChanged& change, const HubPage::Rows& had = {});
+  void show(std::uint64_t number);
   void reopen(std::uint64_t number);
   void fail(std::uint64_t number, const Error& why);
 
   Executor& executor_;
   const Link link_;
+  LocalWork& work_;
   std::map<std::uint64_t, Open> open_;
   std::uint64_t last_list_ = 0;
   bool is_up_ = false;

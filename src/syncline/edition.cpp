@@ -15,7 +15,8 @@ detail::EditionSettings settings_of_edition(const Value& edition) {
           .exceptions_roll_back = true,
           .unsubscribe_keeps = true,
           .removes_at_hub = true,
-          .outlives_grants = true};
+          .outlives_grants = true,
+          .local_first = true};
 }
 
 detail::EditionSettings settings_of(const SyncerOptions& options) {
@@ -23,6 +24,7 @@ detail::EditionSettings settings_of(const SyncerOptions& options) {
   settings.strict_lists |= options.strict_lists;
   settings.strict_defaults |= options.strict_defaults;
   settings.strict_resume |= options.strict_resume;
+  settings.local_first |= options.local_first;
   return settings;
 }
 

@@ -23,6 +23,7 @@ struct EditionSettings {
   bool removes_at_hub = false;
   /// Whether every copy stays open when its grant is lost.
   bool outlives_grants = false;
+  bool local_first = false;
 };
 
 /// Starts a syncer with `settings` in place of the edition and the strict fields of `options`. A

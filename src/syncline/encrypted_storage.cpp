@@ -48,6 +48,10 @@ class EncryptedStorage final : public storage::Storage {
                  });
   }
 
+  bool has_space_for_file(std::uint64_t bytes) const override {
+    return inner_->has_space_for_file(bytes);
+  }
+
  private:
   void decrypt(storage::ListEntry& entry) const {
     storage::Stored stored;

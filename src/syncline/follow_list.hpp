@@ -9,9 +9,17 @@
 
 namespace syncline {
 
-/// Calls `observer`, as a callback of the syncer, with each state of the list and why it does not
-/// follow the hub, until the handle ends. Throws kMalformed for invalid options.
+/// As LiveList has them.
+struct detail::ListState {
+  ListResult result;
+  std::optional<Error> error;
+  bool confirmed = false;
+  std::size_t kept = 0;
+};
+
+/// Calls `observer`, as a callback of the syncer, with each state of the list, until the handle
+/// ends. Throws kMalformed for invalid options.
 Handle follow_list(Syncer& syncer, const std::string& glob, const WatchListOptions& options,
-                   std::function<void(const ListResult&, const std::optional<Error>&)> observer);
+                   std::function<void(const detail::ListState&)> observer);
 
 }  // namespace syncline

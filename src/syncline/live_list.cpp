@@ -40,6 +40,13 @@ class LiveList::State : public std::enable_shared_from_this<State> {
     });
   }
 
+  Pending<Unit> forget() {
+    return ask<Unit>(runtime_, [&](auto done) {
+      close();
+      list_->forget(unit(std::move(done)));
+    });
+  }
+
   Handle observe(Callback<void(const std::vector<ListEntry>&)> observer) {
     const Executor::Guard guard = runtime_->enter();
     return observers_.add(
@@ -63,12 +70,22 @@ class LiveList::State : public std::enable_shared_from_this<State> {
 std::vector<ListEntry> LiveList::entries() const { return state_->entries(); }
 
 bool LiveList::more() const {
-  return state_->read([](const sync::WatchedList& list) { return list.more; });
+  return state_->read([](const sync::WatchedList& list) { return list.result().more; });
 }
 
 std::optional<std::uint64_t> LiveList::total() const {
-  return state_->read([](const sync::WatchedList& list) { return list.total; });
+  return state_->read([](const sync::WatchedList& list) { return list.result().total; });
 }
+
+bool LiveList::confirmed() const {
+  return state_->read([](const sync::WatchedList& list) { return list.is_confirmed; });
+}
+
+std::size_t LiveList::kept() const {
+  return state_->read([](const sync::WatchedList& list) { return list.shown().kept; });
+}
+
+Pending<Unit> LiveList::forget() const { return state_->forget(); }
 
 Pending<Unit> LiveList::set_limit(std::uint64_t limit) const { return state_->set_limit(limit); }
 
@@ -99,14 +116,20 @@ Pending<ListResult> Syncer::read_list(const std::string& glob, const WatchListOp
       [&](auto done) { impl_->syncer->lists().read(glob, options, done); });
 }
 
+Pending<Unit> Syncer::forget_list(const std::string& glob, const WatchListOptions& options) {
+  return impl_->ask<Unit>(
+      [&](auto done) { impl_->syncer->lists().forget(glob, options, unit(std::move(done))); });
+}
+
 Handle follow_list(Syncer& syncer, const std::string& glob, const WatchListOptions& options,
-                   std::function<void(const ListResult&, const std::optional<Error>&)> observer) {
+                   std::function<void(const detail::ListState&)> observer) {
   const std::shared_ptr<Runtime> runtime = syncer.impl_->runtime;
   const Executor::Guard guard = runtime->enter();
   syncer.impl_->require_open();
   auto list = syncer.impl_->syncer->lists().follow(glob, options).take_or_throw();
   list->on_change = unless_abandoned(*runtime, [&shown = *list, observer = std::move(observer)] {
-    call_contained([&] { observer(shown.result(), shown.error); });
+    call_contained(
+        [&] { observer({shown.result(), shown.error, shown.is_confirmed, shown.shown().kept}); });
   });
   return Handle([runtime, list = std::move(list)]() mutable {
     const Executor::Guard ending = runtime->enter();

@@ -217,6 +217,9 @@ using C = const Call&;
 constexpr std::string_view kUrlOnly = R"({"url": null})";
 constexpr std::string_view kCreation = R"({"url": null, "initial": null, "access": "owner",
     "invite": [], "durable": true, "schema": null, "min_app_version": 0, "members": null})";
+constexpr std::string_view kList = R"({"glob": null, "only": [], "after": "", "limit": 1000,
+    "where": null, "order": [], "search": "", "search_in": [], "count": false, "versions": false,
+    "keep": false})";
 constexpr std::string_view kAtVersion = R"({"url": null, "at": null, "at_time": null})";
 
 // NOLINTNEXTLINE(modernize-avoid-c-arrays): it counts its rows
@@ -235,9 +238,10 @@ constexpr Request kRequests[] = {
     {"forget", kUrlOnly, [](C c) { return run(c.syncer.forget(c.given.url())); }},
     {"remove", kUrlOnly, [](C c) { return run(c.syncer.remove(c.given.url())); }},
     {"objects", "{}", [](C c) { return run(c.syncer.objects()); }},
-    {"read_list", R"({"glob": null, "only": [], "after": "", "limit": 1000, "where": null,
-         "order": [], "search": "", "search_in": [], "count": false, "versions": false})",
+    {"read_list", kList,
      [](C c) { return run(c.syncer.read_list(c.given.text("glob"), list_options(c.given))); }},
+    {"forget_list", kList,
+     [](C c) { return run(c.syncer.forget_list(c.given.text("glob"), list_options(c.given))); }},
     {"edit", R"({"url": null, "ops": null, "root": null, "as": null, "editor": null})", edit},
     {"set_schema", R"({"url": null, "schema": null, "operations": [], "min_app_version": null,
          "if_epoch": 0, "dry_run": false})",
@@ -250,6 +254,8 @@ constexpr Request kRequests[] = {
      [](C c) { return run(c.syncer.resume(parked_of(c.given))); }},
     {"discard", R"({"url": null, "id": null})", discard},
     {"drop", R"({"url": null, "id": null})", discard},
+    {"rejected_file", R"({"url": null, "id": null})",
+     [](C c) { return run(c.syncer.rejected_file(parked_of(c.given))); }},
     {"compact", kUrlOnly, [](C c) { return run(c.syncer.compact(c.given.url())); }},
     {"set_auto_compact", R"({"url": null, "enabled": null})",
      [](C c) { return run(c.syncer.set_auto_compact(c.given.url(), c.given.flag("enabled"))); }},
@@ -259,11 +265,31 @@ constexpr Request kRequests[] = {
        return run(c.object->upload_from(c.given.path(), {c.given.text("type"), c.on_progress}));
      },
      true},
-    {"download_to", R"({"file": null, "path": null})",
+    {"attach_from", R"({"path": null, "type": "", "keep": false})",
      [](C c) {
-       return run(c.object->download_to(c.given.value("file"), c.given.path(), {c.on_progress}));
+       return run(
+           c.object->attach_from(c.given.path(), {c.given.text("type"), c.given.flag("keep")}));
      },
      true},
+    {"download", R"({"file": null, "keep": false})",
+     [](C c) {
+       return run(c.object->download(c.given.value("file"), {c.on_progress, c.given.flag("keep")}));
+     },
+     true},
+    {"download_to", R"({"file": null, "path": null, "keep": false})",
+     [](C c) {
+       return run(c.object->download_to(c.given.value("file"), c.given.path(),
+                                        {c.on_progress, c.given.flag("keep")}));
+     },
+     true},
+    {"keep_file", R"({"file": null})",
+     [](C c) {
+       return Running(c.object->download(c.given.value("file"), {c.on_progress, true}),
+                      [](const Value::Binary&) { return Unit(); });
+     },
+     true},
+    {"forget_file", R"({"file": null})",
+     [](C c) { return run(c.object->forget_file(c.given.value("file"))); }, true},
     {"file_url", R"({"file": null, "name": ""})",
      [](C c) { return run(c.object->file_url(c.given.value("file"), {c.given.text("name")})); },
      true},
@@ -401,7 +427,8 @@ WatchListOptions list_options(const Arguments& given) {
           .search = given.text("search"),
           .search_in = given.texts("search_in"),
           .count = given.flag("count"),
-          .versions = given.flag("versions")};
+          .versions = given.flag("versions"),
+          .keep = given.flag("keep")};
 }
 
 Value entries_value(const std::vector<ListEntry>& entries) {

@@ -54,6 +54,11 @@ inline Value notice_of(const Question& question) {
   return {{"url", question.url()}, {"by", question.by()}, {"value", question.value()}};
 }
 
+inline const char* name_of(Parked::Kind kind) {
+  if (kind == Parked::Kind::kEdit) return "edit";
+  return kind == Parked::Kind::kFile ? "file" : "deletion";
+}
+
 inline Value parked_edits(const Syncer& syncer) {
   Value::Array all;
   for (const Parked& parked : syncer.parked())
@@ -61,7 +66,9 @@ inline Value parked_edits(const Syncer& syncer) {
                    {"id", parked.id},
                    {"why", to_value(parked.why)},
                    {"time_ms", parked.time_ms},
-                   {"changes", to_value(parked.changes)}});
+                   {"changes", to_value(parked.changes)},
+                   {"kind", name_of(parked.kind)},
+                   {"file", parked.file}});
   return all;
 }
 

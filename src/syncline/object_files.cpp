@@ -1,4 +1,4 @@
-// The calls of DataObject that upload, download, link, list and delete files.
+// The calls of DataObject that upload, attach, download, link, list and delete files.
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -18,14 +18,22 @@ std::shared_ptr<object::Updater> file_updater(object::LiveObject& object) {
       Error(Code::kUnavailable, "files need a hub, but the object has no syncer"));
 }
 
+/// How a syncer with a hub carries out a transfer. Without `start`, it goes straight to the host.
+struct OnDevice {
+  sync::Attachments::Id (sync::Attachments::*start)(sync::Transfer, bool keep) = nullptr;
+  bool keep = false;
+};
+
 /// Starts the transfer that `prepare(transfer, done, random)` fills in, unless that returns an
 /// error.
 template <typename T, typename Prepare>
 Pending<T> start_transfer(object::LiveObject& object, const std::string& url,
-                          Callback<void(const TransferProgress&)> on_progress, Prepare prepare) {
+                          Callback<void(const TransferProgress&)> on_progress, OnDevice on_device,
+                          Prepare prepare) {
   const Executor::Guard guard = object.enter();
   const std::shared_ptr<object::Updater> updater = file_updater(object);
   const auto id = std::make_shared<sync::Transfers::Id>(0);
+  const bool is_on_device = on_device.start != nullptr && updater->has_hub;
   const auto start = [&](auto done) {
     sync::Transfer transfer{.url = url};
     if (on_progress)
@@ -36,12 +44,52 @@ Pending<T> start_transfer(object::LiveObject& object, const std::string& url,
     if (const Result<void> prepared = prepare(transfer, done, updater->runtime->random());
         !prepared.ok())
       return done(prepared.error());
-    *id = updater->transfers.start(std::move(transfer));
+    *id = is_on_device
+              ? (updater->attachments.*on_device.start)(std::move(transfer), on_device.keep)
+              : updater->transfers.start(std::move(transfer));
   };
-  return ask<T>(updater->runtime, start, [id, weak = std::weak_ptr(updater)] {
+  return ask<T>(updater->runtime, start, [id, is_on_device, weak = std::weak_ptr(updater)] {
     const auto alive = weak.lock();
-    return alive && alive->updates && alive->transfers.cancel(*id);
+    return alive && alive->updates &&
+           (is_on_device ? alive->attachments.cancel(*id) : alive->transfers.cancel(*id));
   });
+}
+
+// These return a `prepare` for an upload, which refers to their arguments.
+
+auto from_bytes(Value::Binary& bytes, const std::string& type) {
+  return [&](sync::Transfer& transfer, auto done, Random&) -> Result<void> {
+    transfer.type = type;
+    transfer.size = bytes.size();
+    const SharedBytes all = share(std::move(bytes));
+    transfer.read = [all, rest = ByteView(*all)](std::size_t count) mutable -> Result<Bytes> {
+      const ByteView part = rest.first(std::min(count, rest.size()));
+      rest = rest.subspan(part.size());
+      return Bytes(part.begin(), part.end());
+    };
+    transfer.done = std::move(done);
+    return {};
+  };
+}
+
+auto from_path(const std::string& path, const std::string& type) {
+  return [&](sync::Transfer& transfer, auto done, Random&) {
+    transfer.type = type;
+    transfer.done = std::move(done);
+    return read_from_path(path, transfer);
+  };
+}
+
+/// Makes `download` collect its bytes for `done`.
+void write_to_memory(sync::Transfer& download, sync::Done<Value::Binary> done) {
+  const auto all = std::make_shared<Bytes>();
+  download.write = [all](ByteView part) -> Result<void> {
+    all->insert(all->end(), part.begin(), part.end());
+    return {};
+  };
+  download.done = [all, done = std::move(done)](const Result<Value>& result) {
+    result.ok() ? done(std::move(*all)) : done(result.error());
+  };
 }
 
 /// Returns the HTTP URL of `path` at a hub. It keeps a proxy's path prefix, and drops the query,
@@ -56,28 +104,24 @@ Result<std::string> http_url_at(const std::string& hub_url, std::string_view pat
 }  // namespace
 
 Pending<Value> DataObject::upload(Value::Binary bytes, UploadOptions options) const {
-  const auto prepare = [&](sync::Transfer& transfer, auto done, Random&) -> Result<void> {
-    transfer.type = options.type;
-    transfer.size = bytes.size();
-    const SharedBytes all = share(std::move(bytes));
-    transfer.read = [all, rest = ByteView(*all)](std::size_t count) mutable -> Result<Bytes> {
-      const ByteView part = rest.first(std::min(count, rest.size()));
-      rest = rest.subspan(part.size());
-      return Bytes(part.begin(), part.end());
-    };
-    transfer.done = std::move(done);
-    return {};
-  };
-  return start_transfer<Value>(*checked(), url(), std::move(options.on_progress), prepare);
+  return start_transfer<Value>(*checked(), url(), std::move(options.on_progress), {},
+                               from_bytes(bytes, options.type));
 }
 
 Pending<Value> DataObject::upload_from(const std::string& path, UploadOptions options) const {
-  const auto prepare = [&](sync::Transfer& transfer, auto done, Random&) {
-    transfer.type = options.type;
-    transfer.done = std::move(done);
-    return read_from_path(path, transfer);
-  };
-  return start_transfer<Value>(*checked(), url(), std::move(options.on_progress), prepare);
+  return start_transfer<Value>(*checked(), url(), std::move(options.on_progress), {},
+                               from_path(path, options.type));
+}
+
+Pending<Value> DataObject::attach(Value::Binary bytes, const AttachOptions& options) const {
+  return start_transfer<Value>(*checked(), url(), {}, {&sync::Attachments::attach, options.keep},
+                               from_bytes(bytes, options.type));
+}
+
+Pending<Value> DataObject::attach_from(const std::string& path,
+                                       const AttachOptions& options) const {
+  return start_transfer<Value>(*checked(), url(), {}, {&sync::Attachments::attach, options.keep},
+                               from_path(path, options.type));
 }
 
 Pending<Value::Binary> DataObject::download(const Value& file, DownloadOptions options) const {
@@ -85,17 +129,11 @@ Pending<Value::Binary> DataObject::download(const Value& file, DownloadOptions o
     SYNCLINE_TRY_ASSIGN(id, sync::file_id(file));
     transfer.file = std::move(id);
     transfer.size = sync::file_size(file).value_or(0);
-    const auto all = std::make_shared<Bytes>();
-    transfer.write = [all](ByteView part) -> Result<void> {
-      all->insert(all->end(), part.begin(), part.end());
-      return {};
-    };
-    transfer.done = [all, done](const Result<Value>& result) {
-      result.ok() ? done(std::move(*all)) : done(result.error());
-    };
+    write_to_memory(transfer, std::move(done));
     return {};
   };
-  return start_transfer<Value::Binary>(*checked(), url(), std::move(options.on_progress), prepare);
+  return start_transfer<Value::Binary>(*checked(), url(), std::move(options.on_progress),
+                                       {&sync::Attachments::download, options.keep}, prepare);
 }
 
 Pending<Unit> DataObject::download_to(const Value& file, const std::string& path,
@@ -109,7 +147,8 @@ Pending<Unit> DataObject::download_to(const Value& file, const std::string& path
     };
     return write_to_path(path, random, transfer);
   };
-  return start_transfer<Unit>(*checked(), url(), std::move(options.on_progress), prepare);
+  return start_transfer<Unit>(*checked(), url(), std::move(options.on_progress),
+                              {&sync::Attachments::download, options.keep}, prepare);
 }
 
 Pending<std::string> DataObject::file_url(const Value& file, FileUrlOptions options) const {
@@ -130,7 +169,24 @@ Pending<Unit> DataObject::remove_file(const Value& file) const {
   const std::shared_ptr<object::Updater> updater = file_updater(*object_);
   return ask<Unit>(updater->runtime, [&](auto done) {
     const Result<std::string> id = sync::file_id(file);
-    id.ok() ? updater->transfers.remove(url(), *id, unit(std::move(done))) : done(id.error());
+    id.ok() ? updater->attachments.remove(url(), *id, unit(std::move(done))) : done(id.error());
+  });
+}
+
+Pending<Unit> DataObject::forget_file(const Value& file) const {
+  const Executor::Guard guard = checked()->enter();
+  const std::shared_ptr<object::Updater> updater = file_updater(*object_);
+  return ask<Unit>(updater->runtime, [&](auto done) {
+    const Result<std::string> id = sync::file_id(file);
+    id.ok() ? updater->attachments.forget(url(), *id, unit(std::move(done))) : done(id.error());
+  });
+}
+
+Pending<Value::Binary> Syncer::rejected_file(const RejectedEdit& edit) {
+  return impl_->ask<Value::Binary>([&](auto done) {
+    sync::Transfer transfer{.url = edit.url};
+    write_to_memory(transfer, std::move(done));
+    impl_->syncer->attachments().read_rejected(std::move(transfer), edit.id);
   });
 }
 

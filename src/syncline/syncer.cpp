@@ -239,8 +239,11 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .is_storage_volatile = options.data.empty(),
           .merge_when_slow = options.merge_when_slow,
           .load_on_demand = options.load_on_demand,
-          .storage_hooks = storage_hooks_});
+          .storage_hooks = storage_hooks_,
+          .local_first = settings.local_first && !host,
+          .sha256 = adapters::sha256});
   updater = std::make_shared<object::Updater>(runtime, *syncer);
+  updater->has_hub = !host;
   if (!host) updater->hub_url = url;
   if (hub) updater->hub_url = "ws://" + hub->address();
 }

@@ -15,7 +15,7 @@ import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique } from ".
 
 // The client's own React, which the hooks import too.
 const require = createRequire(new URL("../../clients/js/", import.meta.url));
-const { createElement: h, StrictMode, useState } = require("react");
+const { createElement: h, StrictMode, useEffect, useState } = require("react");
 const { act, create } = require("react-test-renderer");
 const hub = await startHub();
 const [alice, bob] = [syncer(hub, "alice"), syncer(hub, "bob")];
@@ -154,13 +154,20 @@ test("a hook follows an argument that changes with no change of the component's 
   await bob.create(`${folder}/a`, { title: "Roof" });
   let url = `${folder}/missing`;
   let glob = `${folder}/missing/*`;
-  const object = await mount(() => String(useObject(alice, url).object?.value.title));
+  // The effects run before the hub answers, and its answer causes the next render.
+  const object = await mount(() => {
+    const { object } = useObject(alice, url);
+    useEffect(() => void (url = `${folder}/a`), []);
+    return String(object?.value.title);
+  });
   t.after(() => object.unmount());
-  url = `${folder}/a`;
   await object.shows("Roof");
-  const list = await mount(() => `[${useList(alice, glob, { only: ["/title"] }).entries.map(({ value }) => value.title)}]`);
+  const list = await mount(() => {
+    const { entries } = useList(alice, glob, { only: ["/title"] });
+    useEffect(() => void (glob = `${folder}/*`), []);
+    return `[${entries.map(({ value }) => value.title)}]`;
+  });
   t.after(() => list.unmount());
-  glob = `${folder}/*`;
   await list.shows("[Roof]");
 });
 
@@ -204,7 +211,7 @@ test("a storage keeps the pages of 32 lists", async () => {
   const dave = new Syncer({ url: hub.url, identity: "hyperty://example.org/dave", WebSocket, storage });
   for (let count = 0; count < 40; count++) (await dave.watchList(`${unique()}/*`)).close();
   await dave.save();
-  const { size } = await storage.read("syncline://storage/lists");
+  const { size } = await storage.read("syncline://storage/list-heads");
   await dave.close();
   assert.equal(size, 32);
 });

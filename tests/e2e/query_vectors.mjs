@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import test from "node:test";
 import { fold } from "../../clients/js/dist/query/folding.js";
 import { comparisonOf } from "../../clients/js/dist/query/order.js";
+import { filterOf } from "../../clients/js/dist/query/where.js";
 import { holds } from "./queries/model.mjs";
 
 const vectors = JSON.parse(readFileSync(new URL("../unit/query/vectors.json", import.meta.url), "utf8"));
@@ -18,5 +19,8 @@ test("order", () => {
 
 test("conditions", () => {
   for (const { where, matches, others } of vectors.conditions)
-    for (const value of [...matches, ...others]) assert.equal(holds(where, { value }), matches.includes(value), JSON.stringify([where, value]));
+    for (const value of [...matches, ...others]) {
+      const answers = [holds(where, { value }), filterOf(where, new Set())({ value })];
+      assert.deepEqual(answers, Array(2).fill(matches.includes(value)), JSON.stringify([where, value]));
+    }
 });

@@ -33,6 +33,17 @@ set_property(TEST ledger.devices ledger.lost_objects APPEND PROPERTY ENVIRONMENT
 set_property(TEST ledger.editions APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=20)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
 
+add_executable(ledger_device workspace/device.cpp)
+target_link_libraries(ledger_device PRIVATE syncline_flags syncline::syncline)
+foreach(language javascript python c cpp)
+  add_test(NAME ledger.workspace_${language}
+           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/workspace.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${language}
+                   $<TARGET_FILE:ledger_device>
+           WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(ledger.workspace_${language} PROPERTIES LABELS e2e TIMEOUT 600
+                       FIXTURES_REQUIRED "client_js;client_python" ENVIRONMENT SYNCLINE_FIRST_SEED=1)
+endforeach()
+
 add_test(NAME ledger.peers
          COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/peers.mjs ${SYNCLINE_RELEASE_TREE}/syncline
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})

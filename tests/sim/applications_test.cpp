@@ -68,7 +68,7 @@ class Studio : SimulatedHubs {
     const auto earlier = watch(1);
     const auto list = watch(1);
     for (const std::size_t expected : {0U, 1U, 0U}) {
-      EXPECT_EQ(list->entries.size(), expected);
+      EXPECT_EQ(list->page->rows.size(), expected);
       world.run_for(std::chrono::minutes(4));
     }
   }
@@ -84,7 +84,7 @@ class Studio : SimulatedHubs {
     world.run_until([&] { return list->error.has_value(); }, std::chrono::minutes(1));
     network.heal();
     EXPECT_TRUE(await<void>([&](auto done) { list->set_limit(2, done); }).ok());
-    EXPECT_EQ(list->entries.size(), 2U);
+    EXPECT_EQ(list->page->rows.size(), 2U);
   }
 
   void watch_an_idle_object() {
@@ -107,7 +107,7 @@ class Studio : SimulatedHubs {
                    [](const auto&) {});
     world.run_for(std::chrono::seconds(3));
     EXPECT_FALSE(list->error);
-    EXPECT_EQ(list->entries.at(url).value["title"], "Awake");
+    EXPECT_EQ(list->page->find(url)->value["title"], "Awake");
   }
 
  private:
@@ -171,9 +171,9 @@ class Studio : SimulatedHubs {
   }
 
   static Value shown(const sync::WatchedList& list) {
-    Value::Array all{list.more, list.total.value_or(0)};
-    for (const auto& [url, entry] : list.entries)
-      all.push_back(Value::array({url, entry.about, entry.value, entry.error.has_value()}));
+    Value::Array all{list.result().more, list.result().total.value_or(0)};
+    for (const auto& [url, about, value, error] : list.result().entries)
+      all.push_back(Value::array({url, about, value, error.has_value()}));
     return all;
   }
 

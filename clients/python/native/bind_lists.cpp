@@ -23,6 +23,16 @@ void bind_lists(nb::module_& module) {
              const std::optional<std::uint64_t> total = list->total();
              return to_python(total ? Value(*total) : Value());
            })
+      .def("confirmed",
+           [](const List& list) {
+             const Session::Entry entry(*list.session());
+             return list->confirmed();
+           })
+      .def("kept",
+           [](const List& list) {
+             const Session::Entry entry(*list.session());
+             return list->kept();
+           })
       .def("error",
            [](const List& list) {
              const Session::Entry entry(*list.session());

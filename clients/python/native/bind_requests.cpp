@@ -39,10 +39,15 @@ Running start_own(const std::string& name, const Arguments& given, const named::
     return {
         nb::cast<const Guarded<LiveList>&>(given.object("list"))->set_limit(given.count("limit")),
         as_it_is};
-  if (name == "download")
-    return {call.object->download(given.value("file"), {call.on_progress}), as_it_is};
-  if (name != "upload") throw std::logic_error("a syncer has no request " + name);
+  if (name == "forget_watched_list")
+    return {nb::cast<const Guarded<LiveList>&>(given.object("list"))->forget(), as_it_is};
+  if (name != "upload" && name != "attach")
+    throw std::logic_error("a syncer has no request " + name);
   const std::string_view content = given.bytes("content");
+  if (name == "attach")
+    return {call.object->attach({content.begin(), content.end()},
+                                {given.text("type"), given.flag("keep")}),
+            as_it_is};
   return {
       call.object->upload({content.begin(), content.end()}, {given.text("type"), call.on_progress}),
       as_it_is};

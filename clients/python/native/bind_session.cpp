@@ -86,6 +86,7 @@ detail::EditionSettings edition_settings(const Arguments& given) {
   detail::EditionSettings settings = settings_of_edition(given.value("edition"));
   if (given.has("strict_lists")) settings.strict_lists = given.flag("strict_lists");
   if (given.has("strict_defaults")) settings.strict_defaults = given.flag("strict_defaults");
+  if (given.has("local_first")) settings.local_first = given.flag("local_first");
   if (given.has("strict_resume")) settings.strict_resume = given.flag("strict_resume");
   return settings;
 }

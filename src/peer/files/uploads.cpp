@@ -25,14 +25,14 @@ std::optional<FileSecret> open_secret(const Object& object, const FileEntry& ent
   if (!plain || plain->size() < sizeof(ssb::Key)) return std::nullopt;
   // Another member has chosen the type, which goes into HTTP headers.
   const Result<std::string> type =
-      room::media_type(std::string(text_of(*plain).substr(sizeof(ssb::Key))));
+      bus::media_type(std::string(text_of(*plain).substr(sizeof(ssb::Key))));
   return FileSecret{ssb::to_array<sizeof(ssb::Key)>(*plain),
-                    type.ok() ? *type : room::media_type("").value()};
+                    type.ok() ? *type : bus::media_type("").value()};
 }
 
 Result<void> Uploads::begin(const bus::Message& message, const Object& object) {
   const bus::File& request = file_request_in(message);
-  SYNCLINE_TRY_ASSIGN(type, room::media_type(request.type));
+  SYNCLINE_TRY_ASSIGN(type, bus::media_type(request.type));
   const FileName name{object.id(), context_.crypto.random<FileId>()};
   SYNCLINE_TRY(check_size(name, object.url(), request.size));
   const ObjectFiles& files = catalog_.of(object.id());

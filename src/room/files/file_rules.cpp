@@ -1,21 +1,8 @@
 #include "room/files/file_rules.hpp"
 
-#include <algorithm>
-
 #include "bus/files.hpp"
 
 namespace syncline::room {
-
-Result<std::string> media_type(const std::string& type) {
-  if (type.empty()) return std::string("application/octet-stream");
-  const auto is_printable = [](char c) { return c >= ' ' && c <= '~'; };
-  if (type.size() > kMediaTypeBytes || !std::ranges::all_of(type, is_printable) ||
-      type.find('/') == std::string::npos)
-    return Error(Code::kMalformed,
-                 "invalid media type: expected TYPE/SUBTYPE, such as image/jpeg, in at most " +
-                     std::to_string(kMediaTypeBytes) + " ASCII characters");
-  return type;
-}
 
 Value file_reference(const std::string& file, std::uint64_t size, const std::string& type) {
   return Value::object({{"file", file}, {"size", size}, {"type", type}});

@@ -11,8 +11,6 @@
 
 namespace syncline::room {
 
-/// Returns the default for an empty type. A media type goes into an HTTP header as it is.
-Result<std::string> media_type(const std::string& type);
 Value file_reference(const std::string& file, std::uint64_t size, const std::string& type);
 
 /// Whether the ID of an `attach` follows from its proof and type. `sha256` may be null.

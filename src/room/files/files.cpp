@@ -166,7 +166,7 @@ void Files::finish_loading(const Result<void>& loaded) {
 void Files::begin(Call call) {
   const bus::Message& message = open_.at(call).message;
   const bus::File& request = request_of(call);
-  const Result<std::string> type = media_type(request.type);
+  const Result<std::string> type = bus::media_type(request.type);
   if (!type.ok()) return reject(call, type.error());
   const auto check = [this, call] {
     return open_.contains(call) ? check_space(request_of(call).size, nullptr) : Result<void>();
@@ -186,7 +186,8 @@ void Files::begin(Call call) {
   std::string file = request.file;
   if (request.op == file_op::kAttach) {
     upload.digest.emplace(room_.ports.sha256);
-    upload.promised_digest.assign(request.bytes->begin() + bus::kFileSaltBytes, request.bytes->end());
+    upload.promised_digest.assign(request.bytes->begin() + bus::kFileSaltBytes,
+                                  request.bytes->end());
   } else {
     file = stored::draw_incarnation(room_.ports.random);
     file += stored::draw_incarnation(room_.ports.random);
@@ -317,7 +318,8 @@ void Files::abort_uploads(Call call) {
   std::vector<std::string> aborted;
   // An attached file waits for its client's next connection.
   for (const auto& [file, upload] : uploads_)
-    if (upload.session == message.from && (named.empty() ? !upload.digest : named == file)) aborted.push_back(file);
+    if (upload.session == message.from && (named.empty() ? !upload.digest : named == file))
+      aborted.push_back(file);
   for (const std::string& file : aborted)
     end_upload(file, interrupted_upload(room_.url(), "it was aborted"));
   // The session's other uploads wait for space to begin.
@@ -376,7 +378,8 @@ void Files::remove(Call call, const stored::FileRecord& record) {
                  room_.subscribers.send(open_.at(call).message.from,
                                         bus::Done{.request = request_of(call).request});
                  open_.erase(call);
-               }), mark_erasing(file));
+               }),
+               mark_erasing(file));
 }
 
 void Files::list(Call call) {

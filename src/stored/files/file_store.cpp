@@ -215,12 +215,13 @@ void FileStore::erase(const std::string& file, Done<void> marked,
 }
 
 void FileStore::erase_if_incomplete(const std::string& file, std::function<void()> ended) const {
-  load(file, [*this, file, ended = std::move(ended)](const Result<std::optional<FileRecord>>& record) {
-    if (!record.ok()) return ended();
-    // A cluster still lists a record whose erasure was interrupted.
-    if (!*record) return erase_parts({.files = {file}, .ended = ended}, 0);
-    (*record)->complete ? ended() : erase_content({.files = {file}, .ended = ended});
-  });
+  load(file,
+       [*this, file, ended = std::move(ended)](const Result<std::optional<FileRecord>>& record) {
+         if (!record.ok()) return ended();
+         // A cluster still lists a record whose erasure was interrupted.
+         if (!*record) return erase_parts({.files = {file}, .ended = ended}, 0);
+         (*record)->complete ? ended() : erase_content({.files = {file}, .ended = ended});
+       });
 }
 
 void FileStore::erase_all() const {

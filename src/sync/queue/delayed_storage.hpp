@@ -33,6 +33,9 @@ class DelayedStorage final : public storage::Storage {
             std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
+  bool has_space_for_file(std::uint64_t bytes) const override {
+    return inner_->has_space_for_file(bytes);
+  }
 
  private:
   const std::unique_ptr<Storage> inner_;

@@ -30,7 +30,8 @@ std::optional<Value> take_option(Value& options, std::string_view name) {
   const Value* const found = options.find(name);
   if (found == nullptr) return std::nullopt;
   const Value value = *found;
-  std::erase_if(options.members(), [&](const Value::Member& option) { return option.first == name; });
+  std::erase_if(options.members(),
+                [&](const Value::Member& option) { return option.first == name; });
   return value;
 }
 
@@ -42,7 +43,8 @@ Result<std::optional<bus::BucketSums>> take_bucket_sums(bus::WatchList& request)
   if (have->kind() != Value::Kind::kBinary || have->binary().size() % sizeof(bus::EntryHash) != 0 ||
       have->binary().size() > bus::kListBucketsMax * sizeof(bus::EntryHash))
     return Error(Code::kMalformed, R"(invalid option "have": expected up to 256 sums of 8 bytes)");
-  if (request.options.members().empty() && request.limit <= room::kListEntries) request.options = {};
+  if (request.options.members().empty() && request.limit <= room::kListEntries)
+    request.options = {};
   return std::optional(bus::BucketSums{have->binary()});
 }
 

@@ -38,7 +38,7 @@ const ON_VOLUME = {
   atOnce: 1,
   before: ({ ann, url }) => ann.http("POST", "/api/v1/objects", { url: `${url}-filler` }),
 };
-const uploads = (row) => /^(POST .*\/files|file (begin|write)|maintain restore_put)/.test(row.name);
+const uploads = (row) => /^(POST .*\/files|file (attach|begin|write)|maintain restore_put)/.test(row.name);
 
 function errorOnFullDisk(row) {
   // The row reports the close code 1013 as 429.

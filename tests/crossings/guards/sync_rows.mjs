@@ -1,4 +1,5 @@
 // The messages that a client of the sync protocol sends, as "TYPE" or "TYPE OP".
+import { createHash, randomBytes } from "node:crypto";
 import { join } from "node:path";
 import * as encoding from "lib0/encoding";
 import { encode } from "../../../clients/js/dist/protocol/codec.js";
@@ -44,6 +45,13 @@ const file = (op, kind, more) => ({ [`file ${op}`]: request("file", kind, (cell)
 /** Begins an upload before the guard is set. A guard that is there from the start must also reject the later step. */
 async function beginUpload(cell) {
   cell.file = await cell.bob.call("file", fileFields(cell, "begin")).then(({ value }) => value.file, () => "0".repeat(32));
+}
+
+/** Announces an attached file of one part. */
+function attachment(cell) {
+  const sha256 = (...parts) => createHash("sha256").update(Buffer.concat(parts)).digest();
+  const proof = Buffer.concat([randomBytes(16), sha256(Buffer.alloc(32), sha256(FILE))]);
+  return fileFields(cell, "attach", { file: sha256(proof).toString("hex", 0, 16), size: FILE.length, bytes: proof });
 }
 
 /** The JavaScript codec lacks `timed_execute`, which is type 30. */
@@ -147,6 +155,7 @@ export const SYNC_ROWS = {
   ...restore("restore_tombstone", { needs: ["operator"], prepare: holdTombstone }),
   ...file("begin", { needs: ["write"] }),
   "file begin, with content": request("file", is.UPLOAD, (cell) => fileFields(cell, "begin", { size: FILE.length, bytes: FILE })),
+  "file attach": request("file", { needs: ["write"] }, attachment),
   ...file("write", { ...is.UPLOAD, prepare: beginUpload }, { bytes: FILE }),
   ...file("finish", { needs: ["write"], prepare: beginUpload }),
   ...file("abort", { ...is.GRANT, prepare: beginUpload }),

@@ -40,8 +40,12 @@ export class Gate {
     if (this.isOpen()) for (const [to, bytes] of this.#held.splice(0)) if (!to.destroyed) to.write(bytes);
   }
 
-  close() {
+  cut() {
     for (const socket of this.#sockets) socket.destroy();
+  }
+
+  close() {
+    this.cut();
     this.#server.close();
   }
 }

@@ -122,6 +122,7 @@ TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
   SPOIL(undo_state, "h", history);
   SPOIL(undo_end_step, "h", history);
   SPOIL(upload, "hro.", board, file.c_str(), "{}", nullptr);
+  SPOIL(attach, "h..o.", board, "x", 1U, "{}", nullptr);
   SPOIL(download, "hjr.", board, "{}", file.c_str(), nullptr);
   SPOIL(tree_insert, "hr...j", board, "/tree", nullptr, nullptr, 0U, "1");
   SPOIL(tree_move, "hrr..", board, "/tree", "a", nullptr, 0U);

@@ -32,7 +32,8 @@ TEST_F(CApi, AListIsReadOnceOrWatched) {
      &list.callback, &list.listener);
   EXPECT_EQ(next(list)["entries"][0]["value"], R"({"title": "Plan"})"_json);
   ok(syncline_set, board, "/title", R"("Done")");
-  EXPECT_EQ(next(list), R"({"entries": [], "more": false, "total": 0, "error": null})"_json);
+  EXPECT_EQ(next(list), R"({"entries": [], "more": false, "total": 0, "error": null,
+                            "confirmed": true, "kept": 0})"_json);
   syncline_release(std::exchange(host, nullptr));
   list.then = [&list] { list.stop(); };
   EXPECT_EQ(next(list)["error"]["code"], 503);
@@ -85,7 +86,7 @@ TEST_F(CApi, EachDocumentedRequestTakesItsDocumentedArguments) {
                 "unknown argument \"?\": " + at->str(1) + " takes " +
                     (expected.empty() ? "none" : expected));
   }
-  EXPECT_EQ(count, 59U);
+  EXPECT_EQ(count, 65U);
 }
 
 TEST_F(CApi, AnUploadCanBeCancelled) {
@@ -100,6 +101,21 @@ TEST_F(CApi, AnUploadCanBeCancelled) {
   syncline_release(pending);
   EXPECT_EQ(done.drops, 1);
   EXPECT_EQ(asks(0, ann, board, "files"), Json::array());
+}
+
+TEST_F(CApi, AnAttachedFileIsUploadedAndKept) {
+  start_bob({{"data", file}, {"local_first", true}});
+  gives(400, syncline_attach, copy, nullptr, 1U, nullptr, nullptr);
+  const Json photo = ok(syncline_attach, copy, "abc", 3U, R"({"type": "image/png"})", nullptr);
+  EXPECT_EQ(photo["size"], 3);
+  ok(syncline_flush, bob, nullptr);
+  const Json bytes = asks(0, ann, board, "download", {{"file", photo}});
+  EXPECT_EQ(bytes, R"({"$bytes": "YWJj"})"_json);
+  asks(0, bob, copy, "keep_file", {{"file", photo}});
+  syncline_release(std::exchange(host, nullptr));
+  EXPECT_EQ(asks(0, bob, copy, "download", {{"file", photo}}), bytes);
+  asks(0, bob, copy, "forget_file", {{"file", photo}});
+  asks(503, bob, copy, "download", {{"file", photo}});
 }
 
 TEST_F(CApi, AClosedCopyStaysInTheDataFile) {

@@ -174,16 +174,18 @@ class Calls(Connection):
         search_in: Sequence[str] = (),
         count: bool = False,
         versions: bool = False,
+        keep: bool = False,
         timeout: float | None = None,
     ) -> Request[LiveList]:
         """Lists the objects that match `glob` and that this identity may read, and keeps that current.
 
         Each entry has the values at the paths `only`. The page begins behind the URL `after`. The
-        other options filter, sort, search and count it (docs/reference/queries.md).
+        other options filter, sort, search and count it (docs/reference/queries.md). With `keep`, the
+        data file keeps a current copy of each entry, and a `limit` of 1,000 stands for 10,000.
         """
         page = {"glob": glob, "only": only, "after": after, "limit": limit, "count": count}
         query = {"where": where, "order": order, "search": search, "search_in": search_in}
-        arguments = {**page, **query, "versions": versions}
+        arguments = {**page, **query, "versions": versions, "keep": keep}
         return Request("watch_list", timeout, arguments, lambda it: LiveList(self._dispatcher, it))
 
     @request
@@ -205,7 +207,7 @@ class Calls(Connection):
         """As `watch_list`, but it returns the page once."""
         page = {"glob": glob, "only": only, "after": after, "limit": limit, "count": count}
         query = {"where": where, "order": order, "search": search, "search_in": search_in}
-        arguments = {**page, **query, "versions": versions}
+        arguments = {**page, **query, "versions": versions, "keep": False}
         return Request("read_list", timeout, arguments, list_result_of)
 
     @request
@@ -313,6 +315,11 @@ class Calls(Connection):
     def resume(self, parked: RejectedEdit, *, timeout: float | None = None) -> Request[None]:
         """Reapplies a rejected edit to the current state, or merges an `open` that met "exists"."""
         return Request("resume", timeout, {"url": parked.url, "id": parked.id})
+
+    @request
+    def rejected_file(self, edit: RejectedEdit, *, timeout: float | None = None) -> Request[bytes]:
+        """Returns the bytes of a rejected edit of the kind "file", also if its object is gone."""
+        return Request("rejected_file", timeout, {"url": edit.url, "id": edit.id})
 
     @request
     def discard(self, parked: RejectedEdit, *, timeout: float | None = None) -> Request[None]:

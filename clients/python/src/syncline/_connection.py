@@ -80,6 +80,7 @@ class Connection(ABC):
         strict_lists: bool | None = None,
         strict_defaults: bool | None = None,
         strict_resume: bool | None = None,
+        local_first: bool | None = None,
         app_version: int = 0,
         proxy: str | None = None,
         headers: Mapping[str, str] | None = None,
@@ -112,6 +113,8 @@ class Connection(ABC):
                 nothing. Use an OrderedList or a Tree.
             strict_defaults: If True, a default that arrives second omits and reports its content
                 where the first one's has been deleted.
+            local_first: If True, lists open from `data` and show this user's own work, and `remove`
+                works offline (docs/guides/workspace.md). Edition 1 turns it on.
             strict_resume: If True, `resume` raises ConflictError "ambiguous_key" where it would
                 change another user's list element that only its value or index identifies.
             app_version: The version of this program. An object with a higher minimum ends, or
@@ -173,6 +176,7 @@ class Connection(ABC):
             "strict_lists": strict_lists,
             "strict_defaults": strict_defaults,
             "strict_resume": strict_resume,
+            "local_first": local_first,
             "app_version": app_version,
             "proxy": proxy,
             "headers": _flattened(headers or {}),

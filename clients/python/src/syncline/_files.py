@@ -21,7 +21,7 @@ class FileCalls(SharedDict):
     """With an AsyncSyncer, await each of these calls, and cancel a transfer through its task.
 
     With a Syncer, setting the event `cancel` stops a transfer with UnavailableError "cancelled".
-    All raise UnavailableError "offline" without a connection, and NotFoundError "no_file".
+    Those that need the hub raise UnavailableError "offline" without it, and NotFoundError "no_file".
 
     After `timeout` seconds, a call raises TimedOutError, and its transfer is cancelled. Without
     `timeout` it may take any time, as long as the hub answers: the syncer's does not apply.
@@ -60,28 +60,59 @@ class FileCalls(SharedDict):
         arguments = {"path": os.fsencode(path), "type": type}
         return self._ask_files("upload_from", arguments, timeout, on_progress, cancel)
 
+    def attach(
+        self,
+        content: bytes | bytearray | memoryview,
+        *,
+        type: str = "",
+        keep: bool = False,
+        timeout: float | None = None,
+    ) -> Any:
+        """As `upload`, but it returns once the device has stored the bytes, also offline.
+
+        The upload follows, and counts as an unsent edit. If the hub rejects it, it becomes a rejected
+        edit. With `keep`, the bytes stay in the data file afterwards.
+        """
+        if not isinstance(content, (bytes, bytearray, memoryview)):
+            raise TypeError("attach() takes bytes; attach_from() takes a path")
+        return self._ask_files(
+            "attach", {"content": bytes(content), "type": type, "keep": keep}, timeout
+        )
+
+    def attach_from(
+        self, path: Path, *, type: str = "", keep: bool = False, timeout: float | None = None
+    ) -> Any:
+        """As `attach`, for a local file, which is read part by part."""
+        return self._ask_files(
+            "attach_from", {"path": os.fsencode(path), "type": type, "keep": keep}, timeout
+        )
+
     def download(
         self,
         file: File,
         *,
+        keep: bool = False,
         on_progress: Progress | None = None,
         cancel: threading.Event | None = None,
         timeout: float | None = None,
     ) -> Any:
-        """Returns the bytes of a file."""
-        return self._ask_files("download", {"file": file}, timeout, on_progress, cancel)
+        """Returns the bytes of a file. With `keep`, they stay in the data file, for use offline."""
+        return self._ask_files(
+            "download", {"file": file, "keep": keep}, timeout, on_progress, cancel
+        )
 
     def download_to(
         self,
         file: File,
         path: Path,
         *,
+        keep: bool = False,
         on_progress: Progress | None = None,
         cancel: threading.Event | None = None,
         timeout: float | None = None,
     ) -> Any:
         """Replaces the local file at `path` once the download is complete."""
-        arguments = {"file": file, "path": os.fsencode(path)}
+        arguments = {"file": file, "path": os.fsencode(path), "keep": keep}
         return self._ask_files("download_to", arguments, timeout, on_progress, cancel)
 
     def file_url(self, file: File, *, name: str = "", timeout: float | None = None) -> Any:
@@ -90,6 +121,10 @@ class FileCalls(SharedDict):
         It has this syncer's right to read, for at most two hours and no longer than its token.
         """
         return self._ask_files("file_url", {"file": file, "name": name}, timeout)
+
+    def forget_file(self, file: File, *, timeout: float | None = None) -> Any:
+        """Deletes the bytes that `keep` has stored. The hub's file stays."""
+        return self._ask_files("forget_file", {"file": file}, timeout)
 
     def remove_file(self, file: File, *, timeout: float | None = None) -> Any:
         """Deletes a file, even if the object or its history refers to it."""
@@ -117,7 +152,7 @@ class FileCalls(SharedDict):
         # Each part has a timeout of its own.
         limit = math.inf if timeout is None else timeout
         # The last step of an upload cannot be cancelled.
-        undo = self._removal if name in ("upload", "upload_from") else None
+        undo = self._removal if name.startswith(("upload", "attach")) else None
         return perform(
             Request(name, limit, arguments, on_progress=on_progress, cancel=cancel, undo=undo)
         )

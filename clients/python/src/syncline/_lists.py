@@ -86,17 +86,38 @@ class LiveList:
         """Why the list does not follow the hub now. Unless it is closed, it catches up later."""
         return error_or_none(self._native.error())
 
+    @property
+    def confirmed(self) -> bool:
+        """Whether it follows the hub now. One that has opened from the data file does not at first."""
+        return self._native.confirmed()
+
+    @property
+    def kept(self) -> int:
+        """With the option `keep`: the number of entries whose stored copy is current."""
+        return self._native.kept()
+
     def set_limit(self, limit: int, *, timeout: float | None = None) -> Any:
         """Resizes the page, and transfers only the difference. With an AsyncSyncer, await it.
 
         After TimedOutError, the limit takes effect with the next connection.
         """
+        return self._ask("set_limit", timeout, limit=limit)
+
+    def forget(self, *, timeout: float | None = None) -> Any:
+        """Closes the list, and deletes it from the data file, with the copies that only it has kept.
+
+        With an AsyncSyncer, await it.
+        """
+        self.close()
+        return self._ask("forget_watched_list", timeout)
+
+    def _ask(self, name: str, timeout: float | None, **arguments: object) -> Any:
         if (perform := self._dispatcher.performer()) is None:
             raise UnavailableError("the list's syncer is closed", reason="closed")
-        return perform(Request("set_limit", timeout, {"list": self._native, "limit": limit}))
+        return perform(Request(name, timeout, {"list": self._native, **arguments}))
 
     def observe(self, callback: Callable[[list[ListEntry]], object]) -> Subscription:
-        """Calls `callback` with the entries after they, `more`, `total` or `error` have changed."""
+        """Calls `callback` with the entries after one of the list's properties has changed."""
         self._dispatcher.check_callback(callback)
         subscription = self._dispatcher.register(
             lambda listed, _: callback(_entries_of(listed)), self._native.observe

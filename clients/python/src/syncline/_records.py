@@ -139,13 +139,19 @@ class Declined:
 
 @dataclass(frozen=True, slots=True)
 class Parked:
-    """Local edits that wait for `resume` or `discard`. With `id` 0, the object stopped syncing."""
+    """Local edits that wait for `resume` or `discard`. With `id` 0, the object stopped syncing.
+
+    The upload of an attached file and a stored deletion have no `changes`. `file` is the reference
+    of such a file.
+    """
 
     url: str
     id: int
     why: Error
     time: datetime | None
     changes: list[Change]
+    kind: Literal["edit", "file", "deletion"] = "edit"
+    file: dict[str, Any] | None = None
 
 
 # An edit that the hub did not accept. `Parked` is the older name.
@@ -158,7 +164,8 @@ def parked_of(given: dict[str, Any]) -> Parked:
     for change in given["changes"]:
         if record := change.get("record"):
             change["record"] = RecordPath(record["key"], tuple(record["path"]))
-    return Parked(given["url"], given["id"], why, time, changes_of(given["changes"]))
+    changes = changes_of(given["changes"])
+    return Parked(given["url"], given["id"], why, time, changes, given["kind"], given["file"])
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,6 +25,8 @@ export class CachedCopies {
   /** The URLs of all stored copies, and of the caches among them. */
   private readonly present = new Set<string>();
   private readonly caches = new Set<string>();
+  /** Each entry of a subscribed copy is noted once. Tabs whose lists differ would overwrite each other without end. */
+  private readonly seen = new WeakSet<Listed>();
   private loading: Promise<void> | undefined;
   /** Settles when the last fetch or sweep has ended. They take turns. */
   private last: Promise<unknown> = Promise.resolve();
@@ -62,7 +64,8 @@ export class CachedCopies {
     const copy = this.copies.get(entry.url);
     const isNoted = this.isNoted(entry);
     if (!copy?.tabs || copy.object.channel === 0) return isNoted && this.present.has(entry.url);
-    if (!isNoted) this.note(entry);
+    if (!isNoted && !this.seen.has(entry)) this.note(entry);
+    this.seen.add(entry);
     return true;
   }
 

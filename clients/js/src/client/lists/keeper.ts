@@ -1,6 +1,7 @@
 // Keeps a current copy of each entry of one list.
 import { monotonicNow } from "../../base/clock.js";
 import type { SynclineError } from "../../base/error.js";
+import type { CopyNote } from "../../storage/copy_notes.js";
 import type { CachedCopies } from "./cached_copies.js";
 import type { HubPage } from "./hub_page.js";
 import type { ListEntry } from "./live_list.js";
@@ -76,7 +77,9 @@ export class Keeper {
     const batch: ListEntry<object>[] = [];
     const retries: ListEntry<object>[] = [];
     for (const [url, { listed }] of this.page.rows) {
-      if (fetched.has(url) || listed.error || this.caches.isCurrent(listed)) continue;
+      // The hub cannot read an object whose entry has no version.
+      const hasVersion = (listed.about as CopyNote).version !== undefined;
+      if (fetched.has(url) || !hasVersion || this.caches.isCurrent(listed)) continue;
       if ((this.errors.has(url) ? retries : batch).push(listed) >= BATCH && batch.length >= BATCH)
         break;
     }
