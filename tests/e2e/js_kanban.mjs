@@ -75,6 +75,8 @@ const says = (page, text) => page.getByText(text).waitFor();
 const lists = (page, ...boards) => becomes(() => page.locator("nav a").allTextContents(), boards);
 const describes = (page, html) => becomes(() => page.getByLabel("Description").innerHTML(), html);
 const showsPhoto = (page) => page.waitForFunction(() => document.querySelector("li img")?.naturalWidth > 0);
+const hasStatus = (page, text) => becomes(() => page.locator("nav").getByRole("status").textContent(), text);
+const people = (page, ...rows) => becomes(() => page.locator("dialog li > :not(.avatar)").allTextContents(), rows);
 const numbersOf = (page) => page.locator("li footer small").allTextContents();
 
 /** Waits for the columns and their cards, as in "To do: Saw Paint | Done:". */
@@ -94,6 +96,23 @@ async function share(page, name, role) {
   await page.keyboard.type(name);
   for (const key of ["Tab", role === "editor" ? "Home" : "End", "Tab", "Enter"]) await page.keyboard.press(key);
   await says(page, `${name} now has the role ${role}.`);
+}
+
+async function reload(page) {
+  await callSyncer(page, "save");
+  await page.reload();
+}
+
+async function deleteBoard(page) {
+  page.once("dialog", (dialog) => dialog.accept());
+  await button(page, "Delete board").click();
+}
+
+/** Gives the open card a photo, and resolves to its bytes. */
+async function attachPhoto(page) {
+  const buffer = await page.locator("section li").first().screenshot();
+  await page.locator("input[type=file]").setInputFiles({ name: "card.png", mimeType: "image/png", buffer });
+  return buffer;
 }
 
 async function append(page, text) {
@@ -168,8 +187,7 @@ test("two users see each other on a card, and share its description and photo", 
   await append(bob, "beams");
   await describes(alice, "<p>Use <strong>oak</strong> beams</p>");
 
-  const buffer = await card(bob, "Saw").screenshot();
-  await bob.locator("input[type=file]").setInputFiles({ name: "saw.png", mimeType: "image/png", buffer });
+  await attachPhoto(bob);
   await both(showsPhoto);
 });
 
@@ -298,18 +316,18 @@ test("undo restores a deleted card with all its content", async () => {
 test("offline edits survive a reload, and merge with those of others", async () => {
   await bob.setOnline(false);
   await says(bob, "Offline. Your edits are saved in this browser.");
-  assert.ok(await bob.locator("input[type=file]").isDisabled());
   await append(bob, "!");
   await enter(column(bob, "Done"), "Add a card", "Sand");
   await enter(column(alice, "To do"), "Add a card", "Nail");
   await button(alice, "Saw").press("Shift+ArrowRight");
   await says(card(alice, "Nail"), "#4");
 
-  await callSyncer(bob, "save");
-  await bob.reload();
+  await reload(bob);
   await shows(bob, "To do: Saw | Doing: Paint | Done: Dig Sand");
   await lists(bob, "Fence 1/3 done");
-  for (const text of ["Not synced yet", "The photo needs a connection", "#…"]) await says(bob, text);
+  await hasStatus(bob, "Not synced yet");
+  await says(bob, "#…");
+  await showsPhoto(bob); // he has attached it
   await column(bob, "Done").getByLabel("Add a card").waitFor();
 
   await bob.setOnline(true);
@@ -337,10 +355,9 @@ test("a viewer's board is read-only, also offline, and follows each change of th
   await isReadOnly();
   await showsPhoto(bob);
   await button(bob, "People").click();
-  await becomes(() => bob.locator("dialog li > :not(.avatar)").allTextContents(), ["alice", "Owner", "bob (you)", "Viewer", "Leave"]);
+  await people(bob, "alice", "Owner", "bot", "Editor", "bob (you)", "Viewer", "Leave");
   await bob.setOnline(false);
-  await callSyncer(bob, "save");
-  await bob.reload();
+  await reload(bob);
   await isReadOnly();
   await bob.setOnline(true);
   await showsPhoto(bob);
@@ -378,7 +395,7 @@ test("a member leaves, and gets the board again through his team", async () => {
   await alice.getByLabel("Role of team design").selectOption("Editor");
   await column(bob, "Done").getByLabel("Add a card").waitFor();
   await button(bob, "People").click();
-  await becomes(() => bob.locator("dialog li > :not(.avatar)").allTextContents(), ["alice", "Owner", "team design", "Editor"]);
+  await people(bob, "alice", "Owner", "bot", "Editor", "team design", "Editor");
   await both((page) => button(page, "Done").click());
 });
 
@@ -395,41 +412,159 @@ test("a board of version 0.5 stays open to everyone, until its owner limits it",
   await button(alice, "Limit to these people").click();
   await says(bob, "View only");
   await alice.getByText("Everyone can edit").waitFor({ state: "detached" });
+  await button(alice, "Remove bot").waitFor();
   await button(alice, "Done").click();
-  alice.once("dialog", (dialog) => dialog.accept());
-  await button(alice, "Delete board").click();
+  await deleteBoard(alice);
   await says(bob, "This board was deleted.");
 });
 
-test("a board that was added offline reaches the others, and a deleted one leaves", async () => {
+test("a browser stores boards that it has never opened, and shows them offline", async (t) => {
+  const laptop = await visit("alice");
+  t.after(() => laptop.context().close());
+  await says(laptop, "1 of 1 ready offline");
+  await laptop.setOnline(false);
+  await reload(laptop);
+  await laptop.getByRole("link", { name: "Fence 2/5 done" }).click();
+  await shows(laptop, "To do: | Doing: Nail Paint Saw | Done: Dig Sand");
+  await says(laptop, "The photo needs a connection");
+  await button(laptop, "Saw").click();
+  await describes(laptop, "<p>Use <strong>oak</strong> beams!!?</p>");
+  await column(laptop, "Done").getByLabel("Add a card").waitFor();
+  await hasStatus(laptop, "Synced");
+  await laptop.setOnline(true);
+  await showsPhoto(laptop);
+});
+
+test("a board with a card and a photo is added offline, and reaches the hub while it is closed", async () => {
   await bob.setOnline(false);
   await says(bob, "Offline.");
   await enter(bob, "Add a board", "Shed");
   await shows(bob, "To do: | Doing: | Done:");
-  await column(bob, "Done").getByLabel("Add a card").waitFor();
+  for (const title of ["Roof <img src=x>", "Door"]) await enter(column(bob, "To do"), "Add a card", title);
+  await button(bob, "Door").click();
+  await button(bob, "Delete card").click();
+  await button(bob, "Roof <img src=x>").click();
+  const bytes = await attachPhoto(bob);
+  await showsPhoto(bob);
+  await reload(bob);
+  await lists(bob, "Fence 2/5 done", "Shed ");
+  await shows(bob, "To do: Roof <img src=x> | Doing: | Done:");
+  await showsPhoto(bob);
+
+  await bob.goto(new URL("#", bob.url()).href);
+  await reload(bob);
+  await hasStatus(bob, "Not synced yet");
   await bob.setOnline(true);
+  await hasStatus(bob, "Synced");
+  // The bot has been a member since the creation.
+  await bob.getByRole("link", { name: "Shed 0/1 done" }).click();
   await share(bob, "alice", "viewer");
   await button(bob, "Done").click();
-  await alice.getByRole("link", { name: "Shed 0/0 done" }).click();
-  bob.once("dialog", (dialog) => dialog.accept());
-  await button(bob, "Delete board").click();
+  await alice.getByRole("link", { name: "Shed 0/1 done" }).click();
+  await showsPhoto(alice);
+  const response = await fetch(await alice.locator("li img").getAttribute("src"));
+  assert.deepEqual(Buffer.from(await response.arrayBuffer()), bytes);
+});
+
+test("the search finds titles and descriptions, shows them as text, and needs the hub", async () => {
+  const search = alice.getByLabel("Search");
+  await search.pressSequentially("oak bea");
+  await lists(alice, "Fence 2/5 doneUse oak beams!!?");
+  await search.fill("roo");
+  await lists(alice, "Shed 0/1 doneRoof <img src=x>");
+  await search.fill("png"); // only in the type of a photo
+  await says(alice, "No board matches.");
+  await lists(alice);
+  await alice.setOnline(false);
+  await lists(alice, "Fence 2/5 done", "Shed 0/1 done");
+  assert.ok(await search.isDisabled());
+  await alice.setOnline(true);
+  await lists(alice);
+  await search.clear();
+  await lists(alice, "Fence 2/5 done", "Shed 0/1 done");
+});
+
+test("the bot survives as a viewer and its removal, and counts again as an editor", async () => {
+  const withDialog = async (change, outcome) => {
+    await button(bob, "Share").click();
+    await change();
+    await says(bob, outcome);
+    await button(bob, "Done").click();
+  };
+  await withDialog(() => bob.getByLabel("Role of bot").selectOption("Viewer"), "bot now has the role viewer.");
+  await enter(column(bob, "Done"), "Add a card", "Floor");
+  await shows(alice, "To do: Roof <img src=x> | Doing: | Done: Floor");
+  await withDialog(() => button(bob, "Remove bot").click(), "bot was removed.");
+  await enter(column(bob, "Done"), "Add a card", "Wall");
+  await share(bob, "bot", "editor");
+  await button(bob, "Done").click();
+  await both((page) => lists(page, "Fence 2/5 done", "Shed 2/3 done"));
+});
+
+test("boards are deleted offline, also one that the hub has never had", async () => {
+  await bob.setOnline(false);
+  await says(bob, "Offline.");
+  await deleteBoard(bob);
+  await says(bob, "This board was deleted.");
+  await enter(bob, "Add a board", "Well");
+  await lists(bob, "Fence 2/5 done", "Well ");
+  await shows(bob, "To do: | Doing: | Done:");
+  await deleteBoard(bob);
+  await lists(bob, "Fence 2/5 done");
+  await reload(bob);
+  await lists(bob, "Fence 2/5 done");
+  await hasStatus(bob, "Not synced yet");
+  await lists(alice, "Fence 2/5 done", "Shed 2/3 done");
+
+  await bob.setOnline(true);
   await says(alice, "This board was deleted.");
+  await hasStatus(bob, "Synced");
   await both((page) => lists(page, "Fence 2/5 done"));
   assert.deepEqual(complaints, []);
   assert.doesNotMatch(output, /Traceback|The bot has stopped/);
+});
+
+test("a photo that the hub has rejected is sent again", async () => {
+  const setRole = async (role) => {
+    await button(alice, "Share").click();
+    await alice.getByLabel("Role of team design").selectOption(role);
+    await says(alice, `team design now has the role ${role}.`);
+    await button(alice, "Done").click();
+  };
+  const retry = (text) => button(bob.getByRole("alert").filter({ hasText: text }), "Try again");
+  await both((page) => page.getByRole("link", { name: "Fence" }).click());
+  await button(bob, "Dig").click();
+  await bob.locator("input[type=file]").waitFor();
+  await bob.setOnline(false);
+  await attachPhoto(bob);
+  await card(bob, "Dig").getByAltText("Photo").waitFor();
+  await setRole("viewer");
+  await bob.setOnline(true);
+  for (const text of ["Your photo was not saved (you have no permission)", "Your change was undone"]) await retry(text).waitFor();
+  await hasStatus(bob, "Changes were rejected");
+
+  await setRole("editor");
+  await bob.locator("input[type=file]").waitFor();
+  await retry("Your photo was not saved").click();
+  await retry("Your change was undone").click();
+  await hasStatus(bob, "Synced");
+  await becomes(() => card(alice, "Dig").getByAltText("Photo").evaluate((image) => image.naturalWidth > 0), true);
 });
 
 test("a rejected edit survives a reload, and a sign-out asks before it loses one", async () => {
   await bob.getByRole("link", { name: "Fence 2/5 done" }).click();
   await enter(bob, "Set the goal", "Take it easy");
   await button(bob, "Try again").waitFor();
-  await callSyncer(bob, "save");
-  await bob.reload();
+  await bob.goto(new URL("#", bob.url()).href);
+  await reload(bob);
+  await says(bob, "Choose a board, or add one.");
+  await hasStatus(bob, "Changes were rejected");
   await button(bob, "Try again").waitFor();
   const asked = bob.waitForEvent("dialog").then((dialog) => dialog.dismiss());
   await button(bob, "Sign out").click();
   await asked;
   await button(bob, "Discard").click();
+  await hasStatus(bob, "Synced");
   await button(bob, "Sign out").click();
   await says(bob, "You have signed out.");
   assert.deepEqual(complaints, []);

@@ -1,12 +1,12 @@
 // One board: its header, and its columns and cards, which dragging and the keyboard move.
 import { Tree } from "@syncline/client";
 import type { DataObject } from "@syncline/client";
-import { useCan, useInput, usePending, usePresence, useUndo, useValue, useWrite } from "@syncline/client/react";
+import { useCan, useInput, usePresence, useUndo, useValue, useWrite } from "@syncline/client/react";
 import { useEffect, useRef, useState } from "react";
 import type { KeyboardEvent } from "react";
 import { Details, Photo, Votes } from "./card";
 import { watchDrags } from "./drag";
-import { cardIn, dropNode, me, newCard, syncer, useOnline } from "./model";
+import { cardIn, dropNode, me, newCard, syncer, useAccess, useOnline } from "./model";
 import type { Board, Visitor } from "./model";
 import { Share } from "./share";
 import { AddField, Avatar } from "./widgets";
@@ -80,18 +80,16 @@ function Header({ board, names, canEdit, onError }: Props & { names: string[]; c
   const write = useWrite(board.value);
   const titleRef = useInput(board.value, "title", { onError });
   const { canUndo, canRedo, undo, redo } = useUndo(board);
-  const canDelete = useCan(board, "delete");
-  const pending = usePending(board);
-  const online = useOnline();
+  const isOwner = useAccess(board, "owner") === syncer.identity;
   const remove = () => confirm(`Delete "${title}" for everyone?`) && syncer.delete(board.url).catch(onError);
   return (
     <header>
       <input className="title" aria-label="Board title" readOnly={!canEdit} ref={titleRef} />
       {[...new Set(names)].sort().map((name) => <Avatar key={name} name={name} />)}
-      <small role="status">{!canEdit ? "View only" : pending > 0 ? "Not synced yet" : "Synced"}</small>
+      {!canEdit && <small role="status">View only</small>}
       {canEdit && <button disabled={!canUndo} onClick={undo}>Undo</button>}
       {canEdit && <button disabled={!canRedo} onClick={redo}>Redo</button>}
-      {canDelete && <button disabled={!online} onClick={remove}>Delete board</button>}
+      {isOwner && <button onClick={remove}>Delete board</button>}
       <Share board={board} title={title} />
       <div className="goal">
         {goal && <span><b>Goal:</b> {goal}</span>}

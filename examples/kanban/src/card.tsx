@@ -29,7 +29,7 @@ export function Votes({ board, id, card, canEdit }: CardProps) {
   return <button aria-label={`Votes: ${votes.size}`} aria-pressed={votes.has(me)} title={votes.values().join(", ")} disabled={!canEdit} onClick={toggle}>▲ {votes.size}</button>;
 }
 
-/** The board holds only a reference to the photo. The hub stores the file, and the browser caches its link. */
+/** The board holds only a reference to the photo. The hub stores the file, and so does the browser that has attached it. */
 export function Photo({ board, photo }: { board: DataObject<Board>; photo: FileReference }) {
   const { url } = useFileUrl(board, photo);
   const online = useOnline();
@@ -45,17 +45,16 @@ export function Details({ board, id, card, canEdit, onError, onClose }: DetailsP
   const write = useWrite(board.value);
   const titleRef = useInput(card, "title", { onError });
   const description = useDescription(board, id);
-  const online = useOnline();
-  const upload = ({ target }: ChangeEvent<HTMLInputElement>) => {
+  const attach = ({ target }: ChangeEvent<HTMLInputElement>) => {
     const file = target.files?.[0];
-    if (file) board.upload(file).then((photo) => write((view) => (cardIn(view, id).photo = photo))).catch(onError);
+    if (file) board.attach(file, { keep: true }).then((photo) => write((view) => (cardIn(view, id).photo = photo))).catch(onError);
     target.value = "";
   };
   return (
     <aside aria-label="Card" onKeyDown={(event) => event.key === "Escape" && onClose()}>
       <input autoFocus className="title" aria-label="Card title" readOnly={!canEdit} ref={titleRef} />
       {description && <Description fragment={description} editable={canEdit} />}
-      {canEdit && <label><small>Photo</small> <input type="file" accept="image/*" disabled={!online} onChange={upload} /></label>}
+      {canEdit && <label><small>Photo</small> <input type="file" accept="image/*" onChange={attach} /></label>}
       <footer>
         {canEdit && <button onClick={() => write(({ nodes }) => new Tree(nodes).delete(id))}>Delete card</button>}
         <button onClick={onClose}>Close</button>

@@ -1,5 +1,5 @@
-// The page: a live list of boards, and the board that the address names.
-import { useConnectionState, useList, useObject } from "@syncline/client/react";
+// The page: a live list of boards with a search box, and the board that the address names.
+import { useConnectionState, useList, useObject, useSyncStatus } from "@syncline/client/react";
 import { StrictMode, useEffect, useState, useSyncExternalStore } from "react";
 import { createRoot } from "react-dom/client";
 import { BoardView } from "./board";
@@ -13,6 +13,7 @@ const PROBLEMS: Record<number, string> = {
   410: "This board was deleted.",
 };
 const UPGRADE = "This board needs a newer version of the page. Reload it; your edits are kept.";
+const SEARCHED = ["/title", "/goal", "/nodes/*/value/title", "/nodes/*/value/description"];
 
 function onHashChange(changed: () => void) {
   addEventListener("hashchange", changed);
@@ -31,9 +32,9 @@ function App() {
     <>
       <Sidebar current={id} onError={setFailure} />
       <main>
-        {!online && <p className="offline"><b>Offline.</b> Your edits are saved in this browser. Photos and new card numbers need the hub, and the list of boards may be out of date.</p>}
+        {!online && <p className="offline"><b>Offline.</b> Your edits are saved in this browser. Searching, sharing and new card numbers need the hub.</p>}
         {failure && <p role="alert">{failure.message} <button onClick={() => setFailure(null)}>Dismiss</button></p>}
-        <RejectedEdits board={object} onError={setFailure} />
+        <RejectedEdits onError={setFailure} />
         {object && !error
           ? <BoardView key={id} board={object} onError={setFailure} />
           : <p className="empty">{id ? (problem ?? waiting) : "Choose a board, or add one."}</p>}
@@ -43,17 +44,29 @@ function App() {
 }
 
 function Sidebar({ current, onError }: { current: string; onError: (error: Error) => void }) {
-  // The hub sends these two members of each board, and nothing when a card changes.
-  const { entries } = useList<Board>(syncer, `${BOARDS}*`, { only: ["/title", "/progress"] });
+  const [search, setSearch] = useState("");
+  const online = useOnline();
+  const status = useSyncStatus(syncer);
+  const isSearching = search !== "" && online;
+  // The kept list stays open during a search, because it refreshes the stored boards.
+  const all = useList<Board>(syncer, `${BOARDS}*`, { only: ["/title", "/progress"], keep: true });
+  const found = useList<Board>(syncer, isSearching ? `${BOARDS}*` : null, { only: ["/title", "/progress"], search, searchIn: SEARCHED });
+  const { entries, loading, error } = isSearching ? found : all;
   return (
     <nav>
       <h1>Boards</h1>
-      {entries.map(({ url, value: { title, progress } }) => (
+      <input type="search" aria-label="Search" placeholder="Search" disabled={!online} value={search} onChange={({ target }) => setSearch(target.value)} />
+      {entries.map(({ url, value: { title, progress }, excerpt }) => (
         <a key={url} href={`#${url.slice(BOARDS.length)}`} aria-current={url === BOARDS + current}>
-          {title || "Untitled"} {progress && <small>{progress.done}/{progress.total} done</small>}
+          {title || "Untitled"} {progress && <small>{progress.done}/{progress.total} done</small>}{excerpt && <q>{excerpt}</q>}
         </a>
       ))}
+      {isSearching && !loading && entries.length === 0 && <p>{error?.message ?? "No board matches."}</p>}
       <AddField label="Add a board" onEnter={(title) => createBoard(title).then((id) => location.assign(`#${id}`), onError)} />
+      <p className="status">
+        <b role="status">{status && (status.rejected > 0 ? "Changes were rejected" : status.unsent > 0 ? "Not synced yet" : "Synced")}</b>
+        {all.kept} of {all.entries.length} ready offline
+      </p>
       <footer><Avatar name={me} /> {me} <button onClick={() => signOut().catch(onError)}>Sign out</button></footer>
     </nav>
   );

@@ -1,7 +1,8 @@
 // The content of a board, and the page's connection to the hub.
 import { indexedDbStorage, liveText, Syncer, SynclineError, Tree } from "@syncline/client";
-import type { FileReference, JsonInput, OrderedEntries, SetElements } from "@syncline/client";
+import type { DataObject, FileReference, OrderedEntries, SetElements } from "@syncline/client";
 import { useConnectionState } from "@syncline/client/react";
+import { useSyncExternalStore } from "react";
 import * as Y from "yjs";
 
 export interface Column {
@@ -42,23 +43,13 @@ export const nameOf = (member: string) => (member.startsWith("group:") ? member.
 
 /** Groups of hub.json. With a login, take them from the user's token. */
 export const TEAMS = ["group:design"];
-
-/** Like the preset "members", with the bot. As a member, it could not be added to a board that is created offline. */
-export const ACCESS: JsonInput = {
-  version: 2,
-  rules: [
-    { effect: "allow", actions: ["read", "subscribe", "presence"], who: ["owner", "invited", identityOf("bot")] },
-    { effect: "allow", actions: ["write"], who: ["owner", "member:editor"] },
-    { effect: "allow", actions: ["administer", "delete", "transfer"], who: ["owner"] },
-    { effect: "allow", actions: ["write"], who: [identityOf("bot")], path: "/progress" },
-  ],
-};
+export const BOT = identityOf("bot");
 
 export const syncer = new Syncer({
   url: import.meta.env.VITE_HUB ?? "ws://127.0.0.1:4455",
   identity: identityOf(me),
   storage: indexedDbStorage("kanban"),
-  edition: 1,
+  edition: 1, // includes localFirst
   appVersion: 1,
 });
 
@@ -73,11 +64,13 @@ export async function signOut(): Promise<void> {
 }
 
 export const useOnline = () => useConnectionState(syncer) === "connected";
+export const useAccess = <Key extends "owner" | "access">(board: DataObject<Board>, key: Key) =>
+  useSyncExternalStore((changed) => board.on("access", changed), () => board[key]);
 
 /** Returns the new board's ID. IDs sort by age, and so does the list of boards. */
 export async function createBoard(title: string): Promise<string> {
   const id = Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
-  const board = await syncer.create<Board>(BOARDS + id, { title: liveText(title), nodes: {}, numbers: {} }, { access: ACCESS });
+  const board = await syncer.create<Board>(BOARDS + id, { title: liveText(title), nodes: {}, numbers: {} }, { access: "members", members: { [BOT]: "editor" } });
   const tree = new Tree(board.value.nodes);
   for (const title of ["To do", "Doing", "Done"]) tree.push(null, { title });
   return id;

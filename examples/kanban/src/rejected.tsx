@@ -1,34 +1,23 @@
 // The edits that the hub has rejected. The client has undone them, and keeps them until the user decides.
-import type { DataObject, RejectedEdit } from "@syncline/client";
-import { useCallback, useEffect, useState } from "react";
+import type { RejectedEdit } from "@syncline/client";
+import { useSyncStatus } from "@syncline/client/react";
+import { useEffect, useState } from "react";
 import { syncer } from "./model";
-import type { Board } from "./model";
 
-interface Props {
-  /** The open board. Only its edits can be tried again. */
-  board: DataObject<Board> | null | undefined;
-  onError: (error: Error) => void;
-}
+const OUTCOMES = { edit: "Your change was undone", file: "Your photo was not saved", deletion: "The board was not deleted" };
 
-export function RejectedEdits({ board, onError }: Props) {
+export function RejectedEdits({ onError }: { onError: (error: Error) => void }) {
   const [edits, setEdits] = useState<RejectedEdit[]>([]);
-  const load = useCallback(() => void syncer.rejected().then(setEdits, onError), [onError]);
+  const status = useSyncStatus(syncer); // it changes when any tab resumes or discards an edit
   useEffect(() => {
-    load(); // those from before a reload
-    return board?.on("rejected", load);
-  }, [board, load]);
-
-  const discard = (edit: RejectedEdit) => {
-    syncer.discard(edit);
+    const load = () => void syncer.rejected().then(setEdits, onError);
     load();
-  };
+    return syncer.on("rejected", load);
+  }, [status, onError]);
   return edits.map((edit) => (
     <p role="alert" key={`${edit.url} ${edit.id}`}>
-      Your change was undone ({edit.error.rule || edit.error.message}).
-      <span>
-        {edit.url === board?.url && <button onClick={() => syncer.resume(edit).catch(onError).then(load)}>Try again</button>}{" "}
-        <button onClick={() => discard(edit)}>Discard</button>
-      </span>
+      {OUTCOMES[edit.kind ?? "edit"]} ({edit.error.rule === "default" ? "you have no permission" : edit.error.rule || edit.error.message}).
+      <span><button onClick={() => syncer.resume(edit).catch(onError)}>Try again</button> <button onClick={() => syncer.discard(edit)}>Discard</button></span>
     </p>
   ));
 }

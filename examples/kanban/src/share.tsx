@@ -1,9 +1,9 @@
 // The dialog that lists a board's members. The owner adds people and teams there, and a member can leave.
 import type { DataObject } from "@syncline/client";
 import { useCan, useMembers } from "@syncline/client/react";
-import { useRef, useState, useSyncExternalStore } from "react";
+import { useRef, useState } from "react";
 import type { ComponentProps, FormEvent, ReactNode } from "react";
-import { ACCESS, identityOf, nameOf, syncer, TEAMS, useOnline } from "./model";
+import { BOT, identityOf, nameOf, syncer, TEAMS, useAccess, useOnline } from "./model";
 import type { Board } from "./model";
 import { Avatar } from "./widgets";
 
@@ -39,7 +39,7 @@ export function Share({ board, title }: { board: DataObject<Board>; title: strin
     nameField.current!.focus();
   };
   const restrict = () => {
-    report(syncer.setAccess(board.url, ACCESS), "Only these people have access now.");
+    report(syncer.setMember(board.url, BOT, "editor").then(() => syncer.setAccess(board.url, "members")), "Only these people have access now.");
     nameField.current!.focus();
   };
   // Edits that are still on their way would be rejected afterwards.
@@ -88,10 +88,6 @@ export function Share({ board, title }: { board: DataObject<Board>; title: strin
       </dialog>
     </>
   );
-}
-
-function useAccess<Key extends "owner" | "access">(board: DataObject<Board>, key: Key) {
-  return useSyncExternalStore((changed) => board.on("access", changed), () => board[key]);
 }
 
 function Person({ identity, children }: { identity: string; children: ReactNode }) {
