@@ -558,6 +558,7 @@ test("a rejected edit survives a reload, and a sign-out asks before it loses one
   await bob.goto(new URL("#", bob.url()).href);
   await reload(bob);
   await says(bob, "Choose a board, or add one.");
+  await lists(bob, "Fence 2/5 done");
   await hasStatus(bob, "Changes were rejected");
   await button(bob, "Try again").waitFor();
   const asked = bob.waitForEvent("dialog").then((dialog) => dialog.dismiss());
