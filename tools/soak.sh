@@ -65,6 +65,9 @@ printf 'ledger_lost_objects node tests/ledger/ledger.mjs build/release/syncline 
 printf 'ledger_stuck node tests/ledger/ledger.mjs build/release/syncline stuck build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_devices env SYNCLINE_SEEDS=%d node tests/ledger/ledger.mjs build/release/syncline devices build/dev/tests/ledger/ledger_writer\n' $((minutes * 20)) >>"$plan"
 printf 'queries env SYNCLINE_QUERY_SEEDS=%d node tests/e2e/query_model.mjs build/release/syncline\n' $((minutes * 2)) >>"$plan"
+for language in javascript python c cpp; do
+  printf 'ledger_workspace_%s env SYNCLINE_SEEDS=%d node tests/ledger/workspace.mjs build/release/syncline %s build/dev/tests/ledger/ledger_device\n' "$language" $((minutes * 20)) "$language" >>"$plan"
+done
 printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"
 printf 'crossings_data node tests/crossings/data.mjs build/release/syncline --driver build/dev/tests/crossings/crossings_driver\n' >>"$plan"
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
@@ -96,6 +99,7 @@ printf 'upgrade_peers node tests/upgrade/peers.mjs build/release/syncline build/
 printf 'upgrade_schemas node tests/upgrade/schemas.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
 printf 'upgrade_operators node tests/upgrade/operators.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
 printf 'upgrade_members node tests/upgrade/members.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
+printf 'upgrade_workspace node tests/upgrade/workspace.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
 printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Partial*\n' $((minutes * 500)) >>"$plan"
 printf 'ApplicationsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Applications*\n' $((minutes * 100)) >>"$plan"

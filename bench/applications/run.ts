@@ -8,8 +8,9 @@ import { measureMembers } from "./members.js";
 import { measureLargeQueries, measureQueries } from "./queries.js";
 import { measureSidebar } from "./sidebar.js";
 import { measureThumbnails } from "./thumbnails.js";
+import { measureWorkspace } from "./workspace.js";
 
-const given = parseOptions({ rounds: 3, jobs: "files,deletions,thumbnails,lists,queries,large-queries,sidebar,members,groups", syncline: SYNCLINE });
+const given = parseOptions({ rounds: 3, jobs: "files,deletions,thumbnails,lists,queries,large-queries,sidebar,members,groups,workspace", syncline: SYNCLINE });
 const report = targetTable();
 
 if (given.jobs.includes("files")) await measureFiles(given.syncline, given.rounds, report);
@@ -21,3 +22,4 @@ if (given.jobs.includes("large-queries")) await measureLargeQueries(given.syncli
 if (given.jobs.includes("sidebar")) await measureSidebar(given.syncline, given.rounds, report);
 if (given.jobs.includes("members")) await measureMembers(given.syncline, given.rounds, report);
 if (given.jobs.includes("groups")) await measureGroups(given.syncline, given.rounds, report);
+if (given.jobs.includes("workspace")) await measureWorkspace(given.syncline, given.rounds, report);

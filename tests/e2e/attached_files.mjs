@@ -1,10 +1,12 @@
 // Files that are attached offline, and the hub's check of their content.
 import assert from "node:assert/strict";
 import { resolveObjectURL } from "node:buffer";
+import { randomBytes } from "node:crypto";
 import test from "node:test";
 import "fake-indexeddb/auto";
 import { indexedDbStorage } from "@syncline/client";
 import { offlineSyncer } from "./js_support.mjs";
+import { until } from "./providers.mjs";
 import { startHub, syncer, unique } from "./support.mjs";
 
 const hub = await startHub();
@@ -69,6 +71,25 @@ test("the hub stores no other bytes behind a reference", async (t) => {
   await assert.rejects(hers.download(file), { reason: "no_file" });
   ann.discard(edit);
   assert.equal(await storedParts(), 0);
+});
+
+test("an upload goes on where its connection broke", async (t) => {
+  const { ann, copy, hers } = await offlineCopy(t);
+  const video = randomBytes(8 << 20);
+  const file = await copy.attach(video);
+  let connections = 0;
+  // No connection passes the whole file.
+  for (; ann.syncStatus.unsent > 0; connections++) {
+    await ann.goOnline({ flush: false });
+    const { socket } = ann;
+    const send = socket.send.bind(socket);
+    let left = 3 << 20;
+    socket.send = (frame) => ((left -= frame.length) > 0 ? send(frame) : socket.close());
+    await until(() => left <= 0 || ann.syncStatus.unsent === 0, "the end of the connection or the upload");
+    if (left <= 0) await until(() => ann.socket !== socket || ann.state !== "connected", "the disconnection");
+    assert.ok(connections < 50);
+  }
+  assert.ok(video.equals(Buffer.from(await (await hers.download(file)).arrayBuffer())));
 });
 
 test("deleting an unsent file cancels it", async (t) => {

@@ -106,6 +106,33 @@ test("an object is kept although its entry's value is too large", async (t) => {
   assert.equal((await ann.subscribe(url)).value.title.length, 100_000);
 });
 
+test("a list that opens again transfers and stores only what has changed", async (t) => {
+  const [folder, database] = [unique(), unique()];
+  const objects = await createAll(folder, Array.from({ length: 400 }, (_, at) => ({ title: `Issue ${at}` })));
+  const open = async () => {
+    const cost = { received: 0, stored: 0 };
+    const storage = indexedDbStorage(database);
+    const write = storage.write.bind(storage);
+    storage.write = (changes) => write(changes).then(() => changes.forEach(({ value }) => (cost.stored += value?.length ?? 0)));
+    const ann = offlineSyncer(hub, "ann", storage, { localFirst: true });
+    t.after(() => ann.close());
+    await ann.goOnline();
+    ann.socket.on("message", (frame) => (cost.received += frame.byteLength));
+    const list = await ann.watchList(`${folder}/*`, { only: ["/title"] });
+    await until(() => list.confirmed, "a confirmed list");
+    assert.deepEqual(rows(list), rows(await alice.readList(`${folder}/*`, { only: ["/title"] })));
+    await ann.close();
+    return cost;
+  };
+  const first = await open();
+  objects[7].value.title = "Changed";
+  await alice.delete(objects[8].url);
+  await alice.create(`${folder}/new`, { title: "New" }, { access: ACCESS });
+  await alice.flush();
+  const second = await open();
+  for (const name of ["received", "stored"]) assert.ok(second[name] < first[name] / 10, `${name}: ${second[name]} of ${first[name]} bytes`);
+});
+
 test("a stored deletion blocks its URL until it is sent", async (t) => {
   const folder = unique();
   const [{ url }] = await createAll(folder, [{ title: "Roof" }]);

@@ -132,3 +132,26 @@ test("closing does not count lost edits as saved, and a wipe leaves none", async
   await ann.wipe();
   await ann.shows("0 0");
 });
+
+test("a copy that the hub has lost counts after a reload, until it is forgotten", async (t) => {
+  const database = unique();
+  let own = await startHub();
+  t.after(() => own.stop());
+  const start = () => offlineSyncer(own, "ann", indexedDbStorage(database));
+  const shows = (ann, expected) => when(() => counts(ann.syncStatus) === expected, (check) => ann.on("syncStatus", check), `the status ${expected}`);
+  const first = start();
+  await first.goOnline();
+  const { url } = await first.create(unique(), { title: "Leak" });
+  await first.flush();
+  await first.goOffline();
+  await own.stop();
+  own = await startHub({ port: own.port });
+  await first.goOnline({ flush: false });
+  await shows(first, "1 0");
+  await first.close();
+  const second = start();
+  t.after(() => second.close());
+  await shows(second, "1 0");
+  await second.forget(url);
+  await shows(second, "0 0");
+});

@@ -170,7 +170,11 @@ export class Subscription implements AttachmentOwner {
     if (storedRequests.isDeleting(url)) await this.session.offline(storedRequests.flush(url));
     if (!storedRequests.isDeleting(url)) return;
     throw creates
-      ? new SynclineError(409, "deleting", `${url} cannot be created until the hub has its deletion`)
+      ? new SynclineError(
+          409,
+          "deleting",
+          `${url} cannot be created until the hub has its deletion`,
+        )
       : new PendingDeletion(url);
   }
 

@@ -46,7 +46,12 @@ export class Subscriptions extends Emitter<{ retry: null }> {
     this.requests.on("changed", (url) => wire.touch(url));
     if (store) store.unsent.onChange = (url) => wire.touch(url);
     this.status = new StatusWatch(
-      { copies: this.all, index: store?.unsent, rejected: wire.rejected, storedRequests: this.requests },
+      {
+        copies: this.all,
+        index: store?.unsent,
+        rejected: wire.rejected,
+        storedRequests: this.requests,
+      },
       statusChanged,
     );
     this.stored = store && new StoredEdits(this, session, wire.hub, store.unsent);

@@ -58,7 +58,12 @@ export class StatusWatch {
 
   get unsentUrls(): Set<string> {
     const { copies, index, storedRequests } = this.facts;
-    const urls = [...copies.keys(), ...(index?.known ?? []), ...storedRequests.urls];
+    const urls = [
+      ...copies.keys(),
+      ...(index?.known ?? []),
+      ...(index?.lost ?? []),
+      ...storedRequests.urls,
+    ];
     return new Set(urls.filter((url) => this.isUnsent(url)));
   }
 
@@ -110,6 +115,7 @@ export class StatusWatch {
     if (this.facts.storedRequests.has(url)) return true;
     const object = this.facts.copies.get(url)?.object;
     const keys = this.facts.index?.keysOf(url) ?? [];
+    if (!object?.channel && this.facts.index?.lost.has(url)) return true;
     if (!object) return keys.length > 0;
     const { journal, lineage, ownerWait } = object.replica;
     if (object.pending > 0 || lineage.creation || ownerWait.error) return true;

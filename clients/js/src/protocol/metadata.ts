@@ -23,5 +23,13 @@ export type Subscribed = MessageOf<"subscribed"> & { read_paths?: string[] };
 
 export function metadataOf(message: Subscribed): Metadata {
   const { owner, access, epoch, durable, schema, read_paths: readPaths = [] } = message;
-  return { owner, access, epoch, durable, mayWrite: message.may_write as MayWrite, schema, readPaths };
+  return {
+    owner,
+    access,
+    epoch,
+    durable,
+    mayWrite: message.may_write as MayWrite,
+    schema,
+    readPaths,
+  };
 }

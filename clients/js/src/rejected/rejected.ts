@@ -29,10 +29,11 @@ export interface RejectedEdit {
 }
 
 /** A record has `parts` if there are several, and otherwise a `patch`. Those of version 0.3 have neither. */
-type Stored = { patch?: Patch | undefined; parts?: PatchPart[] | undefined; request?: StoredRequest | undefined } & Pick<
-  RejectedEdit,
-  "time" | "writes"
-> &
+type Stored = {
+  patch?: Patch | undefined;
+  parts?: PatchPart[] | undefined;
+  request?: StoredRequest | undefined;
+} & Pick<RejectedEdit, "time" | "writes"> &
   Pick<SynclineError, "code" | "reason" | "message" | "rule">;
 
 /** The part of storage/store.ts that rejected edits use. */

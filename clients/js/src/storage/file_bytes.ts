@@ -22,7 +22,10 @@ function offsetsOf({ size }: FileReference): number[] {
 }
 
 /** `each` sees each part as soon as it is read. */
-export async function partsOf(blob: Blob, each?: (part: Uint8Array) => void): Promise<Uint8Array[]> {
+export async function partsOf(
+  blob: Blob,
+  each?: (part: Uint8Array) => void,
+): Promise<Uint8Array[]> {
   const parts: Uint8Array[] = [];
   for (let offset = 0; offset < blob.size; offset += PART_BYTES) {
     const part = new Uint8Array(await blob.slice(offset, offset + PART_BYTES).arrayBuffer());

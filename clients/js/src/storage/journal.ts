@@ -423,7 +423,9 @@ export class Journal {
     if (!this.ownsCopy) return;
     const prefixes = [BASE + baseOf(this.incarnation), CACHED, KEPT_FILE];
     this.store
-      .deleteAll(this.url, (keys) => keys.filter((key) => prefixes.some((prefix) => key.startsWith(prefix))))
+      .deleteAll(this.url, (keys) =>
+        keys.filter((key) => prefixes.some((prefix) => key.startsWith(prefix))),
+      )
       .catch(this.store.failed);
   }
 

@@ -22,7 +22,8 @@ const NAMED_URLS_MAX = 3;
 export async function lossesIn(storage: Storage, prefixes: string[]): Promise<Losses> {
   const losses: Losses = { unsent: [], rejected: [] };
   for (const prefix of prefixes) {
-    for (const url of await editedIn(storage, prefix)) if (url !== REQUESTS) losses.unsent.push(url);
+    for (const url of await editedIn(storage, prefix))
+      if (url !== REQUESTS) losses.unsent.push(url);
     for (const [url, key] of await keysIn(storage, prefix)) {
       if (url === REQUESTS) losses.unsent.push(urlInRequestKey(key));
       if (key === LOST) losses.unsent.push(url);

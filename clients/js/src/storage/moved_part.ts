@@ -23,7 +23,8 @@ export async function movesBetween(
     }
     for (const [key, value] of earlier) {
       const isWanted =
-        !present.has(OBJECT) || [EDIT, KEPT_FILE, MERGED, REJECTED].some((prefix) => key.startsWith(prefix));
+        !present.has(OBJECT) ||
+        [EDIT, KEPT_FILE, MERGED, REJECTED].some((prefix) => key.startsWith(prefix));
       if (isWanted && !present.has(key)) changes.push({ url: to + url, key, value });
       // The initial content of an object that was created offline is nowhere else.
       if (isWanted || key !== CREATION) changes.push({ url: from + url, key, value: null });

@@ -28,12 +28,16 @@ export async function tokenlessEdits(
   const unsigned = (url: string): SynclineError =>
     new SynclineError(401, "signed_out", `${url} was edited while no user was signed in`);
   const edited = await editedIn(storage, from);
-  for (const bytes of edited.delete(REQUESTS) ? (await storage.read(from + REQUESTS)).values() : []) {
+  for (const bytes of edited.delete(REQUESTS)
+    ? (await storage.read(from + REQUESTS)).values()
+    : []) {
     const request = decodeRequest(bytes);
     const { url, file } = request;
     const kept = new RejectedEdits(null);
     const edit = kept.addRequest(request, unsigned(url));
-    const record = maySend ? requestRecord(request) : { url, key: REJECTED + edit.id, value: kept.encode(edit) };
+    const record = maySend
+      ? requestRecord(request)
+      : { url, key: REJECTED + edit.id, value: kept.encode(edit) };
     changes.push({ ...record, url: to + record.url });
     // Its object may have no other edit.
     if (maySend) edited.add(url);

@@ -2,7 +2,7 @@
 //
 // One scan fills the index. This tab's writes and the storage's notices keep it complete. It may also list
 // records that are gone, since not every notice says that it is of a deletion.
-import { CREATION, EDIT, REQUESTS } from "../base/records.js";
+import { CREATION, EDIT, LOST, REQUESTS } from "../base/records.js";
 
 /** @shortKeys */
 export interface IndexedRecords {
@@ -21,6 +21,8 @@ export class UnsentIndex {
   loading: Promise<unknown> | null = null;
   /** Called after each note about an edit or a creation. */
   onChange: ((url: string) => void) | null = null;
+  /** The objects that the hub has lost. */
+  readonly lost = new Set<string>();
   private readonly byUrl = new Map<string, Set<string>>();
   private isComplete = false;
 
@@ -28,6 +30,10 @@ export class UnsentIndex {
 
   /** Notes that a record was written or deleted. */
   note(url: string, key: string, isDeleted: boolean): void {
+    if (key === LOST) {
+      this.lost[isDeleted ? "delete" : "add"](url);
+      return this.onChange?.(url);
+    }
     if (!isUnsent(key) || url === REQUESTS) return;
     const keys = this.byUrl.get(url) ?? new Set();
     if (isDeleted) keys.delete(key);

@@ -88,6 +88,9 @@ export class HubPage {
     this.rows = rows;
     this.more = message.more;
     this.total = total;
-    return [changed, (whole ? [...before.keys()] : message.removed).filter((url) => !rows.has(url))];
+    return [
+      changed,
+      (whole ? [...before.keys()] : message.removed).filter((url) => !rows.has(url)),
+    ];
   }
 }

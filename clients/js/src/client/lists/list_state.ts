@@ -119,7 +119,8 @@ export class ListState {
       const [entry, known] = [keeper?.withError(plain) ?? plain, before.get(plain.url)];
       return known && known.error === entry.error && equalityDeep(known, entry) ? known : entry;
     });
-    const isSame = before.size === entries.length && entries.every((one, at) => one === list.entries[at]);
+    const isSame =
+      before.size === entries.length && entries.every((one, at) => one === list.entries[at]);
     const kept = keeper ? entries.filter((entry) => keeper.isKept(entry)).length : 0;
     const rest = { ...result, error: this.fault, confirmed: this.isConfirmed, kept };
     const names = ["more", "total", "error", "confirmed", "kept"] as const;

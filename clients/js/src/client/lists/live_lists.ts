@@ -33,7 +33,11 @@ export class LiveLists {
   async open(glob: string, options: WatchListOptions): Promise<LiveList<object>> {
     const request = new ListRequest(++this.lastNumber, glob, options);
     if (request.keeps && !(this.sources.storedLists && request.key))
-      throw new SynclineError(400, "malformed", '"keep" needs the option "storage", and no "search"');
+      throw new SynclineError(
+        400,
+        "malformed",
+        '"keep" needs the option "storage", and no "search"',
+      );
     const list: LiveList<object> = new LiveList({
       resize: (limit) => this.resize(request.number, limit),
       unwatch: () => this.unwatch(state),

@@ -125,7 +125,11 @@ export class LocalCopies extends Emitter<{ changed: string[] }> {
     return {
       content: documentOf([...(creation ? [creation.state] : stored.latest()), ...edits]),
       heldPaths: stored.only,
-      facts: metadata ?? { owner: identity, access: rulesOf(creation!), durable: creation!.durable },
+      facts: metadata ?? {
+        owner: identity,
+        access: rulesOf(creation!),
+        durable: creation!.durable,
+      },
       isGuess: creation?.orOpen === true,
     };
   }
@@ -141,7 +145,10 @@ export class LocalCopies extends Emitter<{ changed: string[] }> {
     for (const [url, fields] of touched) {
       const now = Date.now();
       const note = notes.all.get(url);
-      if (this.copies().get(url)?.object.replica.lineage.creation && (note?.gone || !note?.created_ms))
+      if (
+        this.copies().get(url)?.object.replica.lineage.creation &&
+        (note?.gone || !note?.created_ms)
+      )
         Object.assign(fields, { time: now, gone: false, created_ms: now, changed_ms: now });
       const isUnsent = this.isLeaving(url) || this.copies().status.isUnsent(url);
       const isAnswered = !isUnsent && this.own.has(url) && !this.own.get(url);

@@ -62,6 +62,7 @@ function emptied(item: unknown): unknown {
 export function merged(under: unknown, over: unknown): unknown {
   if (!isMap(under) || !isMap(over)) return over;
   const members = new Map(Object.entries(under));
-  for (const [key, value] of Object.entries(over)) members.set(key, merged(members.get(key), value));
+  for (const [key, value] of Object.entries(over))
+    members.set(key, merged(members.get(key), value));
   return Object.fromEntries(members);
 }

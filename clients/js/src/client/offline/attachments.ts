@@ -7,7 +7,12 @@ import { refuseUnknown, SynclineError } from "../../base/error.js";
 import { decodeRecord, encodeRecord, KEPT_FILE } from "../../base/records.js";
 import { FileProof } from "../../protocol/file_proof.js";
 import { blobOf, checked, idOf } from "../../protocol/files.js";
-import type { FileOrId, FileReference, FileUrlOptions, TransferOptions } from "../../protocol/files.js";
+import type {
+  FileOrId,
+  FileReference,
+  FileUrlOptions,
+  TransferOptions,
+} from "../../protocol/files.js";
 import { baseOf } from "../../document/incarnation.js";
 import type { StoredRequest, Target } from "../../rejected/stored_request.js";
 import { deleteParts, partRecords, partsOf, readFile, readPart } from "../../storage/file_bytes.js";
@@ -50,7 +55,11 @@ export class Attachments {
     private readonly wire: Wire,
   ) {}
 
-  async attach(object: Owner, data: Blob | BufferSource, options: AttachOptions): Promise<FileReference> {
+  async attach(
+    object: Owner,
+    data: Blob | BufferSource,
+    options: AttachOptions,
+  ): Promise<FileReference> {
     const { type: given, keep = false, ...rest } = checked(options);
     refuseUnknown(rest);
     const { url, replica } = object;
@@ -59,11 +68,19 @@ export class Attachments {
     if (isPeerUrl(url)) return this.wire.files.upload(object, blob, { type });
     if (keep) this.requireStore();
     if (!MEDIA_TYPE.test(type))
-      throw new SynclineError(400, "malformed", "invalid media type: expected TYPE/SUBTYPE, such as image/jpeg, in at most 255 ASCII characters");
+      throw new SynclineError(
+        400,
+        "malformed",
+        "invalid media type: expected TYPE/SUBTYPE, such as image/jpeg, in at most 255 ASCII characters",
+      );
     if (object.ended) throw object.ended;
     replica.rights.requireWriter();
     if (!object.durable)
-      throw new SynclineError(400, "unsupported", `${url} cannot have files: only a durable object can`);
+      throw new SynclineError(
+        400,
+        "unsupported",
+        `${url} cannot have files: only a durable object can`,
+      );
     const request = await this.requests.add(url, async () => {
       const proof = new FileProof();
       const parts = await partsOf(blob, (part) => proof.add(part));
@@ -106,7 +123,10 @@ export class Attachments {
     const records = partRecords(url, file, await partsOf(blob));
     // Nothing would delete the bytes of a copy that is gone.
     if (object.ended) throw object.ended;
-    await this.store!.writeNow([...records, { url, key: KEPT_FILE + id, value: encodeRecord(file) }]);
+    await this.store!.writeNow([
+      ...records,
+      { url, key: KEPT_FILE + id, value: encodeRecord(file) },
+    ]);
     return blob;
   }
 
@@ -161,7 +181,9 @@ export class Attachments {
 
   /** The reference of a file that is queued or rejected. */
   private unsent(url: string, id: string): FileReference | undefined {
-    const files = [...this.requests.of(url), ...this.wire.rejected.list(url)].map(({ file }) => file);
+    const files = [...this.requests.of(url), ...this.wire.rejected.list(url)].map(
+      ({ file }) => file,
+    );
     return files.find((file) => file?.file === id) ?? undefined;
   }
 
@@ -191,8 +213,13 @@ export class Attachments {
   }
 
   private linkTo(blob: Blob): Link {
-    const url = URL.createObjectURL(blob.slice(0, blob.size, HARMLESS.test(blob.type) ? blob.type : BYTES));
-    this.links.set(url, setTimeout(() => this.revoke(url), LINK_TIME));
+    const url = URL.createObjectURL(
+      blob.slice(0, blob.size, HARMLESS.test(blob.type) ? blob.type : BYTES),
+    );
+    this.links.set(
+      url,
+      setTimeout(() => this.revoke(url), LINK_TIME),
+    );
     return { url, validFor: LINK_TIME };
   }
 

@@ -40,12 +40,16 @@ export class OfflineWork {
     private readonly store: Store | null,
     private readonly around: Surroundings,
   ) {
-    const requests: StoredRequests = (this.requests = new StoredRequests(store, store ?? memoryParts(), {
-      isConnected: () => session.state() === "connected",
-      carryOut: (request, signal) => this.carryOut(request, signal),
-      mustWait: ({ file, url }) => !!file && (this.deleting.has(url) || requests.isDeleting(url)),
-      rejects: (request, error) => this.reject(request, error),
-    }));
+    const requests: StoredRequests = (this.requests = new StoredRequests(
+      store,
+      store ?? memoryParts(),
+      {
+        isConnected: () => session.state() === "connected",
+        carryOut: (request, signal) => this.carryOut(request, signal),
+        mustWait: ({ file, url }) => !!file && (this.deleting.has(url) || requests.isDeleting(url)),
+        rejects: (request, error) => this.reject(request, error),
+      },
+    ));
     this.attachments = new Attachments(requests, store, wire);
     requests.on("changed", (url) => {
       // A copy that is being opened finds the deletion itself.
@@ -137,7 +141,10 @@ export class OfflineWork {
 
   /** An upload's question waits behind the object's creation. */
   private async isTarget({ url, file, target }: StoredRequest): Promise<boolean> {
-    const answer = await this.session.requests.send({ type: "describe", url }, { overtakes: !file });
+    const answer = await this.session.requests.send(
+      { type: "describe", url },
+      { overtakes: !file },
+    );
     const found = (answer as MessageOf<"value">).value as Description;
     return (
       !target ||
@@ -149,7 +156,9 @@ export class OfflineWork {
 
   private async deleteCopy(url: string): Promise<void> {
     const copyIn = (keys: string[]): string[] =>
-      this.around.openCopies().get(url)?.handedOut ? [] : keys.filter((key) => !key.startsWith(REJECTED));
+      this.around.openCopies().get(url)?.handedOut
+        ? []
+        : keys.filter((key) => !key.startsWith(REJECTED));
     await this.store?.deleteAll(url, copyIn).catch(this.store.failed);
   }
 
@@ -158,7 +167,10 @@ export class OfflineWork {
     const edit = this.wire.rejected.addRequest(request, error);
     if (!file) this.around.openCopies().sendStored(url);
     const object = this.around.openCopies().get(url)?.object;
-    const isHeard = [object?.reportRejection(edit), this.wire.reportRejection({ url, error, edit })];
+    const isHeard = [
+      object?.reportRejection(edit),
+      this.wire.reportRejection({ url, error, edit }),
+    ];
     if (!isHeard.includes(true))
       console.warn(
         `syncline: ${file ? "a file" : "the deletion"} of ${url} was rejected (${error.code} ${error.reason}): ${error.message}`,
