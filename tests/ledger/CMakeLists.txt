@@ -41,7 +41,7 @@ foreach(language javascript python c cpp)
                    $<TARGET_FILE:ledger_device>
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(ledger.workspace_${language} PROPERTIES LABELS e2e TIMEOUT 600
-                       FIXTURES_REQUIRED "client_js;client_python" ENVIRONMENT SYNCLINE_FIRST_SEED=1)
+                       FIXTURES_REQUIRED "client_js;client_python" ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=12")
 endforeach()
 
 add_test(NAME ledger.peers
