@@ -4,7 +4,7 @@
 // records of the object's copy.
 import { isPeerUrl } from "../../base/address.js";
 import { refuseUnknown, SynclineError } from "../../base/error.js";
-import { decodeRecord, encodeRecord, KEPT_FILE } from "../../base/records.js";
+import { CREATION, decodeRecord, encodeRecord, KEPT_FILE, OBJECT } from "../../base/records.js";
 import { FileProof } from "../../protocol/file_proof.js";
 import { blobOf, checked, idOf } from "../../protocol/files.js";
 import type {
@@ -98,8 +98,11 @@ export class Attachments {
     const [file, { parts }] = [request.file!, this.requests];
     const read = (offset: number): Promise<Uint8Array> => readPart(parts, url, file, offset);
     await this.wire.files.attach(url, file, proof!, read, signal);
+    const has = (key: string): Promise<unknown> => this.store!.readOne(url, key);
+    // Nothing would delete the bytes of a copy that is gone.
+    const keeps = request.keep && ((await has(OBJECT)) ?? (await has(CREATION)));
     return () =>
-      request.keep
+      keeps
         ? this.store!.put(url, KEPT_FILE + file.file, encodeRecord(file))
         : deleteParts(parts, url, file);
   }
