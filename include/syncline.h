@@ -146,6 +146,8 @@ SYNCLINE_API int syncline_rekey_data(const char* path, const char* old_key, cons
 /// - "sync_status": {"unsent", "rejected"}, at first and at each change: the numbers of
 ///   objects with work that the hub lacks, and of rejected edits;
 /// - "rejected": {"url", "error"}, when the hub has rejected a local write; "refused" is the same;
+/// - "throttled": {"code", "reason", "message"}, at most every 10 s, while a quota or a full tenant
+///   delays this syncer's work;
 /// - "invitation": {"url", "by"};
 /// - "offer": {"url", "by", "until_ms"}, of an object's ownership;
 /// - "declined": {"url", "what", "by", "reason"}, for this identity's offer or invitation.

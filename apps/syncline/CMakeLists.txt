@@ -10,7 +10,7 @@ target_link_libraries(syncline_json_lines PRIVATE syncline_flags PUBLIC syncline
 
 add_executable(syncline_command
   bulk_import.cpp bulk_run.cpp command_line.cpp connection.cpp schema.cpp
-  bulk_maintenance.cpp erase_identity.cpp partial_restore.cpp
+  bulk_maintenance.cpp erase_identity.cpp partial_restore.cpp tenants.cpp
   document_upload.cpp engine.cpp files.cpp forms.cpp history.cpp hub.cpp import_sources.cpp kept.cpp main.cpp
   maintenance.cpp objects.cpp page_table.cpp pages.cpp peer_copy.cpp peers.cpp people.cpp policy.cpp progress_bar.cpp
   table.cpp temporary_directory.cpp temporary_peer.cpp terminal.cpp token.cpp transfer.cpp unused_files.cpp watch.cpp watch_list.cpp

@@ -175,6 +175,15 @@ struct EraseIdentity {
   bool lift_kicks = false;
   bool json = false;
 };
+struct Tenants {
+  Caller caller;
+  bool json = false;
+};
+struct DeleteTenant {
+  Caller caller;
+  std::string name;
+  bool dry_run = false;
+};
 /// Mints a token for hubs that have the key in `auth`.
 struct Token {
   std::string identity;
@@ -485,6 +494,8 @@ int run(const Check& arguments);
 int run(const Backup& arguments);
 int run(const Restore& arguments);
 int run(const EraseIdentity& arguments);
+int run(const Tenants& arguments);
+int run(const DeleteTenant& arguments);
 int run(const Token& arguments);
 int run(const Demo& arguments);
 int run(const DemoPartner& arguments);
@@ -535,7 +546,7 @@ using Command =
                  Create, Get, Set, Edit, Delete, Watch, List, Info, Compact, Export, Import, Invite,
                  Kick, Transfer, Accept, Decline, Access, Execute, Event, PolicyCheck, ParkedEdits,
                  Engine, BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory, Upload,
-                 Download, Files, SetSchema, SetMember, EraseIdentity>;
+                 Download, Files, SetSchema, SetMember, EraseIdentity, Tenants, DeleteTenant>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

@@ -12,6 +12,7 @@ std::optional<Handle> listen_to_syncer(Syncer& syncer, const std::string& name, 
   if (name == "connection") return syncer.on_connection(send);
   if (name == "sync_status") return syncer.on_sync_status(send);
   if (name == "rejected" || name == "refused") return syncer.on_refused(send);
+  if (name == "throttled") return syncer.on_throttled(send);
   if (name == "invitation") return syncer.on_invitation(send);
   if (name == "offer") return syncer.on_offer(send);
   if (name == "declined") return syncer.on_declined(send);
@@ -33,11 +34,12 @@ Handle listen_to(syncline_syncer* handle, syncline_object* object, const std::st
     return DataObject(held(object)).on_end([receiver](const Error& why) {
       receiver.send(notices::to_value(why));
     });
-  throw_invalid("name \"" + name + '"',
-                object == nullptr
-                    ? "expected connection, sync_status, rejected, invitation, offer or declined"
-                    : "expected presence, event or ended; for a notice of the whole "
-                      "syncer, pass NULL as the object");
+  throw_invalid(
+      "name \"" + name + '"',
+      object == nullptr
+          ? "expected connection, sync_status, rejected, throttled, invitation, offer or declined"
+          : "expected presence, event or ended; for a notice of the whole "
+            "syncer, pass NULL as the object");
 }
 
 Error refusal(int code, const Value& given) {

@@ -566,6 +566,10 @@ class Syncer {
   /// The older name of on_rejected().
   Handle on_refused(Callback<void(const std::string& url, const Error& error)> callback);
 
+  /// Calls `callback`, at most every 10 s, while a quota or a full tenant delays this syncer's
+  /// work. Nothing is lost: the work is sent when the hub allows it (docs/guides/tenants.md).
+  Handle on_throttled(Callback<void(const Error& why)> callback);
+
   /// Calls `callback` when a remote change, perhaps together with unacknowledged local ones,
   /// violates the schema. The change stays applied.
   Handle on_violation(Callback<void(const std::string& url, const Error& error)> callback);

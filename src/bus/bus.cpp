@@ -93,11 +93,14 @@ void Bus::deliver(Message&& message) {
   const RequestId request = monitor_ != nullptr ? request_of(message.body) : 0;
   if (request >= Monitor::kFirstNumber) monitor_->routing(message);
   if (interceptor_ != nullptr && interceptor_->intercept(message)) return;
+  if (const std::uint64_t bytes = std::exchange(message.unpaid_bytes, 0); bytes > 0 && meter_)
+    if (const Result<void> paid = meter_(message, bytes); !paid.ok())
+      return refuse(message, paid.error());
   if (holding_ && is_object(message.to) && shard_of(message.to) == shard_)
     return held_.push_back(std::move(message));
   if (gateway_ != nullptr && shard_of(message.to) == shard_ && gateway_->take(message)) return;
-  if (monitor_ != nullptr && is_request(message.body) && is_object(message.to) &&
-      shard_of(message.to) == shard_)
+  if (monitor_ != nullptr && is_request(message.body) &&
+      (is_object(message.to) || message.to == kRooms) && shard_of(message.to) == shard_)
     monitor_->delivering(message);
   const auto found = attached_.find(message.to);
   if (found == attached_.end()) {

@@ -39,6 +39,9 @@ class Interceptor {
   virtual bool intercept(Message& message) = 0;
 };
 
+/// Charges for a message that the interceptor has let pass. An error is the answer to the message.
+using Meter = std::function<Result<void>(const Message& message, std::uint64_t bytes)>;
+
 /// The shard of an object on a hub with so many shards.
 inline std::size_t shard_of_object(const Address& url, std::size_t shards) {
   return std::hash<Address>{}(url) % shards;
@@ -89,6 +92,8 @@ class Bus {
   void set_interceptor(Interceptor* interceptor) { interceptor_ = interceptor; }
   /// Null removes it.
   void set_monitor(Monitor* monitor) { monitor_ = monitor; }
+  /// Gets each message with `unpaid_bytes` once.
+  void set_meter(Meter meter) { meter_ = std::move(meter); }
   /// The address that replies to a request for the canonical `url` come from.
   Address unalias(Address url) const {
     return interceptor_ != nullptr ? interceptor_->unalias(std::move(url)) : url;
@@ -124,6 +129,7 @@ class Bus {
   Router router_;
   Interceptor* interceptor_ = nullptr;
   Monitor* monitor_ = nullptr;
+  Meter meter_;
   std::deque<Message> queue_;
   std::vector<Message> held_;
   bool holding_ = false;

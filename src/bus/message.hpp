@@ -591,6 +591,8 @@ struct Message {
   /// The version that the sender's program claims. Only Subscribe and Create take it to another
   /// hub.
   std::uint64_t app_version = 0;
+  /// What the sender's bus has yet to pass to its Meter.
+  std::uint64_t unpaid_bytes = 0;
 };
 
 /// The request id of a body, 0 where it has none.

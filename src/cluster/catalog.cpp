@@ -33,6 +33,7 @@ void Catalog::look_up(Query query) {
   const auto answer = scope_.bind([this, id](Result<Entries> found) {
     const Query asked = std::move(exact_.extract(id).mapped());
     if (found.ok() && (asked.limit == 0 || asked.glob <= asked.after)) found->clear();
+    if (found.ok() && !found->empty() && !asked.measures) found->front().sizes.reset();
     asked.done(std::move(found));
   });
   streams_.last(topic, scope_.bind([this, done = Done<Entries>(answer)](
@@ -61,8 +62,10 @@ void Catalog::read_index() {
     resolve(*entries, scope_.bind([this, position](Result<Entries> resolved) {
       if (!resolved.ok()) return finish_update(resolved.error());
       for (storage::ListEntry& entry : *resolved) {
-        journal_.add(entry);
-        heads_[entry.object] = std::move(entry.head);
+        // An entry that only brings new sizes is no news for lists.
+        const auto known = heads_.find(entry.object);
+        if (known == heads_.end() || known->second.head != entry.head) journal_.add(entry);
+        heads_[entry.object] = {std::move(entry.head), entry.sizes};
       }
       if (heads_.erase(std::string(kErasureMarkerKey)) > 0) return apply_erasures(position);
       position_ = position;
@@ -126,7 +129,8 @@ void Catalog::resolve(const std::vector<StreamEntry>& entries, Done<Entries> don
     if (!record.ok() && record.error().code() == Code::kMalformed) continue;
     if (!record.ok()) return done(record.error());
     if (!record->head) omitted.push_back(resolved->size());
-    resolved->push_back({std::move(record->url), std::move(record->head).value_or(Bytes())});
+    resolved->push_back(
+        {std::move(record->url), std::move(record->head).value_or(Bytes()), record->sizes});
   }
   read_heads(resolved, std::move(omitted), std::move(done));
 }
@@ -141,7 +145,10 @@ void Catalog::read_heads(std::shared_ptr<Entries> entries, std::vector<std::size
                            done](Result<std::optional<storage::Stored>> stored) {
                 if (!stored.ok() && stored.error().reason() != storage::kDamaged)
                   return done(stored.error());
-                if (stored.ok() && *stored) entry.head = std::move((*stored)->head);
+                if (stored.ok() && *stored) {
+                  entry.sizes = storage::Sizes::of(**stored);
+                  entry.head = std::move((*stored)->head);
+                }
                 read_heads(entries, omitted, done);
               }));
 }
@@ -163,12 +170,14 @@ Catalog::Entries Catalog::select(const Query& query) const {
     for (const std::string& url : *query.among)
       if (entries.size() < query.limit && glob_match(query.glob, url))
         if (const auto found = heads_.find(url); found != heads_.end())
-          entries.push_back({url, found->second});
+          entries.push_back({url, found->second.head});
     return entries;
   }
   auto at = prefix > query.after ? heads_.lower_bound(prefix) : heads_.upper_bound(query.after);
   for (; at != heads_.end() && at->first.starts_with(prefix) && entries.size() < query.limit; ++at)
-    if (glob_match(query.glob, at->first)) entries.push_back({at->first, at->second});
+    if (glob_match(query.glob, at->first))
+      entries.push_back(
+          {at->first, at->second.head, query.measures ? at->second.sizes : std::nullopt});
   return entries;
 }
 

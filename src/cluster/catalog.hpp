@@ -25,6 +25,8 @@ class Catalog {
     Done<Entries> done;
     /// If set, only these objects are examined.
     std::optional<std::vector<std::string>> among = {};
+    /// Whether the entries keep their sizes.
+    bool measures = false;
 
     /// Whether `glob` is the URL of one object.
     bool exact() const { return !among && !glob.empty() && glob.find('*') == std::string::npos; }
@@ -61,7 +63,11 @@ class Catalog {
 
   Streams& streams_;
   storage::HeadJournal journal_;
-  std::map<std::string, Bytes> heads_;
+  struct Indexed {
+    Bytes head;
+    std::optional<storage::Sizes> sizes;
+  };
+  std::map<std::string, Indexed> heads_;
   /// The sequence of the last index entry in `heads_`.
   std::uint64_t position_ = 0;
   /// The same for the journal of erased files.

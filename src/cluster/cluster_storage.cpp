@@ -78,7 +78,8 @@ void ClusterStorage::sweep(const std::function<bool(const std::string&)>& in_use
                            BlankClaims blank_claims) {
   for (auto at = objects_.begin(); at != objects_.end();) {
     Known& known = at->second;
-    const bool keeps = std::exchange(known.used, false) || !known.log.idle() || in_use(at->first);
+    const bool keeps = std::exchange(known.used, false) || !known.log.idle() || in_use(at->first) ||
+                       known.log.index_sizes();
     if (keeps) {
       ++at;
       continue;
@@ -141,6 +142,11 @@ void ClusterStorage::fold(const std::string& object, std::uint64_t upto, Bytes s
 void ClusterStorage::list(const std::string& glob, const std::string& after, std::size_t limit,
                           std::function<void(Result<std::vector<storage::ListEntry>>)> done) {
   ask_catalog({glob, after, limit, std::move(done)});
+}
+
+void ClusterStorage::measure(const std::string& glob, const std::string& after, std::size_t limit,
+                             std::function<void(Result<std::vector<storage::ListEntry>>)> done) {
+  ask_catalog({glob, after, limit, std::move(done), std::nullopt, true});
 }
 
 bool ClusterStorage::has_space_for_file(std::uint64_t bytes) const {

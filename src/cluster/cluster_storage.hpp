@@ -67,6 +67,8 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
             std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
+  void measure(const std::string& glob, const std::string& after, std::size_t limit,
+               std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
   storage::HeadSource* head_source() override { return this; }
   Result<void> writable() const override { return health_ ? health_() : Result<void>(); }
   bool has_space_for_file(std::uint64_t bytes) const override;

@@ -67,6 +67,7 @@ class Replay {
   Result<void> apply(ByteView commit, std::uint64_t previous) {
     SYNCLINE_TRY_ASSIGN(items, decode_commit(commit));
     std::optional<std::uint64_t> last_seq;
+    std::uint64_t bytes = 0;
     for (CommitItem& item : items) {
       storage::Stored& stored = content_.stored ? *content_.stored : content_.stored.emplace();
       if (auto* const fold = std::get_if<SnapshotRecord>(&item)) {
@@ -80,6 +81,7 @@ class Replay {
       auto& record = std::get<storage::Record>(item);
       if (record.kind == storage::RecordKind::kUpdate) {
         last_seq = record.seq;
+        bytes += record.bytes.size();
         record.object = url_;
         stored.tail.push_back(std::move(record));
         continue;
@@ -89,10 +91,11 @@ class Replay {
         snapshot_.clear();
         content_.commits.clear();
         last_seq.reset();
+        bytes = 0;
       }
       stored.head = std::move(record.bytes);
     }
-    if (last_seq) content_.commits.push_back({previous, *last_seq});
+    if (last_seq) content_.commits.push_back({previous, *last_seq, bytes});
     return {};
   }
 

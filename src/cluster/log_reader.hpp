@@ -17,6 +17,8 @@ struct CommitMark {
   std::uint64_t previous = 0;
   /// The seq of its last update.
   std::uint64_t last_seq = 0;
+  /// Of its updates.
+  std::uint64_t bytes = 0;
 };
 
 struct LogContent {

@@ -51,6 +51,14 @@ void ObjectLog::hand_over(std::optional<Endpoint> successor, Done<void> done) {
   enqueue(HandOver{std::move(successor), std::move(done)});
 }
 
+bool ObjectLog::index_sizes() {
+  if (!owned_ || !has_sizes() || indexed_sizes_ == summary_.sizes) return false;
+  // It is tried only once.
+  indexed_sizes_ = summary_.sizes;
+  enqueue(IndexSizes{[](const Result<void>&) {}});
+  return true;
+}
+
 void ObjectLog::after_earlier(std::function<void()> done) { enqueue(Barrier{std::move(done)}); }
 
 void ObjectLog::enqueue(Operation operation) {
@@ -84,6 +92,10 @@ void ObjectLog::start() {
   Operation& next = queue_.front();
   if (std::holds_alternative<Barrier>(next)) return answer<Barrier>();
   if (std::holds_alternative<Erase>(next)) return erase();
+  if (std::holds_alternative<IndexSizes>(next)) {
+    const auto done = [this](const Result<void>& written) { answer<IndexSizes>(written); };
+    return owned_ ? write_index(done) : done({});
+  }
   if (const auto* const request = std::get_if<HandOver>(&next)) return write_hand_over(*request);
   if (const auto* const request = std::get_if<Locate>(&next))
     return acquire(request->terms, [this](auto owner) { answer<Locate>(std::move(owner)); });
@@ -244,7 +256,8 @@ void ObjectLog::read(Done<std::optional<storage::Stored>> done) {
     summary_ = {};
     if (!content.ok()) return confirm_damage(content.error(), done);
     if (!content->stored) return done(std::move(content->stored));
-    summary_ = {true, content->stored->head, content->stored->upto, std::move(content->commits)};
+    summary_ = {true, content->stored->head, content->stored->upto, std::move(content->commits),
+                storage::Sizes::of(*content->stored)};
     check_index([done, stored = std::make_shared<std::optional<storage::Stored>>(
                            std::move(content->stored))](const Result<void>& indexed) {
       indexed.ok() ? done(std::move(*stored)) : done(indexed.error());
@@ -268,7 +281,9 @@ void ObjectLog::check_index(Done<void> done) {
     index_sequence_ = *newest ? (*newest)->sequence : 0;
     if (!*newest) return write_index(done);
     const Result<IndexRecord> record = decode_index((*newest)->bytes);
-    record.ok() && record->head == summary_.head ? done({}) : write_index(done);
+    if (!record.ok() || record->head != summary_.head) return write_index(done);
+    indexed_sizes_ = record->sizes;
+    update_sizes([done] { done({}); });
   }));
 }
 
@@ -310,6 +325,7 @@ void ObjectLog::write_appends() {
   std::size_t count = 0;
   std::optional<Bytes> head;
   std::optional<std::uint64_t> last_seq;
+  std::uint64_t bytes = 0;
   bool resets = false;
   for (Operation& operation : queue_) {
     auto* const request = std::get_if<Append>(&operation);
@@ -319,12 +335,14 @@ void ObjectLog::write_appends() {
       write_item(writer, record);
       if (record.kind == storage::RecordKind::kUpdate) {
         last_seq = record.seq;
+        bytes += record.bytes.size();
         continue;
       }
       head = std::move(record.bytes);
       if (record.kind != storage::RecordKind::kReset) continue;
       resets = true;
       last_seq.reset();
+      bytes = 0;
     }
   }
   const std::uint64_t previous = range_.position;
@@ -338,16 +356,18 @@ void ObjectLog::write_appends() {
   const IfFull for_content = storage::is_file_key(url_) ? IfFull::kRejectEarly : IfFull::kReject;
   commit(share(writer.take()), 0, resets ? previous : range_.obsolete_upto,
          adds_content ? for_content : IfFull::kUseReserve,
-         [this, head = std::move(head), last_seq, resets, previous,
+         [this, head = std::move(head), last_seq, bytes, resets, previous,
           on_indexed](const Result<void>& stored) mutable {
            if (!stored.ok()) return abandon_commit(previous, stored.error());
            if (resets) {
              summary_ = {};
              streams_.purge(topics_.snapshots, range_.position);
            }
-           if (last_seq) summary_.commits.push_back({previous, *last_seq});
+           if (last_seq) summary_.commits.push_back({previous, *last_seq, bytes});
+           summary_.sizes.log += bytes;
            const bool is_new = !std::exchange(summary_.exists, true);
-           if (!is_new && (!head || *head == summary_.head)) return on_indexed({});
+           if (!is_new && (!head || *head == summary_.head))
+             return update_sizes([on_indexed] { on_indexed({}); });
            if (head) summary_.head = std::move(*head);
            write_index(on_indexed);
          });
@@ -392,15 +412,20 @@ void ObjectLog::write_fold(Fold& fold) {
   };
   const auto kept = std::ranges::find_if_not(summary_.commits, dropped);
   commit(share(writer.take()), 0, kept == summary_.commits.end() ? range_.position : kept->previous,
-         IfFull::kUseReserve, [this, &record, dropped](const Result<void>& stored) {
+         IfFull::kUseReserve,
+         [this, &record, dropped, bytes = fold.snapshot.size()](const Result<void>& stored) {
            if (!stored.ok()) return answer<Fold>(stored);
            const bool replaces = std::exchange(summary_.upto, record.upto) > 0;
            std::erase_if(summary_.commits, dropped);
+           summary_.sizes = {.snapshot = bytes};
+           for (const CommitMark& mark : summary_.commits)
+             (mark.last_seq > record.upto ? summary_.sizes.log : summary_.sizes.folded) +=
+                 mark.bytes;
            if (record.sequences.empty())
              streams_.purge(topics_.snapshots, range_.position);
            else if (replaces)
              streams_.purge(topics_.snapshots, record.sequences.front());
-           answer<Fold>(stored);
+           update_sizes([this] { answer<Fold>(Result<void>()); });
          });
 }
 
@@ -435,9 +460,29 @@ void ObjectLog::commit(SharedBytes bytes, std::size_t offset, std::uint64_t obso
       }));
 }
 
+bool ObjectLog::has_sizes() const {
+  return content_ == Content::kLoaded && summary_.exists && summary_.head.size() <= kChunkBytes &&
+         !storage::is_file_key(url_);
+}
+
+void ObjectLog::update_sizes(const std::function<void()>& done) {
+  const auto is_far_off = [this](const storage::Sizes& indexed) {
+    const storage::Sizes& now = summary_.sizes;
+    const auto gap = [](std::uint64_t a, std::uint64_t b) {
+      return std::max(a, b) - std::min(a, b);
+    };
+    return gap(now.snapshot + now.log, indexed.snapshot + indexed.log) +
+               gap(now.folded, indexed.folded) >=
+           std::max(kIndexedSizeStep, (indexed.snapshot + indexed.log) / kIndexedSizeShare);
+  };
+  if (!has_sizes() || (indexed_sizes_ && !is_far_off(*indexed_sizes_))) return done();
+  write_index([done](const Result<void>&) { done(); });
+}
+
 void ObjectLog::write_index(Done<void> done) {
   IndexRecord record{.url = url_, .position = range_.position, .head = {}};
   if (summary_.head.size() <= kChunkBytes) record.head = summary_.head;
+  if (has_sizes()) record.sizes = summary_.sizes;
   const auto on_newest = [this, done](const NewestEntry& newest) {
     if (!newest.ok()) return done(newest.error());
     index_sequence_ = *newest ? (*newest)->sequence : 0;
@@ -452,6 +497,7 @@ void ObjectLog::write_index(Done<void> done) {
                       return streams_.last(topics_.index, scope_.bind(on_newest));
                     if (!stored.ok()) return done(stored.error());
                     index_sequence_ = *stored;
+                    indexed_sizes_ = summary_.sizes;
                     done({});
                   }));
 }

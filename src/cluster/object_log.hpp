@@ -62,6 +62,8 @@ class ObjectLog {
   void hand_over(std::optional<Endpoint> successor, Done<void> done);
   /// Removes the claim of an object that was never written. REQUIRES: idle().
   void remove_if_blank();
+  /// Starts to store the exact sizes in the index. False if it has them. REQUIRES: idle().
+  bool index_sizes();
   /// Calls `done` when the operations that were started before have ended.
   void after_earlier(std::function<void()> done);
   /// Gives up the object, and fails all operations at once.
@@ -93,11 +95,14 @@ class ObjectLog {
   struct Barrier {
     std::function<void()> done;
   };
+  struct IndexSizes {
+    Done<void> done;
+  };
   struct HandOver {
     std::optional<Endpoint> successor;
     Done<void> done;
   };
-  using Operation = std::variant<Locate, Load, Append, Fold, Erase, Barrier, HandOver>;
+  using Operation = std::variant<Locate, Load, Append, Fold, Erase, Barrier, HandOver, IndexSizes>;
   using Operations = std::list<Operation>;
 
   /// What writes need to know of the content.
@@ -106,6 +111,7 @@ class ObjectLog {
     Bytes head = {};
     std::uint64_t upto = 0;
     std::vector<CommitMark> commits = {};
+    storage::Sizes sizes = {};
   };
   enum class Content {
     kUnread,
@@ -151,6 +157,10 @@ class ObjectLog {
   void commit(SharedBytes bytes, std::size_t offset, std::uint64_t obsolete_upto, IfFull if_full,
               Done<void> done);
   void write_index(Done<void> done);
+  /// Whether the index entry should have the sizes.
+  bool has_sizes() const;
+  /// Calls `done`, after writing the index entry if its sizes are far off. That may fail unnoticed.
+  void update_sizes(const std::function<void()>& done);
 
   LogContext& context_;
   Streams& streams_;
@@ -167,6 +177,7 @@ class ObjectLog {
   Content content_ = Content::kUnread;
   Summary summary_;
   std::uint64_t index_sequence_ = 0;
+  std::optional<storage::Sizes> indexed_sizes_;
   CallbackScope scope_;
 };
 

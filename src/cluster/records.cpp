@@ -136,6 +136,10 @@ Bytes encode_index(const IndexRecord& record) {
   writer.var_string(record.url);
   writer.var_uint(record.position);
   if (record.head) writer.var_bytes(*record.head);
+  if (record.head && record.sizes)
+    for (const std::uint64_t bytes :
+         {record.sizes->snapshot, record.sizes->log, record.sizes->folded})
+      writer.var_uint(bytes);
   return writer.take();
 }
 
@@ -146,6 +150,8 @@ Result<IndexRecord> decode_index(ByteView bytes) {
   record.url = reader.var_string();
   record.position = reader.var_uint();
   if (!reader.at_end()) record.head = copy_of(reader.var_bytes());
+  if (!reader.at_end() && !reader.failed())
+    record.sizes = {reader.var_uint(), reader.var_uint(), reader.var_uint()};
   return unless_failed(reader, std::move(record));
 }
 

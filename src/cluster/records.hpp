@@ -98,6 +98,8 @@ struct IndexRecord {
   std::uint64_t position = 0;
   /// Nullopt if it does not fit one entry. Readers then take it from the log.
   std::optional<Bytes> head;
+  /// Only a record with a `head` can have them. Version 0.6 neither writes nor reads them.
+  std::optional<storage::Sizes> sizes = {};
 };
 
 Bytes encode_index(const IndexRecord& record);

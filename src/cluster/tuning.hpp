@@ -57,6 +57,13 @@ inline constexpr Duration kStatisticsAge = std::chrono::seconds(12);
 /// How often the free space is measured. Near the limit, that is once in kStatisticsAge.
 inline constexpr Duration kMeasureEvery = std::chrono::minutes(30);
 
+// ---- sizes
+
+/// An object's index entry is written again when its size has changed by this share, and by at
+/// least so many bytes.
+inline constexpr std::uint64_t kIndexedSizeShare = 16;
+inline constexpr std::uint64_t kIndexedSizeStep = 4096;
+
 // ---- erased files
 
 /// The journal keeps at least so many. A catalog that has missed as many reads the whole index

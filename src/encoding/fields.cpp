@@ -37,6 +37,19 @@ Result<std::uint64_t> read_whole_number(const Value& value, const std::string& w
                        "a whole number from " + std::to_string(min) + " to " + std::to_string(max));
 }
 
+Result<Rate> read_rate(const Value& value, const std::string& where) {
+  constexpr std::uint64_t kLimitMax = 1'000'000'000'000;
+  constexpr std::uint64_t kSecondsMax = std::uint64_t{31} * 24 * 3600;
+  if (!value.is_object() || value.members().size() != 2 || value.find("limit") == nullptr ||
+      value.find("seconds") == nullptr)
+    return invalid_field(where, value, R"({"limit": NUMBER, "seconds": NUMBER})");
+  SYNCLINE_TRY_ASSIGN(limit,
+                      read_whole_number(*value.find("limit"), where + ".limit", 1, kLimitMax));
+  SYNCLINE_TRY_ASSIGN(
+      seconds, read_whole_number(*value.find("seconds"), where + ".seconds", 1, kSecondsMax));
+  return Rate{limit, std::chrono::seconds(seconds)};
+}
+
 Result<std::vector<std::string>> read_strings(const Value& value, const std::string& where) {
   const Value::Array items = value.is_array() ? value.items() : Value::Array(1, value);
   std::vector<std::string> strings;

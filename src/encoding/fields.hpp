@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/rate.hpp"
 #include "base/result.hpp"
 #include "syncline/value.hpp"
 
@@ -21,6 +22,9 @@ Result<void> check_fields(const Value& value, const std::string& where,
 
 Result<std::uint64_t> read_whole_number(const Value& value, const std::string& where,
                                         std::uint64_t min, std::uint64_t max);
+
+/// Reads `{"limit": NUMBER, "seconds": NUMBER}`.
+Result<Rate> read_rate(const Value& value, const std::string& where);
 
 /// Reads one string, or a list of them. Neither may be empty.
 Result<std::vector<std::string>> read_strings(const Value& value, const std::string& where);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "bus/address.hpp"
 #include "bus/files.hpp"
 #include "bus/maintenance.hpp"
 #include "encoding/json.hpp"
@@ -75,6 +76,8 @@ Action action_of(const bus::Maintain& job) {
   if (has_flag(job.arguments, "dry_run")) return {};
   if (job.op == kEraseIdentity)
     return {kIdentityErasure, text_in(member_of(job.arguments, "identity"))};
+  if (job.op == kBeginTenantDeletion)
+    return {"delete_tenant", text_in(member_of(job.arguments, "name"))};
   if (job.op == kRestoreTombstone) return {kRestoreTombstone};
   if (job.op == kRestoreBegin) return {kBeginRestore};
   return {job.op == kRestoreCommit ? "restore" : nullptr};
@@ -132,7 +135,8 @@ void Audit::delivering(bus::Message& message) {
   open = {.request = bus::request_of(message.body),
           .url = message.to,
           .action = action.name,
-          .fields = audit_field("by", message.identity) + audit_field("url", message.to) +
+          .fields = audit_field("by", message.identity) +
+                    audit_field("url", bus::is_object(message.to) ? message.to : "") +
                     audit_field("target", action.target) + audit_field("role", action.role),
           .deadline = executor_.after(tuning::kAuditWait, [&open] {
             const Handle fired = std::exchange(open.deadline, {});

@@ -62,7 +62,8 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
               .replicator = options.replicator,
               .recorder = &webhooks_->dispatcher(),
               .memory = options.memory,
-              .sha256 = options.sha256}),
+              .sha256 = options.sha256,
+              .tenants = options.tenants}),
       ports_{.executor = executor,
              .clock = clock,
              .bus = bus_,
@@ -78,6 +79,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
              .stalled = options.stalled,
              .quotas = options.quotas} {
   internal_ports_.quotas = nullptr;
+  if (options.quotas != nullptr) bus_.set_meter(std::bind_front(&Host::charge_tenant, this));
   cluster_ = options.cluster;
   if (cluster_ != nullptr) in_cluster_ = cluster_->attach(*this);
   if (options.shard != 0) return;
@@ -207,6 +209,25 @@ void Host::sweep_quotas() {
   sweep_timer_ = executor_.after(tuning::kQuotaSweepPeriod, [this] { sweep_quotas(); });
 }
 
+Result<void> Host::charge_tenant(const bus::Message& message, std::uint64_t bytes) {
+  Quotas& quotas = *ports_.quotas;
+  if (!quotas.limits_tenants() ||
+      access::role_on(message.token.get(), message.to) < access::Role::kWriter)
+    return {};
+  const Duration now = ports_.clock.now();
+  const bool is_upload = std::holds_alternative<bus::File>(message.body);
+  // Updates and the parts of uploads have waited at their sender.
+  if (!is_upload && !std::holds_alternative<bus::Update>(message.body)) {
+    if (const auto exceeded = quotas.check_tenant(message.identity, message.to, false, now)) {
+      quotas.count_exceeded(exceeded->quota);
+      rejections_.warning(exceeded->error.message(), exceeded->error.message());
+      return exceeded->error;
+    }
+  }
+  quotas.pay_tenant(message.identity, message.to, bytes, is_upload, now);
+  return {};
+}
+
 void Host::destroy_later(SessionId id) {
   later([this, id] {
     sessions_.erase(id);
@@ -255,6 +276,9 @@ void Host::send_statistics(std::size_t home, std::uint64_t id) {
   statistics.webhooks = webhooks_->dispatcher().counters();
   if (const Quotas* quotas = ports_.quotas; shard == 0 && quotas != nullptr && quotas->enabled())
     statistics.quotas = quotas->counters();
+  if (directory_) statistics.tenants = directory_->tenant_census().totals();
+  if (statistics.tenants && ports_.quotas != nullptr)
+    statistics.tenant_rate_refusals = ports_.quotas->counters().exceeded[kWrittenBytes];
   if (file_census_) statistics.files = file_census_->totals();
   if (shard == 0) statistics.database_bytes = rooms_.ports().storage.database_bytes();
   if (stored::MemoryBudget* const memory = rooms_.ports().memory; shard == 0 && memory != nullptr)

@@ -68,6 +68,8 @@ struct HostOptions {
   Quotas* quotas = nullptr;
   /// Shared too; null: memory is not limited.
   stored::MemoryBudget* memory = nullptr;
+  /// Shared too; null: no tenants.
+  stored::Tenants* tenants = nullptr;
   /// Whether administrative requests are logged.
   bool audits = false;
   /// Null: files cannot be attached.
@@ -84,6 +86,9 @@ struct HostStatistics {
   std::vector<webhook::Counters> webhooks = {};
   /// Of the whole hub; only in the first shard's, and only if quotas are set.
   std::optional<QuotaCounters> quotas = {};
+  /// The same, if tenants are.
+  std::optional<table::TenantTotals> tenants = {};
+  std::uint64_t tenant_rate_refusals = 0;
   /// Of the whole storage; only in the first shard's.
   std::optional<table::FileTotals> files = {};
   std::optional<std::uint64_t> database_bytes = {};
@@ -171,6 +176,8 @@ class Host {
   void accept_with(const SessionPorts& ports, std::unique_ptr<transport::Connection> connection,
                    access::Claim outside);
   void sweep_quotas();
+  /// The bus::Meter, which charges a write to its tenant.
+  Result<void> charge_tenant(const bus::Message& message, std::uint64_t bytes);
   /// Adds this shard's statistics to collection `id` of shard `home`.
   void send_statistics(std::size_t home, std::uint64_t id);
   /// Ends the session called `name`, which session `id` replaces.

@@ -69,22 +69,35 @@ Cost QuotaGate::cost_of(const bus::Body& body) {
   return cost;
 }
 
-std::optional<QuotaExceeded> QuotaGate::spend(const std::string& identity, const Cost& cost) {
-  return cost == Cost{} ? std::nullopt : ports_.quotas->spend(identity, cost, ports_.clock.now());
+std::optional<QuotaExceeded> QuotaGate::spend(const bus::Message& message, const Cost& cost) {
+  if (cost == Cost{}) return std::nullopt;
+  const Duration now = ports_.clock.now();
+  // The bus checks a request.
+  if (std::holds_alternative<bus::Update>(message.body))
+    if (auto exceeded = ports_.quotas->check_tenant(message.identity, message.to, false, now))
+      return exceeded;
+  return ports_.quotas->spend(message.identity, cost, now);
+}
+
+std::optional<QuotaExceeded> QuotaGate::spend_upload(const bus::Message& part) {
+  return ports_.quotas->spend_upload(part.identity, part.to, part_bytes(part), ports_.clock.now());
 }
 
 void QuotaGate::send(bus::Message message) {
   if (goes_with_parts(message)) return send_part(std::move(message));
   drop_aborted_parts(message);
-  const bool limited = queue_ || (ports_.quotas != nullptr && ports_.quotas->enabled());
+  const Quotas* const quotas = ports_.quotas;
+  const bool limited =
+      queue_ || (quotas != nullptr && (quotas->enabled() || quotas->limits_tenants()));
   if (!limited || may_overtake(message.body)) return ports_.bus.send(std::move(message));
   const Cost cost = cost_of(message.body);
+  message.unpaid_bytes = cost[kBytes];
   // Updates are delayed. Requests are rejected.
   const bool may_wait = std::holds_alternative<bus::Update>(message.body);
   if (may_wait && queue_ && (cost != Cost{} || queue_->objects.contains(message.to)))
     return push({std::move(message), cost});
 
-  const std::optional<QuotaExceeded> exceeded = spend(message.identity, cost);
+  const std::optional<QuotaExceeded> exceeded = spend(message, cost);
   if (!exceeded) {
     const bool waits = queue_ && queue_->objects.contains(message.to);
     return waits ? push({std::move(message), {}}) : ports_.bus.send(std::move(message));
@@ -136,7 +149,7 @@ void QuotaGate::wait(const QuotaExceeded& exceeded) {
 void QuotaGate::release_due() {
   while (queue_) {
     const Held& next = queue_->messages.front();
-    if (const auto exceeded = spend(next.message.identity, next.cost)) return wait(*exceeded);
+    if (const auto exceeded = spend(next.message, next.cost)) return wait(*exceeded);
     ports_.bus.send(pop().message);
   }
 }
@@ -145,8 +158,10 @@ void QuotaGate::flush() {
   connection_.reset();
   while (queue_) {
     Held held = pop();
-    ports_.quotas->overdraw(held.message.identity, held.cost, ports_.clock.now());
+    const auto [identity, url] = std::pair(held.message.identity, held.message.to);
+    ports_.quotas->overdraw(identity, held.cost, ports_.clock.now());
     ports_.bus.send(std::move(held.message));
+    ports_.quotas->note_tenant_overdraft(identity, url);
   }
 }
 
@@ -169,9 +184,9 @@ bool QuotaGate::goes_with_parts(const bus::Message& message) const {
 
 void QuotaGate::send_part(bus::Message message) {
   if (ports_.quotas == nullptr) return ports_.bus.send(for_room(std::move(message)));
+  message.unpaid_bytes = part_bytes(message);
   if (!parts_) {
-    const auto exceeded =
-        ports_.quotas->spend_upload(message.identity, part_bytes(message), ports_.clock.now());
+    const auto exceeded = spend_upload(message);
     if (!exceeded) return ports_.bus.send(for_room(std::move(message)));
     count(*exceeded);
     notify(exceeded->error, "uploads are delayed");
@@ -186,8 +201,7 @@ void QuotaGate::send_part(bus::Message message) {
 void QuotaGate::release_parts() {
   while (parts_ && !parts_->messages.empty()) {
     bus::Message& next = parts_->messages.front();
-    if (const auto exceeded =
-            ports_.quotas->spend_upload(next.identity, part_bytes(next), ports_.clock.now())) {
+    if (const auto exceeded = spend_upload(next)) {
       parts_->timer = ports_.executor.after(quota_pause(*exceeded), [this] { release_parts(); });
       return notify(exceeded->error, "uploads are delayed");
     }

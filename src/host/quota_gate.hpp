@@ -1,4 +1,4 @@
-// QuotaGate: applies an identity's quotas to the messages that one session sends to rooms.
+// QuotaGate: applies the quotas of identities and tenants to what one session sends to rooms.
 //
 // A request over the limit is refused with 429, since its caller waits for an answer. An update is
 // never refused: Yjs clients cannot send it again, and released sync-api clients would undo it. It
@@ -36,6 +36,9 @@ class QuotaGate {
   /// Keeps the result of Quotas::connect() until the session ends.
   void keep(Handle connection) { connection_ = std::move(connection); }
 
+  /// Tells the client why its work waits, unless it was told recently.
+  void notify(const Error& error, const char* consequence);
+
   /// For a connection that has ended and whose client may not return: sends all waiting messages.
   void flush();
   /// For one whose client resends unacknowledged updates: returns them instead.
@@ -63,7 +66,8 @@ class QuotaGate {
   };
 
   Cost cost_of(const bus::Body& body);
-  std::optional<QuotaExceeded> spend(const std::string& identity, const Cost& cost);
+  std::optional<QuotaExceeded> spend(const bus::Message& message, const Cost& cost);
+  std::optional<QuotaExceeded> spend_upload(const bus::Message& part);
   void push(Held held);
   Held pop();
   void wait(const QuotaExceeded& exceeded);
@@ -76,7 +80,6 @@ class QuotaGate {
   /// Rejects the waiting parts of the uploads that `message` aborts, if it is an `abort`.
   void drop_aborted_parts(const bus::Message& message);
   void count(const QuotaExceeded& exceeded);
-  void notify(const Error& error, const char* consequence);
   void throttle();
 
   const SessionPorts& ports_;

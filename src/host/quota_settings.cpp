@@ -9,25 +9,10 @@
 namespace syncline::host {
 namespace {
 
-constexpr std::uint64_t kQuotaLimitMax = 1'000'000'000'000;
-constexpr std::uint64_t kQuotaSecondsMax = std::uint64_t{31} * 24 * 3600;
+constexpr std::uint64_t kQuotaConnectionsMax = 1'000'000'000'000;
 
 Error invalid_quota(const std::string& key, const Value& value, const std::string& expected) {
   return encoding::invalid_field("quotas." + key, value, expected);
-}
-
-Result<std::uint64_t> parse_count(const std::string& key, const Value& value, std::uint64_t max) {
-  return encoding::read_whole_number(value, "quotas." + key, 1, max);
-}
-
-Result<Rate> parse_rate(const std::string& key, const Value& value) {
-  if (!value.is_object() || value.members().size() != 2 || value.find("limit") == nullptr ||
-      value.find("seconds") == nullptr)
-    return invalid_quota(key, value, R"({"limit": NUMBER, "seconds": NUMBER})");
-  SYNCLINE_TRY_ASSIGN(limit, parse_count(key + ".limit", *value.find("limit"), kQuotaLimitMax));
-  SYNCLINE_TRY_ASSIGN(seconds,
-                      parse_count(key + ".seconds", *value.find("seconds"), kQuotaSecondsMax));
-  return Rate{limit, std::chrono::seconds(seconds)};
 }
 
 Result<std::vector<std::string>> parse_exempt(const Value& value) {
@@ -53,10 +38,11 @@ Result<QuotaSettings> QuotaSettings::parse(const Value& section) {
     const auto index =
         static_cast<std::size_t>(std::ranges::find(kQuotaNames, key) - kQuotaNames.begin());
     if (index < kRates) {
-      SYNCLINE_TRY_ASSIGN(rate, parse_rate(key, value));
+      SYNCLINE_TRY_ASSIGN(rate, encoding::read_rate(value, "quotas." + key));
       settings.rates[index] = rate;
     } else if (index == kConnections) {
-      SYNCLINE_TRY_ASSIGN(count, parse_count(key, value, kQuotaLimitMax));
+      SYNCLINE_TRY_ASSIGN(
+          count, encoding::read_whole_number(value, "quotas." + key, 1, kQuotaConnectionsMax));
       settings.connections = count;
     } else {
       SYNCLINE_TRY_ASSIGN(globs, parse_exempt(value));

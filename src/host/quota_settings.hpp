@@ -9,27 +9,19 @@
 #include <vector>
 
 #include "base/executor.hpp"
+#include "base/rate.hpp"
 #include "base/result.hpp"
 #include "syncline/value.hpp"
 
 namespace syncline::host {
 
-/// Indexes the arrays below.
-enum Quota : std::uint8_t { kCreates, kUpdates, kBytes, kConnections };
+/// Indexes the arrays below. The last is a tenant's limit, and has no key here.
+enum Quota : std::uint8_t { kCreates, kUpdates, kBytes, kConnections, kWrittenBytes };
 /// The quotas before kConnections are rates.
 inline constexpr std::size_t kRates = 3;
 /// The keys in the configuration.
 inline constexpr std::array<std::string_view, 4> kQuotaNames = {"creates", "updates", "bytes",
                                                                 "connections"};
-
-/// `limit` at once, and `limit` per `period` in the long run.
-struct Rate {
-  /// 0: no limit.
-  std::uint64_t limit = 0;
-  std::chrono::seconds period{0};
-
-  friend bool operator==(const Rate&, const Rate&) = default;
-};
 
 /// Value type.
 struct QuotaSettings {

@@ -13,6 +13,7 @@
 #include "bus/codec.hpp"
 #include "bus/grants.hpp"
 #include "bus/maintenance.hpp"
+#include "bus/tenants.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/lib0.hpp"
 #include "host/logins.hpp"
@@ -46,6 +47,17 @@ std::pair<SharedBytes, SharedBytes> encode_around_state(bus::Subscribed subscrib
   const Bytes other = bus::encode(std::move(subscribed));
   const auto tail = std::ranges::mismatch(empty, other).in1 + 1;
   return {share(with_length({empty.begin(), tail}, state_bytes)), share({tail, empty.end()})};
+}
+
+/// Returns the message of a reply that makes the client wait until its tenant has space, or null.
+const std::string* wait_for_space_in(const bus::Body& reply) {
+  const auto of = [](const auto* refused) -> const std::string* {
+    const bool waits = refused != nullptr && refused->code == Code::kUnavailable &&
+                       refused->reason == bus::kTenantFull;
+    return waits ? &refused->message : nullptr;
+  };
+  const std::string* const why = of(std::get_if<bus::UpdateRefused>(&reply));
+  return why != nullptr ? why : of(std::get_if<bus::Refused>(&reply));
 }
 
 }  // namespace
@@ -479,6 +491,8 @@ void SyncApiSession::fail(const std::string& why) {
 
 void SyncApiSession::deliver(bus::Message message) {
   if (closed_) return deliver_to_nobody(message);
+  if (const std::string* const why = wait_for_space_in(message.body))
+    quota_.notify({Code::kTooFast, bus::kTenantFull, *why}, "changes wait on the device");
   if (bus::request_of(message.body) != 0) {
     deliver_answer(std::move(message));
   } else {

@@ -7,6 +7,7 @@
 
 #include "access/verdict.hpp"
 #include "bus/incarnation.hpp"
+#include "bus/tenants.hpp"
 #include "crdt/awareness_codec.hpp"
 #include "encoding/lib0.hpp"
 #include "host/tuning.hpp"
@@ -367,8 +368,16 @@ void YSession::settle_upto(std::uint64_t sequence) {
     // A step 2 repeats all that the room lacks, so it makes up for earlier rejections.
     if (!taken || settled_ == last_step2_) left_out_ = !taken;
     if (request_.on_settled) request_.on_settled(taken);
+    if (taken && settled_ == last_step2_ && rare_.made()) confirm_awaiting();
   }
   answer_checks();
+}
+
+void YSession::confirm_awaiting() {
+  Rare& rare = rare_.make();
+  rare.warned.erase(bus::kTenantFull);
+  for (; rare.awaiting_space > 0; --rare.awaiting_space)
+    if (request_.on_settled) request_.on_settled(true);
 }
 
 void YSession::refused(const bus::UpdateRefused& refused) {
@@ -383,6 +392,12 @@ void YSession::refused(const bus::UpdateRefused& refused) {
     // A cache mixes authors. The client's own share is accepted when it comes in a step 2.
     if (repeat.mapped() == Repeats::kSeveralAuthors) post(bus::Lacks{});
     return;
+  }
+  if (refused.reason == bus::kTenantFull) {
+    if (refused.sequence != last_step2_) ++rare_.make().awaiting_space;
+    // A y-websocket provider shows only the message.
+    return warn({refused.code, refused.reason,
+                 refused.reason + ": " + refused.message + ": changes wait in this document"});
   }
   if (refused.reason == bus::kMissingDependency) return miss_dependency(refused);
   const bool forbidden = refused.code == Code::kDenied || refused.reason == "depends_on_refused";

@@ -90,6 +90,8 @@ class YSession final : public Session, private transport::ConnectionEvents {
   void refused(const bus::UpdateRefused& refused);
   /// Closes a client whose edits cannot be stored, so that its user does not type on.
   void miss_dependency(const bus::UpdateRefused& refused);
+  /// Confirms the updates that have waited for space, which a step 2 has now brought.
+  void confirm_awaiting();
   void settle_upto(std::uint64_t sequence);
   /// Tells the client and the log that a message was left out. Once per `why.reason()`.
   void warn(const Error& why);
@@ -151,6 +153,8 @@ class YSession final : public Session, private transport::ConnectionEvents {
     std::set<std::string, std::less<>> warned;
     /// The rejected updates beyond `settled_`.
     std::set<std::uint64_t> refused;
+    /// The updates that were left out until the tenant has space.
+    std::size_t awaiting_space = 0;
   };
   Seldom<Rare> rare_;
   /// Frames that arrived before the room was open, in order.

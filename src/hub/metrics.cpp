@@ -101,6 +101,20 @@ void add_quota_metrics(MetricsPage& page, const host::QuotaCounters& counters) {
   page.add(counters.identities);
 }
 
+void add_tenant_metrics(MetricsPage& page, const host::HostStatistics& first) {
+  page.begin("tenants", "gauge",
+             "Tenants with a stored object. Each hub of a cluster reports all.");
+  page.add(first.tenants->tenants);
+  page.begin("tenants_full", "gauge", "Those that have reached total_bytes. The log names them.");
+  page.add(first.tenants->full);
+  page.begin("tenant_refusals_total", "counter",
+             "Times that a tenant's limit rejected or delayed a client.");
+  for (std::size_t i = 0; i < stored::Tenant::kLimitNames.size(); ++i)
+    page.add(first.tenants->refusals[i],
+             "{limit=\"" + std::string(stored::Tenant::kLimitNames[i]) + "\"}");
+  page.add(first.tenant_rate_refusals, "{limit=\"written_bytes\"}");
+}
+
 void add_file_metrics(MetricsPage& page, const table::FileTotals& totals) {
   page.begin("files", "gauge", "Stored files. Each hub of a cluster reports all of them.");
   page.add(totals.files);
@@ -187,6 +201,7 @@ std::string metrics_text(const Shards& shards, const PortStatistics& port) {
   if (shards.front().cluster) add_cluster_metrics(page, shards);
   if (!shards.front().webhooks.empty()) add_webhook_metrics(page, shards);
   if (shards.front().quotas) add_quota_metrics(page, *shards.front().quotas);
+  if (shards.front().tenants) add_tenant_metrics(page, shards.front());
   return page.take();
 }
 

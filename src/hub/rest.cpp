@@ -128,6 +128,8 @@ void Rest::handle(Request request, access::Claim claim,
 
   const std::uint64_t id = ++last_call_;
   const std::size_t bytes = tuning::kWaitingBytes + parsed->http.body.size();
+  const RouteCost cost = std::get<FoundRoute>(route).cost;
+  const std::size_t written = cost == RouteCost::kFree ? 0 : parsed->http.body.size();
   const bool streams = parsed->http.stream != nullptr;
   const std::shared_ptr<Handle> upload = streams ? count_transfer(who->identity) : nullptr;
   if (scope_.is_closed() || (streams ? !upload : !turns_.wait(who->identity, id, bytes)))
@@ -152,6 +154,7 @@ void Rest::handle(Request request, access::Claim claim,
   calls_[id] =
       std::make_unique<RestCall>(RestCall::Ports{executor_, random_, host_}, id, *who,
                                  *std::move(parsed), std::get<FoundRoute>(route).handler, end);
+  calls_.at(id)->charge_next(written);
   streams ? calls_.at(id)->start() : start_next();
 }
 

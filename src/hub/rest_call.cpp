@@ -3,6 +3,7 @@
 #include "bus/edit_operations.hpp"
 #include "host/authorizer.hpp"
 #include "hub/responses.hpp"
+#include "hub/rest_quota.hpp"
 #include "hub/tuning.hpp"
 
 namespace syncline::hub {
@@ -49,10 +50,12 @@ void RestCall::send(bus::Body message, std::shared_ptr<const bus::Precondition> 
   if (!room_)
     room_.emplace(ports_.executor, ports_.host.bus(), ports_.host.bus().local_address("rest", id_),
                   caller_, to_);
-  room_->send(std::move(message), std::move(precondition),
-              [this, next = std::move(next)](Result<bus::Body> reply) {
-                if (!answered()) next(std::move(reply));
-              });
+  room_->send(
+      std::move(message), std::move(precondition),
+      [this, next = std::move(next)](Result<bus::Body> reply) {
+        if (!answered()) next(std::move(reply));
+      },
+      std::exchange(unpaid_bytes_, 0));
 }
 
 bool RestCall::may_have_writer_role() const {
@@ -93,9 +96,12 @@ void RestCall::answer(transport::Response response) {
 void RestCall::fail(const Error& error) {
   if (answered()) return;
   // Not 503, whose Retry-After would invite a repetition.
-  answer(reports_unknown_outcome_ && bus::may_hide_success(error)
-             ? error_response(504, bus::unknown_outcome(error))
-             : error_response(error));
+  if (reports_unknown_outcome_ && bus::may_hide_success(error))
+    return answer(error_response(504, bus::unknown_outcome(error)));
+  if (error.reason() != host::kTenantRateReason) return answer(error_response(error));
+  const auto exceeded = ports_.host.quotas()->check_tenant(caller_.identity, to_, false,
+                                                           ports_.host.rooms().ports().clock.now());
+  answer(retry_response(error, exceeded ? exceeded->wait : Duration()));
 }
 
 }  // namespace syncline::hub

@@ -60,6 +60,8 @@ class RestCall {
   /// the owner to admit the caller, and sends it again.
   void send_as_subscriber(bus::Body message, std::shared_ptr<const bus::Precondition> precondition,
                           RoomClient::OnReply next);
+  /// Charges `bytes` to the object's tenant with the next message that is sent.
+  void charge_next(std::uint64_t bytes) { unpaid_bytes_ = bytes; }
   /// Makes send() address another object, or the directory. REQUIRES: nothing was sent yet.
   void redirect(bus::Address to) { to_ = std::move(to); }
 
@@ -95,6 +97,7 @@ class RestCall {
   bus::Address to_ = request_.url;
   const Handler handler_;
   transport::RequestHandler::Respond respond_;
+  std::uint64_t unpaid_bytes_ = 0;
   bool started_ = false;
   bool reports_unknown_outcome_ = false;
   RestWarnings warnings_;

@@ -16,14 +16,17 @@ transport::Response quota_response(host::Quotas& quotas, log::Throttle& log,
                                    const host::QuotaExceeded& exceeded) {
   quotas.count_exceeded(exceeded.quota);
   log.warning(exceeded.error.message(), exceeded.error.message());
-  transport::Response response = error_response(exceeded.error);
-  response.headers.add(
-      "Retry-After",
-      std::to_string(std::chrono::ceil<std::chrono::seconds>(exceeded.wait).count()));
-  return response;
+  return retry_response(exceeded.error, exceeded.wait);
 }
 
 }  // namespace
+
+transport::Response retry_response(const Error& error, Duration wait) {
+  transport::Response response = error_response(error);
+  response.headers.add("Retry-After",
+                       std::to_string(std::chrono::ceil<std::chrono::seconds>(wait).count()));
+  return response;
+}
 
 std::variant<Settle, transport::Response> charge_request(host::Quotas& quotas, log::Throttle& log,
                                                          const std::string& identity,

@@ -30,4 +30,7 @@ std::variant<Settle, transport::Response> charge_request(host::Quotas& quotas, l
                                                          RouteCost route, RestRequest& request,
                                                          Duration now);
 
+/// The response for `error`, which asks to repeat the request after `wait`.
+transport::Response retry_response(const Error& error, Duration wait);
+
 }  // namespace syncline::hub

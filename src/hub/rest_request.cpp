@@ -64,7 +64,7 @@ Result<void> check_query(const transport::Request& request) {
 
 Error no_such_route(const transport::Request& request) {
   return {Code::kNotFound, "no route for " + request.path + ": expected " + std::string(kRestPath) +
-                               "objects[/OBJECT[/ACTION]] or query"};
+                               "objects[/OBJECT[/ACTION]], query or tenants[/NAME]"};
 }
 
 }  // namespace
@@ -83,6 +83,12 @@ Result<RestRequest> RestRequest::parse(transport::Request http) {
     request.action = kQuery;
     return request;
   }
+  if (collection == kTenants.substr(1)) {
+    request.action = kTenants;
+    // A name is percent-encoded like the URLs that it is a segment of.
+    request.suffix = path;
+    return request;
+  }
   if (collection != kObjectsSegment) return no_such_route(request.http);
   if (path.empty()) {
     request.action = kCollection;
@@ -99,8 +105,7 @@ Result<RestRequest> RestRequest::parse(transport::Request http) {
   path.remove_prefix(1);
   SYNCLINE_TRY_ASSIGN(segment, take_segment(path));
   SYNCLINE_TRY_ASSIGN(rest, bus::percent_decode(path));
-  if (segment == kObject || segment == kCollection || segment == kQuery)
-    return no_such_route(request.http);
+  if (segment == kObject || segment.starts_with('/')) return no_such_route(request.http);
   request.action = std::move(segment);
   request.suffix = std::move(rest);
   return request;

@@ -18,12 +18,13 @@ namespace syncline::hub {
 
 inline constexpr std::string_view kRestPath = "/api/v1/";
 
-/// `/api/v1/objects[/OBJECT[/ACTION[/SUFFIX]]]`, or `/api/v1/query`
+/// `/api/v1/objects[/OBJECT[/ACTION[/SUFFIX]]]`, `/api/v1/query`, or `/api/v1/tenants[/SUFFIX]`
 struct RestRequest {
-  /// The actions of paths that name none: the list of objects, one object, and a query.
+  /// The actions of paths that name none: the list of objects, one object, a query, and tenants.
   static constexpr std::string_view kCollection = "/";
   static constexpr std::string_view kObject = "";
   static constexpr std::string_view kQuery = "/query";
+  static constexpr std::string_view kTenants = "/tenants";
 
   /// Errors: kMalformed, kNotFound. REQUIRES: the path starts with kRestPath.
   static Result<RestRequest> parse(transport::Request http);

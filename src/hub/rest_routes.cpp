@@ -96,6 +96,12 @@ Result<void> list(RestCall& call, const RestRequest& request) {
   return {};
 }
 
+Result<void> get_tenants(RestCall& call, const RestRequest& request) {
+  call.redirect(bus::Address(bus::kRooms));
+  const Value name = request.suffix.empty() ? Value() : Value(request.suffix.substr(1));
+  return maintain(call, request, bus::maintenance_op::kTenants, Value::object({{"name", name}}));
+}
+
 Result<void> run_query(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(fields, request.fields({"glob", "only", "after", "limit", "where", "order",
                                               "search", "search_in", "count", "versions"}));
@@ -436,6 +442,7 @@ constexpr std::array kRoutes = {
     Route{"POST", RestRequest::kCollection, RouteCost::kCreate, create,
           Conditions::kIfNoneMatchAny},
     Route{"POST", RestRequest::kQuery, RouteCost::kFree, run_query},
+    Route{"GET", RestRequest::kTenants, RouteCost::kFree, get_tenants},
     Route{"GET", RestRequest::kObject, RouteCost::kFree, describe, Conditions::kAll},
     Route{"DELETE", RestRequest::kObject, RouteCost::kFree, remove, Conditions::kAll},
     Route{"GET", "data", RouteCost::kFree, read, Conditions::kAll},
@@ -478,6 +485,7 @@ std::string action_names() {
   actions.erase(RestRequest::kCollection);
   actions.erase(RestRequest::kObject);
   actions.erase(RestRequest::kQuery);
+  actions.erase(RestRequest::kTenants);
   return comma_separated(actions);
 }
 

@@ -67,9 +67,9 @@ class RestUpload {
   /// Pays for the part. Returns false, and tries again later, while the caller's quota is used up.
   bool pay_quota() {
     host::Host& host = call_.ports().host;
-    if (host.quotas() == nullptr || !host.quotas()->enabled()) return true;
-    const auto exceeded = host.quotas()->spend_upload(call_.caller().identity, part_.size(),
-                                                      host.rooms().ports().clock.now());
+    if (host.quotas() == nullptr) return true;
+    const auto exceeded = host.quotas()->spend_upload(
+        call_.caller().identity, request_.url, part_.size(), host.rooms().ports().clock.now());
     if (!exceeded) return true;
     quota_wait_ = call_.ports().executor.after(
         std::clamp(exceeded->wait, host::tuning::kQuotaWaitLeast, host::tuning::kQuotaWaitMost),
@@ -82,6 +82,7 @@ class RestUpload {
     bus::File write = message(bus::file_op::kWrite);
     write.offset = size_;
     size_ += part_.size();
+    call_.charge_next(part_.size());
     write.bytes = share(std::exchange(part_, {}));
     call_.send(std::move(write), nullptr,
                call_.on<bus::Done>([this](const bus::Done&) { fill_part(); }));

@@ -27,7 +27,7 @@ RoomClient::~RoomClient() {
 }
 
 void RoomClient::send(bus::Body request, std::shared_ptr<const bus::Precondition> precondition,
-                      OnReply on_reply) {
+                      OnReply on_reply, std::uint64_t unpaid_bytes) {
   const auto* const subscribe = std::get_if<bus::Subscribe>(&request);
   if ((subscribe != nullptr && subscribe->live) || std::holds_alternative<bus::Create>(request) ||
       std::holds_alternative<bus::WatchList>(request))
@@ -35,17 +35,19 @@ void RoomClient::send(bus::Body request, std::shared_ptr<const bus::Precondition
   if (const auto* const file = std::get_if<bus::File>(&request))
     has_uploaded_ |= file->op == bus::file_op::kBegin;
   on_reply_ = std::move(on_reply);
-  post(std::move(request), std::move(precondition));
+  post(std::move(request), std::move(precondition), unpaid_bytes);
 }
 
-void RoomClient::post(bus::Body body, std::shared_ptr<const bus::Precondition> precondition) {
+void RoomClient::post(bus::Body body, std::shared_ptr<const bus::Precondition> precondition,
+                      std::uint64_t unpaid_bytes) {
   bus_.send({.from = address_,
              .to = url_,
              .identity = caller_.identity,
              .token = caller_.token,
              .body = std::move(body),
              .precondition = std::move(precondition),
-             .app_version = bus::kHighestAppVersion});
+             .app_version = bus::kHighestAppVersion,
+             .unpaid_bytes = unpaid_bytes});
 }
 
 void RoomClient::receive(bus::Body body) {

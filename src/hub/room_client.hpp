@@ -36,10 +36,11 @@ class RoomClient {
   /// Calls `on_reply` in a later turn with the final reply, or with the error if the room rejects
   /// the request. `precondition` may be null. REQUIRES: the previous request has its reply.
   void send(bus::Body request, std::shared_ptr<const bus::Precondition> precondition,
-            OnReply on_reply);
+            OnReply on_reply, std::uint64_t unpaid_bytes = 0);
 
  private:
-  void post(bus::Body body, std::shared_ptr<const bus::Precondition> precondition);
+  void post(bus::Body body, std::shared_ptr<const bus::Precondition> precondition,
+            std::uint64_t unpaid_bytes = 0);
   void receive(bus::Body body);
   void finish(Result<bus::Body> reply);
 

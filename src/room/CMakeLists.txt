@@ -9,5 +9,5 @@ syncline_layer(room SOURCES
   state/encoded_state.cpp state/room_log.cpp state/state_chunks.cpp
   write/capacity.cpp write/declared.cpp write/deletions.cpp write/edits.cpp write/equal_moves.cpp write/judgement.cpp
   write/operations.cpp write/partition.cpp write/pending_updates.cpp write/placement.cpp write/precondition.cpp
-  write/read_rights.cpp write/revert.cpp write/schema_changes.cpp write/successors.cpp write/write.cpp
-  write/writes.cpp)
+  write/read_rights.cpp write/revert.cpp write/schema_changes.cpp write/successors.cpp write/tenant_space.cpp
+  write/write.cpp write/writes.cpp)

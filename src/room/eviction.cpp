@@ -20,10 +20,11 @@ void await_eviction(Executor& executor, const std::weak_ptr<void>& eviction, Han
 
 }  // namespace
 
-void after_eviction(const Ports& ports, std::uint64_t bytes, Handle& timer,
+void after_eviction(const Ports& ports, std::string_view url, std::uint64_t bytes, Handle& timer,
                     std::function<void()> next) {
   if (ports.memory == nullptr) return next();
-  await_eviction(ports.executor, ports.memory->evict_for(bytes), timer, std::move(next));
+  await_eviction(ports.executor, ports.memory->evict_for(bytes, ports.tenant_of(url).get()), timer,
+                 std::move(next));
 }
 
 }  // namespace syncline::room

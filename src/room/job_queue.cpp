@@ -43,7 +43,7 @@ Handle JobQueue::after(Duration delay, std::function<void()> task) {
 void JobQueue::start(std::function<void()> job, std::function<void()> done) {
   SYNCLINE_CHECK(!running(), "a room runs one job at a time");
   turns_.before_job();
-  after_eviction(ports_, std::exchange(expected_bytes_, 0), job_,
+  after_eviction(ports_, state_.head.url, std::exchange(expected_bytes_, 0), job_,
                  [this, job = std::move(job), done = std::move(done)]() mutable {
                    begin_work(std::move(job), std::move(done));
                  });

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <string_view>
 
 #include "access/rules.hpp"
 #include "base/executor.hpp"
@@ -13,6 +14,7 @@
 #include "room/state/backlog.hpp"
 #include "room/tuning.hpp"
 #include "storage/storage.hpp"
+#include "stored/tenants/tenants.hpp"
 
 namespace syncline::stored {
 class EventRecorder;
@@ -55,6 +57,13 @@ struct Ports {
   stored::MemoryBudget* memory = nullptr;
   /// Null if files cannot be attached.
   bus::Sha256 sha256 = nullptr;
+  /// Null if there are no tenants.
+  stored::Tenants* tenants = nullptr;
+
+  /// Null if the object belongs to none.
+  std::shared_ptr<stored::Tenant> tenant_of(std::string_view url) const {
+    return tenants != nullptr ? tenants->of(url) : nullptr;
+  }
 };
 
 }  // namespace syncline::room

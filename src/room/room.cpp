@@ -76,7 +76,9 @@ Room::Room(Ports ports, RoomEvents& events, stored::ObjectState state)
       schema_changes_(services_, writes_,
                       {std::bind_front(&Room::end_subscription, this),
                        std::bind_front(&Room::rights_changed, this)}),
-      public_(state_.head.is_public()) {}
+      public_(state_.head.is_public()) {
+  state_.set_tenant(ports_.tenant_of(url()));
+}
 
 Room::~Room() {
   if (ports_.workers == nullptr || jobs_.running() || !jobs_.is_large()) return;
@@ -214,7 +216,7 @@ void Room::wake_after_eviction(const bus::Message& message) {
   jobs_.run(
       true, message, [this](const bus::Message&) { return state_.memory->wake(*state_.doc); },
       [this](const bus::Message& waiting, bool fits) {
-        fits ? dispatch(waiting) : writes_.reject(waiting, stored::no_memory());
+        fits ? dispatch(waiting) : writes_.reject(waiting, state_.memory->refuse());
       });
 }
 

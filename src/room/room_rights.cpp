@@ -55,6 +55,7 @@ void Room::replace_rights(const stored::Heritage& rights) {
 void Room::policy_changed() {
   when_free([this] {
     history_.reconfigure();
+    state_.set_tenant(ports_.tenant_of(url()));
     if (life_ == Life::kOpen) renew_rights();
   });
 }

@@ -67,6 +67,11 @@ inline constexpr std::size_t kVersionNameBytes = 200;
 
 // ---- waiting
 
+/// How often a room looks whether its tenant has space for the updates that it has left out.
+inline constexpr Duration kTenantSpacePoll = std::chrono::seconds(1);
+/// From a write in a full tenant to the snapshot that frees what it has deleted.
+inline constexpr Duration kFullTenantFoldDelay = std::chrono::seconds(3);
+
 /// What a session may have waiting for structs that did not come yet. Past any: 409 "gap".
 inline constexpr std::size_t kParkedBytes = std::size_t{1} << 20;
 inline constexpr std::size_t kParkedUpdates = 100;

@@ -57,6 +57,10 @@ constexpr std::array kSections = {
             [](const Value& value, const Reading&, Settings& out) {
               out.quotas = host::QuotaSettings::parse(value).take_or_throw();
             }},
+    Section{"tenants",
+            [](const Value& value, const Reading&, Settings& out) {
+              out.tenants = stored::TenantSettings::parse(value).take_or_throw();
+            }},
     Section{"webhooks",
             [](const Value& value, const Reading& reading, Settings& out) {
               out.webhooks = webhook::parse_receivers(value, reading.warnings).take_or_throw();

@@ -34,6 +34,7 @@ HubProcess::HubProcess(HubProcessOptions options)
           },
           make_lock(), {adapters::os::memory_used, adapters::os::trim_heap}),
       quotas_(make_lock()),
+      tenants_(make_lock()),
       threads_(options.threads),
       keys_(options.http_client) {
   SYNCLINE_CHECK(options.threads == 1 || (options.threads > 1 && (options.data || options.cluster)),
@@ -137,6 +138,7 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .replicator = peer_ ? &peer_->replicator() : nullptr,
                           .quotas = &quotas_,
                           .memory = peer_ ? nullptr : &memory_,
+                          .tenants = peer_ ? nullptr : &tenants_,
                           .audits = !peer_,
                           .sha256 = adapters::sha256});
     if (shard == 0 && !options.cluster)
@@ -164,7 +166,8 @@ int HubProcess::wait_for_signal() {
 }
 
 void HubProcess::apply(const Settings& settings) {
-  quotas_.configure(settings.quotas);
+  quotas_.configure(settings.quotas, settings.tenants);
+  tenants_.configure(settings.tenants);
   for (Thread& thread : threads_) {
     const Executor::Guard guard = thread.runtime.enter();
     thread.policy = settings.policy;
@@ -189,6 +192,7 @@ void HubProcess::apply(const Settings& settings) {
   }
   const Executor::Guard guard = first().enter();
   threads_.front().host->webhooks().recover();
+  threads_.front().host->directory()->tenant_census().restart();
   if (settings.certificate) tls_->set_certificate(*settings.certificate);
 }
 

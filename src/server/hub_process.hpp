@@ -14,6 +14,7 @@
 #include "server/hub_keys.hpp"
 #include "server/settings.hpp"
 #include "stored/memory/budget.hpp"
+#include "stored/tenants/tenants.hpp"
 #include "syncline/local_peer.hpp"
 #include "syncline/runtime.hpp"
 #include "transport/http_client.hpp"
@@ -89,6 +90,7 @@ class HubProcess {
 
   stored::MemoryBudget memory_;
   host::Quotas quotas_;
+  stored::Tenants tenants_;
   std::deque<Thread> threads_;
   HubKeys keys_;
   /// Confined to the first thread.

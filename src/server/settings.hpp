@@ -11,6 +11,7 @@
 #include "host/quota_settings.hpp"
 #include "hub/limits.hpp"
 #include "stored/history/settings.hpp"
+#include "stored/tenants/settings.hpp"
 #include "webhook/receiver.hpp"
 
 namespace syncline::server {
@@ -23,6 +24,7 @@ struct Settings {
   /// Read only at the start.
   hub::Limits limits = {};
   host::QuotaSettings quotas = {};
+  stored::TenantSettings tenants = {};
   std::vector<webhook::Receiver> webhooks = {};
   /// The keys of the hub's own tokens; empty if only a provider's count. Without this, clients are
   /// who they claim to be.

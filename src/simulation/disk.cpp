@@ -54,6 +54,13 @@ class Disk::DiskStorage final : public storage::Storage {
     });
   }
 
+  void measure(const std::string& glob, const std::string& after, std::size_t limit,
+               std::function<void(Result<std::vector<ListEntry>>)> done) override {
+    read(std::move(done), [glob, after, limit](const storage::Contents& contents) {
+      return Result<std::vector<ListEntry>>(contents.measure(glob, after, limit));
+    });
+  }
+
   /// Runs `outcome` on the node, unless the storage is gone by then.
   void report(std::function<void(PendingAppends&)> outcome) {
     disk_.node_.post([pending = std::weak_ptr(pending_), outcome = std::move(outcome)] {

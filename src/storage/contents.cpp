@@ -51,6 +51,13 @@ std::vector<ListEntry> Contents::list(std::string_view glob, const std::string& 
   return entries;
 }
 
+std::vector<ListEntry> Contents::measure(std::string_view glob, const std::string& after,
+                                         std::size_t limit) const {
+  std::vector<ListEntry> entries = list(glob, after, limit);
+  for (ListEntry& entry : entries) entry.sizes = Sizes::of(objects_.at(entry.object));
+  return entries;
+}
+
 Error no_such_object(const std::string& object) {
   return Error(Code::kNotFound, "storage: cannot compact " + object + ": no such object");
 }

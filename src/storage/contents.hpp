@@ -25,6 +25,8 @@ class Contents {
   std::optional<Stored> load(const std::string& object) const;
   std::vector<ListEntry> list(std::string_view glob, const std::string& after,
                               std::size_t limit) const;
+  std::vector<ListEntry> measure(std::string_view glob, const std::string& after,
+                                 std::size_t limit) const;
 
   friend bool operator==(const Contents&, const Contents&) = default;
 

@@ -48,6 +48,11 @@ void MemoryStorage::list(const std::string& glob, const std::string& after, std:
   answer(std::move(done), Result<std::vector<ListEntry>>(contents_.list(glob, after, limit)));
 }
 
+void MemoryStorage::measure(const std::string& glob, const std::string& after, std::size_t limit,
+                            std::function<void(Result<std::vector<ListEntry>>)> done) {
+  answer(std::move(done), Result<std::vector<ListEntry>>(contents_.measure(glob, after, limit)));
+}
+
 void MemoryStorage::take_changes(std::function<void(Result<HeadChanges>)> done) {
   answer(std::move(done), Result<HeadChanges>(journal_.take()));
 }

@@ -28,6 +28,8 @@ class MemoryStorage : public Storage, private HeadSource {
             std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<ListEntry>>)> done) override;
+  void measure(const std::string& glob, const std::string& after, std::size_t limit,
+               std::function<void(Result<std::vector<ListEntry>>)> done) override;
   HeadSource* head_source() override { return this; }
 
   /// For tests of what stands above: with an error every append fails with it, until called with

@@ -11,6 +11,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/bytes.hpp"
@@ -61,9 +62,28 @@ struct Stored {
 /// The `reason` of errors that a cluster causes. Their messages may be shown to clients.
 inline constexpr const char* kClusterFault = "cluster";
 
+/// The bytes that one key holds besides its head.
+struct Sizes {
+  std::uint64_t snapshot = 0;
+  /// The updates after the snapshot, and those that it covers but that are still kept.
+  std::uint64_t log = 0;
+  std::uint64_t folded = 0;
+
+  static Sizes of(const Stored& stored) {
+    Sizes sizes{.snapshot = stored.snapshot.size()};
+    for (const Record& record : stored.tail)
+      (record.seq > stored.upto ? sizes.log : sizes.folded) += record.bytes.size();
+    return sizes;
+  }
+
+  friend bool operator==(const Sizes&, const Sizes&) = default;
+};
+
 struct ListEntry {
   std::string object;
   Bytes head;
+  /// Set only by Storage::measure().
+  std::optional<Sizes> sizes = {};
 
   friend bool operator==(const ListEntry&, const ListEntry&) = default;
 };
@@ -122,6 +142,13 @@ class Storage {
   /// `glob` (base/glob.hpp; empty: all). Sees every append made before the call.
   virtual void list(const std::string& glob, const std::string& after, std::size_t limit,
                     std::function<void(Result<std::vector<ListEntry>>)> done) = 0;
+
+  /// As list(), with the sizes that the storage knows without reading the content. A cluster's may
+  /// be behind by a sixteenth or 4 KiB, and it has none for the keys of files.
+  virtual void measure(const std::string& glob, const std::string& after, std::size_t limit,
+                       std::function<void(Result<std::vector<ListEntry>>)> done) {
+    list(glob, after, limit, std::move(done));
+  }
 
   /// Starts to remove from the storage's files what earlier calls have replaced or dropped.
   virtual void scrub(Scrub /*what*/) {}

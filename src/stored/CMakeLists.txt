@@ -3,4 +3,5 @@ syncline_layer(stored SOURCES
   stored_codec.cpp tail.cpp templates.cpp tombstone.cpp
   files/file_check.cpp files/file_search.cpp files/file_store.cpp
   history/archive.cpp history/changes.cpp history/check.cpp history/index.cpp history/replay.cpp history/settings.cpp
-  memory/budget.cpp memory/share.cpp)
+  memory/budget.cpp memory/share.cpp
+  tenants/settings.cpp tenants/tenant.cpp tenants/tenants.cpp)

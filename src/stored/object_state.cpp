@@ -113,6 +113,11 @@ std::uint64_t ObjectState::next_seq(Random& random) {
   return ++seq;
 }
 
+void ObjectState::set_tenant(std::shared_ptr<Tenant> its_tenant) {
+  tenant = std::move(its_tenant);
+  memory->set_tenant(tenant);
+}
+
 bool ObjectState::fold_due() const {
   // The fold drops the snapshot and the log from before a compaction.
   if (folded_upto <= head.base_seq && head.is_compacted()) return true;
@@ -191,11 +196,12 @@ ObjectState make_state(Head head, Random& random, MemoryBudget* memory) {
   return state;
 }
 
-Result<ObjectState> load_state(const storage::Stored& stored, Random& random,
-                               MemoryBudget* memory) {
+Result<ObjectState> load_state(const storage::Stored& stored, Random& random, MemoryBudget* memory,
+                               std::shared_ptr<Tenant> tenant) {
   if (memory != nullptr) SYNCLINE_TRY(memory->check_read(stored.snapshot.size()));
   SYNCLINE_TRY_ASSIGN(head, Head::decode(stored.head));
   ObjectState state = make_state(std::move(head), random, memory);
+  state.set_tenant(std::move(tenant));
   state.stored = true;
   // What an earlier incarnation left is never merged into this one.
   const std::uint64_t base = state.head.base_seq;

@@ -27,6 +27,8 @@ struct ObjectState {
   Head head;
   /// Null only in a past version.
   std::unique_ptr<MemoryShare> memory;
+  /// Null if it belongs to none.
+  std::shared_ptr<Tenant> tenant;
   std::unique_ptr<crdt::Doc> doc;
   /// Of objects with a schema.
   std::unique_ptr<object::SchemaGuard> guard;
@@ -60,6 +62,7 @@ struct ObjectState {
   /// Only Yjs clients that may not write have opened it. They wait in it for the first writer.
   bool placeholder = false;
 
+  void set_tenant(std::shared_ptr<Tenant> its_tenant);
   bool fold_due() const;
   /// Holds the document to the head's schema from here on, if there is one. kMalformed where the
   /// schema cannot be compiled.
@@ -84,7 +87,8 @@ ObjectState make_state(Head head, Random& random, MemoryBudget* memory = nullptr
 /// kMalformed where something stored is damaged; kUnavailable where a newer version wrote it, or
 /// no_memory().
 Result<ObjectState> load_state(const storage::Stored& stored, Random& random,
-                               MemoryBudget* memory = nullptr);
+                               MemoryBudget* memory = nullptr,
+                               std::shared_ptr<Tenant> tenant = nullptr);
 
 /// The client IDs that have written in an object.
 struct Writers {

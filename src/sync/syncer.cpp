@@ -246,8 +246,10 @@ void Syncer::on_body(bus::Body body) {
   const bus::RequestId id = bus::request_of(body);
   if (const auto* notice = std::get_if<bus::Refused>(&body);
       notice != nullptr && id == 0 && notice->code == Code::kTooFast) {
-    const auto& warn = options_.hooks.on_warning;
-    warn ? warn(notice->message) : log::warning("sync", notice->message);
+    const SyncerHooks& hooks = options_.hooks;
+    if (hooks.on_throttled)
+      return hooks.on_throttled({notice->code, notice->reason, notice->message});
+    hooks.on_warning ? hooks.on_warning(notice->message) : log::warning("sync", notice->message);
   } else if (id == 0) {
     to_replica(body);
   } else if (std::holds_alternative<bus::Provisional>(body)) {
@@ -460,6 +462,7 @@ void Syncer::request_done(bus::Body body, Repeat repeat, Done<void> done) {
 
 void Syncer::request_value(bus::Body body, Repeat repeat, Done<Value> done) {
   request_for_caller(std::move(body), repeat, [done = std::move(done)](Result<Answer> answer) {
+    if (answer.ok() && std::holds_alternative<bus::Done>(answer->body)) return done(Value());
     Result<bus::ValueReply> reply = expect<bus::ValueReply>(std::move(answer));
     if (!reply.ok()) return done(reply.error());
     done(std::move(reply->value));

@@ -73,7 +73,9 @@ struct SyncerHooks {
   std::function<void(const std::string& url, const Error& why)> on_ended;
   /// The host can be reached (null), or cannot any more.
   std::function<void(const Error* down)> on_connection;
-  /// An import left something out, or a quota delays updates.
+  /// A quota or a full tenant delays this syncer's work. Without it, that is a warning.
+  std::function<void(const Error& why)> on_throttled;
+  /// An import left something out.
   std::function<void(const std::string& warning)> on_warning;
 };
 

@@ -50,6 +50,7 @@ inline Value notice_of(const std::vector<Presence>& others) {
 inline Value notice_of(const std::string& url, const Error& error) {
   return {{"url", url}, {"error", to_value(error)}};
 }
+inline Value notice_of(const Error& error) { return to_value(error); }
 inline Value notice_of(const Question& question) {
   return {{"url", question.url()}, {"by", question.by()}, {"value", question.value()}};
 }

@@ -205,6 +205,10 @@ void Syncer::Impl::open(const SyncerOptions& options) {
                                    std::string(error.reason()) + "): " + error.message());
     refusals.call(object, error);
   };
+  hooks.on_throttled = [this](const Error& why) {
+    log::warning("sync", why.message());
+    throttles.call(why);
+  };
   hooks.on_violation = [this](const std::string& object, const Error& error) {
     violations.call(object, error);
   };
@@ -575,6 +579,11 @@ Pending<Unit> Syncer::drop(const Parked& parked) {
 Handle Syncer::on_refused(Callback<void(const std::string& url, const Error&)> callback) {
   const Executor::Guard guard = impl_->runtime->enter();
   return impl_->refusals.add(impl_->runtime, std::move(callback));
+}
+
+Handle Syncer::on_throttled(Callback<void(const Error&)> callback) {
+  const Executor::Guard guard = impl_->runtime->enter();
+  return impl_->throttles.add(impl_->runtime, std::move(callback));
 }
 
 Handle Syncer::on_violation(Callback<void(const std::string& url, const Error&)> callback) {

@@ -133,6 +133,7 @@ class Syncer::Impl {
   Notices<DeclinedNotice> declines;
   Callbacks<const std::string&, const Error&> refusals;
   Callbacks<const std::string&, const Error&> violations;
+  Callbacks<const Error&> throttles;
   Callbacks<const ConnectionStatus&> connection_changes;
   Callbacks<const SyncStatus&> status_counts;
   /// Nullopt until the first attempt to connect has ended.

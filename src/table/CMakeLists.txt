@@ -6,4 +6,5 @@ syncline_layer(table SOURCES
   queries/cache_space.cpp queries/query_cache.cpp queries/query_page.cpp queries/query_scan.cpp queries/ranking.cpp
   queries/row_cache.cpp queries/scan_turns.cpp
   tasks/deletion.cpp tasks/head_edits.cpp tasks/history_erasure.cpp tasks/identity_erasure.cpp
-  tasks/maintenance.cpp tasks/restore.cpp tasks/rewrite.cpp tasks/task.cpp tasks/usage.cpp)
+  tasks/maintenance.cpp tasks/restore.cpp tasks/rewrite.cpp tasks/task.cpp tasks/usage.cpp
+  tenants/tenant_census.cpp tenants/tenant_count.cpp)

@@ -17,6 +17,14 @@
 #include "table/tuning.hpp"
 
 namespace syncline::table {
+namespace {
+
+bool is_for_census(const bus::Message& message) {
+  return bus::is_maintenance(message.body, bus::maintenance_op::kTenants) ||
+         bus::is_maintenance(message.body, bus::maintenance_op::kBeginTenantDeletion);
+}
+
+}  // namespace
 
 Directory::Directory(room::Ports ports)
     : ports_(std::move(ports)),
@@ -24,7 +32,7 @@ Directory::Directory(room::Ports ports)
                                   [this](const bus::Message& message) { receive(message); })) {}
 
 Result<void> Directory::pass(const bus::Message& message) const {
-  if (bus::is_maintenance(message.body, bus::maintenance_op::kListAll))
+  if (bus::is_maintenance(message.body, bus::maintenance_op::kListAll) || is_for_census(message))
     return authorize_operator(ports_, message);
   // A list is authorized object by object.
   if (std::holds_alternative<bus::List>(message.body) ||
@@ -40,6 +48,8 @@ Result<void> Directory::pass(const bus::Message& message) const {
 void Directory::receive(const bus::Message& message) {
   if (const auto* request = std::get_if<bus::List>(&message.body)) {
     list(message, *request);
+  } else if (is_for_census(message)) {
+    tenant_census_.receive(message);
   } else if (std::holds_alternative<bus::Maintain>(message.body)) {
     list_all(message);
   } else if (const auto* listed = internal_in<VolatileListed>(message)) {
@@ -120,6 +130,7 @@ void Directory::list_all(const bus::Message& message) {
       const Result<stored::Head> head = stored::read_head(entry.object, entry.head);
       objects.push_back(
           Value::object({{"url", entry.object}, {"deleted", head.ok() && head->deleted_ms}}));
+      if (head.ok() && !head->restoring.empty()) objects.back().set("restoring", true);
     }
     send(message.from, bus::ValueReply{.request = bus::request_of(message.body),
                                        .value = Value::object({{"objects", std::move(objects)}})});

@@ -13,6 +13,7 @@
 #include "room/ports.hpp"
 #include "table/internal.hpp"
 #include "table/lists/reader_index.hpp"
+#include "table/tenants/tenant_census.hpp"
 
 namespace syncline::table {
 
@@ -38,6 +39,7 @@ class Directory final : private bus::Gate {
   void survey(const bus::Message& caller, const std::string& glob, const std::string& after,
               Surveyed done);
   const ReaderIndex& readers() const { return readers_; }
+  TenantCensus& tenant_census() { return tenant_census_; }
 
  private:
   /// A list request in progress. It asks every table, then reads its candidates page by page,
@@ -86,6 +88,7 @@ class Directory final : private bus::Gate {
 
   const room::Ports ports_;
   ReaderIndex readers_{ports_.storage};
+  TenantCensus tenant_census_{ports_};
   std::map<std::uint64_t, Listing> listings_;
   std::uint64_t last_listing_ = 0;
   room::Invitations invitations_;

@@ -8,14 +8,13 @@
 
 namespace syncline::table {
 
-MemoryWatch::MemoryWatch(const room::Ports& ports, std::function<void()> unload_idle)
-    : ports_(ports) {
+MemoryWatch::MemoryWatch(const room::Ports& ports, UnloadIdle unload_idle) : ports_(ports) {
   if (ports.memory == nullptr) return;
   evictor_ = ports.memory->add_evictor(
-      [&executor = ports.executor,
-       unload = scope_.bind(std::move(unload_idle))](std::shared_ptr<void> round) {
-        executor.post([unload, round = std::move(round)]() mutable {
-          unload();
+      [&executor = ports.executor, unload = scope_.bind(std::move(unload_idle))](
+          std::shared_ptr<void> round, const std::string& prefix) {
+        executor.post([unload, prefix, round = std::move(round)]() mutable {
+          unload(prefix);
           round.reset();
         });
       });

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <string>
 
 #include "base/callback_scope.hpp"
 #include "room/ports.hpp"
@@ -12,8 +13,11 @@ namespace syncline::table {
 /// Part of a RoomTable. It does nothing without Ports::memory. Identity. Thread: the executor.
 class MemoryWatch {
  public:
+  /// Unloads the idle rooms whose URLs start with `prefix`.
+  using UnloadIdle = std::function<void(const std::string& prefix)>;
+
   /// `ports` must outlive it. `unload_idle` is called in a turn of its own.
-  MemoryWatch(const room::Ports& ports, std::function<void()> unload_idle);
+  MemoryWatch(const room::Ports& ports, UnloadIdle unload_idle);
 
   /// Tells the hub's other threads of an idle room, until the handle ends.
   Handle count_idle_room() const;

@@ -9,6 +9,7 @@
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
 #include "bus/maintenance.hpp"
+#include "bus/tenants.hpp"
 #include "crdt/memory_estimate.hpp"
 #include "room/drawn_random.hpp"
 #include "room/eviction.hpp"
@@ -248,7 +249,7 @@ void RoomTable::resolve(bus::Message message) {
 }
 
 void RoomTable::start_load(const std::string& url, std::uint64_t bytes) {
-  room::after_eviction(ports_, bytes, loading_.at(url).job, [this, url] {
+  room::after_eviction(ports_, url, bytes, loading_.at(url).job, [this, url] {
     loading_.at(url).outdated = false;
     ports_.storage.load(url,
                         scope_.bind([this, url](Result<std::optional<storage::Stored>> stored) {
@@ -262,7 +263,7 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
   if (!stored.ok() && stored.error().reason() == storage::kDamaged)
     return load_damaged(url, stored.error());
   if (!stored.ok() && stored::is_no_memory(stored.error()))
-    return load_without_memory(url, nullptr);
+    return load_without_memory(url, stored.error(), nullptr);
   if (!stored.ok()) return give_up_load(url, load_failure(url, stored.error()));
   Loading& loading = loading_.at(url);
   if (!stored->has_value()) {
@@ -308,18 +309,20 @@ void RoomTable::decode(const std::string& url, storage::Stored stored) {
   const std::size_t bytes = stored::size_of(stored);
   const auto source = std::make_shared<storage::Stored>(std::move(stored));
   const auto finish = [this, url, source](Result<stored::ObjectState> state) {
-    if (!state.ok() && stored::is_no_memory(state.error())) return load_without_memory(url, source);
+    if (!state.ok() && stored::is_no_memory(state.error()))
+      return load_without_memory(url, state.error(), source);
     *source = {};
     decoded(url, std::move(state));
   };
+  const std::shared_ptr<stored::Tenant> tenant = ports_.tenant_of(url);
   if (bytes < ports_.offload_bytes)
-    return finish(stored::load_state(*source, ports_.random, ports_.memory));
+    return finish(stored::load_state(*source, ports_.random, ports_.memory, tenant));
   const auto state = std::make_shared<std::optional<Result<stored::ObjectState>>>();
   loading_.at(url).job = run_job(
       ports_.workers, ports_.executor,
-      [state, source, memory = ports_.memory,
+      [state, source, tenant, memory = ports_.memory,
        random = room::DrawnRandom(ports_.random.next())]() mutable {
-        state->emplace(stored::load_state(*source, random, memory));
+        state->emplace(stored::load_state(*source, random, memory, tenant));
       },
       [finish, state] { finish(std::move(**state)); });
 }
@@ -342,16 +345,17 @@ void RoomTable::load_damaged(const std::string& url, const Error& damage) {
                                          "delete or replace it, or restore a backup")});
 }
 
-void RoomTable::load_without_memory(const std::string& url,
+void RoomTable::load_without_memory(const std::string& url, const Error& error,
                                     std::shared_ptr<storage::Stored> stored) {
-  if (ports_.memory != nullptr && !ports_.memory->evict_for(ports_.memory->limit()).expired() &&
+  if (ports_.memory != nullptr &&
+      !ports_.memory->evict_for(ports_.memory->limit(), ports_.tenant_of(url).get()).expired() &&
       !std::exchange(loading_.at(url).has_evicted, true))
     return start_load(url, ports_.memory->limit());
   if (const Duration now = ports_.clock.now(); now >= tell_failure_at_) {
     tell_failure_at_ = now + kFailureTold;
-    log::warning("room", url + " cannot be loaded: " + stored::no_memory().message());
+    log::warning("room", url + " cannot be loaded: " + error.message());
   }
-  reject_or_delete(url, {stored::no_memory(), std::move(stored)});
+  reject_or_delete(url, {error, std::move(stored)});
 }
 
 void RoomTable::reject_or_delete(const std::string& url, Unloadable object) {
@@ -440,13 +444,22 @@ bool RoomTable::create(const bus::Message& message, Result<room::Creation> creat
     refuse(message, creation.error());
     return false;
   }
+  const std::shared_ptr<stored::Tenant> tenant = ports_.tenant_of(message.to);
+  if (const auto limit =
+          tenant && creation->head.durable ? tenant->limit_on_creation() : std::nullopt) {
+    const Error full = tenant->refuse(*limit);
+    // Only a syncer sends a nonce, and it repeats a creation that it has stored.
+    refuse(message, std::get<bus::Create>(message.body).nonce.empty() ? full : bus::as_delay(full));
+    return false;
+  }
   stored::Head head = room::new_head(std::move(creation->head), message.to, base_seq, ports_);
   if (tombstone != nullptr) head.succeed(*tombstone);
   stored::ObjectState state = stored::make_state(std::move(head), ports_.random, ports_.memory);
+  state.set_tenant(tenant);
   if (!state.memory->grow(
           *state.doc,
           stored::kRoomBytes + (creation->initial ? crdt::bytes_added(*creation->initial) : 0))) {
-    refuse(message, stored::no_memory());
+    refuse(message, state.memory->refuse());
     return false;
   }
   const Result<void> guarded = state.guard_schema();
@@ -546,10 +559,11 @@ void RoomTable::on_idle(room::Room& room) {
 }
 
 /// Without a fold, which would take more memory.
-void RoomTable::unload_idle() {
+void RoomTable::unload_idle(const std::string& prefix) {
   std::vector<std::string> urls;
-  for (auto& [url, loaded] : rooms_)
-    if (std::exchange(loaded.counted_idle, {})) urls.push_back(url);
+  for (auto at = rooms_.lower_bound(prefix); at != rooms_.end() && at->first.starts_with(prefix);
+       ++at)
+    if (std::exchange(at->second.counted_idle, {})) urls.push_back(at->first);
   for (const std::string& url : urls) forget_if_idle(url);
 }
 

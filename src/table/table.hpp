@@ -157,7 +157,8 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
   void decode(const std::string& url, storage::Stored stored);
   void decoded(const std::string& url, Result<stored::ObjectState> state);
   /// `stored` is null if it was not read.
-  void load_without_memory(const std::string& url, std::shared_ptr<storage::Stored> stored);
+  void load_without_memory(const std::string& url, const Error& error,
+                           std::shared_ptr<storage::Stored> stored);
   void load_damaged(const std::string& url, const Error& damage);
   /// Rejects the waiting requests up to the first that may delete the object, and starts that.
   void reject_or_delete(const std::string& url, Unloadable object);
@@ -172,7 +173,7 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
               const stored::Head* tombstone);
   std::shared_ptr<room::Room> attach(stored::ObjectState state);
   void detach(const std::string& url);
-  void unload_idle();
+  void unload_idle(const std::string& prefix);
   void look_idle(const std::string& url);
   void forget_if_idle(const std::string& url);
 
@@ -198,7 +199,7 @@ class RoomTable final : private room::RoomEvents, private ObjectLocks {
   std::map<std::string, Loading> loading_;
   Families families_;
   Maintenance maintenance_{ports_, *this};
-  MemoryWatch memory_{ports_, [this] { unload_idle(); }};
+  MemoryWatch memory_{ports_, [this](const std::string& prefix) { unload_idle(prefix); }};
   bool closing_ = false;
   /// When a log that fails is worth a line again.
   Duration tell_failure_at_{};

@@ -83,6 +83,18 @@ inline constexpr std::uint64_t kCacheClaimBytes = std::uint64_t{256} << 10;
 /// After a refused claim, it does not ask again for this long.
 inline constexpr Duration kCacheClaimPause = std::chrono::seconds(1);
 
+// ---- tenants
+
+/// The pause between two counts, as a multiple of the last one's duration and within these bounds.
+/// Counting thus takes about 3 % of a core.
+inline constexpr int kTenantPauseFactor = 30;
+inline constexpr Duration kTenantPauseMin = std::chrono::seconds(2);
+inline constexpr Duration kTenantPauseMax = std::chrono::minutes(5);
+/// An operator's request starts a count. After one this slow, requests reuse it for a multiple of
+/// its duration.
+inline constexpr Duration kSlowTenantCount = std::chrono::milliseconds(50);
+inline constexpr int kTenantReuseFactor = 10;
+
 // ---- files
 
 /// How long a count of all files is reused, for each full page of kListEntries records. Counting

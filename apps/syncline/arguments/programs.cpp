@@ -120,6 +120,22 @@ void add_erase_identity(CommandLine& line) {
   add_caller(sub, to.caller);
 }
 
+void add_tenants(CommandLine& line) {
+  auto [sub, to] = line.add<Tenants>("tenants", "Show each tenant's usage and limits",
+                                     "  syncline tenants --json");
+  add_json(sub, to.json);
+  add_caller(sub, to.caller);
+}
+
+void add_delete_tenant(CommandLine& line) {
+  auto [sub, to] = line.add<DeleteTenant>(
+      "delete-tenant", "Delete all objects of a tenant, with their histories and files",
+      "  syncline delete-tenant acme --dry-run");
+  sub.add_option("NAME", to.name, "Tenant to delete")->type_name("")->required();
+  sub.add_flag("--dry-run", to.dry_run, "Name the objects, and delete nothing");
+  add_caller(sub, to.caller);
+}
+
 void add_token(CommandLine& line) {
   auto [sub, to] =
       line.add<Token>("token", "Sign a token for a hub that runs with --auth",
@@ -267,6 +283,8 @@ void add_hub_commands(CommandLine& line) {
   add_backup(line);
   add_restore(line);
   add_erase_identity(line);
+  add_tenants(line);
+  add_delete_tenant(line);
   add_token(line);
   add_demo(line);
 }

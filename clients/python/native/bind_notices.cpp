@@ -31,6 +31,7 @@ Registration listen(const std::shared_ptr<Session>& session, const std::string& 
   if (name == "offer") return {session, syncer.on_offer(post)};
   if (name == "declined") return {session, syncer.on_declined(post)};
   if (name == "refused") return {session, syncer.on_refused(post)};
+  if (name == "throttled") return {session, syncer.on_throttled(post)};
   if (name == "violation") return {session, syncer.on_violation(post)};
   const std::string url = given.url();
   if (name == "event") return {session, syncer.on_event(url, post)};

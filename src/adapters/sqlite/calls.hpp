@@ -71,6 +71,8 @@ struct ListCall {
   std::vector<storage::ListEntry> found = {};  ///< so far
   /// If set, only these objects are examined. In ascending order.
   std::optional<std::vector<std::string>> among = {};
+  /// Whether the entries get their sizes. REQUIRES: no `among`.
+  bool measures = false;
 };
 
 /// A queue from the executor to one thread. Thread: any.

@@ -51,6 +51,7 @@ Result<void> Reader::prepare() {
   // 256 kB hold the indexes. A snapshot is read once, and each commit empties this cache anyway.
   SYNCLINE_TRY(database_.execute("PRAGMA cache_size=-256"));
   SYNCLINE_TRY(rows_.prepare(database_));
+  SYNCLINE_TRY(sizes_.prepare(database_));
   return database_.prepare(
       {{statements_.object, "SELECT id FROM object WHERE url = ?1"},
        {statements_.objects, "SELECT url, id FROM object WHERE url >= ?1 ORDER BY url"}});
@@ -151,12 +152,15 @@ Result<bool> Reader::look_on(ListCall& call) {
   select.bind(1, from);
 
   std::unordered_map<std::int64_t, std::int64_t> heads;
+  std::unordered_map<std::int64_t, std::vector<std::int64_t>> fresh_rows;
   std::unique_lock begin(fresh_.mutex);
   SYNCLINE_TRY_ASSIGN(transaction, Transaction::begin(database_));
   static_cast<void>(transaction);
   SYNCLINE_TRY_ASSIGN(first, select.step());
-  for (const auto& [id, fresh] : fresh_.objects)
+  for (const auto& [id, fresh] : fresh_.objects) {
     if (fresh.head != 0) heads.emplace(id, fresh.head);
+    if (call.measures) fresh_rows.emplace(id, fresh.rows);
+  }
   begin.unlock();
   const auto end = std::chrono::steady_clock::now() + kListTurn;
 
@@ -168,6 +172,12 @@ Result<bool> Reader::look_on(ListCall& call) {
       const ObjectKey object{select.integer(1), url};
       const auto fresh = heads.find(object.id);
       SYNCLINE_TRY(add_head(call, object, fresh == heads.end() ? 0 : fresh->second));
+      if (call.measures) {
+        const auto rows = fresh_rows.find(object.id);
+        call.found.back().sizes =
+            sizes_.measure(object, rows_.snapshots(),
+                           rows == fresh_rows.end() ? std::span<std::int64_t>() : rows->second);
+      }
     }
     if (std::chrono::steady_clock::now() >= end) {
       call.after_object = url;

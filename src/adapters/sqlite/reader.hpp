@@ -13,6 +13,7 @@
 #include "adapters/sqlite/calls.hpp"
 #include "adapters/sqlite/database.hpp"
 #include "adapters/sqlite/fresh.hpp"
+#include "adapters/sqlite/object_sizes.hpp"
 #include "adapters/sqlite/rows.hpp"
 #include "adapters/sqlite/writer.hpp"
 
@@ -68,6 +69,7 @@ class Reader {
   CheckSnapshot check_snapshot_;
   Statements statements_;
   Rows rows_;
+  ObjectSizes sizes_;
   CallQueue<ReadCall> calls_;
   std::thread thread_;
 };

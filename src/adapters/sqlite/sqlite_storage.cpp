@@ -192,6 +192,14 @@ void SqliteStorage::list(const std::string& glob, const std::string& after, std:
   threads_->reader->push(ListCall{caller_, calls_, threads_->writes, glob, after, limit});
 }
 
+void SqliteStorage::measure(const std::string& glob, const std::string& after, std::size_t limit,
+                            std::function<void(Result<std::vector<ListEntry>>)> done) {
+  callbacks_->lists.add(++calls_, std::move(done));
+  ListCall call{caller_, calls_, threads_->writes, glob, after, limit};
+  call.measures = true;
+  threads_->reader->push(std::move(call));
+}
+
 void SqliteStorage::scrub(storage::Scrub what) { threads_->writer->push(ScrubCall{what}); }
 
 std::optional<std::uint64_t> SqliteStorage::database_bytes() const {

@@ -70,6 +70,8 @@ class SqliteStorage : public storage::Storage, private storage::HeadSource {
             std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
+  void measure(const std::string& glob, const std::string& after, std::size_t limit,
+               std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
   void scrub(storage::Scrub what) override;
   std::optional<std::uint64_t> database_bytes() const override;
   storage::HeadSource* head_source() override { return this; }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "bus/files.hpp"
+#include "bus/tenants.hpp"
 #include "room/deletion_request.hpp"
 #include "room/files/file_rules.hpp"
 #include "room/files/space_wait.hpp"
@@ -178,7 +179,10 @@ void Files::begin(Call call) {
       if (room_.life != Life::kOpen) return reject(call, room_.ended());
       checked.ok() ? dispatch(call) : reject(call, checked.error());
     });
-  if (!fits.ok()) return reject(call, fits.error());
+  // An attached file waits on its device, as edits do.
+  if (!fits.ok())
+    return reject(call,
+                  request.op == file_op::kAttach ? bus::as_delay(fits.error()) : fits.error());
   Upload upload{.session = message.from,
                 .record = {.url = room_.url(), .type = *type, .by = message.identity},
                 .announced_bytes = request.size,
@@ -192,6 +196,7 @@ void Files::begin(Call call) {
     file = stored::draw_incarnation(room_.ports.random);
     file += stored::draw_incarnation(room_.ports.random);
   }
+  reserve_for_tenant(upload);
   uploads_.emplace(file, std::move(upload));
   // The deletion of the object looks for files only if the head says so.
   if (!std::exchange(room_.state.head.has_files, true)) room_.log_head(message.identity);
@@ -249,6 +254,7 @@ void Files::store_next(const std::string& file) {
   if (request.op == file_op::kWrite) {
     store_.store_part(file, record.parts(), *request.bytes, done);
     record.size += request.bytes->size();
+    reserve_for_tenant(upload);
     if (upload.digest) upload.digest->add(*request.bytes);
     return;
   }
@@ -272,15 +278,27 @@ Result<void> Files::check_space(std::uint64_t bytes, const Upload* except) const
   std::uint64_t expected = 0;
   for (const auto& [file, upload] : uploads_) {
     if (&upload == except) continue;
-    const std::uint64_t size = std::max(upload.announced_bytes, upload.record.size);
+    const std::uint64_t size = upload.reserved_bytes();
     total += size;
     expected += size - upload.record.size;
   }
   SYNCLINE_TRY(check_file_bytes(room_.ports.files, room_.url(), bytes, total));
   if (except == nullptr)
     SYNCLINE_TRY(check_file_counts(room_.url(), files_.size(), uploads_.size()));
+  const std::uint64_t reserved = except != nullptr ? except->reserved_bytes() : 0;
+  if (const auto& tenant = room_.state.tenant; tenant && (except == nullptr || bytes > reserved) &&
+                                               !tenant->has_space_for_upload(bytes - reserved))
+    return tenant->refuse(stored::Tenant::kTotalBytes);
   // Uploads that have begun come first, or all of them could fail halfway.
   return store_.check_space(except == nullptr ? bytes + expected : bytes - except->record.size);
+}
+
+void Files::reserve_for_tenant(Upload& upload) const {
+  const std::shared_ptr<stored::Tenant>& tenant = room_.state.tenant;
+  if (!tenant) return;
+  const auto bytes = static_cast<std::int64_t>(upload.reserved_bytes());
+  tenant->add_uploading(bytes);
+  upload.reservation = Handle([tenant, bytes] { tenant->add_uploading(-bytes); });
 }
 
 void Files::stored(const std::string& file, const Result<void>& result) {
@@ -297,6 +315,8 @@ void Files::stored(const std::string& file, const Result<void>& result) {
   if (upload.record.complete) {
     for (const Call late : upload.calls)
       reject(late, interrupted_upload(room_.url(), "it was finished"));
+    if (const auto& tenant = room_.state.tenant)
+      tenant->add(stored::Tenant::kTotalBytes, static_cast<std::int64_t>(upload.record.size));
     add_file(file, std::move(upload.record));
     uploads_.erase(found);
   } else if (!upload.calls.empty()) {

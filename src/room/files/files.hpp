@@ -4,6 +4,7 @@
 // See docs/internals/decisions/0103-files.md.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -58,6 +59,10 @@ class Files {
     /// For an attached file: the digest of the stored parts, and the one that its ID stands for.
     std::optional<bus::FileDigest> digest = {};
     Bytes promised_digest = {};
+    /// Counts reserved_bytes() for the object's tenant.
+    Handle reservation = {};
+
+    std::uint64_t reserved_bytes() const { return std::max(announced_bytes, record.size); }
   };
 
   const bus::File& request_of(Call call) const;
@@ -85,6 +90,7 @@ class Files {
   Result<void> check_write(const Upload& upload, const bus::File& request) const;
   /// Whether the object may have a further file of `bytes`, beside the upload `except`.
   Result<void> check_space(std::uint64_t bytes, const Upload* except) const;
+  void reserve_for_tenant(Upload& upload) const;
   void stored(const std::string& file, const Result<void>& result);
   void abort_uploads(Call call);
   void end_upload(const std::string& file, const Error& why);

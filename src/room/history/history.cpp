@@ -140,7 +140,7 @@ void History::on_worker(std::function<Result<T>()> job, Next<T> next) {
     if (outcome.ok()) return next(*std::move(outcome));
     finish(stored::is_no_memory(outcome.error()) ? outcome.error() : damage(outcome.error()));
   };
-  after_eviction(ports_, 0, job_, [this, result, job = std::move(job), done]() mutable {
+  after_eviction(ports_, {}, 0, job_, [this, result, job = std::move(job), done]() mutable {
     job_ = run_job(
         ports_.workers, ports_.executor, [result, job = std::move(job)] { result->emplace(job()); },
         done);

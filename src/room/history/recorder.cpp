@@ -89,6 +89,9 @@ void HistoryRecorder::ask(const bus::Message& message, const bus::History& reque
     if (const Result<void> allowed = room_.gate.judge_as_write(message, *room_.state.doc);
         !allowed.ok())
       return room_.refuse(message, allowed.error());
+  // A named version has a snapshot of its own.
+  if (const auto& tenant = room_.state.tenant; tenant && tenant->is_full() && !query->name.empty())
+    return room_.refuse(message, tenant->refuse(stored::Tenant::kTotalBytes));
   history().ask(
       *std::move(query), [this, message, is_revert, only](Result<History::Answer> result) {
         const auto answer = std::make_shared<Result<History::Answer>>(std::move(result));

@@ -97,6 +97,8 @@ struct Member {
   bool asked = false;
   /// The bytes that its last answer would have added, if that did not fit into the object.
   std::optional<std::size_t> left_out_bytes;
+  /// An update was left out until the tenant has space.
+  bool awaits_space = false;
   /// It subscribed with a document that had content.
   bool had_content = false;
   /// A Yjs client's first state vector, if it may be a template. Reset by its first sync step 2.

@@ -195,6 +195,7 @@ storage::Record RoomLog::head_record(const std::string& author) const {
 
 void RoomLog::append(std::vector<storage::Record> records, std::size_t update_bytes) {
   if (!state_.head.durable) return ports_.counters.took(update_bytes);
+  if (state_.tenant) count_for_tenant(update_bytes);
   state_.stored = true;
   outputs_.decided();
   // The failed record would be missing before this one.
@@ -217,6 +218,14 @@ void RoomLog::append(std::vector<storage::Record> records, std::size_t update_by
     }
     (*alive)->on_appended(result);
   });
+}
+
+void RoomLog::count_for_tenant(std::size_t update_bytes) const {
+  stored::Tenant& tenant = *state_.tenant;
+  if (!state_.stored) tenant.add(stored::Tenant::kObjects, 1);
+  if (state_.head.deleted_ms) tenant.add(stored::Tenant::kObjects, -1);
+  tenant.add(stored::Tenant::kTotalBytes,
+             static_cast<std::int64_t>(update_bytes) * (recording() ? 2 : 1));
 }
 
 void RoomLog::on_appended(const Result<storage::Ticket>& result) {
@@ -247,7 +256,8 @@ void RoomLog::on_commit() {
 }
 
 bool RoomLog::fold_due() const {
-  return !folding_ && can_fold() && state_.unfolded_updates >= fold_again_at_ && state_.fold_due();
+  return !folding_ && can_fold() && state_.unfolded_updates >= fold_again_at_ &&
+         (is_fold_requested_ || state_.fold_due());
 }
 
 bool RoomLog::can_fold() const {
@@ -258,6 +268,7 @@ bool RoomLog::can_fold() const {
 void RoomLog::begin_fold() {
   SYNCLINE_CHECK(!folding_, "one fold at a time");
   folding_ = true;
+  is_fold_requested_ = false;
   fold_ = {.upto = state_.seq,
            .log_bytes = state_.unfolded_bytes,
            .updates = state_.unfolded_updates,

@@ -86,6 +86,8 @@ class RoomLog {
 
   /// Whether the log has grown enough for a snapshot, and none is in progress.
   bool fold_due() const;
+  /// Makes the next fold due, however short the log is.
+  void request_fold() { is_fold_requested_ = can_fold(); }
   /// Whether the log has updates that no stored snapshot covers.
   bool can_fold() const;
   bool folding() const { return folding_; }
@@ -121,6 +123,8 @@ class RoomLog {
   void record_change(std::vector<storage::Record>& records, stored::HistoryChange::Kind kind);
   /// `update_bytes`: the size of the update among the records, or 0.
   void append(std::vector<storage::Record> records, std::size_t update_bytes);
+  /// Adds an append to the estimates of the object's tenant, until the next census.
+  void count_for_tenant(std::size_t update_bytes) const;
   void on_appended(const Result<storage::Ticket>& result);
   void on_commit();
 
@@ -142,6 +146,7 @@ class RoomLog {
   bool durable_posted_ = false;
   bool failed_ = false;
   bool folding_ = false;
+  bool is_fold_requested_ = false;
   Fold fold_;
   /// After a failed fold: the number of unfolded updates at which to try again.
   std::uint64_t fold_again_at_ = 0;

@@ -9,6 +9,7 @@
 #include "editors/format.hpp"
 #include "room/tuning.hpp"
 #include "room/write/edits.hpp"
+#include "room/write/tenant_space.hpp"
 #include "stored/tuning.hpp"
 
 namespace syncline::room {
@@ -23,6 +24,11 @@ Result<void> check_initial_size(const crdt::Update& state, const std::string& ur
                                 std::size_t limit) {
   if (crdt::bytes_added(state) <= limit + limit / kImportSlackShare) return {};
   return object_full(url, limit);
+}
+
+Error Capacity::error(const std::string& url) const {
+  if (is_tenant_full_) return tenant_->refuse();
+  return lacks_memory_ ? share_->refuse() : object_full(url, limit());
 }
 
 std::optional<std::size_t> Capacity::reserve(const crdt::Doc& doc, const crdt::Update& update) {
@@ -45,7 +51,8 @@ std::optional<std::size_t> Capacity::reserve(crdt::Doc& doc, const bus::Edit& ed
   for (const bus::EditOp& op : edit.ops)
     if (op.op != "delete" && bus::may_write(op)) added += bytes_of(op.value);
   // Only trying it shows what a conditional edit frees. That copies the object, if it is this full.
-  if (added > 0 && bus::is_conditional(edit.ops) && !has_room(doc, added)) {
+  is_tenant_full_ = tenant_ != nullptr && tenant_->is_exhausted();
+  if (added > 0 && (is_tenant_full_ || (bus::is_conditional(edit.ops) && !has_room(doc, added)))) {
     const Result<Bytes> tried = rehearse_edit(doc, edit);
     if (!tried.ok() && tried.error().code() == Code::kTooLarge) return added;
     if (!tried.ok() || tried->empty()) return std::nullopt;
@@ -72,6 +79,8 @@ std::optional<std::size_t> Capacity::reserve(const crdt::Doc& doc, std::size_t a
 
 std::optional<std::size_t> Capacity::reserve(const crdt::Doc& doc, std::size_t added,
                                              FunctionRef<std::size_t()> freed) {
+  is_tenant_full_ = tenant_ != nullptr && !tenant_->admits(added, freed);
+  if (is_tenant_full_) return added;
   if (added > 0 && !has_room(doc, added)) {
     const std::size_t gone = freed();
     if (added > gone && !has_room(doc, added - gone)) return added - gone;

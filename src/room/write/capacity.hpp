@@ -12,6 +12,8 @@
 
 namespace syncline::room {
 
+class TenantSpace;
+
 /// Returns the 413 "object_full" error for an object with a limit of `limit` bytes.
 Error object_full(const std::string& url, std::size_t limit);
 
@@ -23,18 +25,16 @@ Result<void> check_initial_size(const crdt::Update& state, const std::string& ur
 /// estimated in between. Value type.
 class Capacity {
  public:
-  /// `budget` and `share` may be null, and must outlive it.
+  /// The pointers may be null, and must outlive it.
   explicit Capacity(std::size_t limit, const stored::MemoryBudget* budget = nullptr,
-                    stored::MemoryShare* share = nullptr)
-      : limit_(limit), budget_(budget), share_(share) {}
+                    stored::MemoryShare* share = nullptr, const TenantSpace* tenant = nullptr)
+      : limit_(limit), budget_(budget), share_(share), tenant_(tenant) {}
 
   std::size_t limit() const { return stored::object_limit(limit_, budget_); }
   /// The document's bytes at the last measurement, if there was one.
   std::optional<std::size_t> measured() const { return measured_; }
-  /// Why the last write did not fit: object_full() or no_memory().
-  Error error(const std::string& url) const {
-    return lacks_memory_ ? stored::no_memory() : object_full(url, limit());
-  }
+  /// Why the last write did not fit: object_full(), 503 "memory" or 413 "tenant_full".
+  Error error(const std::string& url) const;
 
   /// Returns the bytes by which `doc` would grow if that takes it past the limit. Otherwise returns
   /// nullopt and counts the write as applied. A write that frees what it adds always fits.
@@ -59,7 +59,9 @@ class Capacity {
   std::size_t limit_;
   const stored::MemoryBudget* budget_;
   stored::MemoryShare* share_;
+  const TenantSpace* tenant_;
   bool lacks_memory_ = false;
+  bool is_tenant_full_ = false;
   std::optional<std::size_t> measured_;
   /// Estimated bytes of the writes since the document was measured.
   std::size_t added_ = 0;

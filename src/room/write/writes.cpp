@@ -5,6 +5,7 @@
 
 #include "base/log.hpp"
 #include "bus/edit_operations.hpp"
+#include "bus/tenants.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/memory_estimate.hpp"
 #include "crdt/pending_structs.hpp"
@@ -99,7 +100,6 @@ Writes::Writes(const RoomServices& room, const PresenceRelay& presence,
     : room_(room),
       presence_(presence),
       on_subdocuments_(std::move(on_subdocuments)),
-      capacity_(room.ports.object_bytes, room.ports.memory, room.state.memory.get()),
       pending_(room, [this](const Member& member, std::uint64_t sequence, bus::UpdateRefused why) {
         reject(member, sequence, std::move(why));
       }) {}
@@ -244,6 +244,7 @@ void Writes::log_update(Bytes update, const std::string& author, stored::MemberI
                         std::unique_ptr<const stored::MaskedUpdates> masked) {
   room_.log.append_update(std::move(update), author, from, std::move(masked));
   trim_tail();
+  tenant_.note_write();
   written_ = true;
 }
 
@@ -300,6 +301,7 @@ void Writes::run_request(bool large, const bus::Message& message, Judge judge, R
       [this, reply = std::move(reply), before_log = std::move(before_log)](
           const bus::Message& request, Result<Write> write) {
         if (write.ok() && write->judgement.refusal) ++room_.ports.counters.updates_refused;
+        tenant_.note_write();
         if (write.ok() && write->is(Outcome::kTaken)) {
           if (before_log) before_log();
           commit(*write, {request.identity, request.token});
@@ -534,7 +536,8 @@ void Writes::check_update(Write& write, const Member& member, bool relayed, Rand
   const Result<void> checked =
       check(write, {member.identity, member.token, member.id, member.sight.get()}, random);
   SYNCLINE_CHECK(checked.ok(), "only an edit can be invalid");
-  if (!write.excess) return;
+  // In a full tenant, they wait with the rest: they may be one half of a move.
+  if (!write.excess || write.judgement.refusal->reason == bus::kTenantFull) return;
   // A Yjs client sends what does not fit with every sync step 2. Its deletions must still count.
   const crdt::Update too_large = std::exchange(write.judgement.update, {});
   if (member.plain && relayed)
@@ -589,6 +592,7 @@ void Writes::finish_update(Member& member, const bus::Update& update, bool is_co
   }
   // Its precondition might no longer hold when the missing changes arrive.
   if (is_conditional) return reject(member, update.sequence, gap_refusal());
+  if (member.awaits_space || tenant_.is_exhausted()) return leave_out_dependent(member, update);
   const bool ahead = take_ahead(member, std::move(write->judgement.update));
   park(member, {.sequence = update.sequence,
                 .relayed = update.relayed,
@@ -629,7 +633,9 @@ void Writes::answer(Member& member, std::uint64_t sequence, bool relayed, Write&
   const Author author{member.identity, member.token, member.id};
   if (is_step_2) member.left_out_bytes = write.excess;
   if (write.is(Outcome::kTaken)) return commit(write, author, sequence);
-  if (is_step_2 && write.excess) {
+  if (judgement.refusal->reason == bus::kTenantFull) {
+    tenant_.await_space(member);
+  } else if (is_step_2 && write.excess) {
     Write deletions{.judgement = {.update = std::move(judgement.update)}};
     check_update(deletions, member, false, room_.ports.random);
     if (!deletions.relay.empty()) commit(deletions, author);
@@ -643,6 +649,10 @@ void Writes::answer(Member& member, std::uint64_t sequence, bool relayed, Write&
 void Writes::send_refusal(const Member& member, std::uint64_t sequence,
                           bus::UpdateRefused refusal) const {
   room_.ports.counters.rejected(refusal.reason);
+  if (refusal.reason == bus::kTenantFull) {
+    refusal.code = Code::kUnavailable;
+    refusal.correction = bus::Correction::kNone;
+  }
   refusal.sequence = sequence;
   refusal.epoch = room_.state.head.epoch;
   room_.send(member.session, std::move(refusal));
@@ -658,13 +668,20 @@ void Writes::reject(const Member& member, std::uint64_t sequence,
 
 // ---- updates that wait for missing changes ------------------------------------------------------
 
+void Writes::leave_out_dependent(Member& member, const bus::Update& update) {
+  tenant_.await_space(member);
+  reject(member, update.sequence, refusal_for(tenant_.refuse()));
+  // An update that starts with 0 only deletes. With it, the client's waiting edits may fit.
+  if (member.plain && !update.relayed && bytes_of(update).front() == 0)
+    ask_for_missing(room_, member);
+}
+
 void Writes::park(Member& member, Parked parked) {
   const bool is_yjs_edit = member.plain && !parked.relayed;
   // A Yjs client answers sync step 1 with what is missing, if it has it, and if that may fit.
   const crdt::Doc& doc = *room_.state.doc;
   const bool may_fit = !member.left_out_bytes || capacity_.has_room(doc, *member.left_out_bytes);
-  if (is_yjs_edit && may_fit && !std::exchange(member.asked, true))
-    room_.send(member.session, bus::Lacks{.state_vector = doc.state_vector().encode()});
+  if (is_yjs_edit && may_fit) ask_for_missing(room_, member);
   pending_.add(member, std::move(parked));
 }
 

@@ -18,6 +18,7 @@
 #include "room/subdocuments.hpp"
 #include "room/write/capacity.hpp"
 #include "room/write/pending_updates.hpp"
+#include "room/write/tenant_space.hpp"
 #include "room/write/write.hpp"
 
 namespace syncline::stored {
@@ -68,9 +69,7 @@ class Writes {
   /// Measures the document, which reads all its structs. Safe on a worker.
   bool measure() { return capacity_.has_room(*room_.state.doc, 0); }
   /// Forgets what was measured, because the document was replaced. Safe on a worker.
-  void reset_capacity() {
-    capacity_ = Capacity(room_.ports.object_bytes, room_.ports.memory, room_.state.memory.get());
-  }
+  void reset_capacity() { capacity_ = new_capacity(); }
   /// Drops the old updates that every member has been sent. REQUIRES: no job is running.
   void trim_tail();
   /// Makes the next is_compaction_due() count the tombstones, even without a write.
@@ -88,6 +87,10 @@ class Writes {
     const access::Sight* sight = nullptr;
   };
 
+  Capacity new_capacity() const {
+    return Capacity(room_.ports.object_bytes, room_.ports.memory, room_.state.memory.get(),
+                    &tenant_);
+  }
   /// Applies `write`, or rejects it. An error means that an edit is invalid. Safe on a worker.
   Result<void> check(Write& write, const Author& author, Random& random);
   /// The part of check() that makes `write.edit` in the document.
@@ -114,6 +117,8 @@ class Writes {
   void reject(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal) const;
 
   // Updates that wait for missing changes.
+  /// Leaves out one that may depend on an update that waits for space.
+  void leave_out_dependent(Member& member, const bus::Update& update);
   void park(Member& member, Parked parked);
   bool take_ahead(const Member& member, crdt::Update ready);
   /// Returns whether the document has changed. Advances `index` if the update stays pending.
@@ -123,7 +128,8 @@ class Writes {
   const RoomServices& room_;
   const PresenceRelay& presence_;
   const OnSubdocuments on_subdocuments_;
-  Capacity capacity_;
+  TenantSpace tenant_{room_};
+  Capacity capacity_ = new_capacity();
   PendingUpdates pending_;
   /// The document has changed since is_compaction_due() ran.
   bool written_ = false;

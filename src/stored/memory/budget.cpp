@@ -228,14 +228,18 @@ Handle MemoryBudget::count_idle_room() {
   return Handle([this] { --idle_rooms_; });
 }
 
-std::weak_ptr<void> MemoryBudget::evict_for(std::uint64_t bytes) {
+std::weak_ptr<void> MemoryBudget::evict_for(std::uint64_t bytes, const Tenant* tenant) {
   const Handle lock = lock_();
   if (idle_rooms_ == 0) return eviction_;
   if (grown_ >= kSmallObjectBytes) measure();
-  if (has_space(std::clamp(bytes, limit() / 4, limit()), largest_work(), Use::kGrowth)) return {};
+  if (tenant != nullptr) bytes = std::min(bytes, tenant->limit(Tenant::kMemoryBytes));
+  const bool fits_hub =
+      has_space(std::clamp(bytes, limit() / 4, limit()), largest_work(), Use::kGrowth);
+  if (fits_hub && (tenant == nullptr || !tenant->lacks_memory(bytes))) return {};
   const auto round = std::make_shared<bool>();
   eviction_ = round;
-  for (const Evictor& evictor : evictors_) evictor(round);
+  for (const Evictor& evictor : evictors_)
+    evictor(round, fits_hub ? tenant->url_prefix() : std::string());
   return eviction_;
 }
 

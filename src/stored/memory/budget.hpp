@@ -11,8 +11,10 @@
 #include <list>
 #include <memory>
 #include <set>
+#include <string>
 
 #include "base/result.hpp"
+#include "stored/tenants/tenant.hpp"
 #include "syncline/handle.hpp"
 
 namespace syncline::stored {
@@ -47,8 +49,9 @@ class MemoryBudget {
     std::uint64_t bytes = 0;
     Handle claim;
   };
-  /// Unloads the idle rooms of one thread, and then drops its argument. It must not block.
-  using Evictor = std::function<void(std::shared_ptr<void>)>;
+  /// Unloads the idle rooms of one thread whose URLs start with `prefix`, and then drops `round`.
+  /// It must not block.
+  using Evictor = std::function<void(std::shared_ptr<void> round, const std::string& prefix)>;
 
   /// `read_limit` returns bytes. It is called again as claims grow, on any thread.
   /// `lock` excludes other threads until its handle ends.
@@ -93,8 +96,9 @@ class MemoryBudget {
   /// Counts an idle room until the handle ends.
   Handle count_idle_room();
   /// Starts the evictors, if `bytes` or a quarter of the limit would not fit beside the idle rooms.
-  /// The result expires when all have finished.
-  std::weak_ptr<void> evict_for(std::uint64_t bytes);
+  /// If only the limit of `tenant` is in the way, they spare the rooms of others. The result
+  /// expires when all have finished.
+  std::weak_ptr<void> evict_for(std::uint64_t bytes, const Tenant* tenant = nullptr);
   bool is_evicting() const;
 
  private:

@@ -12,7 +12,37 @@ namespace syncline::stored {
 using crdt::Footprint;
 
 MemoryShare::~MemoryShare() {
+  set_tenant(nullptr);
   if (budget_ != nullptr) budget_->change(claim_, {});
+}
+
+void MemoryShare::set_tenant(std::shared_ptr<Tenant> tenant) {
+  if (tenant == tenant_) return;
+  if (tenant_) tenant_->add(Tenant::kMemoryBytes, -std::exchange(tenant_bytes_, 0));
+  tenant_ = std::move(tenant);
+  is_tenant_short_ = false;
+  update_tenant();
+}
+
+Error MemoryShare::refuse() const {
+  return is_tenant_short_ ? tenant_->refuse(Tenant::kMemoryBytes) : no_memory();
+}
+
+bool MemoryShare::fits_tenant(std::uint64_t held, MemoryBudget::Use use) const {
+  if (!tenant_ || held <= claim_.held) return true;
+  const auto others =
+      static_cast<std::uint64_t>(tenant_->balance(Tenant::kMemoryBytes) - tenant_bytes_);
+  // Otherwise an object above the limit could never be read, or shrink.
+  if (others == 0 && use == MemoryBudget::Use::kLoad) return true;
+  return others + held <= tenant_->limit(Tenant::kMemoryBytes);
+}
+
+void MemoryShare::update_tenant() {
+  if (!tenant_) return;
+  const auto held = static_cast<std::int64_t>(claim_.held);
+  const std::int64_t added = held - std::exchange(tenant_bytes_, held);
+  tenant_->add(Tenant::kMemoryBytes, added);
+  if (added > 0 && tenant_->lacks_memory(0)) budget_->evict_for(0, tenant_.get());
 }
 
 Result<void> MemoryShare::load(const crdt::Doc& doc, std::uint64_t log_bytes) {
@@ -25,14 +55,14 @@ Result<void> MemoryShare::load(const crdt::Doc& doc, std::uint64_t log_bytes) {
                      {own.held + log_bytes, std::max(own.work, 2 * log_bytes), own.promised},
                      MemoryBudget::Use::kLoad);
   };
-  if (!fits(Footprint::of(doc))) return no_memory();
+  if (!fits(Footprint::of(doc))) return refuse();
   // Counting takes time. Where the structs cannot matter much, wake() claims them later.
   if (Footprint::struct_bytes_max(doc) > budget_->limit() / 16) {
     const Footprint counted = Footprint::counted(doc);
     counted_bytes_ = counted.bytes;
-    if (!fits(counted)) return no_memory();
+    if (!fits(counted)) return refuse();
   }
-  if (log_bytes > 0 && !(wake(doc) && fits(size_))) return no_memory();
+  if (log_bytes > 0 && !(wake(doc) && fits(size_))) return refuse();
   return {};
 }
 
@@ -93,6 +123,7 @@ void MemoryShare::settle(const ObjectState& state, std::uint64_t cached_bytes) {
   cached_bytes_ = cached_bytes;
   if (state.recent) recent_bytes_ = recent_bytes;
   budget_->change(claim_, claim_with(0));
+  update_tenant();
   // What no estimate foresaw, such as long keys, counts against the next write.
   unchecked_ += claim_.held - std::min(claim_.held, before.held);
 }
@@ -143,10 +174,17 @@ MemoryBudget::Claim MemoryShare::claim_with(std::uint64_t added) const {
 
 bool MemoryShare::try_claim(std::uint64_t added, MemoryBudget::Claim claim, MemoryBudget::Use use) {
   using Use = MemoryBudget::Use;
-  if (size_.bytes + added < kSmallObjectBytes)
-    return budget_->try_change(claim_, claim, Use::kSmallObject);
+  is_tenant_short_ = !fits_tenant(claim.held, use);
+  if (is_tenant_short_) {
+    budget_->evict_for(claim.held - claim_.held, tenant_.get());
+    return false;
+  }
+  if (size_.bytes + added < kSmallObjectBytes) use = Use::kSmallObject;
   // An object grows only while it could still be compacted.
-  return budget_->try_change(claim_, claim, use, use == Use::kGrowth ? copy_bytes(added) : 0);
+  const bool fits =
+      budget_->try_change(claim_, claim, use, use == Use::kGrowth ? copy_bytes(added) : 0);
+  update_tenant();
+  return fits;
 }
 
 std::uint64_t MemoryShare::slack() const { return kRoomBytes + size_.bytes / kWeighShare; }

@@ -1,4 +1,4 @@
-// MemoryShare: one loaded object's part of the hub's MemoryBudget.
+// MemoryShare: one loaded object's part of the hub's MemoryBudget, and of its tenant's limit.
 #pragma once
 
 #include <algorithm>
@@ -24,8 +24,13 @@ class MemoryShare {
   MemoryShare(const MemoryShare&) = delete;
   MemoryShare& operator=(const MemoryShare&) = delete;
 
+  /// Moves its claim to `tenant`, which may be null.
+  void set_tenant(std::shared_ptr<Tenant> tenant);
+  /// Returns the 503 "memory" error for the last claim that did not fit.
+  Error refuse() const;
+
   /// Claims what `doc` takes once it is materialized and has `log_bytes` of updates applied.
-  /// Error: no_memory().
+  /// Error: refuse().
   Result<void> load(const crdt::Doc& doc, std::uint64_t log_bytes);
   /// Claims the structs of a lazily loaded `doc` until the next settle(). False if they do not fit.
   bool wake(const crdt::Doc& doc);
@@ -55,11 +60,18 @@ class MemoryShare {
   std::uint64_t recent_with(std::uint64_t added) const;
   MemoryBudget::Claim claim_with(std::uint64_t added) const;
   bool try_claim(std::uint64_t added, MemoryBudget::Claim claim, MemoryBudget::Use use);
+  bool fits_tenant(std::uint64_t held, MemoryBudget::Use use) const;
+  /// Passes a change of the claim on to the tenant.
+  void update_tenant();
   /// The change after which the document is measured again.
   std::uint64_t slack() const;
 
   MemoryBudget* const budget_;
   MemoryBudget::Claim claim_;
+  std::shared_ptr<Tenant> tenant_;
+  /// What the tenant has counted of the claim.
+  std::int64_t tenant_bytes_ = 0;
+  bool is_tenant_short_ = false;
   /// The claim of the running jobs.
   std::weak_ptr<Handle> work_;
   crdt::Footprint size_;

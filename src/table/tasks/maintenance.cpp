@@ -9,11 +9,22 @@
 #include "table/tasks/task.hpp"
 
 namespace syncline::table {
+namespace {
+
+/// The grant overrides the object's rules. On a hub without tokens, the sender has none yet.
+bus::Message deletion_by_operator(bus::Message message) {
+  message.body = bus::Delete{.request = bus::request_of(message.body), .url = message.to};
+  message.token = std::make_shared<const access::Token>(
+      access::Token{.grants = {{"**", access::Role::kAdmin}}, .groups = {}, .roles = {}});
+  return message;
+}
+
+}  // namespace
 
 Result<void> authorize_operator(const room::Ports& ports, const bus::Message& message) {
   if (ports.replicator != nullptr)
     return Error(Code::kMalformed, "unsupported",
-                 "a peer cannot restore objects or erase identities");
+                 "a peer cannot restore objects, erase identities or have tenants");
   const access::Grant everything{"**", access::Role::kAdmin};
   if (!message.token || std::ranges::count(message.token->grants, everything) > 0) return {};
   return Error(Code::kDenied, "denied",
@@ -37,6 +48,7 @@ void Maintenance::receive(const bus::Message& message) {
     return ports_.bus.refuse(message, allowed.error());
   const TaskContext context{ports_, locks_, message.to};
   const std::string& op = std::get<bus::Maintain>(message.body).op;
+  if (op == kDelete) return ports_.bus.send(deletion_by_operator(message));
   if (op == kEraseIdentity) return enqueue(message, identity_erasure(context, message));
   if (op == kRestoreBegin || op == kRestoreCommit)
     return enqueue(message, object_restore(context, message));

@@ -121,7 +121,7 @@ Result<void> Task::fold(std::uint64_t upto, Bytes snapshot, std::uint64_t keep_f
 void Task::start_job(std::function<void(Random&)> job, std::function<void()> done) {
   auto on_worker = [job = std::move(job),
                     random = room::DrawnRandom(ports().random.next())]() mutable { job(random); };
-  room::after_eviction(ports(), kRewriteCopies * loaded_bytes_, job_,
+  room::after_eviction(ports(), {}, kRewriteCopies * loaded_bytes_, job_,
                        [this, on_worker = std::move(on_worker), done = std::move(done)]() mutable {
                          job_ = run_job(ports().workers, ports().executor, std::move(on_worker),
                                         std::move(done));

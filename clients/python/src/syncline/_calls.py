@@ -303,6 +303,10 @@ class Calls(Connection):
         """Calls `callback(url, error)` when the hub has rejected a write, which is then undone."""
         return self._listen("refused", callback, _failure_of)
 
+    def on_throttled(self, callback: Callable[[Error], object]) -> Subscription:
+        """Calls `callback(error)`, at most every 10 s, while a quota or a full tenant delays work."""
+        return self._listen("throttled", callback, lambda error: (make_error(**error),))
+
     def on_violation(self, callback: Callable[[str, Error], object]) -> Subscription:
         """Calls `callback(url, error)` when a remote change violates the schema. It stays."""
         return self._listen("violation", callback, _failure_of)

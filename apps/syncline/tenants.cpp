@@ -1,0 +1,108 @@
+// syncline tenants, and syncline delete-tenant.
+#include <set>
+
+#include "bulk_maintenance.hpp"
+#include "commands.hpp"
+#include "connection.hpp"
+#include "table.hpp"
+#include "terminal.hpp"
+
+namespace syncline::command {
+namespace {
+
+Value ask_directory(Client& hub, const char* op, Value arguments) {
+  return maintain(hub, {.url = {}, .op = op, .arguments = std::move(arguments)});
+}
+
+/// Such as "150 / 200", or "150" without a limit.
+std::string with_limit(const Value& tenant, const char* name) {
+  const Value& limit = tenant["limits"][name];
+  return cell(tenant.find(name)) + (limit.is_null() ? "" : " / " + cell(&limit));
+}
+
+std::string state_of(const Value& tenant) {
+  const auto has_reached = [&tenant](const char* name) {
+    const Value& limit = tenant["limits"][name];
+    return !limit.is_null() && tenant[name].number() >= limit.number();
+  };
+  if (has_reached("total_bytes")) return "full";
+  return has_reached("objects") ? "no more objects" : "ok";
+}
+
+class TenantDeletion final : public BulkMaintenance {
+ public:
+  TenantDeletion(Client& client, std::vector<std::string> urls)
+      : BulkMaintenance(client, std::move(urls), {.url = {}, .op = bus::maintenance_op::kDelete}) {}
+
+ private:
+  void receive(std::size_t index, const Value&) override {
+    ++deleted_;
+    show(url(index) + ": deleted\n");
+  }
+  std::string failure(std::size_t index) const override { return "cannot delete " + url(index); }
+  std::string successes() const override { return std::to_string(deleted_) + " deleted"; }
+
+  std::size_t deleted_ = 0;
+};
+
+std::vector<std::string> objects_of(Client& hub, const std::string& glob) {
+  std::set<std::string> urls;
+  for (Value::Array page = list_stored(hub, glob); !page.empty();
+       page = list_stored(hub, glob, page.back()["url"].string()))
+    for (const Value& object : page)
+      if (object["deleted"] != Value(true) || object.find("restoring") != nullptr)
+        urls.insert(object["url"].string());
+  // Only this list has the objects that are not durable.
+  for (const bus::Entry& entry : hub.list(glob)) urls.insert(entry.url);
+  return {urls.begin(), urls.end()};
+}
+
+}  // namespace
+
+int run(const Tenants& arguments) {
+  ask_hub(arguments.caller, [&](Client& hub) {
+    const Value reply = ask_directory(hub, bus::maintenance_op::kTenants, Value::object());
+    std::string lines;
+    std::vector<std::vector<std::string>> rows{
+        {"TENANT", "OBJECTS", "TOTAL", "STORED", "HISTORY", "FILES", "MEMORY", "STATE"}};
+    bool has_unmeasured = false;
+    for (const Value& tenant : reply["tenants"].items()) {
+      lines += tenant.to_json() + "\n";
+      rows.push_back({tenant["name"].string(), with_limit(tenant, "objects"),
+                      with_limit(tenant, "total_bytes"), cell(tenant.find("stored_bytes")),
+                      cell(tenant.find("history_bytes")), cell(tenant.find("file_bytes")),
+                      with_limit(tenant, "memory_bytes"), state_of(tenant)});
+      has_unmeasured = has_unmeasured || tenant["unmeasured"] != Value(0);
+    }
+    if (arguments.json)
+      print(lines);
+    else if (lines.empty())
+      tell("no stored object matches the tenants' pattern");
+    else
+      print(table(rows));
+    if (has_unmeasured)
+      note(
+          "some objects were stored by an older hub, and count without their content: run "
+          "`syncline ls --usage` once to measure them");
+  });
+  return kDone;
+}
+
+int run(const DeleteTenant& arguments) {
+  int status = kDone;
+  ask_hub(arguments.caller, [&](Client& hub) {
+    const Value tenant =
+        ask_directory(hub, bus::maintenance_op::kBeginTenantDeletion,
+                      Value::object({{"name", arguments.name}, {"dry_run", arguments.dry_run}}));
+    std::vector<std::string> urls = objects_of(hub, tenant["glob"].string());
+    if (urls.empty()) return tell("the tenant " + tenant["name"].string() + " has no objects");
+    if (!arguments.dry_run) return void(status = TenantDeletion(hub, std::move(urls)).run());
+    std::string lines;
+    for (const std::string& url : urls) lines += url + ": would be deleted\n";
+    print(lines + std::to_string(urls.size()) + (urls.size() == 1 ? " object" : " objects") +
+          " would be deleted\n");
+  });
+  return status;
+}
+
+}  // namespace syncline::command
