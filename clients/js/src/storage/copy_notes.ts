@@ -26,8 +26,6 @@ export class CopyNotes {
   private loading: Promise<void> | undefined;
   /** When each note was last written. */
   private readonly written = new Map<string, number>();
-  /** The notes whose next notice is that of this tab's own write. */
-  private readonly expected = new Set<string>();
 
   /** `changed` gets the URL of a note that another tab has written. */
   constructor(
@@ -59,29 +57,25 @@ export class CopyNotes {
       before?.created_ms === note.created_ms;
     if (isSimilar && Math.abs(Date.now() - (this.written.get(url) ?? 0)) < TIME_SLACK) return;
     this.written.set(url, Date.now());
-    this.put(url, encodeRecord(note));
+    this.store?.put(NOTES, url, encodeRecord(note));
   }
 
   delete(url: string): void {
     this.all.delete(url);
     this.written.delete(url);
-    this.put(url, null);
+    this.store?.put(NOTES, url, null);
   }
 
   storageChanged(records: RecordNotice[]): void {
     if (!this.loading) return;
+    // The notice of this tab's own write comes before that write has ended.
     for (const { url, key } of records)
-      if (url === NOTES && !this.expected.delete(key)) this.reread(key).catch(() => {});
-  }
-
-  private put(url: string, value: Uint8Array | null): void {
-    if (this.store) this.expected.add(url);
-    this.store?.put(NOTES, url, value);
+      if (url === NOTES && !this.store!.isUnwritten(NOTES, key)) this.reread(key).catch(() => {});
   }
 
   private async reread(url: string): Promise<void> {
     const bytes = await this.store!.readOne(NOTES, url);
-    if (this.expected.has(url)) return;
+    if (this.store!.isUnwritten(NOTES, url)) return;
     if (bytes) this.all.set(url, decodeRecord(bytes));
     else this.all.delete(url);
     this.changed(url);

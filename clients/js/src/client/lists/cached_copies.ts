@@ -130,9 +130,9 @@ export class CachedCopies {
     return !isStored && !this.copies.get(url);
   }
 
-  private note({ url, about }: Listed): void {
+  private note({ url, about }: Listed, more?: CopyNote): void {
     const { version, created_ms, changed_ms } = about as Required<CopyNote>;
-    this.local.notes.update(url, { version, created_ms, changed_ms });
+    this.local.notes.update(url, { version, created_ms, changed_ms, ...more });
   }
 
   /** Resolves to the records of a whole copy, which need no document. Null for a partial one. */
@@ -158,8 +158,8 @@ export class CachedCopies {
       this.caches.add(url);
       // The program has opened it meanwhile.
       if (this.copies.get(url)?.isBorrowed === false) this.store.put(url, CACHED, null);
-      this.note(entry);
-      this.local.touch(url, "remote");
+      this.note(entry, { time: Date.now(), gone: false });
+      this.local.touch(url);
     }
   }
 }

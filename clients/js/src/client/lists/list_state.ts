@@ -10,7 +10,7 @@ import type { CachedCopies } from "./cached_copies.js";
 import { HubPage, summaryOf } from "./hub_page.js";
 import type { Changed, Rows } from "./hub_page.js";
 import { Keeper } from "./keeper.js";
-import type { ListResult, LiveList } from "./live_list.js";
+import type { ListEntry, ListResult, LiveList } from "./live_list.js";
 import { GRACE } from "./local_copies.js";
 import type { LocalCopies } from "./local_copies.js";
 import { Overlay } from "./overlay.js";
@@ -36,6 +36,8 @@ export class ListState {
   private storedAt = -1;
   private readonly overlay: Overlay | null;
   private readonly keeper: Keeper | null;
+  /** The hub's rows, and their entries in the list's order. */
+  private order: [Rows, ListEntry<object>[]] | undefined;
   private unobserve: (() => void) | undefined;
 
   /** Throws 400. */
@@ -131,7 +133,12 @@ export class ListState {
   /** A stored page may be longer than this list's limit. */
   private sorted(): ListResult<object> {
     const { rows, more, total } = this.page;
-    const entries = Array.from(rows.values(), ({ listed }) => listed).sort(this.request.compare);
+    if (this.order?.[0] !== rows)
+      this.order = [
+        rows,
+        Array.from(rows.values(), ({ listed }) => listed).sort(this.request.compare),
+      ];
+    const [, entries] = this.order;
     const limit = this.isConfirmed ? Infinity : this.request.limit;
     return { entries: entries.slice(0, limit), more: more || entries.length > limit, total };
   }
