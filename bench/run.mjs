@@ -43,6 +43,7 @@ const programs = {
   object_memory: { file: 'object_memory/run.ts', args: fewRounds },
   migration: { file: 'migration/run.ts', args: fewRounds },
   operators: { file: 'operators/run.ts', args: fewRounds },
+  tenants: { file: 'tenants/run.ts' },
   applications: { file: 'applications/run.ts' },
   writes: { file: 'writes/run.ts', args: ({ rounds, baseline }) => ['--rounds', rounds, '--baseline', baseline] },
   api: { file: 'api/run.ts' },

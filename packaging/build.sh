@@ -46,6 +46,7 @@ root=$stage/syncline
 cmake --install "$build" --component command --prefix "$root/usr" --strip >/dev/null
 install -D -m 644 packaging/syncline.service "$root/lib/systemd/system/syncline.service"
 install -D -m 644 packaging/syncline.sysusers "$root/usr/lib/sysusers.d/syncline.conf"
+install -D -m 644 packaging/prometheus/syncline.rules.yml "$root/usr/share/syncline/syncline.rules.yml"
 install -D -m 640 packaging/syncline.default "$root/etc/default/syncline"
 install -D -m 640 packaging/hub.json "$root/etc/syncline/hub.json"
 depends=$(shared_library_packages)

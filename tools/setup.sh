@@ -37,6 +37,7 @@ servers() {
   tools/nats_server.sh >/dev/null || true
   tools/nats_server.sh --old >/dev/null 2>&1 || true
   tools/nginx.sh -v >/dev/null 2>&1 || true
+  tools/promtool.sh --version >/dev/null 2>&1 || true
 }
 
 # Provides build/generators/openapi-generator-cli.jar, and the Go module that its clients import.

@@ -63,6 +63,7 @@ printf 'ledger_sign_outs node tests/ledger/ledger.mjs build/release/syncline sig
 printf 'ledger_editions node tests/ledger/ledger.mjs build/release/syncline editions build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_lost_objects node tests/ledger/ledger.mjs build/release/syncline lost_objects build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_stuck node tests/ledger/ledger.mjs build/release/syncline stuck build/dev/tests/ledger/ledger_writer\n' >>"$plan"
+printf 'ledger_tenants env SYNCLINE_SEEDS=%d node tests/ledger/ledger.mjs build/release/syncline tenants build/dev/tests/ledger/ledger_writer\n' $((minutes * 20)) >>"$plan"
 printf 'ledger_devices env SYNCLINE_SEEDS=%d node tests/ledger/ledger.mjs build/release/syncline devices build/dev/tests/ledger/ledger_writer\n' $((minutes * 20)) >>"$plan"
 printf 'queries env SYNCLINE_QUERY_SEEDS=%d node tests/e2e/query_model.mjs build/release/syncline\n' $((minutes * 2)) >>"$plan"
 for language in javascript python c cpp; do

@@ -105,6 +105,38 @@ paths:
                   total: {type: [integer, "null"], format: int64, description: Null without `count`}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/tenants:
+    get:
+      operationId: listTenants
+      summary: List the usage of all tenants that have a stored object, by name
+      description: Needs the grant `**=admin`. A hub without tenants answers 409 `no_tenants`.
+      responses:
+        "200":
+          description: The tenants
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [tenants]
+                properties:
+                  tenants: {type: array, items: {$ref: "#/components/schemas/Tenant"}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/tenants/{tenant}:
+    parameters:
+      - {name: tenant, in: path, required: true, schema: {type: string}, example: acme}
+    get:
+      operationId: getTenant
+      summary: Read the usage of one tenant
+      description: Needs the grant `**=admin`. A tenant without a stored object gets 404.
+      responses:
+        "200":
+          description: Its usage and limits
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Tenant"}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/objects/{object}:
     parameters:
       - $ref: "#/components/parameters/object"
@@ -1130,6 +1162,32 @@ components:
         durable: {type: boolean}
         created_ms: {type: integer, format: int64}
         deleted: {type: boolean, description: Only with `all`}
+    Tenant:
+      type: object
+      required: [name, objects, stored_bytes, history_bytes, file_bytes, total_bytes, unmeasured, memory_bytes, limits]
+      properties:
+        name: {type: string, description: Percent-encoded as in its URLs}
+        objects: {type: integer, format: int64}
+        stored_bytes: {type: integer, format: int64}
+        history_bytes: {type: integer, format: int64}
+        file_bytes: {type: integer, format: int64}
+        total_bytes: {type: integer, format: int64}
+        unmeasured: {type: integer, format: int64, description: Objects that count without their content}
+        memory_bytes: {type: integer, format: int64, description: On the hub that answers}
+        limits:
+          type: object
+          description: Null stands for no limit
+          required: [total_bytes, objects, memory_bytes, written_bytes]
+          properties:
+            total_bytes: {type: [integer, "null"], format: int64}
+            objects: {type: [integer, "null"], format: int64}
+            memory_bytes: {type: [integer, "null"], format: int64}
+            written_bytes:
+              type: [object, "null"]
+              required: [limit, seconds]
+              properties:
+                limit: {type: integer, format: int64}
+                seconds: {type: integer, format: int64}
     QueryEntry:
       type: object
       required: [url, value]

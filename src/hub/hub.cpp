@@ -180,7 +180,7 @@ Response Hub::answer(const Request& request) const {
         404, {Code::kNotFound,
               "no route for " + request.path +
                   ": expected /sync, /y/ROOM, /hocuspocus, /api/v1/objects, /api/v1/query, "
-                  "/metrics, /healthz, /readyz or /"});
+                  "/api/v1/tenants, /metrics, /healthz, /readyz or /"});
   }
   if (request.method != "GET" && request.method != "HEAD")
     return wrong_method(request, "GET, HEAD");
@@ -215,6 +215,7 @@ Result<void> Hub::readiness() const {
 
 void Hub::send_metrics(Respond respond) {
   PortStatistics port{.connections = options_.totals->connections,
+                      .connections_limit = options_.limits.connections,
                       .http_errors = options_.http_errors->totals()};
   if (options_.certificate_end_ms) port.certificate_end_ms = options_.certificate_end_ms();
   host_.collect_statistics([port = std::move(port), respond = std::move(respond)](

@@ -153,6 +153,8 @@ std::string metrics_text(const Shards& shards, const PortStatistics& port) {
   MetricsPage page;
   page.begin("connections", "gauge", "Open WebSockets.");
   page.add(port.connections);
+  page.begin("connections_limit", "gauge", "The most that the hub accepts.");
+  page.add(port.connections_limit);
   page.begin("sessions", "gauge", "Programs and documents that these connections are for.");
   page.add(sum_over(shards, &host::HostStatistics::sessions));
   page.begin("objects_loaded", "gauge", "Objects in memory.");

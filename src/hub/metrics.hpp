@@ -18,6 +18,7 @@ inline constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=
 struct PortStatistics {
   /// Open WebSockets.
   std::size_t connections = 0;
+  std::size_t connections_limit = 0;
   /// By status.
   std::map<int, std::uint64_t> http_errors = {};
   std::optional<std::int64_t> certificate_end_ms = {};

@@ -1,7 +1,7 @@
 # Hubs on real NATS servers. Without a server the scripts exit with 77, which skips them.
 set(cluster_tests cluster cluster_applications cluster_conditions cluster_editors cluster_errors cluster_history cluster_inspector
                   cluster_ledger cluster_lists cluster_login cluster_members cluster_moves cluster_operations cluster_schemas
-                  cluster_operators cluster_space cluster_webhooks)
+                  cluster_operators cluster_space cluster_tenants cluster_webhooks)
 foreach(name IN LISTS cluster_tests)
   syncline_e2e(${name})
 endforeach()

@@ -45,8 +45,10 @@ function validate(schema, value) {
 const receiver = createServer().listen(0, "127.0.0.1").unref();
 await once(receiver, "listening");
 const webhook = { url: `http://127.0.0.1:${receiver.address().port}/`, secret: `whsec_${"A".repeat(32)}`, objects: "hooked" };
-const hub = await startHub({ more: ["--config", writeTemporary({ history: ["**"], webhooks: [webhook] })] });
+const tenants = { pattern: "*/**", limits: { objects: 10, written_bytes: { limit: 10_000, seconds: 1 } } };
+const hub = await startHub({ more: ["--config", writeTemporary({ history: ["**"], webhooks: [webhook], tenants })] });
 const alice = syncer(hub, "alice");
+await alice.create("acme/plan", {});
 test.after(() => {
   alice.close();
   return hub.stop();
@@ -107,6 +109,7 @@ test("it has exactly the hub's routes", async () => {
   const websocketsAndPages = ["/sync", "/y/ROOM", "/hocuspocus", "/"];
   const paths = [
     ...endpoints.filter((path) => !websocketsAndPages.includes(path)),
+    "/api/v1/tenants/{tenant}",
     `${OBJECTS}/{object}`,
     ...actions.map((action) => `${OBJECTS}/{object}/${action}`),
   ];

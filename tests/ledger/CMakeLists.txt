@@ -28,8 +28,9 @@ syncline_ledger(sign_outs sign_outs)
 syncline_ledger(lost_objects lost_objects)
 syncline_ledger(stuck stuck)
 syncline_ledger(devices devices)
+syncline_ledger(tenants tenants)
 # Their seeds wait real seconds, or restore the hub.
-set_property(TEST ledger.devices ledger.lost_objects APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=12)
+set_property(TEST ledger.devices ledger.lost_objects ledger.tenants APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=12)
 set_property(TEST ledger.editions APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=20)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
 

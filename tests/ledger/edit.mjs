@@ -172,7 +172,8 @@ export async function performEdit(run, writer, step) {
   try {
     await writer.write(idiom, withOwnValues(edit), step);
   } catch (error) {
-    if (!isRefusal(error, idiom, halves) && !(error.code === 403 && run.roles?.mayRefuse(writer))) throw new Fault("write failed", error.message);
+    const lacksSpace = error.code === 413 && error.reason === "tenant_full" && run.hub.tenantLimit !== null;
+    if (!isRefusal(error, idiom, halves) && !lacksSpace && !(error.code === 403 && run.roles?.mayRefuse(writer))) throw new Fault("write failed", error.message);
     if (!idiom.fromCopy) await expectCopy(run, writer, before, "half of a failed call");
     return;
   }

@@ -21,6 +21,7 @@ import { Fault } from "./model.mjs";
 import { someMigration } from "./releases.mjs";
 import { signOut } from "./sign_outs.mjs";
 import { SILENT_LINK_EVENTS } from "./silent_links.mjs";
+import { TENANT_EVENTS } from "./tenants.mjs";
 import { clock } from "./world/clock.mjs";
 
 const isClient = (writer) => writer.link;
@@ -381,4 +382,5 @@ export const EVENTS = {
   ...BLOCKED_TAB_EVENTS,
   ...GRANT_EVENTS,
   ...SILENT_LINK_EVENTS,
+  ...TENANT_EVENTS,
 };

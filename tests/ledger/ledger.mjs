@@ -37,7 +37,8 @@ if (existsSync("/dev/shm")) process.env.TMPDIR = "/dev/shm";
 const runs = profile
   ? Array.from({ length: count }, (_, n) => ({ setup: setupOf(profile, first + n, without) }))
   : readFileSync(profileName, "utf8").trim().split("\n").map((line) => JSON.parse(line));
-const hub = await new Hub({ hasTokens: runs.some(({ setup }) => setup.features.includes("lost grants")) }).start();
+const someRunHas = (feature) => runs.some(({ setup }) => setup.features.includes(feature));
+const hub = await new Hub({ hasTokens: someRunHas("lost grants"), hasTenants: someRunHas("full tenants") }).start();
 const processes = new Map();
 
 const COMMANDS = {

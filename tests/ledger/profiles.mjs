@@ -84,6 +84,12 @@ export const PROFILES = {
     features: { ...FEATURES, "blocked tabs": 0.6, "lost grants": 0.6, "silent links": 0.6, "silent links of programs": 0.1, "closed copies": 0.4, offline: 0.8, reloads: 0.4, restarts: 0.4, compaction: 0.4, schema: 0.3, rules: 0.3, resuming: 0.3 },
     members: ALL_MEMBERS,
   },
+  tenants: {
+    steps: 50,
+    writers: { ann: ["javascript", 0.7], bob: ["javascript", 0.3], ...WRITERS, cid: ["c", 0.3], yjs: ["yjs", 0.5] },
+    features: { "two places": 0.7, presence: 0.5, "full tenants": 1, stalls: 0.4, offline: 0.6, restarts: 0.4, undo: 0.3, compaction: 0.2, "hub restarts": 0.1, schema: 0.2, rules: 0.2 },
+    members: ALL_MEMBERS,
+  },
   devices: {
     steps: 60,
     writers: { ann: ["javascript", 0.3], ...WRITERS, cat: ["cpp", 1], pam: ["python", 0.6], cid: ["c", 0.7] },

@@ -19,6 +19,7 @@ import { Roles } from "./roles.mjs";
 import { describeStep } from "./script.mjs";
 import { Secrets } from "./secrets.mjs";
 import { replaceSilentLink } from "./silent_links.mjs";
+import { raiseLimit } from "./tenants.mjs";
 import { clock, realNow } from "./world/clock.mjs";
 import { Disk } from "./world/disk.mjs";
 import { JavaScriptWriter } from "./writers/javascript.mjs";
@@ -220,6 +221,7 @@ export class Run {
     await clock.endTurn();
     await returnGrant(this, writer);
     await replaceSilentLink(this, writer);
+    if (writer.link) await raiseLimit(this);
     // A closed copy without unsent edits does not learn that the hub has lost the object.
     if (this.ledger.basisOf(writer.name) < this.lostAt) await reopenCopy(this, writer);
     let own, stored;

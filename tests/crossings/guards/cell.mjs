@@ -35,9 +35,11 @@ let cells = 0;
 export class Cell {
   constructor(hub, column, row) {
     const name = `${column.user ?? "bob"}-${++cells}`;
-    Object.assign(this, { hub, column, row, identity: identity(name), room: `cell-${cells}`, schema: column.schema ?? null });
+    Object.assign(this, { hub, column, row, identity: identity(name), room: `${column.inTenant ? `tenant-${cells}/` : ""}cell-${cells}`, schema: column.schema ?? null });
     this.url = `yjs://local/${this.room}`;
     this.path = objectPath(this.url);
+    /** The tenant of the objects below `url`. */
+    this.tenant = this.room.split("/")[0];
     /** For the rows that create an object. */
     this.newUrl = `${this.url}-new`;
     this.ann = new User(hub, token("ann"));

@@ -3,6 +3,7 @@ import { objectPath } from "../../e2e/rest_client.mjs";
 import { ALL_WRITE, allow, DELAYED, deny } from "./cell.mjs";
 import { DISK_COLUMNS } from "./disk_columns.mjs";
 import { identity as identityOf, LIMITS, token } from "./hub.mjs";
+import { FULL_TENANT } from "./tenant_column.mjs";
 
 const needs = (row, ...any) => any.some((need) => row.needs.includes(need));
 /** Whether the row needs some right to the cell's object. */
@@ -89,5 +90,6 @@ export const COLUMNS = [
   rate("creates", ({ bob, url }) => bob.http("POST", "/api/v1/objects", { url: `${url}-other` })),
   rate("updates", (cell) => writeElsewhere(cell, Array(LIMITS.updates).keys())),
   rate("bytes", (cell) => writeElsewhere(cell, ["x".repeat(LIMITS.bytes * 1.5)])),
+  FULL_TENANT,
   ...DISK_COLUMNS,
 ];

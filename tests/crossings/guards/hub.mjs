@@ -1,4 +1,4 @@
-// A hub with tokens, a history, webhooks, quotas and a hub-wide rule.
+// A hub with tokens, a history, webhooks, quotas, tenants and a hub-wide rule.
 import assert from "node:assert/strict";
 import { createHmac, randomBytes } from "node:crypto";
 import { startHub } from "../../e2e/support.mjs";
@@ -9,6 +9,7 @@ export const identity = (name) => `hyperty://example.org/${name}`;
 
 /** Enough for any one row. */
 export const LIMITS = { connections: 1, creates: 1, updates: 2, bytes: 4000 };
+export const TENANT_BYTES = 100_000;
 
 /** Returns the path of a file with the key of the tokens. */
 export const writeKey = () => writeConfig({ kty: "oct", k: secret.toString("base64url") });
@@ -29,6 +30,7 @@ export async function startGuardedHub(options = {}) {
     history: ["**"],
     webhooks: [{ ...receiver.config, events: ["object.changed", "object.deleted"], debounce_ms: 0 }],
     quotas: { connections: LIMITS.connections, creates: rate("creates"), updates: rate("updates"), bytes: rate("bytes"), exempt: ["ann", "carl"].map(identity) },
+    tenants: { pattern: "*/**", limits: { total_bytes: TENANT_BYTES } },
     access: { version: 2, rules: [{ effect: "deny", actions: "write", who: identity("intern-*"), path: "/items/*" }] },
   });
   const hub = await startHub({ ...options, more: ["--threads", "1", "--auth", writeKey(), "--config", config, ...(options.more ?? [])] });

@@ -27,6 +27,12 @@ export const REST_ROWS = {
   [`GET ${OBJECTS}`]: { run: ({ bob, url }) => bob.http("GET", `${OBJECTS}?glob=${url}`) },
   "POST /api/v1/query": query(async ({ bob, url }, options) => (await bob.http("POST", "/api/v1/query", { glob: url, ...options })).total),
   [`GET ${OBJECTS}, all`]: { ...is.LIST_ALL, run: ({ bob, url }) => bob.http("GET", `${OBJECTS}?all=true&glob=${url}`) },
+  "GET /api/v1/tenants": { ...is.LIST_ALL, run: ({ bob }) => bob.http("GET", "/api/v1/tenants") },
+  "GET /api/v1/tenants/{tenant}": {
+    ...is.LIST_ALL,
+    prepare: ({ ann, url }) => ann.http("POST", OBJECTS, { url: `${url}/part` }),
+    run: ({ bob, tenant }) => bob.http("GET", `/api/v1/tenants/${tenant}`),
+  },
   [`POST ${OBJECTS}`]: { ...is.CREATE, run: ({ bob, newUrl, schema }) => bob.http("POST", OBJECTS, { url: newUrl, schema, data: { items: ["new"] } }) },
   [`POST ${OBJECTS}/{object}/update, creating`]: {
     ...is.CREATE,

@@ -17,7 +17,7 @@ import { startReceiver, writeConfig } from "../webhook_receiver.mjs";
 if (existsSync("/dev/shm")) process.env.TMPDIR = "/dev/shm";
 
 const issuer = tokenIssuer();
-export const tokenOf = (name) => issuer.tokenOf(name, name === "operator" ? "admin" : "writer");
+export const tokenOf = (name) => issuer.tokenOf(name, { operator: "admin", reader: "reader" }[name] ?? "writer");
 export const identity = (name) => `hyperty://example.org/${name}`;
 export const urlOf = (room) => `yjs://local/${room}`;
 export const noise = (bytes) => randomBytes((bytes * 3) / 4).toString("base64");
@@ -35,12 +35,14 @@ export class Site {
   operator = this.user("operator");
   #clients = [];
 
-  /** It ends with the test `t`. Rooms named "plain…" have no history, and only "hooked" has webhooks. */
-  static async open(t) {
+  /** It ends with the test `t`. Rooms named "plain…" have no history, and only "hooked" has webhooks. `more` adds to the configuration. */
+  static async open(t, more = {}) {
     const site = new this();
     site.receiver = await startReceiver(t);
     const config = { history: ["board*", "page*", "hooked"].map(urlOf), webhooks: [{ ...site.receiver.config, objects: "hooked", debounce_ms: 0 }] };
-    site.options = ["--auth", issuer.keyFile, "--config", writeConfig(config)];
+    site.config = { ...config, ...more };
+    site.configFile = writeConfig(site.config);
+    site.options = ["--auth", issuer.keyFile, "--config", site.configFile];
     t.after(async () => {
       for (const hub of site.hubs.filter(({ over }) => over)) t.diagnostic(`a hub has ended: ${hub.stderr.slice(-2000)}`);
       await Promise.all(site.#clients.map((client) => client.close()));

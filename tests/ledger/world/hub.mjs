@@ -25,9 +25,11 @@ export class Hub {
   secrets = null;
   /** The users whose next token does not cover the object. */
   withoutGrant = new Set();
+  /** The `total_bytes` of the run's tenant. */
+  tenantLimit = null;
 
-  constructor({ hasTokens = false } = {}) {
-    this.hasTokens = hasTokens;
+  constructor({ hasTokens = false, hasTenants = false } = {}) {
+    Object.assign(this, { hasTokens, hasTenants });
   }
 
   /** The headers with which a request shows its identity. */
@@ -43,9 +45,28 @@ export class Hub {
     return this.#process.url;
   }
 
-  async start() {
+  #writeConfig() {
     const config = join(this.#folder, "hub.json");
-    writeFileSync(config, JSON.stringify({ history: ["**"], groups: { writers: ["hyperty://example.org/*"] } }));
+    const tenants = this.hasTenants ? { pattern: "*/**", limits: { total_bytes: this.tenantLimit } } : undefined;
+    writeFileSync(config, JSON.stringify({ history: ["**"], groups: { writers: ["hyperty://example.org/*"] }, tenants }));
+    return config;
+  }
+
+  /** Makes the hub count, and returns the usage of the run's tenant. */
+  async tenant() {
+    return JSON.parse((await this.ok("GET", "", { collection: "tenants", objects: "/acme" })).bytes);
+  }
+
+  async limitTenant(bytes) {
+    this.tenantLimit = bytes;
+    this.#writeConfig();
+    this.#process.child.kill("SIGHUP");
+    while ((await this.tenant()).limits.total_bytes !== bytes) await sleep(1);
+    this.touch();
+  }
+
+  async start() {
+    const config = this.#writeConfig();
     const key = join(this.#folder, "key.json");
     writeFileSync(key, JSON.stringify({ kty: "oct", k: Buffer.from(SECRET).toString("base64url") }), { mode: 0o600 });
     // With one thread, a reply leaves after the effects of everything that the hub read before.
@@ -99,9 +120,10 @@ export class Hub {
 
   /** Chooses the room of a new run. */
   async nextRoom() {
+    if (this.tenantLimit !== null) await this.limitTenant(null);
     if (this.room) await this.request("DELETE", "");
     this.withoutGrant.clear();
-    this.room = `board-${++this.#rooms}`;
+    this.room = `${this.hasTenants ? "acme/" : ""}board-${++this.#rooms}`;
   }
 
   /** Creates the run's object from a Y.Doc. Its content is version 2. */
@@ -111,9 +133,9 @@ export class Hub {
   }
 
   /** Resolves to `{ status, etag, bytes }`. `body` is bytes or a JSON value. */
-  request(method, route, { body, headers, identity = OWNER, objects = `/${this.room}` } = {}) {
+  request(method, route, { body, headers, identity = OWNER, collection = "objects", objects = `/${encodeURIComponent(this.room)}` } = {}) {
     if (method !== "GET") this.touch();
-    const path = `/api/v1/objects${objects}${route}${route.includes("?") ? "&" : "?"}identity=${identity}`;
+    const path = `/api/v1/${collection}${objects}${route}${route.includes("?") ? "&" : "?"}identity=${identity}`;
     return new Promise((resolve, reject) => {
       const options = { host: "127.0.0.1", port: this.#process.port, agent: this.#agent, method, path, headers: { ...headers, ...this.credentials(identity) } };
       request(options, (response) => {

@@ -377,6 +377,27 @@ TEST_P(StorageSuite, ACallbackMayDestroyTheStorage) {
   EXPECT_EQ(calls, 3);
 }
 
+TEST_P(StorageSuite, MeasuresFollowAppendsAndFolds) {
+  const auto measure = [&] {
+    std::optional<Result<std::vector<ListEntry>>> answer;
+    storage_->measure("comm://a/**", "", 10, [&](auto result) { answer.emplace(result); });
+    EXPECT_TRUE(backend_->run_until([&] { return answer.has_value(); }));
+    return answer->value().at(0).sizes;
+  };
+  // Each step is large enough for a cluster to record it.
+  const std::string url = "comm://a/1";
+  const std::string content(10'000, 'u');
+  ASSERT_TRUE(append({head(url, 0, "head"), head("comm://b/1", 0, "other")}).ok());
+  for (std::uint64_t seq = 1; seq <= 12; ++seq) {
+    ASSERT_TRUE(append({update(url, seq, content), update("comm://b/1", seq)}).ok());
+    backend_->settle();
+    EXPECT_EQ(measure(), (Sizes{.log = 10'000 * seq}));
+  }
+  ASSERT_TRUE(fold(url, 10, std::string(30'000, 's'), 9).ok());
+  backend_->settle();
+  EXPECT_EQ(measure(), (Sizes{.snapshot = 30'000, .log = 20'000, .folded = 20'000}));
+}
+
 TEST_P(StorageSuite, ARandomRunEndsAsTheModelDoes) {
   const std::uint64_t seed = test::unit_seed();
   SCOPED_TRACE("SYNCLINE_SEED=" + std::to_string(seed));

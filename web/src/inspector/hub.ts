@@ -46,10 +46,15 @@ export class Hub {
     signal?.addEventListener("abort", off);
   }
 
-  /** Sends a request to OBJECT/`action`. Throws a SynclineError unless it succeeds. */
-  async request(object: string, action: string, options: RequestOptions = {}): Promise<Response> {
+  /** Sends a request to OBJECT/`action`. */
+  request(object: string, action: string, options?: RequestOptions): Promise<Response> {
+    return this.fetch(`objects/${encodeURIComponent(object)}/${action}`, options);
+  }
+
+  /** Sends a request to a path below `api/v1/`. Throws a SynclineError unless it succeeds. */
+  async fetch(path: string, options: RequestOptions = {}): Promise<Response> {
     const { method = "GET", query = {}, body, signal = null } = options;
-    const url = new URL(`api/v1/objects/${encodeURIComponent(object)}/${action}`, this.httpUrl);
+    const url = new URL(`api/v1/${path}`, this.httpUrl);
     const parameters = Object.entries(this.claimed ? { ...query, identity: this.claimed } : query);
     url.search = parameters.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join("&");
     const headers = this.hasToken ? { Authorization: `Bearer ${token()}` } : {};

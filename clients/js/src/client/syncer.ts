@@ -133,7 +133,7 @@ export type SyncerEvents = {
   declined: { url: string; what: Asked; by: string; reason: string };
   /** The storage failed. Objects work on in memory, and the write is retried. Logged if there is no listener. */
   storageError: SynclineError;
-  /** The hub delays this identity's edits because of the quota that `reason` names. No edit is lost. */
+  /** The hub delays this identity's edits because of the quota or the full tenant that `reason` names. No edit is lost. */
   throttled: SynclineError;
   /** `syncStatus` has changed. */
   syncStatus: SyncStatus | null;
