@@ -26,6 +26,12 @@ inline bool is_maintenance(const Body& body, std::string_view op) {
   return request != nullptr && request->op == op;
 }
 
+/// The directory answers these, which name no object.
+inline bool asks_about_tenants(const Body& body) {
+  return is_maintenance(body, maintenance_op::kTenants) ||
+         is_maintenance(body, maintenance_op::kBeginTenantDeletion);
+}
+
 /// Whether the request bypasses the object's rules, and so needs no room.
 inline bool is_for_operators(const Body& body) {
   const auto* const request = std::get_if<Maintain>(&body);

@@ -381,7 +381,7 @@ void SyncApiSession::take_unsubscribe(const bus::Unsubscribe& unsubscribe) {
 }
 
 void SyncApiSession::ask_object(bus::Body body, Asked::Kind kind) {
-  if (bus::is_maintenance(body, bus::maintenance_op::kListAll))
+  if (bus::is_maintenance(body, bus::maintenance_op::kListAll) || bus::asks_about_tenants(body))
     return ask(std::string(bus::kRooms), kind, std::move(body));
   std::string& url = *bus::url_in(body);
   Result<std::string> canonical = bus::object_url(url);

@@ -28,7 +28,7 @@ void BlobStore::load(Done done) {
 }
 
 Result<void> BlobStore::restore(const std::vector<storage::ListEntry>& entries) {
-  for (const auto& [name, head] : entries) {
+  for (const auto& [name, head, sizes] : entries) {
     SYNCLINE_TRY_ASSIGN(hash, stored_id(kBlobPrefix, name));
     encoding::Reader reader(head);
     const std::uint8_t format = reader.u8();

@@ -17,14 +17,6 @@
 #include "table/tuning.hpp"
 
 namespace syncline::table {
-namespace {
-
-bool is_for_census(const bus::Message& message) {
-  return bus::is_maintenance(message.body, bus::maintenance_op::kTenants) ||
-         bus::is_maintenance(message.body, bus::maintenance_op::kBeginTenantDeletion);
-}
-
-}  // namespace
 
 Directory::Directory(room::Ports ports)
     : ports_(std::move(ports)),
@@ -32,7 +24,8 @@ Directory::Directory(room::Ports ports)
                                   [this](const bus::Message& message) { receive(message); })) {}
 
 Result<void> Directory::pass(const bus::Message& message) const {
-  if (bus::is_maintenance(message.body, bus::maintenance_op::kListAll) || is_for_census(message))
+  if (bus::is_maintenance(message.body, bus::maintenance_op::kListAll) ||
+      bus::asks_about_tenants(message.body))
     return authorize_operator(ports_, message);
   // A list is authorized object by object.
   if (std::holds_alternative<bus::List>(message.body) ||
@@ -48,7 +41,7 @@ Result<void> Directory::pass(const bus::Message& message) const {
 void Directory::receive(const bus::Message& message) {
   if (const auto* request = std::get_if<bus::List>(&message.body)) {
     list(message, *request);
-  } else if (is_for_census(message)) {
+  } else if (bus::asks_about_tenants(message.body)) {
     tenant_census_.receive(message);
   } else if (std::holds_alternative<bus::Maintain>(message.body)) {
     list_all(message);

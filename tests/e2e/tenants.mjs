@@ -13,7 +13,7 @@ testTenants(Site);
 test("a wrong section names its place and cause", async () => {
   const pattern = "orgs/*/**";
   const sections = [
-    [[], /tenants.*expected an object/],
+    [[], /tenants.*expected a JSON object/],
     [{}, /tenants\.pattern/],
     ...["orgs/*", "orgs/**", "*/x/*/**", "orgs/a*/**", "comm://*/**", 7].map((wrong) => [{ pattern: wrong }, /tenants\.pattern.*expected a glob/]),
     [{ pattern, limit: {} }, /"limit"/],

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <utility>
 
 #include "stored/memory/budget.hpp"
@@ -16,7 +17,10 @@ class CacheSpace {
  public:
   /// `ports` must outlive it. `evict` empties the cache, in a turn of its own.
   CacheSpace(const room::Ports& ports, std::function<void()> evict)
-      : ports_(ports), watch_(ports, std::move(evict)) {}
+      : ports_(ports), watch_(ports, [evict = std::move(evict)](const std::string& tenant_prefix) {
+          // The cache counts for no tenant.
+          if (tenant_prefix.empty()) evict();
+        }) {}
 
   /// Returns false if `bytes` more do not fit.
   bool take(std::uint64_t bytes);

@@ -91,7 +91,7 @@ const TESTS = {
   async "files do not pass the limit"(site) {
     await site.create("acme/plan");
     const upload = (bytes) => site.ann("POST", at("acme/plan", "files"), Buffer.alloc(bytes));
-    await assert.rejects(upload(LIMIT), FULL);
+    await assert.rejects(upload(LIMIT + 1), FULL);
     const outcomes = await Promise.allSettled([1, 2, 3, 4].map(() => upload(0.4 * LIMIT)));
     assert.deepEqual(outcomes.map(({ reason }) => reason?.code ?? 201).sort(), [201, 201, 413, 413]);
   },

@@ -49,7 +49,7 @@ class Device {
     if (op == "remove") syncer_.remove(url()).get();
     if (op == "close") syncer_.unsubscribe(url()).get();
     if (op == "sign out") syncer_.sign_out(std::chrono::milliseconds(request["timeout"].as<int>()));
-    if (op == "reconnect") syncer_.reconnect();
+    if (op == "reconnect") syncer_.reconnect().then([](const auto&) {});
     if (op == "flush") syncer_.flush().get();
     if (op == "resume")
       for (const syncline::RejectedEdit& edit : syncer_.rejected())
