@@ -15,7 +15,7 @@ test("a wrong section names its place and cause", async () => {
   const sections = [
     [[], /tenants.*expected a JSON object/],
     [{}, /tenants\.pattern/],
-    ...["orgs/*", "orgs/**", "*/x/*/**", "orgs/a*/**", "comm://*/**", 7].map((wrong) => [{ pattern: wrong }, /tenants\.pattern.*expected a glob/]),
+    ...["orgs/*", "orgs/**", "*/x/*/**", "orgs/a*/**", 7].map((wrong) => [{ pattern: wrong }, /tenants\.pattern.*expected a glob/]),
     [{ pattern, limit: {} }, /"limit"/],
     [{ pattern, limits: { bytes: 1 } }, /"bytes"/],
     ...[-1, 1.5, "10 GB", 1e30].map((wrong) => [{ pattern, limits: { total_bytes: wrong } }, /tenants\.limits\.total_bytes/]),

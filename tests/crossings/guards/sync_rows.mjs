@@ -158,7 +158,7 @@ export const SYNC_ROWS = {
   ...restore("restore_tombstone", { needs: ["operator"], prepare: holdTombstone }),
   ...file("begin", { needs: ["write"] }),
   "file begin, with content": request("file", is.UPLOAD, (cell) => fileFields(cell, "begin", { size: FILE.length, bytes: FILE })),
-  "file attach": request("file", { needs: ["write"] }, attachment),
+  "file attach": request("file", is.UPLOAD, attachment),
   ...file("write", { ...is.UPLOAD, prepare: beginUpload }, { bytes: FILE }),
   ...file("finish", { needs: ["write"], prepare: beginUpload }),
   ...file("abort", { ...is.GRANT, prepare: beginUpload }),

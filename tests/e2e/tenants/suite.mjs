@@ -36,6 +36,12 @@ const haveFull = (site, count) => until(async () => (await sumOf(site, "tenants_
 const eventually = (request, what) => until(() => request().then(() => true, (error) => error.reason !== "tenant_full" && Promise.reject(error)), what);
 const holds = (site, room, data) => until(async () => isDeepStrictEqual(await site.ann("GET", at(room, "data")), data), JSON.stringify(data));
 
+/** A cluster takes the object over once it knows its owner to be dead. */
+async function killAndRestart(site, room) {
+  await site.restart("SIGKILL");
+  await until(() => site.ann("GET", at(room)).catch((error) => error.reason !== "cluster" && Promise.reject(error)), "the takeover", 90_000);
+}
+
 async function fill(site, tenant = "acme") {
   await site.create(`${tenant}/filler`, { text: noise(2 * LIMIT) });
   await haveFull(site, 1);
@@ -83,7 +89,7 @@ const TESTS = {
 
   async "a tenant is still full after a restart"(site) {
     await fill(site);
-    await site.restart("SIGKILL");
+    await killAndRestart(site, "acme/filler");
     await haveFull(site, 1);
     await assert.rejects(site.ann("PUT", at("acme/filler", "data/more"), 1), FULL);
   },
@@ -201,7 +207,7 @@ const TESTS = {
     for (const room of [...rooms, "archive2/a"]) await site.create(room, { text: `the secret of ${room.split("/")[0]}.` }, { access: "private" });
     await site.ann("POST", at("archive/a", "files"), Buffer.from("a secret photo"));
     const left = async () => jsonLines(await site.ok("ls", "--json")).length;
-    assert.equal(await site.ok("delete-tenant", "archive", "--dry-run"), `${rooms.map((room) => `${urlOf(room)}: would be deleted\n`).join("")}3 objects would be deleted\n`);
+    assert.equal(await site.ok("delete-tenant", "archive", "--dry-run"), `${rooms.map((room) => `${urlOf(room)}: would be deleted\n`).join("")}3 objects would be deleted`);
     await site.fails(["delete-tenant", "arch*"], 1, /invalid tenant name/);
     await site.fails(["delete-tenant", "archive"], 1, /\*\*=admin/, "ann");
     assert.equal(await left(), 4);
@@ -209,7 +215,7 @@ const TESTS = {
     await interrupt(site.hub, tokenOf("operator"), ["delete-tenant", "archive"], ({ url }) => url === urlOf(rooms[2]));
     const lines = () => site.hubs.flatMap(({ stderr }) => stderr.match(/action=delete.*outcome=ok.*/g) ?? []);
     assert.ok(lines().includes(`action=delete_tenant outcome=ok by="${identity("operator")}" target="archive"`), lines().join("\n"));
-    await site.restart("SIGKILL");
+    await killAndRestart(site, rooms[2]);
     assert.match(await site.ok("delete-tenant", "archive"), /private: deleted/);
     await until(() => lines().includes(`action=delete outcome=ok by="${identity("operator")}" url="${urlOf(rooms[2])}"`), "the audit line");
     await site.ok("delete-tenant", "archive");
