@@ -1,4 +1,5 @@
 // syncline tenants, and syncline delete-tenant.
+#include <algorithm>
 #include <set>
 
 #include "bulk_maintenance.hpp"
@@ -45,16 +46,37 @@ class TenantDeletion final : public BulkMaintenance {
   std::size_t deleted_ = 0;
 };
 
-std::vector<std::string> objects_of(Client& hub, const std::string& glob) {
+/// Any request for a deleted object makes the hub erase what a crash has left of it.
+class TombstoneVisit final : public BulkMaintenance {
+ public:
+  TombstoneVisit(Client& client, std::vector<std::string> urls)
+      : BulkMaintenance(client, std::move(urls), {.url = {}, .op = bus::maintenance_op::kUsage}) {}
+
+ private:
+  void receive(std::size_t, const Value&) override {}
+  std::string failure(std::size_t index) const override { return "cannot erase " + url(index); }
+  std::string successes() const override { return {}; }
+  void show_summary(const std::string&) override {}
+};
+
+struct TenantUrls {
+  std::vector<std::string> objects;
+  std::vector<std::string> tombstones;
+};
+
+TenantUrls urls_of(Client& hub, const std::string& glob) {
   std::set<std::string> urls;
+  std::vector<std::string> tombstones;
   for (Value::Array page = list_stored(hub, glob); !page.empty();
        page = list_stored(hub, glob, page.back()["url"].string()))
     for (const Value& object : page)
       if (object["deleted"] != Value(true) || object.find("restoring") != nullptr)
         urls.insert(object["url"].string());
+      else
+        tombstones.push_back(object["url"].string());
   // Only this list has the objects that are not durable.
   for (const bus::Entry& entry : hub.list(glob)) urls.insert(entry.url);
-  return {urls.begin(), urls.end()};
+  return {{urls.begin(), urls.end()}, std::move(tombstones)};
 }
 
 }  // namespace
@@ -94,9 +116,13 @@ int run(const DeleteTenant& arguments) {
     const Value tenant =
         ask_directory(hub, bus::maintenance_op::kBeginTenantDeletion,
                       Value::object({{"name", arguments.name}, {"dry_run", arguments.dry_run}}));
-    std::vector<std::string> urls = objects_of(hub, tenant["glob"].string());
+    auto [urls, tombstones] = urls_of(hub, tenant["glob"].string());
+    if (!arguments.dry_run) status = TombstoneVisit(hub, std::move(tombstones)).run();
     if (urls.empty()) return tell("the tenant " + tenant["name"].string() + " has no objects");
-    if (!arguments.dry_run) return void(status = TenantDeletion(hub, std::move(urls)).run());
+    if (!arguments.dry_run) {
+      status = std::max(status, TenantDeletion(hub, std::move(urls)).run());
+      return;
+    }
     std::string lines;
     for (const std::string& url : urls) lines += url + ": would be deleted\n";
     print(lines + std::to_string(urls.size()) + (urls.size() == 1 ? " object" : " objects") +

@@ -379,6 +379,9 @@ void Reapplier::insert(Struct item, const DeleteSet& deleted) {
   if (known > 0) wire::drop_front(item, known);
   item.id = {client, old_clock + known - hub_end};
   target->anchor(item);
+  const bool replaces = item.origin && deleted.contains(*item.origin);
+  if (!target->key && !replaces && rivals_.contains(target->parent))
+    appended_.add(client, item.id.clock, item.length);
   Update update;
   std::vector<Struct>& structs = update.structs[client];
   if (item.id.clock > next)
@@ -407,8 +410,12 @@ Tentative Reapplier::translate(const Tentative& marks) const {
   for (const auto& [client, ranges] : marks.units.ranges())
     for (const IdSet::Range& range : ranges)
       for (const IdMap::Run& run : runs_in({client, range.clock, range.length}))
-        if (run.clock >= ids_.clocks().get(client) && !yielded_.contains({client, run.clock}))
+        if (run.clock >= ids_.clocks().get(client) && !yielded_.contains({client, run.clock})) {
           made.units.add(run.to.client, run.to.clock, run.length);
+          for (const IdSet::Range& own :
+               appended_.intersection({run.to.client, run.to.clock, run.length}))
+            made.units.remove(run.to.client, own.clock, own.length);
+        }
   for (const auto& [client, ranges] : marks.totals.ranges())
     for (const IdSet::Range& range : ranges)
       for (const IdMap::Run& run : runs_in({client, range.clock, range.length}))

@@ -127,6 +127,9 @@ class Reapplier {
   IdSet yielded_;
   /// The containers that stand for a tentative one.
   std::set<const SharedType*> rivals_;
+  /// The new IDs of elements that were added to those. With a mark, one would count as a
+  /// replacement of the element before it.
+  IdSet appended_;
   /// The copies that stand for their sources. Those are elsewhere, so they are no neighbours.
   IdSet returned_;
   /// By the last unit of a rejected value: the old ID of the value that still has its place.

@@ -146,6 +146,8 @@ void Room::dispatch(const bus::Message& message) {
         !held.ok())
       return services_.refuse(message, held.error());
   }
+  if (const Result<void> fits = writes_.tenant_space().check_request(message.body); !fits.ok())
+    return services_.refuse(message, fits.error());
   const auto* const event = std::get_if<bus::Event>(&message.body);
   const auto* const edit = std::get_if<bus::Edit>(&message.body);
   // These two stand for a short subscription.

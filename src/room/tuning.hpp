@@ -65,6 +65,10 @@ inline constexpr std::size_t kNamedVersions = 1000;
 /// Past it: 400.
 inline constexpr std::size_t kVersionNameBytes = 200;
 
+/// A tenant at its limits may still set a schema or rules that take this much memory, which is
+/// about 50 rules.
+inline constexpr std::uint64_t kSmallSettingMemory = std::uint64_t{64} << 10;
+
 // ---- waiting
 
 /// How often a room looks whether its tenant has space for the updates that it has left out.

@@ -114,8 +114,16 @@ std::uint64_t ObjectState::next_seq(Random& random) {
 }
 
 void ObjectState::set_tenant(std::shared_ptr<Tenant> its_tenant) {
+  if (its_tenant == tenant) return;
   tenant = std::move(its_tenant);
   memory->set_tenant(tenant);
+  if (tenant) weigh_head(head.encode().size());
+}
+
+std::int64_t ObjectState::weigh_head(std::size_t bytes) {
+  memory->set_head_bytes(kHeadCopies * bytes + setting_memory(head.schema));
+  return static_cast<std::int64_t>(bytes) -
+         static_cast<std::int64_t>(std::exchange(head_bytes, bytes));
 }
 
 bool ObjectState::fold_due() const {

@@ -29,6 +29,8 @@ struct ObjectState {
   std::unique_ptr<MemoryShare> memory;
   /// Null if it belongs to none.
   std::shared_ptr<Tenant> tenant;
+  /// As last passed to weigh_head().
+  std::size_t head_bytes = 0;
   std::unique_ptr<crdt::Doc> doc;
   /// Of objects with a schema.
   std::unique_ptr<object::SchemaGuard> guard;
@@ -63,6 +65,8 @@ struct ObjectState {
   bool placeholder = false;
 
   void set_tenant(std::shared_ptr<Tenant> its_tenant);
+  /// Charges the tenant's memory for a head that is encoded in `bytes`. Returns its growth.
+  std::int64_t weigh_head(std::size_t bytes);
   bool fold_due() const;
   /// Holds the document to the head's schema from here on, if there is one. kMalformed where the
   /// schema cannot be compiled.

@@ -1,5 +1,6 @@
 #include "stored/tombstone.hpp"
 
+#include "base/log.hpp"
 #include "stored/files/file_store.hpp"
 #include "stored/history/archive.hpp"
 #include "stored/tuning.hpp"
@@ -33,6 +34,17 @@ Head stripped(Head tombstone) {
   tombstone.invited = {};
   tombstone.kicked.clear();
   return tombstone;
+}
+
+void erase_content(storage::Storage& storage, const std::string& url, std::uint64_t seq,
+                   int retries) {
+  storage.fold(url, seq, {}, seq, [&storage, url, seq, retries](const Result<void>& done) {
+    if (done.ok()) return storage.scrub(storage::Scrub::kContent);
+    if (retries > 0 && done.error().code() == Code::kInternal)
+      return erase_content(storage, url, seq, retries - 1);
+    log::warning("room", url + ": cannot remove the content of the deleted object: " +
+                             done.error().message());
+  });
 }
 
 void erase_attachments(storage::Storage& storage, const Head& tombstone) {

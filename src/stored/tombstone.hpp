@@ -6,6 +6,7 @@
 
 #include "storage/storage.hpp"
 #include "stored/object_state.hpp"
+#include "stored/tuning.hpp"
 
 namespace syncline::stored {
 
@@ -28,5 +29,10 @@ Head stripped(Head tombstone);
 void erase_attachments(storage::Storage& storage, const Head& tombstone);
 /// The same for those that an unfinished restore has stored, if `head` is its placeholder.
 void erase_restored(storage::Storage& storage, const Head& head);
+
+/// Starts to erase the snapshot and the updates, up to `seq`, of a deleted object. It retries,
+/// because in a peer's storage a fold also fails with another object's rejected edit.
+void erase_content(storage::Storage& storage, const std::string& url, std::uint64_t seq,
+                   int retries = kErasureRetries);
 
 }  // namespace syncline::stored

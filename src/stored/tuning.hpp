@@ -118,6 +118,9 @@ inline constexpr std::uint64_t kMemoryReserveBytes = std::uint64_t{128} << 20;
 inline constexpr std::uint64_t kSmallObjectBytes = std::uint64_t{1} << 20;
 /// What a room takes without content, and the least growth after which it is measured again.
 inline constexpr std::uint64_t kRoomBytes = 4096;
+/// What a tenant is charged for each value of a schema, and for each byte of an encoded head.
+inline constexpr std::uint64_t kSettingBytesPerValue = 140;
+inline constexpr std::uint64_t kHeadCopies = 4;
 /// An update is held about this many times on its way from the connection to the disk.
 inline constexpr std::uint64_t kUpdateCopies = 6;
 /// A snapshot or update below this size is read without asking the budget.

@@ -10,8 +10,11 @@ SyncStatus StatusWatch::current() const {
   const std::set<std::string> requested = requests_.unsent_urls();
   SyncStatus status{requested.size(), parked_.size() + requests_.rejected().size()};
   for (const auto& [url, replica] : replicas_) {
-    if ((replica->has_unsent() || replica->is_missing() || !replica->confirmed()) &&
-        !requested.contains(url))
+    // A held copy and its files wait for a decision, and not for the hub.
+    if (replica->resolver().held())
+      status.unsent -= requested.count(url);
+    else if ((replica->has_unsent() || replica->is_missing() || !replica->confirmed()) &&
+             !requested.contains(url))
       ++status.unsent;
     if (replica->resolver().undecided()) ++status.rejected;
   }

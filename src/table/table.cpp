@@ -16,10 +16,12 @@
 #include "room/gate.hpp"
 #include "room/lists/list_entry.hpp"
 #include "room/room.hpp"
+#include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
 #include "storage/contents.hpp"
 #include "stored/history/archive.hpp"
 #include "stored/read_head.hpp"
+#include "stored/tombstone.hpp"
 #include "stored/tuning.hpp"
 #include "table/tasks/task.hpp"
 #include "table/tuning.hpp"
@@ -279,8 +281,11 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
   if (!head->deleted_ms) return decode(url, std::move(**stored));
   if (!head->restoring.empty()) return reject_or_delete(url, {being_restored(url)});
   if (validate_large_create(url, *stored)) return;
-  answer_missing(url, std::move(loading_.extract(url).mapped()), stored::last_seq(**stored),
-                 &*head);
+  const std::uint64_t seq = stored::last_seq(**stored);
+  // A crash has interrupted the deletion.
+  if (ports_.replicator == nullptr && (!(*stored)->snapshot.empty() || (*stored)->upto < seq))
+    stored::erase_content(ports_.storage, url, seq);
+  answer_missing(url, std::move(loading_.extract(url).mapped()), seq, &*head);
 }
 
 bool RoomTable::validate_large_create(const std::string& url,
@@ -445,8 +450,13 @@ bool RoomTable::create(const bus::Message& message, Result<room::Creation> creat
     return false;
   }
   const std::shared_ptr<stored::Tenant> tenant = ports_.tenant_of(message.to);
-  if (const auto limit =
-          tenant && creation->head.durable ? tenant->limit_on_creation() : std::nullopt) {
+  const std::size_t subdocuments =
+      tenant && creation->initial
+          ? room::rooms_of_subdocuments(*creation->initial, message.to, message.token.get()).size()
+          : 0;
+  if (const auto limit = tenant && creation->head.durable
+                             ? tenant->limit_on_creation(1 + subdocuments)
+                             : std::nullopt) {
     const Error full = tenant->refuse(*limit);
     // Only a syncer sends a nonce, and it repeats a creation that it has stored.
     refuse(message, std::get<bus::Create>(message.body).nonce.empty() ? full : bus::as_delay(full));

@@ -90,9 +90,9 @@ inline constexpr Duration kCacheClaimPause = std::chrono::seconds(1);
 inline constexpr int kTenantPauseFactor = 30;
 inline constexpr Duration kTenantPauseMin = std::chrono::seconds(2);
 inline constexpr Duration kTenantPauseMax = std::chrono::minutes(5);
-/// An operator's request starts a count. After one this slow, requests reuse it for a multiple of
-/// its duration.
-inline constexpr Duration kSlowTenantCount = std::chrono::milliseconds(50);
+/// An operator's request starts a count. After one of so many objects, requests reuse it for a
+/// multiple of its duration.
+inline constexpr std::uint64_t kLargeTenantCount = 10'000;
 inline constexpr int kTenantReuseFactor = 10;
 
 // ---- files

@@ -120,6 +120,19 @@ test("a tab follows the work of another one", async (t) => {
   await watcher.shows("0 0");
 });
 
+test("two tabs keep one rejected edit for a creation whose URL is taken", async (t) => {
+  const [database, url] = [unique(), unique()];
+  const tabs = [tab(t, database), tab(t, database)];
+  await tabs[0].create(url, { steps: ["mop"] });
+  await tabs[0].save();
+  const objects = await Promise.all(tabs.map((each) => each.subscribe(url)));
+  await bob.create(url, { steps: [] }, { access: "open" });
+  await Promise.all(tabs.map((each) => each.goOnline()));
+  for (const object of objects) await when(() => object.value.steps.length === 0, (check) => object.on("changed", check), "the hub's object");
+  for (const each of tabs) await each.save();
+  assert.deepEqual((await tab(t, database).rejected()).map(({ error }) => error.reason), ["exists"]);
+});
+
 test("closing does not count lost edits as saved, and a wipe leaves none", async (t) => {
   const ann = tab(t);
   await ann.goOnline();

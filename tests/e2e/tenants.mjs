@@ -1,11 +1,13 @@
 // Tenants on one hub.
 import assert from "node:assert/strict";
+import { statSync } from "node:fs";
+import { join } from "node:path";
 import test from "node:test";
 import { startBrowser } from "./inspector_support.mjs";
 import { noise, Site, tokenOf } from "./operators/site.mjs";
 import { until } from "./providers.mjs";
 import { run } from "./support.mjs";
-import { at, openWithTenants, reload, testTenants } from "./tenants/suite.mjs";
+import { at, manyRules, openWithTenants, reload, testTenants } from "./tenants/suite.mjs";
 import { writeConfig } from "./webhook_receiver.mjs";
 
 testTenants(Site);
@@ -15,7 +17,7 @@ test("a wrong section names its place and cause", async () => {
   const sections = [
     [[], /tenants.*expected a JSON object/],
     [{}, /tenants\.pattern/],
-    ...["orgs/*", "orgs/**", "*/x/*/**", "orgs/a*/**", 7].map((wrong) => [{ pattern: wrong }, /tenants\.pattern.*expected a glob/]),
+    ...["orgs/*", "orgs/**", "*/x/*/**", "orgs/a*/**", "/orgs/*/**", 7].map((wrong) => [{ pattern: wrong }, /tenants\.pattern.*expected a glob/]),
     [{ pattern, limit: {} }, /"limit"/],
     [{ pattern, limits: { bytes: 1 } }, /"bytes"/],
     ...[-1, 1.5, "10 GB", 1e30].map((wrong) => [{ pattern, limits: { total_bytes: wrong } }, /tenants\.limits\.total_bytes/]),
@@ -47,6 +49,14 @@ test("a wrong section leaves the old one in effect, and a new pattern applies to
   reload(site, undefined);
   await until(async () => /no tenants/.test((await site.run(["tenants"])).stderr), "a hub without tenants");
   await site.ann("PUT", at(board.url, "data/text"), "more");
+});
+
+test("earlier versions of large rules do not pile up on the disk", async (t) => {
+  const site = await openWithTenants(Site, t, {});
+  await site.create("acme/plan", {}, { access: manyRules(900) });
+  for (let n = 0; n < 100; n++) await site.setRole(at("acme/plan"), `user${n}`, "editor");
+  await site.stop();
+  assert.ok(statSync(join(site.data, "syncline.db")).size < 30e6);
 });
 
 const open = await startBrowser();

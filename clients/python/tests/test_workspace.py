@@ -258,3 +258,20 @@ def test_a_new_key_covers_lists_and_files(connect, ann, url, tmp_path):
         assert titles(bob.watch_list(f"{url}/*", only=["/title"], keep=True)) == ["secret-title"]
     connect("bob", data=data, data_key=key).flush()
     assert hers.download(photo) == b"secret-photo"
+
+
+def test_a_creation_whose_url_is_taken_is_rejected_and_not_unsent(device, ann, url):
+    with device(online=False) as bob:
+        issue = bob.create(url, {"title": "Bob's"})
+        issue["photo"] = issue.attach(b"pixels")
+    ann.create(url, {"title": "Ann's"}, access="open")
+
+    with device(online=True) as bob:
+        bob.on_sync_status(statuses := Inbox())
+        issues = bob.watch_list(url, only=["/title"])
+        issues.observe(changes := Inbox())
+        statuses.next(lambda status: status == SyncStatus(unsent=0, rejected=1))
+        while [entry.value for entry in issues.entries] != [{"title": "Ann's"}]:
+            changes.next()
+        bob.discard(bob.rejected()[0])
+        assert [bob.rejected_file(edit) for edit in bob.rejected()] == [b"pixels"]

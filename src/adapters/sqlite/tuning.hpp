@@ -25,7 +25,9 @@ inline constexpr std::chrono::milliseconds kPacingSuspensionMax{800};
 /// indexes them all at once: that costs about 1 µs a row and some 30 ms for this many, where
 /// indexing every row at once costs 4-6 µs each.
 inline constexpr std::size_t kFreshRowsMax = 8192;
-/// The same when a file is opened or closed with `starts_quickly`. Each may cost a start one page.
+/// The same for the bytes of those heads. Until then, each version of a head takes space.
+inline constexpr std::size_t kFreshHeadBytesMax = std::size_t{16} << 20;
+/// The rows when a file is opened or closed with `starts_quickly`. Each may cost a start one page.
 inline constexpr std::size_t kFreshRowsAtRest = 8;
 
 /// Pages (of 4 KiB) in the write-ahead log. Past it the writer copies them back into the database

@@ -292,6 +292,7 @@ Result<void> Writer::add(const Record& record) {
         .bind(4, std::int64_t{head_checksum(record.object, record.bytes)});
     SYNCLINE_TRY(statements_.append_head.run());
     if (first) added_.push_back({object, next_head_++, RecordKind::kHead});
+    if (first) fresh_head_bytes_ += record.bytes.size();
     return {};
   }
   SYNCLINE_TRY_ASSIGN(author, identities_.intern(record.author));
@@ -365,14 +366,15 @@ Result<void> Writer::redo_appends() {
 Result<void> Writer::commit(bool moves_index) {
   SYNCLINE_TRY(database_->in_place());
   // Indexing may need more space than a full disk has for a deletion.
-  const bool index_moves =
-      moves_index || (fresh_.rows + added_.size() > kFreshRowsMax && !space_.is_tight());
+  const bool is_due =
+      fresh_.rows + added_.size() > kFreshRowsMax || fresh_head_bytes_ > kFreshHeadBytesMax;
+  const bool index_moves = moves_index || (is_due && !space_.is_tight());
   if (index_moves) SYNCLINE_TRY(move_index());
   const std::lock_guard lock(fresh_.mutex);
   SYNCLINE_TRY(statements_.commit.run());
   if (index_moves) {
     fresh_.objects.clear();
-    fresh_.rows = 0;
+    fresh_.rows = fresh_head_bytes_ = 0;
     next_head_ = 1;
   } else {
     for (const AddedRow& row : added_) {

@@ -130,6 +130,8 @@ class Writer {
 
   std::int64_t next_row_ = 1;
   std::int64_t next_head_ = 1;
+  /// Of the heads that this run has added since the index last moved.
+  std::size_t fresh_head_bytes_ = 0;
   std::vector<AddedRow> added_;
   /// Rows of the heads that the open transaction adds, by object: a later one takes its place.
   std::unordered_map<std::int64_t, std::int64_t> heads_;

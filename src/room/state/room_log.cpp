@@ -10,20 +10,6 @@
 #include "stored/tuning.hpp"
 
 namespace syncline::room {
-namespace {
-
-/// Retries, because in a peer's storage a fold also fails with another object's rejected edit.
-void fold_away(storage::Storage& storage, const std::string& url, std::uint64_t seq, int retries) {
-  storage.fold(url, seq, {}, seq, [&storage, url, seq, retries](const Result<void>& done) {
-    if (done.ok()) return storage.scrub(storage::Scrub::kContent);
-    if (retries > 0 && done.error().code() == Code::kInternal)
-      return fold_away(storage, url, seq, retries - 1);
-    log::warning("room", url + ": cannot remove the content of the deleted object: " +
-                             done.error().message());
-  });
-}
-
-}  // namespace
 
 RoomLog::RoomLog(const Ports& ports, stored::ObjectState& state, Events& events)
     : ports_(ports),
@@ -195,7 +181,7 @@ storage::Record RoomLog::head_record(const std::string& author) const {
 
 void RoomLog::append(std::vector<storage::Record> records, std::size_t update_bytes) {
   if (!state_.head.durable) return ports_.counters.took(update_bytes);
-  if (state_.tenant) count_for_tenant(update_bytes);
+  if (state_.tenant) count_for_tenant(records, update_bytes);
   state_.stored = true;
   outputs_.decided();
   // The failed record would be missing before this one.
@@ -220,9 +206,16 @@ void RoomLog::append(std::vector<storage::Record> records, std::size_t update_by
   });
 }
 
-void RoomLog::count_for_tenant(std::size_t update_bytes) const {
+void RoomLog::count_for_tenant(const std::vector<storage::Record>& records,
+                               std::size_t update_bytes) {
   stored::Tenant& tenant = *state_.tenant;
-  if (!state_.stored) tenant.add(stored::Tenant::kObjects, 1);
+  if (!state_.stored) {
+    tenant.add(stored::Tenant::kObjects, 1);
+    state_.head_bytes = 0;
+  }
+  for (const storage::Record& record : records)
+    if (record.kind == storage::RecordKind::kHead)
+      tenant.add(stored::Tenant::kTotalBytes, state_.weigh_head(record.bytes.size()));
   if (state_.head.deleted_ms) tenant.add(stored::Tenant::kObjects, -1);
   tenant.add(stored::Tenant::kTotalBytes,
              static_cast<std::int64_t>(update_bytes) * (recording() ? 2 : 1));
@@ -321,7 +314,7 @@ void RoomLog::drop_content() {
   // The head stays, so that the URL stays gone. If this fails, the content still does not come
   // back: the next incarnation ignores older records (Head::base_seq).
   stored::erase_attachments(ports_.storage, state_.head);
-  fold_away(ports_.storage, state_.head.url, state_.seq, stored::kErasureRetries);
+  stored::erase_content(ports_.storage, state_.head.url, state_.seq);
 }
 
 }  // namespace syncline::room

@@ -124,7 +124,7 @@ class RoomLog {
   /// `update_bytes`: the size of the update among the records, or 0.
   void append(std::vector<storage::Record> records, std::size_t update_bytes);
   /// Adds an append to the estimates of the object's tenant, until the next census.
-  void count_for_tenant(std::size_t update_bytes) const;
+  void count_for_tenant(const std::vector<storage::Record>& records, std::size_t update_bytes);
   void on_appended(const Result<storage::Ticket>& result);
   void on_commit();
 

@@ -1,5 +1,6 @@
 #include "room/write/tenant_space.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "bus/tenants.hpp"
@@ -23,10 +24,44 @@ bool TenantSpace::admits(std::size_t added, FunctionRef<std::size_t()> freed) co
 }
 
 Error TenantSpace::refuse() const {
-  // A reload may have taken the tenant away from an object whose members still wait.
-  if (!room_.state.tenant)
-    return {Code::kTooLarge, bus::kTenantFull, "earlier changes are waiting"};
-  return room_.state.tenant->refuse(reached_limit().value_or(Tenant::kTotalBytes));
+  if (const auto limit = reached_limit()) return room_.state.tenant->refuse(*limit);
+  return {Code::kTooLarge, bus::kTenantFull, "the tenant had no room for earlier changes"};
+}
+
+Result<void> TenantSpace::check_new_objects(std::size_t count) const {
+  const std::shared_ptr<Tenant>& tenant = room_.state.tenant;
+  if (const auto limit = tenant && count > 0 ? tenant->limit_on_creation(count) : std::nullopt)
+    return tenant->refuse(*limit);
+  return {};
+}
+
+Result<void> TenantSpace::check_request(const bus::Body& request) const {
+  const stored::ObjectState& state = room_.state;
+  if (!state.tenant) return {};
+  if (const auto* const rules = std::get_if<bus::SetAccess>(&request))
+    return check_setting(rules->access, state.head.rules.print());
+  if (const auto* const schema = std::get_if<bus::SetSchema>(&request))
+    return check_setting(schema->schema, state.head.schema);
+  const auto* const compact = std::get_if<bus::Compact>(&request);
+  if (compact == nullptr || compact->mode != bus::Compact::kNow || !room_.log.recording() ||
+      !is_exhausted())
+    return {};
+  const Error full = refuse();
+  return Error(
+      full.code(), bus::kTenantFull,
+      full.message() + "; a compaction adds a snapshot to the history, unless it erases that");
+}
+
+Result<void> TenantSpace::check_setting(const Value& wanted, const Value& current) const {
+  const std::uint64_t bytes = stored::setting_memory(wanted);
+  const std::uint64_t before = stored::setting_memory(current);
+  if (bytes <= std::max(before, kSmallSettingMemory)) return {};
+  if (is_exhausted()) return refuse();
+  Tenant& tenant = *room_.state.tenant;
+  if (tenant.used(Tenant::kMemoryBytes) + bytes - before <= tenant.limit(Tenant::kMemoryBytes))
+    return {};
+  if (room_.ports.memory != nullptr) room_.ports.memory->evict_for(bytes, &tenant);
+  return tenant.refuse(Tenant::kMemoryBytes);
 }
 
 void TenantSpace::await_space(Member& member) {

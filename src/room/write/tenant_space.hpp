@@ -24,6 +24,10 @@ class TenantSpace {
   bool admits(std::size_t added, FunctionRef<std::size_t()> freed) const;
   /// Returns the 413 "tenant_full" error.
   Error refuse() const;
+  /// Whether the tenant may have so many more objects, such as subdocuments.
+  Result<void> check_new_objects(std::size_t count) const;
+  /// Whether a request other than a write may be handled. Some of them store more.
+  Result<void> check_request(const bus::Body& request) const;
 
   /// Notes that an update of `member` was left out for lack of space.
   void await_space(Member& member);
@@ -33,6 +37,7 @@ class TenantSpace {
 
  private:
   std::optional<stored::Tenant::Limit> reached_limit() const;
+  Result<void> check_setting(const Value& wanted, const Value& current) const;
   void check_space();
 
   const RoomServices& room_;

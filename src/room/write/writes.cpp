@@ -170,6 +170,11 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
     SYNCLINE_TRY(make_edit(write, author.identity));
   } else {
     write.subdocuments = rooms_of_subdocuments(update, room_.url(), author.token.get());
+    if (const auto fit = tenant_.check_new_objects(write.is_first ? 0 : write.subdocuments.size());
+        !fit.ok()) {
+      reject_whole(write, fit.error());
+      return {};
+    }
     crdt::Applied applied = state.doc->apply(std::move(update), {}, crdt::Relay::kYes);
     SYNCLINE_CHECK(!applied.pending, "a room never holds pending structs");
     write.relay = std::move(applied.update);
@@ -486,6 +491,9 @@ void Writes::update(const bus::Message& message, const bus::Update& update) {
   if (member == nullptr || member->outdated)
     return room_.refuse(message, unsubscribed(room_.url()));
   renew_verdict(*member, room_);
+  // A deletion must not overtake a waiting insertion, which may be the other half of a move.
+  if (member->awaits_space && member->plain && !update.relayed)
+    return leave_out_dependent(*member, update);
   const std::size_t bytes = bytes_of(update).size();
   const bool large = bytes >= room_.ports.offload_bytes;
   // Sessions must see the update in the backlog before it reaches the log.
@@ -628,6 +636,7 @@ void Writes::answer(Member& member, std::uint64_t sequence, bool relayed, Write&
   Counters& counters = room_.ports.counters;
   if (judgement.refusal || judgement.left_out)
     ++(judgement.left_out || is_step_2 ? counters.updates_left_out : counters.updates_refused);
+  if (is_step_2) member.awaits_space = false;
   if (write.is(Outcome::kNothingNew))
     return room_.log.outputs().push(ChangeOutput{.author = member.id, .sequence = sequence});
   const Author author{member.identity, member.token, member.id};
@@ -672,7 +681,7 @@ void Writes::leave_out_dependent(Member& member, const bus::Update& update) {
   tenant_.await_space(member);
   reject(member, update.sequence, refusal_for(tenant_.refuse()));
   // An update that starts with 0 only deletes. With it, the client's waiting edits may fit.
-  if (member.plain && !update.relayed && bytes_of(update).front() == 0)
+  if (member.plain && !update.relayed && !bytes_of(update).empty() && bytes_of(update).front() == 0)
     ask_for_missing(room_, member);
 }
 

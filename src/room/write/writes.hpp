@@ -59,6 +59,7 @@ class Writes {
   void run_request(bool large, const bus::Message& message, Judge judge, Reply reply,
                    std::function<void()> before_log = {});
 
+  const TenantSpace& tenant_space() const { return tenant_; }
   /// Rejects an update or a request without reading it.
   void reject(const bus::Message& message, const Error& error);
   /// Answers a request whose write failed wholly or in part. Returns false if it did not.

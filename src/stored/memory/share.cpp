@@ -24,6 +24,11 @@ void MemoryShare::set_tenant(std::shared_ptr<Tenant> tenant) {
   update_tenant();
 }
 
+void MemoryShare::set_head_bytes(std::uint64_t bytes) {
+  head_bytes_ = bytes;
+  if (budget_ != nullptr) update_tenant();
+}
+
 Error MemoryShare::refuse() const {
   return is_tenant_short_ ? tenant_->refuse(Tenant::kMemoryBytes) : no_memory();
 }
@@ -34,12 +39,12 @@ bool MemoryShare::fits_tenant(std::uint64_t held, MemoryBudget::Use use) const {
       static_cast<std::uint64_t>(tenant_->balance(Tenant::kMemoryBytes) - tenant_bytes_);
   // Otherwise an object above the limit could never be read, or shrink.
   if (others == 0 && use == MemoryBudget::Use::kLoad) return true;
-  return others + held <= tenant_->limit(Tenant::kMemoryBytes);
+  return others + held + head_bytes_ <= tenant_->limit(Tenant::kMemoryBytes);
 }
 
 void MemoryShare::update_tenant() {
   if (!tenant_) return;
-  const auto held = static_cast<std::int64_t>(claim_.held);
+  const auto held = static_cast<std::int64_t>(claim_.held + head_bytes_);
   const std::int64_t added = held - std::exchange(tenant_bytes_, held);
   tenant_->add(Tenant::kMemoryBytes, added);
   if (added > 0 && tenant_->lacks_memory(0)) budget_->evict_for(0, tenant_.get());
@@ -188,6 +193,17 @@ bool MemoryShare::try_claim(std::uint64_t added, MemoryBudget::Claim claim, Memo
 }
 
 std::uint64_t MemoryShare::slack() const { return kRoomBytes + size_.bytes / kWeighShare; }
+
+std::uint64_t setting_memory(const Value& setting) {
+  std::uint64_t bytes = kSettingBytesPerValue;
+  if (setting.is_string()) bytes += 2 * setting.string().size();
+  if (setting.is_array())
+    for (const Value& item : setting.items()) bytes += setting_memory(item);
+  if (setting.is_object())
+    for (const auto& [key, member] : setting.members())
+      bytes += 2 * key.size() + setting_memory(member);
+  return bytes;
+}
 
 std::size_t object_limit(std::size_t object_bytes, const MemoryBudget* budget) {
   if (budget == nullptr) return object_bytes;

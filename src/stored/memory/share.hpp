@@ -10,6 +10,7 @@
 #include "crdt/footprint.hpp"
 #include "stored/memory/budget.hpp"
 #include "syncline/handle.hpp"
+#include "syncline/value.hpp"
 
 namespace syncline::stored {
 
@@ -26,6 +27,8 @@ class MemoryShare {
 
   /// Moves its claim to `tenant`, which may be null.
   void set_tenant(std::shared_ptr<Tenant> tenant);
+  /// Counts the object's metadata for its tenant. The hub's budget learns of it by measuring.
+  void set_head_bytes(std::uint64_t bytes);
   /// Returns the 503 "memory" error for the last claim that did not fit.
   Error refuse() const;
 
@@ -71,6 +74,7 @@ class MemoryShare {
   std::shared_ptr<Tenant> tenant_;
   /// What the tenant has counted of the claim.
   std::int64_t tenant_bytes_ = 0;
+  std::uint64_t head_bytes_ = 0;
   bool is_tenant_short_ = false;
   /// The claim of the running jobs.
   std::weak_ptr<Handle> work_;
@@ -102,6 +106,9 @@ auto MemoryShare::convert(std::uint64_t most, std::uint64_t likely, Conversion c
     return no_memory();
   return result;
 }
+
+/// Estimates the memory of a schema or a rule set, with its compiled form.
+std::uint64_t setting_memory(const Value& setting);
 
 /// The size to which an object may grow under `object_bytes` and `budget`, which may be null.
 std::size_t object_limit(std::size_t object_bytes, const MemoryBudget* budget);

@@ -49,7 +49,7 @@ Result<std::string> read_prefix(const Value& pattern) {
   const Error invalid = encoding::invalid_field(
       "tenants.pattern", pattern,
       R"(a glob such as "orgs/*/**", whose first wildcard is the whole segment that names the tenant, followed by /**)");
-  if (!pattern.is_string()) return invalid;
+  if (!pattern.is_string() || pattern.string().starts_with('/')) return invalid;
   const Result<std::string> glob = bus::named_glob(pattern.string());
   if (!glob.ok() || !glob->ends_with(kPatternEnd)) return invalid;
   std::string prefix = glob->substr(0, glob->size() - kPatternEnd.size());

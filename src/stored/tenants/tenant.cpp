@@ -16,9 +16,9 @@ std::uint64_t Tenant::used(Limit which) const {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(used_[which], 0));
 }
 
-std::optional<Tenant::Limit> Tenant::limit_on_creation() const {
+std::optional<Tenant::Limit> Tenant::limit_on_creation(std::uint64_t count) const {
   if (is_full()) return kTotalBytes;
-  return used(kObjects) >= limit(kObjects) ? std::optional(kObjects) : std::nullopt;
+  return used(kObjects) + count > limit(kObjects) ? std::optional(kObjects) : std::nullopt;
 }
 
 bool Tenant::has_space_for_upload(std::uint64_t bytes) const {

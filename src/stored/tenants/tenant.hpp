@@ -39,8 +39,8 @@ class Tenant {
   std::int64_t balance(Limit which) const { return used_[which]; }
   void add(Limit which, std::int64_t amount) { used_[which] += amount; }
   bool is_full() const { return used(kTotalBytes) >= limit(kTotalBytes); }
-  /// The limit that forbids a further stored object, if any.
-  std::optional<Limit> limit_on_creation() const;
+  /// The limit that forbids so many further stored objects, if any.
+  std::optional<Limit> limit_on_creation(std::uint64_t count = 1) const;
 
   /// Counts the bytes of uploads in progress, which no census sees.
   void add_uploading(std::int64_t bytes) { uploading_ += bytes; }

@@ -109,6 +109,7 @@ void LocalCopies::touch(const std::string& url, Change change) {
 
 bool LocalCopies::is_unsent(const std::string& url) const {
   const Replica* const replica = ports_.replica(url);
+  if (replica != nullptr && replica->resolver().held()) return false;
   return (replica != nullptr && (replica->has_unsent() || !replica->confirmed())) ||
          requests_.has_unsent(url) || requests_.is_leaving(url);
 }

@@ -57,7 +57,7 @@ StoredRequest request_in(std::string_view name, const Value& row) {
 
 /// Stands for the requests that a damaged table has lost, so that the user is told.
 StoredRequest report_of_damage() {
-  return {.url = kTableKey,
+  return {.url = "syncline://storage/requests",
           .state = State::kRejected,
           .file = Value::object({{"file", ""}, {"size", 0}, {"type", ""}}),
           .rejection = storage::damage_error(

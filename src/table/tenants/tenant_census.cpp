@@ -104,7 +104,10 @@ std::optional<TenantTotals> TenantCensus::totals() {
 // ---- operators ----
 
 bool TenantCensus::is_current() const {
-  return took_ >= kSlowTenantCount && ports_.clock.now() < ended_at_ + kTenantReuseFactor * took_;
+  std::uint64_t objects = 0;
+  for (const auto& [name, usage] : usages_) objects += usage.objects;
+  return objects >= kLargeTenantCount &&
+         ports_.clock.now() < ended_at_ + kTenantReuseFactor * took_;
 }
 
 void TenantCensus::receive(const bus::Message& message) {

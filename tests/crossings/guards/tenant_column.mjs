@@ -10,8 +10,10 @@ function errorInFullTenant(row) {
   if (row.protocol === "yjs") return DELAYED;
   // A syncer sends these again by itself.
   if (row.name === "file attach" || (row.protocol === "sync" && row.waits && row.needs.includes("items"))) return "503 tenant_full";
+  // These would add a snapshot to the history.
+  if (/compact$|^PUT .*history|^history name/.test(row.name)) return "413 tenant_full";
   const addsItem = row.needs.includes("items") && row.leaves?.length !== 0;
-  return (addsItem || /^(POST .*\/files|file (begin|write)|PUT .*history|history name)/.test(row.name)) && "413 tenant_full";
+  return (addsItem || /^(POST .*\/files|file (begin|write))/.test(row.name)) && "413 tenant_full";
 }
 
 export const FULL_TENANT = {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import process from "node:process";
 import { describe, it } from "node:test";
 import { isDeepStrictEqual } from "node:util";
+import * as Y from "yjs";
 import { memoryStorage } from "../memory_storage.mjs";
 import { interrupt } from "../operators/maintain.mjs";
 import { identity, jsonLines, noise, tokenOf, urlOf } from "../operators/site.mjs";
@@ -16,6 +17,9 @@ const FULL = { code: 413, reason: "tenant_full" };
 const LIMIT = 100_000;
 
 export const at = (room, action = "") => [encodeURIComponent(room), action].filter(Boolean).join("/");
+
+/** Each rule has about 1 kB, and allows everything. */
+export const manyRules = (length) => ({ version: 2, rules: Array.from({ length }, () => ({ name: noise(900), effect: "allow", actions: ["read", "write", "invite", "administer"], who: "*" })) });
 
 /** The first segment names the tenant. Only "archive" has histories. */
 export const openWithTenants = (Site, t, limits, overrides) => Site.open(t, { history: ["archive/**"], tenants: { pattern: "*/**", limits, overrides } });
@@ -87,6 +91,49 @@ const TESTS = {
     await haveFull(site, 0);
   },
 
+  async "settings and compactions do not make a full tenant grow"(site) {
+    for (const room of ["archive/plan", "archive/rules"]) await site.create(room, { text: "draft" });
+    await site.ann("PUT", at("archive/rules", "access"), manyRules(60));
+    await fill(site, "archive");
+    await assert.rejects(site.ann("PUT", at("archive/plan", "access"), manyRules(60)), FULL);
+    await assert.rejects(site.ann("PUT", at("archive/plan", "schema"), { schema: { description: noise(50_000) } }), FULL);
+    await assert.rejects(site.ann("POST", at("archive/plan", "compact")), { ...FULL, message: /unless it erases/ });
+    await site.ann("PUT", at("archive/rules", "access"), manyRules(50));
+    await site.ann("PUT", at("archive/plan", "access"), "private");
+    await site.ann("POST", at("archive/plan", "compact"), { erase_history: true });
+  },
+
+  async "subdocuments count as objects"(site, t) {
+    t.mock.method(console, "warn", () => {});
+    await site.create("few/book");
+    const addPages = (doc, ...names) => doc.transact(() => names.forEach((name) => doc.getMap("pages").set(name, new Y.Doc({ guid: `few/${name}` }))));
+    const imported = new Y.Doc();
+    addPages(imported, "a", "b");
+    await assert.rejects(site.ann("POST", at("few/book", "update"), Y.encodeStateAsUpdate(imported)), { ...FULL, message: /2 objects/ });
+    await assert.rejects(site.ann("POST", at("few/other", "update"), Y.encodeStateAsUpdate(imported)), FULL);
+
+    const notices = [];
+    const provider = hocuspocus(t, site.hub.url, "few/book", { token: tokenOf("bob"), onStateless: ({ payload }) => notices.push(payload) });
+    await until(() => provider.synced, "the provider");
+    addPages(provider.doc, "c", "d");
+    provider.doc.getMap("pages").set("count", 2);
+    await until(() => notices.join().includes("tenant_full"), "the notice");
+    assert.equal((await usageOf(site))[0].objects, 1);
+    reload(site, { pattern: "*/**" });
+    await until(async () => (await usageOf(site))[0].objects === 3 && !provider.hasUnsyncedChanges, "the subdocuments");
+  },
+
+  async "schemas count for a tenant's memory"(site) {
+    await restartWith(site, { pattern: "*/**", limits: { memory_bytes: 4e6 } });
+    const schema = { properties: { kind: { enum: Array.from({ length: 10_000 }, (_, n) => [n]) } } };
+    const bob = site.connect("bob");
+    await bob.create("acme/a", {}, { schema });
+    await assert.rejects(bob.create("acme/b", {}, { schema }), { code: 503, reason: "memory" });
+    await bob.create("acme/b", {});
+    await assert.rejects(site.bob("PUT", at("acme/b", "schema"), { schema }), { code: 503, reason: "memory" });
+    await bob.create("globex/a", {}, { schema });
+  },
+
   async "a tenant is still full after a restart"(site) {
     await fill(site);
     await killAndRestart(site, "acme/filler");
@@ -140,6 +187,26 @@ const TESTS = {
     await until(() => site.operator("GET", at("acme/new", "data/key2")).catch(() => 0).then((value) => value === 3), "the new room");
     await until(() => !providers[1].hasUnsyncedChanges, "the confirmations");
     assert.deepEqual([notices, providers.flatMap(({ closes }) => closes)], [["tenant_full"], []]);
+  },
+
+  async "a provider's deletion does not overtake its waiting edits, and can make room for them"(site, t) {
+    const stored = { todo: ["card"], done: [], old: noise(4000) };
+    await site.create("acme/page", stored);
+    const notices = [];
+    const provider = hocuspocus(t, site.hub.url, "acme/page", { token: tokenOf("bob"), onStateless: ({ payload }) => notices.push(payload) });
+    const data = provider.doc.getMap("data");
+    await until(() => provider.synced, "the provider");
+    await fill(site);
+    data.get("done").push([`card ${"with a note".repeat(20)}`]);
+    data.get("todo").delete(0);
+    // One for each of the two updates, and one for the answer to the hub's question.
+    await until(async () => (await sumOf(site, 'tenant_refusals_total{limit="total_bytes"}')) >= 3, "the refusals");
+    assert.deepEqual(await site.ann("GET", at("acme/page", "data")), stored);
+
+    data.delete("old");
+    await holds(site, "acme/page", data.toJSON());
+    await until(() => !provider.hasUnsyncedChanges, "the confirmations");
+    assert.equal(notices.length, 1);
   },
 
   async "the limit of objects stops only creations"(site) {
@@ -205,7 +272,7 @@ const TESTS = {
   async "a deletion is audited, and can be repeated after a kill"(site) {
     const rooms = ["archive/a", "archive/b/c", "archive/private"];
     for (const room of [...rooms, "archive2/a"]) await site.create(room, { text: `the secret of ${room.split("/")[0]}.` }, { access: "private" });
-    await site.ann("POST", at("archive/a", "files"), Buffer.from("a secret photo"));
+    await site.ann("POST", at("archive/private", "files"), Buffer.from("a secret photo"));
     const left = async () => jsonLines(await site.ok("ls", "--json")).length;
     assert.equal(await site.ok("delete-tenant", "archive", "--dry-run"), `${rooms.map((room) => `${urlOf(room)}: would be deleted\n`).join("")}3 objects would be deleted`);
     await site.fails(["delete-tenant", "arch*"], 1, /invalid tenant name/);

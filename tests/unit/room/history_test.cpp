@@ -231,9 +231,19 @@ TEST_F(HistoryTest, TheNextRequestErasesWhatACrashLeftOfADeletedObject) {
   table_.reset();
   storage_.release();
   restart();
+  const auto has_content = [this] {
+    bool found = false;
+    storage_.load(kBoard, [&](const Result<std::optional<storage::Stored>>& stored) {
+      found = !stored.value()->snapshot.empty();
+    });
+    run();
+    return found;
+  };
   EXPECT_FALSE(parts().empty());
+  EXPECT_TRUE(has_content());
   EXPECT_EQ(list()["code"], 410);
   EXPECT_TRUE(parts().empty());
+  EXPECT_FALSE(has_content());
 }
 
 TEST_F(HistoryTest, LateJoinersAndExportsGetNoDeletedContent) {

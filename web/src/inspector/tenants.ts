@@ -39,9 +39,10 @@ function rowOf(tenant: Tenant): (Node | string)[] {
   ];
 }
 
-/** Full tenants first, and then the largest. */
+/** Tenants at a limit first, and then the largest. */
 function byUrgency(a: Tenant, b: Tenant): number {
-  return Number(hasReached(b, "total_bytes")) - Number(hasReached(a, "total_bytes")) || b.total_bytes - a.total_bytes;
+  const rankOf = (tenant: Tenant): number => Number(hasReached(tenant, "total_bytes") || hasReached(tenant, "objects"));
+  return rankOf(b) - rankOf(a) || b.total_bytes - a.total_bytes;
 }
 
 export function tenantsSection(hub: Hub): HTMLElement {
@@ -57,7 +58,7 @@ export function tenantsSection(hub: Hub): HTMLElement {
   const draw = (): void => {
     const wanted = search.value.toLowerCase();
     const found = tenants.filter(({ name }) => objectName(name).toLowerCase().includes(wanted));
-    const cut = found.length > ROWS_MAX ? `; the ${ROWS_MAX} fullest are listed` : "";
+    const cut = found.length > ROWS_MAX ? `; ${ROWS_MAX} are listed, those at a limit and the largest` : "";
     summary.textContent = `${count(found.length, "tenant")}${cut}. Memory is that of this hub.`;
     // The outer element stays, with its focus and scroll position.
     usage.replaceChildren(...table("", COLUMNS, found.slice(0, ROWS_MAX).map(rowOf)).children);

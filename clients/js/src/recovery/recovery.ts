@@ -421,6 +421,7 @@ export class Recovery {
           `${url} already exists; the object that was created offline was replaced by it`,
         ),
         doc,
+        creation.nonce,
       );
     }
     if (notices.replacing) {

@@ -2,6 +2,7 @@
 import type * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
 import { stateOf } from "../document/incarnation.js";
+import { hashOf } from "../document/version.js";
 import type { Refusal } from "./events.js";
 import { movedMeanwhile } from "./overtaken.js";
 import type { ContestedRemovals } from "./overtaken_removals.js";
@@ -51,17 +52,22 @@ export class Notices {
 
   /** As `add`, for the edits of one document in their order. `rebuilt` is as in `History`. */
   addAll(
-    all: { error: SynclineError; paths: string[]; writes: TracedWrite[] }[],
+    all: {
+      error: SynclineError;
+      paths: string[];
+      writes: TracedWrite[];
+      id?: string | undefined;
+    }[],
     rebuilt?: Y.Doc,
   ): void {
     const reports = all.map((report) => ({ ...report, writes: this.admit(report.writes) }));
     const parts = describe(reports, () => ({ ...this.history(), rebuilt }), this.kept.divides);
-    reports.forEach(({ error, paths, writes }, at) => {
+    reports.forEach(({ error, paths, writes, id }, at) => {
       if (writes.length === 0 && all[at]!.writes.some((write) => write.origin?.source.gone))
         return this.addFromOtherTabs();
       // A report must not keep the old document alive.
       for (const write of writes) delete write.origin;
-      for (const part of parts[at]!) this.keep(error, paths, part);
+      parts[at]!.forEach((part, index) => this.keep(error, paths, part, id && `${id}${index}`));
     });
   }
 
@@ -86,8 +92,8 @@ export class Notices {
       this.keep(movedMeanwhile("writes were", this.url), [], [part]);
   }
 
-  private keep(error: SynclineError, paths: string[], parts: Kept): void {
-    this.waiting.push({ error, paths, edit: this.kept.add(this.url, error, parts) });
+  private keep(error: SynclineError, paths: string[], parts: Kept, id?: string): void {
+    this.waiting.push({ error, paths, edit: this.kept.add(this.url, error, parts, id) });
   }
 
   /** As `add`, but does nothing if there are no writes. */
@@ -100,11 +106,14 @@ export class Notices {
     this.add(error, paths, writesOf(update, doc));
   }
 
-  /** As `add`, for all of `doc`. Resuming that would double the elements that the hub's object has too. */
-  addCopy(error: SynclineError, doc: Y.Doc): void {
+  /**
+   * As `add`, for all of `doc`. Resuming that would double the elements that the hub's object has too. Tabs that
+   * pass the `nonce` of one creation keep one edit, if their content is equal.
+   */
+  addCopy(error: SynclineError, doc: Y.Doc, nonce?: string): void {
     const writes = writesOf(stateOf(doc), doc);
     for (const write of writes) delete write.origin;
-    this.add(error, [], writes);
+    this.addAll([{ error, paths: [], writes, id: nonce && nonce + hashOf(writes) }]);
   }
 
   /** Keeps all of `doc` as one edit, which can be resumed in another object. */

@@ -101,10 +101,14 @@ export class RejectedEdits {
       .sort((a, b) => a.time - b.time || (a.id < b.id ? -1 : 1));
   }
 
-  /** Keeps a new edit, unless it wrote nothing. */
-  add(url: string, error: SynclineError, described: Kept): RejectedEdit | null {
+  /** Keeps a new edit, unless it wrote nothing. Tabs that pass the same `id` write one record. */
+  add(
+    url: string,
+    error: SynclineError,
+    described: Kept,
     // The ID orders the edits of one millisecond, also after a restart.
-    const id = String(this.added++).padStart(ORDER_DIGITS, "0") + randomId();
+    id = String(this.added++).padStart(ORDER_DIGITS, "0") + randomId(),
+  ): RejectedEdit | null {
     const writes = described.flatMap((part) => part.writes);
     const parts = described.flatMap(({ writes: { length }, patch }) =>
       patch ? [{ writes: length, patch }] : [],
