@@ -21,15 +21,17 @@ python_requirements() {
   cp "$1" "build/python/$2"
 }
 
-# The stock Scuttlebutt peers have a lock file of their own.
-scuttlebutt_peers() {
-  local stamp=tests/ssb/node_modules/.installed
-  ! cmp -s tests/ssb/package-lock.json "$stamp" || return 0
-  printf 'setup: installing stock Scuttlebutt peers\n'
-  npm ci --prefix tests/ssb --ignore-scripts --no-audit --no-fund --loglevel=error >&2 ||
-    fail "npm ci failed in tests/ssb (is the npm registry reachable?)"
-  cp tests/ssb/package-lock.json "$stamp"
+# locked_packages FOLDER NAME: for the tests that have a lock file of their own.
+locked_packages() {
+  local stamp=$1/node_modules/.installed
+  ! cmp -s "$1/package-lock.json" "$stamp" || return 0
+  printf 'setup: installing %s\n' "$2"
+  npm ci --prefix "$1" --ignore-scripts --no-audit --no-fund --loglevel=error >&2 ||
+    fail "npm ci failed in $1 (is the npm registry reachable?)"
+  cp "$1/package-lock.json" "$stamp"
 }
+
+scuttlebutt_peers() { locked_packages tests/ssb 'stock Scuttlebutt peers'; }
 
 # Provides the servers that tests start, in build/. If one is missing, its tests say so.
 servers() {
@@ -96,7 +98,8 @@ case $1 in
     # The unit tests read its test vectors.
     scuttlebutt_peers
     npm_packages test
-    [ "$1" = test ] || servers ;;
+    [ "$1" = test ] || servers
+    [ "$1" != test-all ] || locked_packages tests/react_native 'React Native' ;;
   check)
     python_requirements tests/requirements.txt .installed
     python_requirements tools/lint/requirements.txt .installed-lint

@@ -36,6 +36,9 @@ const RUN_ELSEWHERE = [
   "javascript.vue", // tests/e2e/js_frameworks.mjs
   "offline.js", // offline.test.mjs
   "production.sh", // production.test.mjs
+  "react-native.js", // tests/react_native/project.mjs
+  "react-native.ts",
+  "react-native.tsx",
   "python.python", // clients/python/tests/test_installed.py
 ];
 

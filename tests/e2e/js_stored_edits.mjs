@@ -6,9 +6,11 @@ import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { indexedDbStorage } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
+import { sqliteStorage } from "@syncline/client/sqlite-storage";
 import { startBrowser } from "./client_page.mjs";
 import { offlineSyncer } from "./js_support.mjs";
 import { memoryStorage } from "./memory_storage.mjs";
+import { SqliteProcess } from "./sqlite_process.mjs";
 import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 
 const ANN = "hyperty://example.org/ann";
@@ -16,9 +18,10 @@ const browser = await startBrowser();
 const hub = await startHub({ more: ["--origin", browser.origin] });
 const bob = syncer(hub, "bob");
 const syncers = [bob];
+const databases = [];
 test.after(async () => {
   await Promise.all(syncers.map((each) => each.close()));
-  await Promise.all([hub.stop(), browser.stop()]);
+  await Promise.all([hub.stop(), browser.stop(), ...databases.map((each) => each.kill())]);
 });
 
 const newNote = (access = "open") => bob.create(unique(), { lines: [] }, { access });
@@ -28,6 +31,10 @@ const arrives = (note) => holds(note, () => note.value.lines.join() === "typed",
 const STORAGES = {
   IndexedDB: (name = unique()) => () => indexedDbStorage(name),
   "a file": (path = join(temporaryDirectory(), "ann.db")) => () => fileStorage(path),
+  SQLite: (database = new SqliteProcess(join(temporaryDirectory(), "ann.db")), storage = sqliteStorage(database.libraries["op-sqlite"])) => {
+    databases.push(database);
+    return () => storage;
+  },
   "a storage without notices": (storage = memoryStorage()) => () => storage,
 };
 

@@ -2,9 +2,9 @@
 import { existsSync, mkdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { SynclineError } from "./base/error.js";
-import { Locks } from "./storage/locks.js";
 import { LogFile } from "./storage/log_file.js";
 import { lockProcess } from "./storage/process_lock.js";
+import { QueuedStorage } from "./storage/queued_storage.js";
 import type { RecordChange, Storage } from "./storage/storage.js";
 
 /** One instance per file, so that the syncers of a thread may share it. */
@@ -31,59 +31,34 @@ export function fileStorage(path: string): Storage {
   return storage;
 }
 
-class FileStorage implements Storage {
-  private opened: { file: LogFile; unlock(): void } | null = null;
-  private last: Promise<unknown> = Promise.resolve();
-  private readonly locks = new Locks();
-  private readonly listeners = new Set<(records: RecordChange[]) => void>();
+type Opened = { file: LogFile; unlock(): void };
 
-  constructor(private readonly path: string) {}
+class FileStorage extends QueuedStorage<Opened> {
+  constructor(private readonly path: string) {
+    super();
+  }
 
   keys(): Promise<[string, string][]> {
-    return this.withFile(({ records }) =>
-      [...records].flatMap(([url, all]) =>
+    return this.whileOpen(({ file }) =>
+      [...file.records].flatMap(([url, all]) =>
         [...all.keys()].map((key): [string, string] => [url, key]),
       ),
     );
   }
 
   read(url: string): Promise<Map<string, Uint8Array>> {
-    return this.withFile(({ records }) => new Map(records.get(url)));
+    return this.whileOpen(({ file }) => new Map(file.records.get(url)));
   }
 
-  async write(changes: RecordChange[]): Promise<void> {
-    await this.withFile((file) => file.write(changes));
-    for (const listener of this.listeners) listener(changes);
+  protected commit({ file }: Opened, changes: RecordChange[]): Promise<void> {
+    return file.write(changes);
   }
 
-  watch(listener: (records: RecordChange[]) => void): () => void {
-    this.listeners.add(listener);
-    return () => void this.listeners.delete(listener);
+  protected release({ file, unlock }: Opened): Promise<void> {
+    return file.close().finally(unlock);
   }
 
-  lock(url: string): Promise<() => void> {
-    return this.locks.acquire(url);
-  }
-
-  close(): Promise<void> {
-    return this.inTurn(async () => {
-      const { opened } = this;
-      this.opened = null;
-      await opened?.file.close().finally(opened.unlock);
-    });
-  }
-
-  private withFile<T>(work: (file: LogFile) => T | Promise<T>): Promise<T> {
-    return this.inTurn(async () => work((this.opened ??= await this.open()).file));
-  }
-
-  private inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.last.then(work, work);
-    this.last = result;
-    return result;
-  }
-
-  private async open(): Promise<{ file: LogFile; unlock(): void }> {
+  protected async open(): Promise<Opened> {
     const unlock = await lockProcess(this.path);
     try {
       return { file: await LogFile.open(this.path), unlock };

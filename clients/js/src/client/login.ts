@@ -1,5 +1,6 @@
 // Answers the questions by which a storage finds the part of a syncer's user.
 import { SynclineError } from "../base/error.js";
+import { parseHubUrl } from "../base/hub_url.js";
 import type { MessageOf } from "../protocol/codec.js";
 import type { Description } from "../protocol/description.js";
 import { atMost, isTransient } from "../protocol/requests.js";
@@ -12,14 +13,12 @@ export const CONNECT_WAIT = 3000;
 
 /** The WebSocket URL of a hub: `/sync` if no path is given, and ws(s) for http(s). */
 export function endpoint(text: string): string {
-  let url: URL;
   try {
-    url = new URL(text.replace(/^http/, "ws"));
+    const [href, , , pathname] = parseHubUrl(text.replace(/^http/, "ws"));
+    return pathname.length > 1 ? href : href.replace(/(\/\/[^/?#]*)\/?/, "$1/sync");
   } catch {
     throw new SynclineError(400, "malformed", `invalid hub URL "${text}": expected ws://HOST:PORT`);
   }
-  if (url.pathname === "/" || url.pathname === "") url.pathname = "/sync";
-  return url.href;
 }
 
 /** `isUnauthorized` resolves when the next connection attempt has ended, to whether that was with 401. */

@@ -31,7 +31,7 @@ import { firstDocument } from "../document/updates.js";
 import type { SyncerRejection } from "../rejected/events.js";
 import { RejectedEdits } from "../rejected/rejected.js";
 import type { RejectedEdit } from "../rejected/rejected.js";
-import { deleteParts, readFile } from "../storage/file_bytes.js";
+import { deleteParts } from "../storage/file_bytes.js";
 import { requireNoLoss } from "../storage/losses.js";
 import type { Losses } from "../storage/losses.js";
 import type { Storage } from "../storage/storage.js";
@@ -365,9 +365,13 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /** The bytes of a rejected edit of the kind "file", also if its object is gone. Errors: 400, 410. */
-  async rejectedFile({ url, file }: RejectedEdit): Promise<Blob> {
-    if (!file) throw new SynclineError(400, "malformed", "the rejected edit is not that of a file");
-    return readFile(this.work.requests.parts, url, file);
+  rejectedFile(edit: RejectedEdit): Promise<Blob> {
+    return this.work.attachments.rejectedBlob(edit);
+  }
+
+  /** The same as a `blob:` URL, or in React Native a `data:` URL. */
+  rejectedFileUrl(edit: RejectedEdit): Promise<string> {
+    return this.work.attachments.rejectedUrl(edit);
   }
 
   /** Drops a rejected edit, also from the storage, with the bytes of its file. */

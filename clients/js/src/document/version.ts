@@ -1,8 +1,8 @@
 // Reads shared types as they are, or as they were before or after a rejected edit.
-import { toBase64 } from "lib0/buffer";
 import { digest } from "lib0/hash/sha256";
 import { encodeUtf8 } from "lib0/string";
 import * as Y from "yjs";
+import { base64Of } from "../base/base64.js";
 import { fingerprint, isScalar } from "./content.js";
 import type { Members } from "./content.js";
 
@@ -54,7 +54,7 @@ export const valueOf = (item: Y.Item | null | undefined): unknown =>
   item?.content.getContent().at(-1);
 export const textOf = (value: unknown): string => fingerprint(value, (each) => each);
 export const hashOf = (value: unknown): string =>
-  toBase64(digest(encodeUtf8(textOf(value))).subarray(0, 15));
+  base64Of([digest(encodeUtf8(textOf(value))).subarray(0, 15)]);
 
 /** The formats that hold behind a format item. */
 export function formatsAfter(formats: Members, { key, value }: Y.ContentFormat): Members {

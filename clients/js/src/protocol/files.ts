@@ -1,8 +1,11 @@
 // The files of objects: uploads and downloads, part by part over the syncer's connection, and links.
 import { encodeUtf8 } from "lib0/string";
+import { abort, reasonOf, throwIfAborted } from "../base/abort.js";
 import { invalidOption, refuseUnknown, SynclineError, undisturbed } from "../base/error.js";
+import { hubOf } from "../base/hub_url.js";
 import type { Message, MessageOf } from "./codec.js";
 import type { Connection } from "./connection.js";
+import { contentOf, PART_BYTES } from "./file_content.js";
 import type { Requests } from "./requests.js";
 import { TransferWindow } from "./transfer_window.js";
 
@@ -51,8 +54,6 @@ type Ask = (op: string, fields?: Fields) => Promise<Message>;
 /** A request that was sent. */
 type Started = { reply: Promise<unknown> };
 
-/** The size of each part but the last. It is fixed by the protocol. */
-export const PART_BYTES = 256 * 1024;
 /** Transfers of more than a part that are in progress. Uploads are fewer, since the hub ends one that pauses too long. */
 const UPLOADS_AT_ONCE = 2;
 const DOWNLOADS_AT_ONCE = 6;
@@ -103,7 +104,7 @@ class Direction {
       open.push(reported);
     }
     await reported;
-    stop.throwIfAborted();
+    throwIfAborted(stop);
   }
 
   /** Resolves when the part was sent. It occupies the window until its reply. */
@@ -137,7 +138,7 @@ export class Files {
   disconnected(error: SynclineError): void {
     this.beginsWithContent = true;
     for (const call of [...this.calls.keys()])
-      call.abort(error.code === 503 ? offline(error.message) : error);
+      abort(call, error.code === 503 ? offline(error.message) : error);
   }
 
   async upload(
@@ -147,16 +148,13 @@ export class Files {
   ): Promise<FileReference> {
     const { type, signal, onProgress, ...rest } = checked(options);
     refuseUnknown(rest);
-    const blob = blobOf(data);
-    const { size } = blob;
-    const read = async (offset: number): Promise<Uint8Array> =>
-      new Uint8Array(await blob.slice(offset, offset + PART_BYTES).arrayBuffer());
+    const { size, type: ownType, read } = contentOf(data);
     return this.call(object, signal, (ask, stop, commit) =>
       this.uploads.run(size, async () => {
         const content =
           isSmall(size) && size > 0 && this.beginsWithContent ? { bytes: await read(0) } : null;
         const begun = valueOf<FileReference>(
-          await ask("begin", { size, media_type: String(type ?? blob.type), ...content }),
+          await ask("begin", { size, media_type: String(type ?? ownType), ...content }),
         );
         const { file } = begun;
         const isStored = content !== null && begun.size === size;
@@ -254,9 +252,9 @@ export class Files {
       await this.call(object, undefined, (ask) => ask("link", fields)),
     );
     // This keeps a proxy's path prefix, and drops the query, which may hold a token.
-    const { protocol, host, pathname } = new URL(this.hub.url);
+    const { url } = this.hub;
     return {
-      url: `${protocol.replace("ws", "http")}//${host}${pathname.replace(/\/(sync)?$/, "")}${link.url}`,
+      url: `${new URL(url).protocol.replace("ws", "http")}//${hubOf(url)}${link.url}`,
       validFor: link.valid_ms,
     };
   }
@@ -286,19 +284,19 @@ export class Files {
     signal: AbortSignal | undefined,
     work: (ask: Ask, stop: AbortSignal, commit: () => void) => Promise<R>,
   ): Promise<R> {
-    signal?.throwIfAborted();
+    throwIfAborted(signal);
     const call = new AbortController();
     const stop = call.signal;
-    const cancel = (): void => call.abort(signal?.reason);
+    const cancel = (): void => abort(call, reasonOf(signal!));
     const commit = (): void => signal?.removeEventListener("abort", cancel);
     const ask: Ask = async (op, fields) => {
-      stop.throwIfAborted();
+      throwIfAborted(stop);
       return this.send(object.url, op, fields);
     };
     signal?.addEventListener("abort", cancel);
     this.calls.set(call, object);
     // The call's requests are made later, when another user's object may have replaced this one.
-    this.requests.handlers.ahead(object.url, false)?.catch((error: unknown) => call.abort(error));
+    this.requests.handlers.ahead(object.url, false)?.catch((error: unknown) => abort(call, error));
     try {
       const stopped = new Promise<never>((_, reject) =>
         stop.addEventListener("abort", () => reject(stop.reason as Error)),
@@ -317,7 +315,7 @@ export class Files {
   private async confirmed(object: FileOwner, stop: AbortSignal): Promise<void> {
     const until = performance.now() + this.requests.timeout;
     for (;;) {
-      stop.throwIfAborted();
+      throwIfAborted(stop);
       if (object.ended) throw object.ended;
       const { state } = this.hub;
       if (state !== "connected" && state !== "connecting") throw offline(`the syncer is ${state}`);
@@ -364,9 +362,9 @@ function report(
   bytes: number,
   total: number,
 ): void {
-  stop.throwIfAborted();
+  throwIfAborted(stop);
   undisturbed(() => onProgress?.({ bytes, total }));
-  stop.throwIfAborted();
+  throwIfAborted(stop);
 }
 
 export function checked<Options extends object>(options: Options): Options {
@@ -377,7 +375,7 @@ export function checked<Options extends object>(options: Options): Options {
       'invalid options: expected an object, such as { type: "image/png" }',
     );
   const { signal, onProgress } = options as TransferOptions;
-  if (signal !== undefined && typeof signal?.throwIfAborted !== "function")
+  if (signal !== undefined && typeof signal?.aborted !== "boolean")
     throw invalidOption("signal", "an AbortSignal, such as controller.signal");
   if (onProgress !== undefined && typeof onProgress !== "function")
     throw invalidOption("onProgress", "a function");
@@ -386,16 +384,6 @@ export function checked<Options extends object>(options: Options): Options {
 
 function offline(why: string): SynclineError {
   return new SynclineError(503, "offline", `files need a connection to the hub: ${why}`);
-}
-
-export function blobOf(data: Blob | BufferSource): Blob {
-  if (data instanceof ArrayBuffer || ArrayBuffer.isView(data)) return new Blob([data]);
-  if (typeof data?.arrayBuffer === "function" && typeof data.slice === "function") return data;
-  throw new SynclineError(
-    400,
-    "malformed",
-    "a file must be a Blob, a File, an ArrayBuffer or a typed array",
-  );
 }
 
 export function idOf(reference: FileOrId): string {

@@ -1,7 +1,9 @@
 // The bytes of unsent and kept files. They are apart from their object, so that opening it reads none.
+import { base64Of } from "../base/base64.js";
 import { SynclineError } from "../base/error.js";
 import { FILES } from "../base/records.js";
-import { PART_BYTES } from "../protocol/files.js";
+import { PART_BYTES } from "../protocol/file_content.js";
+import type { FileContent } from "../protocol/file_content.js";
 import type { FileReference } from "../protocol/files.js";
 import type { RecordChange } from "./storage.js";
 
@@ -23,12 +25,12 @@ function offsetsOf({ size }: FileReference): number[] {
 
 /** `each` sees each part as soon as it is read. */
 export async function partsOf(
-  blob: Blob,
+  content: FileContent,
   each?: (part: Uint8Array) => void,
 ): Promise<Uint8Array[]> {
   const parts: Uint8Array[] = [];
-  for (let offset = 0; offset < blob.size; offset += PART_BYTES) {
-    const part = new Uint8Array(await blob.slice(offset, offset + PART_BYTES).arrayBuffer());
+  for (let offset = 0; offset < content.size; offset += PART_BYTES) {
+    const part = await content.read(offset);
     each?.(part);
     parts.push(part);
   }
@@ -61,6 +63,12 @@ export async function readFile(store: PartStore, url: string, file: FileReferenc
   for (const offset of offsetsOf(file))
     parts.push(new Blob([(await readPart(store, url, file, offset)) as Uint8Array<ArrayBuffer>]));
   return new Blob(parts, { type: file.type });
+}
+
+export async function readBase64(store: PartStore, url: string, file: FileReference): Promise<string> {
+  const parts: Uint8Array[] = [];
+  for (const offset of offsetsOf(file)) parts.push(await readPart(store, url, file, offset));
+  return base64Of(parts);
 }
 
 /** Holds the records of a syncer without a storage. */

@@ -12,7 +12,7 @@ export interface RecordChange {
 /** A record that was written or deleted. A `value` of null says that it was deleted, which spares a read. */
 export type RecordNotice = Pick<RecordChange, "url" | "key"> & { value?: unknown };
 
-/** The `storage` option of a Syncer. `indexedDbStorage()` and `fileStorage()` implement it. */
+/** The `storage` option of a Syncer. `indexedDbStorage()`, `fileStorage()` and `sqliteStorage()` implement it. */
 export interface Storage {
   /** Optional. Why the storage cannot work in this environment. Its syncer then never connects, and fails each request with this text. */
   readonly unavailable?: string | undefined;

@@ -4,6 +4,7 @@
 // predates the list belongs to the first one that opens it.
 import { equalityDeep } from "lib0/function";
 import { SynclineError } from "../base/error.js";
+import { hubOf } from "../base/hub_url.js";
 import { randomId } from "../base/random.js";
 import { decodeRecord, encodeRecord, OBJECT } from "../base/records.js";
 import { lossesIn } from "./losses.js";
@@ -496,11 +497,6 @@ function recordOf({ list, id, user }: Pick<Part, "list" | "id" | "user">): Recor
 
 function prefixed({ prefix }: Part, changes: RecordChange[]): RecordChange[] {
   return prefix ? changes.map((change) => ({ ...change, url: prefix + change.url })) : changes;
-}
-
-function hubOf(url: string): string {
-  const { host, pathname } = new URL(url);
-  return host + pathname.replace(/\/(sync)?$/, "");
 }
 
 function subjectOf(token: string): string {

@@ -2,11 +2,13 @@
 //
 // Exactly one record owns a file's bytes: a stored request, a rejected edit, or "file/ID" among the
 // records of the object's copy.
+import { throwIfAborted } from "../../base/abort.js";
 import { isPeerUrl } from "../../base/address.js";
 import { refuseUnknown, SynclineError } from "../../base/error.js";
 import { CREATION, decodeRecord, encodeRecord, KEPT_FILE, OBJECT } from "../../base/records.js";
+import { contentOf, hasBlobs, requireBlobs } from "../../protocol/file_content.js";
 import { FileProof } from "../../protocol/file_proof.js";
-import { blobOf, checked, idOf } from "../../protocol/files.js";
+import { checked, idOf } from "../../protocol/files.js";
 import type {
   FileOrId,
   FileReference,
@@ -14,8 +16,9 @@ import type {
   TransferOptions,
 } from "../../protocol/files.js";
 import { baseOf } from "../../document/incarnation.js";
+import type { RejectedEdit } from "../../rejected/rejected.js";
 import type { StoredRequest, Target } from "../../rejected/stored_request.js";
-import { deleteParts, partRecords, partsOf, readFile, readPart } from "../../storage/file_bytes.js";
+import { deleteParts, partRecords, partsOf, readBase64, readFile, readPart } from "../../storage/file_bytes.js";
 import type { Store } from "../../storage/store.js";
 import type { Wire } from "../../replica/wire.js";
 import type { DataObject } from "../data_object.js";
@@ -45,6 +48,11 @@ const HARMLESS = /^(image\/(png|jpeg|gif|webp|avif|bmp)|(audio|video)\/[\w.-]+)$
 /** Milliseconds until a `blob:` URL is revoked. */
 const LINK_TIME = 2 * 3600 * 1000;
 
+function fileOf(edit: RejectedEdit): FileReference {
+  if (edit?.file) return edit.file;
+  throw new SynclineError(400, "malformed", "the rejected edit is not that of a file");
+}
+
 export class Attachments {
   /** The `blob:` URLs, each with the timer that revokes it. */
   private readonly links = new Map<string, ReturnType<typeof setTimeout>>();
@@ -63,9 +71,9 @@ export class Attachments {
     const { type: given, keep = false, ...rest } = checked(options);
     refuseUnknown(rest);
     const { url, replica } = object;
-    const blob = blobOf(data);
-    const type = String(given ?? blob.type) || BYTES;
-    if (isPeerUrl(url)) return this.wire.files.upload(object, blob, { type });
+    const content = contentOf(data);
+    const type = String(given ?? content.type) || BYTES;
+    if (isPeerUrl(url)) return this.wire.files.upload(object, data, { type });
     if (keep) this.requireStore();
     if (!MEDIA_TYPE.test(type))
       throw new SynclineError(
@@ -83,8 +91,8 @@ export class Attachments {
       );
     const request = await this.requests.add(url, async () => {
       const proof = new FileProof();
-      const parts = await partsOf(blob, (part) => proof.add(part));
-      const file = { file: proof.fileId(type), size: blob.size, type };
+      const parts = await partsOf(content, (part) => proof.add(part));
+      const file = { file: proof.fileId(type), size: content.size, type };
       if (object.ended && object.ended.reason !== "unsubscribed") throw object.ended;
       const target = this.targetOf(object);
       return [{ file, proof: proof.bytes, keep, target }, partRecords(url, file, parts)];
@@ -113,17 +121,18 @@ export class Attachments {
     refuseUnknown(rest);
     const { url } = object;
     const id = idOf(reference);
+    requireBlobs("fileUrl()");
     if (keep) this.requireStore();
     const mayBeLocal = this.store !== null || this.unsent(url, id) !== undefined;
-    const local = mayBeLocal ? await this.read(url, id, true) : null;
+    const local = mayBeLocal && (await this.read(url, id, (file) => readFile(this.requests.parts, url, file)));
     if (local) {
-      signal?.throwIfAborted();
+      throwIfAborted(signal);
       onProgress?.({ bytes: local.size, total: local.size });
     }
-    const blob = local ?? (await this.wire.files.download(object, reference, transfer));
+    const blob = local || (await this.wire.files.download(object, reference, transfer));
     if (!keep || this.setKeep(url, id, true) || local) return blob;
     const file = { file: id, size: blob.size, type: blob.type };
-    const records = partRecords(url, file, await partsOf(blob));
+    const records = partRecords(url, file, await partsOf(contentOf(blob)));
     // Nothing would delete the bytes of a copy that is gone.
     if (object.ended) throw object.ended;
     await this.store!.writeNow([
@@ -134,14 +143,28 @@ export class Attachments {
   }
 
   async link(object: Owner, reference: FileOrId, options: FileUrlOptions): Promise<Link> {
+    const { url } = object;
     const id = idOf(reference);
-    const unsent = this.unsent(object.url, id) && (await this.read(object.url, id, false));
-    if (unsent) return this.linkTo(unsent);
-    return this.wire.files.link(object, id, options).catch(async (error: SynclineError) => {
-      const kept = error.reason === "offline" && (await this.read(object.url, id, true));
-      if (!kept) throw error;
-      return this.linkTo(kept);
-    });
+    const local = (): Promise<Link | null> => this.read(url, id, (file) => this.linkTo(url, file));
+    return (
+      (this.unsent(url, id) && (await local())) ??
+      this.wire.files.link(object, id, options).catch(async (error: SynclineError) => {
+        const kept = error.reason === "offline" && (await local());
+        if (!kept) throw error;
+        return kept;
+      })
+    );
+  }
+
+  async rejectedBlob(edit: RejectedEdit): Promise<Blob> {
+    const file = fileOf(edit);
+    requireBlobs("rejectedFileUrl()");
+    return readFile(this.requests.parts, edit.url, file);
+  }
+
+  async rejectedUrl(edit: RejectedEdit): Promise<string> {
+    const file = fileOf(edit);
+    return (await this.linkTo(edit.url, file)).url;
   }
 
   async delete(object: Owner, reference: FileOrId): Promise<void> {
@@ -210,15 +233,17 @@ export class Attachments {
   }
 
   /** Resolves to null if the device lacks the bytes. An upload that ends meanwhile deletes them. */
-  private async read(url: string, id: string, orKept: boolean): Promise<Blob | null> {
-    const file = this.unsent(url, id) ?? (orKept && (await this.kept(url, id)));
-    return file ? readFile(this.requests.parts, url, file).catch(() => null) : null;
+  private async read<T>(url: string, id: string, use: (file: FileReference) => Promise<T>): Promise<T | null> {
+    const file = this.unsent(url, id) ?? (await this.kept(url, id));
+    return file ? use(file).catch(() => null) : null;
   }
 
-  private linkTo(blob: Blob): Link {
-    const url = URL.createObjectURL(
-      blob.slice(0, blob.size, HARMLESS.test(blob.type) ? blob.type : BYTES),
-    );
+  private async linkTo(object: string, file: FileReference): Promise<Link> {
+    const { parts } = this.requests;
+    const type = HARMLESS.test(file.type) ? file.type : BYTES;
+    if (!hasBlobs())
+      return { url: `data:${type};base64,${await readBase64(parts, object, file)}`, validFor: LINK_TIME };
+    const url = URL.createObjectURL(await readFile(parts, object, { ...file, type }));
     this.links.set(
       url,
       setTimeout(() => this.revoke(url), LINK_TIME),

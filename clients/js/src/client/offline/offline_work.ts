@@ -1,4 +1,5 @@
 // Deletes objects, now or later, and carries out a syncer's stored requests.
+import { throwIfAborted } from "../../base/abort.js";
 import { objectUrl } from "../../base/address.js";
 import { SynclineError } from "../../base/error.js";
 import { CREATION, decodeRecord, OBJECT } from "../../base/records.js";
@@ -132,7 +133,7 @@ export class OfflineWork {
       if ((error.code !== 404 && error.code !== 410) || lacksGrant(error)) throw error;
     }
     // Another tab has finished it, and the program may have created the object again.
-    signal.throwIfAborted();
+    throwIfAborted(signal);
     await this.deleteCopy(url);
     this.cancelFiles(url);
     const { localCopies } = this.around;
