@@ -370,6 +370,8 @@ void SyncApiSession::take_unsubscribe(const bus::Unsubscribe& unsubscribe) {
   if (found != channels_.end()) {
     const std::string url = found->second.url;
     if (unsubscribe.request == 0) {
+      if (left_channels_.size() == tuning::kLeftChannels) left_channels_.clear();
+      if (found->second.next_sequence > 1) left_channels_[url] = found->first;
       end_channel(url);
       leave(url);
     } else {
@@ -544,7 +546,7 @@ void SyncApiSession::deliver_news(bus::Message message) {
       std::holds_alternative<bus::Declined>(message.body) || message.from == bus::kLists)
     return send(message.body);
   const auto found = channel_of_.find(message.from);
-  if (found == channel_of_.end()) return;
+  if (found == channel_of_.end()) return deliver_late_refusal(std::move(message));
   if (bus::Channel* channel = bus::channel_in(message.body)) *channel = found->second;
   if (const auto* updated = std::get_if<bus::Updated>(&message.body))
     return send(ports_.frames.encode(*updated, found->second));
@@ -562,6 +564,15 @@ void SyncApiSession::deliver_news(bus::Message message) {
     // The room knows, but an Authorizer on the way would go on checking the subscription.
     leave(message.from);
   }
+  send(message.body);
+}
+
+/// A client leaves its channel at the first rejection. With the others, it undoes all at once.
+void SyncApiSession::deliver_late_refusal(bus::Message message) {
+  auto* const refused = std::get_if<bus::UpdateRefused>(&message.body);
+  const auto left = left_channels_.find(message.from);
+  if (refused == nullptr || left == left_channels_.end()) return;
+  refused->channel = left->second;
   send(message.body);
 }
 
@@ -585,6 +596,7 @@ void SyncApiSession::leave(const std::string& url) {
 
 bus::Channel SyncApiSession::open_channel(const std::string& url) {
   end_channel(url);
+  left_channels_.erase(url);
   channel_of_[url] = ++last_channel_;
   channels_[last_channel_] = Following{.url = url};
   return last_channel_;

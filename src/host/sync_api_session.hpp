@@ -95,6 +95,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   void deliver_shared(const bus::Message& message);
   void deliver_answer(bus::Message message);
   void deliver_news(bus::Message message);
+  void deliver_late_refusal(bus::Message message);
   void deliver_to_nobody(const bus::Message& message);
   void leave(const std::string& url);
   bus::Channel open_channel(const std::string& url);
@@ -135,6 +136,8 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   Duration told_{0};
   std::unordered_map<bus::Channel, Following> channels_;
   std::unordered_map<std::string, bus::Channel> channel_of_;
+  /// By URL: the channels that the client has left after sending updates, and has not replaced.
+  std::unordered_map<std::string, bus::Channel> left_channels_;
   bus::Channel last_channel_ = 0;
   FileRequests files_;
   std::unordered_map<bus::RequestId, Asked> asked_;

@@ -180,6 +180,10 @@ inline constexpr Duration kAuthorizationRetryAfterMost = seconds(60);
 /// How often expired answers are removed.
 inline constexpr Duration kAuthorizationSweep = seconds(10);
 
+/// The left channels of a session that still get the rejections of their updates. Past it: those are
+/// dropped, and the client sends the updates again.
+inline constexpr std::size_t kLeftChannels = 1024;
+
 // ---- audit
 
 /// How long an administrative request may lack a reply. Past it: its outcome is logged as unknown.

@@ -13,6 +13,24 @@ import { startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 const hub = await startHub();
 const bob = syncer(hub, "bob");
 test.after(() => Promise.all([bob.close(), hub.stop()]));
+test("the rejections of updates reach a client that has left their channel meanwhile", async (t) => {
+  const url = unique();
+  const owner = syncer(hub, "owner");
+  const user = new User(hub, "", "hyperty://example.org/reader");
+  t.after(() => (user.close(), owner.close()));
+  await owner.create(url, {});
+  const session = await user.session();
+  const { channel } = await session.call("subscribe", { url, since: null, state_vector: new Uint8Array(), live: true });
+  const last = session.next(({ sequence }) => sequence === 20);
+  for (let sequence = 1; sequence <= 20; sequence++) {
+    const doc = new Y.Doc();
+    doc.getMap("data").set("n", sequence);
+    session.send("update", { channel, sequence, relayed: false, update: Y.encodeStateAsUpdate(doc) });
+  }
+  session.send("unsubscribe", { channel });
+  await assert.rejects(within(last, "the last rejection"), { code: 403 });
+});
+
 const newStorage = () => fileStorage(join(temporaryDirectory(), "client.db"));
 
 /** Ann tags a card while Bob moves it. */

@@ -79,7 +79,7 @@ class Chart {
   }
 }
 
-async function fetchSample(hub: Hub): Promise<Sample> {
+export async function fetchSample(hub: Hub): Promise<Sample> {
   const response = await fetch(new URL("metrics", hub.httpUrl), { cache: "no-store" });
   if (!response.ok) throw new Error(`/metrics answered with status ${response.status}. A proxy may block it.`);
   const lines = (await response.text()).matchAll(/^syncline_(\w+) (\S+)$/gm);

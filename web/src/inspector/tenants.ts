@@ -3,6 +3,7 @@ import { SynclineError } from "@syncline/client";
 import { h } from "../dom";
 import { bytes } from "../format";
 import type { Hub } from "./hub";
+import { fetchSample } from "./metrics";
 import { poll } from "./schedule";
 import { count, objectName } from "./text";
 import { table, textInput } from "./widgets/form";
@@ -80,6 +81,9 @@ export function tenantsSection(hub: Hub): HTMLElement {
       else problem.replaceChildren(failure("These figures are outdated", error));
     }
   };
-  void poll(refresh, POLL_MS, isDenied.signal);
+  // A proxy may block the metrics. Then the request itself shows whether the hub has tenants.
+  void fetchSample(hub)
+    .catch(() => null)
+    .then((sample) => sample?.has("tenants") !== false && poll(refresh, POLL_MS, isDenied.signal));
   return element;
 }
