@@ -6,19 +6,21 @@ import { setImmediate } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { fileStorage } from "@syncline/client/file-storage";
+import * as Y from "yjs";
 import { decodeRecord, encodeRecord } from "../../clients/js/dist/base/records.js";
+import { User } from "../crossings/guards/user.mjs";
 import { offlineSyncer } from "./js_support.mjs";
-import { startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
+import { startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
 
 const hub = await startHub();
 const bob = syncer(hub, "bob");
 test.after(() => Promise.all([bob.close(), hub.stop()]));
+
 test("the rejections of updates reach a client that has left their channel meanwhile", async (t) => {
   const url = unique();
-  const owner = syncer(hub, "owner");
   const user = new User(hub, "", "hyperty://example.org/reader");
-  t.after(() => (user.close(), owner.close()));
-  await owner.create(url, {});
+  t.after(() => user.close());
+  await bob.create(url, {});
   const session = await user.session();
   const { channel } = await session.call("subscribe", { url, since: null, state_vector: new Uint8Array(), live: true });
   const last = session.next(({ sequence }) => sequence === 20);

@@ -31,6 +31,8 @@ class Backend {
   virtual void settle() = 0;
   /// From now on the disk refuses writes, or takes them again.
   virtual void fail_appends(bool failing) = 0;
+  /// False for a storage that no hub uses, whose measure() has no sizes.
+  virtual bool measures() const { return true; }
 };
 
 struct BackendCase {
@@ -384,6 +386,9 @@ TEST_P(StorageSuite, MeasuresFollowAppendsAndFolds) {
     EXPECT_TRUE(backend_->run_until([&] { return answer.has_value(); }));
     return answer->value().at(0).sizes;
   };
+  const auto known = [&](Sizes sizes) {
+    return backend_->measures() ? std::optional(sizes) : std::nullopt;
+  };
   // Each step is large enough for a cluster to record it.
   const std::string url = "comm://a/1";
   const std::string content(10'000, 'u');
@@ -391,11 +396,11 @@ TEST_P(StorageSuite, MeasuresFollowAppendsAndFolds) {
   for (std::uint64_t seq = 1; seq <= 12; ++seq) {
     ASSERT_TRUE(append({update(url, seq, content), update("comm://b/1", seq)}).ok());
     backend_->settle();
-    EXPECT_EQ(measure(), (Sizes{.log = 10'000 * seq}));
+    EXPECT_EQ(measure(), known({.log = 10'000 * seq}));
   }
-  ASSERT_TRUE(fold(url, 10, std::string(30'000, 's'), 9).ok());
+  ASSERT_TRUE(fold(url, 10, std::string(30'000, 's'), 8).ok());
   backend_->settle();
-  EXPECT_EQ(measure(), (Sizes{.snapshot = 30'000, .log = 20'000, .folded = 20'000}));
+  EXPECT_EQ(measure(), known({.snapshot = 30'000, .log = 20'000, .folded = 20'000}));
 }
 
 TEST_P(StorageSuite, ARandomRunEndsAsTheModelDoes) {

@@ -113,6 +113,7 @@ struct DelayedBackend final : Backend {
     return done();
   }
   void settle() override { executor.advance(kInterval); }
+  bool measures() const override { return false; }
   void fail_appends(bool failing) override {
     disk->fail_appends(failing ? std::optional(storage_error("no space left")) : std::nullopt);
   }
