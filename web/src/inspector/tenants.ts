@@ -84,6 +84,8 @@ export function tenantsSection(hub: Hub): HTMLElement {
   // A proxy may block the metrics. Then the request itself shows whether the hub has tenants.
   void fetchSample(hub)
     .catch(() => null)
-    .then((sample) => sample?.has("tenants") !== false && poll(refresh, POLL_MS, isDenied.signal));
+    .then(async (sample) => {
+      if (sample?.has("tenants") !== false) await poll(refresh, POLL_MS, isDenied.signal);
+    });
   return element;
 }
