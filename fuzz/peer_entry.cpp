@@ -12,9 +12,14 @@ namespace {
 
 using namespace syncline;
 
+/// An entry whose URL is a prefix of this one counts as inherited from a household.
+std::string url_of(const peer::PublicKey& owner) {
+  return peer::resolve_self("peer://self/a/b", owner);
+}
+
 std::vector<peer::Hash> apply_entries(const peer::PublicKey& owner,
                                       const std::vector<peer::Entry>& entries) {
-  peer::Ledger ledger(owner);
+  peer::Ledger ledger(owner, std::nullopt, url_of(owner));
   ledger.add_key(1);
   for (const peer::Entry& entry : entries) {
     ledger.settle();

@@ -93,6 +93,7 @@ struct Peer {
   std::size_t quota_mib = 256;
   std::string network;
   std::vector<std::string> announce;
+  bool offline = false;
 };
 struct Found {
   Caller caller;
@@ -101,6 +102,7 @@ struct Found {
   std::vector<std::string> owners;
   /// Empty: a new one. "-" reads standard input.
   std::string code;
+  bool household = false;
   bool json = false;
 };
 struct Recover {
@@ -135,7 +137,8 @@ struct FeedReset {
 };
 struct Join {
   Caller caller;
-  std::string ticket;
+  /// A pasted ticket may have become several words.
+  std::vector<std::string> ticket;
 };
 struct FeedPublish {
   Caller caller;

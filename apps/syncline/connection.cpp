@@ -68,6 +68,15 @@ Value ask_peer(const Caller& caller, const std::string& method, const Value& par
   return result;
 }
 
+void print_peer_warnings(const Caller& caller, const char* kind, const std::string& subject) {
+  const Value status = ask_peer(caller, "status", nullptr);
+  // A peer of version 0.2 has none.
+  if (const Value* const warnings = status.find("warnings"))
+    for (const Value& one : warnings->items())
+      if (one["kind"] == Value(kind) && one["message"].string().find(subject) != std::string::npos)
+        note("warning: " + one["message"].string());
+}
+
 void print_hub_warnings(Client& hub, const std::string& url, const Value& source) {
   const access::Rules rules = access::Rules::parse(source).take_or_throw();
   const bool needs_hub = std::ranges::any_of(rules.rules(), [](const access::Rule& rule) {

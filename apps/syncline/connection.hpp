@@ -23,6 +23,9 @@ void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
 Value ask_peer(Client& hub, const std::string& method, const Value& parameters);
 Value ask_peer(const Caller& caller, const std::string& method, const Value& parameters);
 
+/// Prints the local peer's warnings of one kind that mention `subject`.
+void print_peer_warnings(const Caller& caller, const char* kind, const std::string& subject);
+
 /// Tells which roots an object has besides `data`, if any: an editor's document is one of its own.
 void note_other_roots(Client& hub, const std::string& url);
 

@@ -12,7 +12,7 @@
 #include "forms.hpp"
 #include "hub/front_door.hpp"
 #include "page_table.hpp"
-#include "peer/names.hpp"
+#include "peer/network/ticket.hpp"
 #include "server/hub_process.hpp"
 #include "ssb/keys.hpp"
 #include "terminal.hpp"
@@ -65,6 +65,8 @@ std::string status_text(const Value& status) {
            field_text(one, "bytes") + " bytes" + files_text(one) +
            count_text(one, "unsent", "unsent") +
            count_text(one, "rejected_edits", "rejected (see `syncline rejected URL`)") + "\n";
+    // The household's line has the members of its objects.
+    if (const Value* home = one.find("household"); home && *home != one["url"]) continue;
     for (const auto& [member, role] : one.find("members")->members())
       out += "    " + member + "  " + role.string() + "\n";
   }
@@ -102,8 +104,7 @@ std::string recovery_code_of(const std::string& argument) {
   std::string code = is_typed ? "" : server::read_all(std::cin);
   if (is_typed) std::getline(std::cin, code);
   // This also leaves the code of a file in UTF-16, or with a byte order mark.
-  std::erase_if(code, [](char c) { return c <= ' ' || c > '~'; });
-  return code;
+  return peer::clean_pasted(std::move(code));
 }
 
 }  // namespace
@@ -131,7 +132,8 @@ int run(const Peer& arguments) {
                              .allow = arguments.allow,
                              .quota_mib = arguments.quota_mib,
                              .network = arguments.network,
-                             .announce = arguments.announce};
+                             .announce = arguments.announce,
+                             .offline = arguments.offline};
   const auto peer =
       must_mean([&] { return std::make_unique<server::HubProcess>(std::move(options)); });
   log::info("peer", "data directory: " + adapters::os::to_text(std::filesystem::canonical(
@@ -176,9 +178,10 @@ int run(const FeedReset& arguments) {
 }
 
 int run(const Join& arguments) {
-  const Value joined = must_mean([&] {
-    return ask_peer(arguments.caller, "join", Value::object({{"ticket", arguments.ticket}}));
-  });
+  std::string ticket;
+  for (const std::string& word : arguments.ticket) ticket += word;
+  const Value joined = must_mean(
+      [&] { return ask_peer(arguments.caller, "join", Value::object({{"ticket", ticket}})); });
   print(joined.as<std::string>() + "\n");
   return kDone;
 }
@@ -190,6 +193,7 @@ int run(const Found& arguments) {
                                     {"data", json_of("--data", arguments.content)},
                                     {"owners", arguments.owners}});
   if (!arguments.code.empty()) parameters.set("code", recovery_code_of(arguments.code));
+  if (arguments.household) parameters.set("household", true);
   const Value founded = must_mean([&] { return ask_peer(arguments.caller, "found", parameters); });
   if (arguments.json) {
     print(json_text(founded, true));
@@ -207,14 +211,16 @@ int run(const Found& arguments) {
 
 int run(const Recover& arguments) {
   const std::string url = object_url(arguments.object);
-  const Value parameters = Value::object({{"url", url},
-                                          {"code", recovery_code_of(arguments.code)},
-                                          {"remove", arguments.remove},
-                                          {"owners", arguments.owners},
-                                          {"delete", arguments.deletes},
-                                          {"force", arguments.force}});
+  Value parameters = Value::object({{"url", url},
+                                    {"code", recovery_code_of(arguments.code)},
+                                    {"remove", arguments.remove},
+                                    {"owners", arguments.owners},
+                                    {"delete", arguments.deletes},
+                                    {"force", arguments.force}});
+  if (settings_of(arguments.caller).strict_recover) parameters.set("strict", true);
   const Value members =
       must_mean([&] { return ask_peer(arguments.caller, "recover", parameters); });
+  print_peer_warnings(arguments.caller, "removed_key", url);
   if (arguments.deletes) return kDone;
   const std::string founder = peer::identity_of(peer::owner_of(url).take_or_throw());
   for (const auto& [member, role] : members.members())

@@ -67,9 +67,11 @@ int run(const SetMember& arguments) {
 int run(const Kick& arguments) {
   const std::string url = object_url(arguments.object);
   const std::string identity = identity_of(arguments.identity);
-  return request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
+  const int status = request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
     hub.kick(url, identity, arguments.reason, std::move(done));
   });
+  if (url.starts_with("peer://")) print_peer_warnings(arguments.caller, "kick", identity);
+  return status;
 }
 
 int run(const Transfer& arguments) {

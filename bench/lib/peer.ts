@@ -5,6 +5,7 @@ import { Process } from "./process.js";
 
 interface Status {
   identity: string;
+  address: string;
   connections: { bytes_received: number }[];
   objects: { bytes: number }[];
 }
@@ -16,8 +17,8 @@ export class Peer {
     readonly endpoint: string,
   ) {}
 
-  static async start(syncline: string, data: string): Promise<Peer> {
-    const options = ["--listen", "127.0.0.1:0", "--gossip", "127.0.0.1:0", "--data", data];
+  static async start(syncline: string, data: string, more: string[] = []): Promise<Peer> {
+    const options = ["--listen", "127.0.0.1:0", "--gossip", "127.0.0.1:0", "--data", data, ...more];
     const child = new Process([syncline, "peer", ...options]);
     return new Peer(syncline, child, await child.address());
   }

@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { timeCommand } from "../lib/command_time.js";
 import { compile } from "../lib/compile.mjs";
-import { Hub } from "../lib/hub.js";
+import { Hub, identityOf } from "../lib/hub.js";
 import { withFolder, withHubAt } from "../lib/hub_process.js";
 import { median } from "../lib/median.mjs";
 import { parseOptions, SYNCLINE } from "../lib/options.js";
@@ -121,7 +121,7 @@ async function measureCount(folder: string, options: string[]): Promise<void> {
     }, options);
     return seconds;
   };
-  const jobs = [timed(["tenants"], true), timed(["ls", "--usage"], false)];
+  const jobs = [timed(["tenants"], true), timed(["ls", "--usage", "--identity", identityOf("ann")], false)];
   compare(`counting ${given.objects.toLocaleString("en")} objects`, await alternate(Math.min(given.rounds, 3), jobs), "s of `ls --usage`", 0.1);
 }
 

@@ -23,6 +23,7 @@ PeerOptions peer_options(const Value& members) {
   given.read("quota_mib", options.quota_mib);
   given.read("network", options.network);
   given.read("announce", options.announce);
+  given.read("offline", options.offline);
   given.reject_others();
   return options;
 }

@@ -30,7 +30,8 @@ struct PeerOptions {
   bool lan = false;
   /// Stores the objects of other peers, without being able to read them.
   bool relay = false;
-  /// If not empty, a relay stores only the objects of these identities.
+  /// If not empty, a relay stores only the objects of these founders, and another peer fetches
+  /// only theirs without being asked.
   std::vector<std::string> allow{};
   /// The MiB that a relay stores per owner.
   std::size_t quota_mib = 256;
@@ -38,6 +39,8 @@ struct PeerOptions {
   std::string network{};
   /// The HOST:PORTs at which others reach `gossip`, as behind a forwarded port. Tickets name them.
   std::vector<std::string> announce{};
+  /// Dials and accepts no peer, whatever the other options and the stored addresses say.
+  bool offline = false;
 
   /// Leave this as it is. A program that never makes PeerOptions does not link the peer's code.
   void (*make)(detail::PeerSetup&) = &detail::make_peer;

@@ -50,6 +50,8 @@ struct FoundOptions {
   std::vector<std::string> owners{};
   /// The code of an earlier object, to use for this one too. Empty: a new one is drawn.
   std::string code{};
+  /// Makes its members also those of all objects that its writers create under its URL.
+  bool household = false;
 };
 
 struct FoundedObject {
@@ -69,6 +71,9 @@ struct RecoverOptions {
   /// Goes on although a relay is out of reach. The removed members' edits that only it has are
   /// lost.
   bool force = false;
+  /// Fails with kConflict "removed_key" if the founder has removed this peer's key, unless `owners`
+  /// names it. Otherwise the peer only warns. Empty: true under edition 1.
+  std::optional<bool> strict{};
 };
 
 struct DropOptions {
@@ -122,7 +127,7 @@ class PeerCommands {
   Pending<Unit> set_role(const std::string& url, const std::string& identity, PeerRole role) const;
 
   /// Creates an object whose founder is a recovery code, and not this device. Errors: kMalformed,
-  /// kConflict "exists", kGone.
+  /// kConflict "exists" or "household", kGone.
   Pending<FoundedObject> found(const std::string& path, Value initial = Value::object(),
                                FoundOptions options = FoundOptions()) const;
   /// Syncs the object, acts as its founder, and returns its members. This peer becomes an owner
@@ -155,6 +160,12 @@ class PeerCommands {
   /// sent; kDenied "rejected" while the object has rejected edits; those of Syncer::flush().
   Pending<Unit> wait_until_sent(const std::string& url,
                                 std::chrono::milliseconds timeout = std::chrono::seconds(25)) const;
+
+  /// Completes when this peer has all changes of the object that its relays and the connected
+  /// members have. Errors: kUnavailable "not_synced" if a relay is out of reach, if no peer is in
+  /// reach, or after `timeout`; kNotFound; kDenied for a former member.
+  Pending<Unit> wait_until_received(
+      const std::string& url, std::chrono::milliseconds timeout = std::chrono::seconds(25)) const;
 
   /// Returns what the object's rejected edits would change, as an array in the form of
   /// to_value(const Change&).

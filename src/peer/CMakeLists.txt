@@ -10,4 +10,4 @@ syncline_layer(peer SOURCES
   files/file_catalog.cpp files/file_entry.cpp files/file_fetcher.cpp files/file_gateway.cpp files/file_gossip.cpp
   files/part_server.cpp files/uploads.cpp network/full_relays.cpp network/invitation_inbox.cpp network/ticket_log.cpp
   recovery/founder.cpp recovery/introduction.cpp recovery/recovery.cpp recovery/recovery_code.cpp
-  recovery/sync_check.cpp)
+  gossip/sync_check.cpp households.cpp gossip/child_intake.cpp kicks.cpp network/refusals.cpp network/ticket_relays.cpp)

@@ -44,6 +44,17 @@ Done<> answer_with(Value value, const Done<Value>& done) {
   };
 }
 
+/// Returns a callback for each of `count` steps. `done` gets the first error, or else the last
+/// success.
+Done<> after_all(std::size_t count, Done<> done) {
+  return [left = std::make_shared<std::size_t>(count),
+          done = std::move(done)](const Result<void>& step) {
+    if (*left == 0) return;
+    *left = step.ok() ? *left - 1 : 0;
+    if (*left == 0) done(step);
+  };
+}
+
 }  // namespace
 
 void Commands::execute(const std::string& method, const Value& parameters,
@@ -61,6 +72,7 @@ void Commands::execute(const std::string& method, const Value& parameters,
       {"shared_url", &Commands::shared_url},
       {"drop_copy", &Commands::drop_copy},
       {"wait", &Commands::wait},
+      {"wait_received", &Commands::wait_received},
       {"rejected", &Commands::rejected},
       {"lost", &Commands::lost},
       {"export", &Commands::export_copy},
@@ -137,7 +149,7 @@ Result<void> Commands::invite(const Value& parameters, const Done<Value>& done) 
   if (role == Role::kOwner) SYNCLINE_TRY(check_neighbours_support_owners(*object, &member));
   // An invitation without a role takes no right away.
   const Role least = std::max(Role::kReader, object->membership().role_of(member));
-  SYNCLINE_TRY(object->set_role(member, role.value_or(least)));
+  SYNCLINE_TRY(peer_.households.set_role(*object, member, role.value_or(least)));
   object->when_stored(answer_with({}, done));
   return {};
 }
@@ -191,12 +203,14 @@ Result<void> Commands::list_tickets(const Value& parameters, const Done<Value>& 
 }
 
 Result<void> Commands::cancel_ticket(const Value& parameters, const Done<Value>& done) {
-  peer_.tickets.cancel(text_parameter(parameters, "ticket"), done);
+  peer_.tickets.cancel(clean_pasted(text_parameter(parameters, "ticket")), done);
   return {};
 }
 
 Result<void> Commands::join(const Value& parameters, const Done<Value>& done) {
-  const std::string text = text_parameter(parameters, "ticket");
+  if (peer_.context.is_offline)
+    return Error(Code::kConflict, "offline", "this peer was started offline, so it cannot join");
+  const std::string text = clean_pasted(text_parameter(parameters, "ticket"));
   if (!text.starts_with(kTicketPrefix)) return join_pub(text, done);
   SYNCLINE_TRY_ASSIGN(ticket, decode_ticket(text));
   if (ticket.issuer == peer_.context.self())
@@ -266,6 +280,11 @@ Result<void> Commands::drop_copy(const Value& parameters, const Done<Value>& don
                  "this peer has founded " + url + ", so it can only delete it for all members");
   if (peer_.objects.relays(object->membership().founder()))
     return Error(Code::kConflict, "this peer relays " + url + ", and would fetch it again");
+  if (object->membership().is_child() && object->role() == Role::kOwner)
+    return Error(Code::kConflict, "household",
+                 "an owner of " + object->members_url() +
+                     " keeps all its objects; `recover --delete` deletes one for all members");
+  SYNCLINE_TRY(peer_.households.check_has_no_children(*object));
   if (is_forced) {
     discard_copy(*object, true, answer_with({}, done));
     return {};
@@ -305,15 +324,54 @@ void Commands::discard_copy(Object& object, bool is_forced, const Done<>& done) 
 Result<void> Commands::wait(const Value& parameters, const Done<Value>& done) {
   SYNCLINE_TRY_ASSIGN(object, object_in(parameters));
   SYNCLINE_TRY_ASSIGN(timeout, time_parameter(parameters, "timeout"));
-  const auto explain = [this, object = object, done](const Result<void>& sent) {
-    const bool timed_out = !sent.ok() && sent.error().code() == Code::kTimeout;
-    if (const auto fault = timed_out ? peer_.full_relays.fault_of(*object) : std::nullopt)
-      return done(
-          Error(Code::kTimeout, "changes of " + object->url() + " are not sent: " + *fault));
-    answer_with({}, done)(sent);
+  const std::vector<Object*> objects = peer_.households.with_children(*object);
+  const Done<> step = after_all(objects.size(), answer_with({}, done));
+  for (Object* each : objects) {
+    const auto explain = [this, each, is_child = each != object, step](const Result<void>& sent) {
+      if (sent.ok() || (is_child && sent.error().code() == Code::kGone)) return step({});
+      step(sent.error().code() == Code::kTimeout ? explain_unsent(*each, sent.error())
+                                                 : sent.error());
+    };
+    peer_.receipts.when_sent(*each, timeout ? Duration(*timeout) : tuning::kReceiptTimeout,
+                             explain);
+  }
+  return {};
+}
+
+Error Commands::explain_unsent(const Object& object, const Error& timeout) const {
+  if (const auto fault = peer_.full_relays.fault_of(object))
+    return {Code::kTimeout, "changes of " + object.url() + " are not sent: " + *fault};
+  for (const ssb::Address& address : peer_.dialer.addresses())
+    if (const std::string fault = peer_.dialer.fault_of(address);
+        !fault.empty() && peer_.links.trusts(address.key, object))
+      return {Code::kTimeout,
+              timeout.message() + "; cannot connect to " + address.endpoint() + ": " + fault};
+  return timeout;
+}
+
+Result<void> Commands::wait_received(const Value& parameters, const Done<Value>& done) {
+  SYNCLINE_TRY(check_parameter_names(parameters, {"url", "timeout"}));
+  SYNCLINE_TRY_ASSIGN(url, url_in(parameters));
+  SYNCLINE_TRY_ASSIGN(timeout, time_parameter(parameters, "timeout"));
+  if (!peer_.fetcher.is_here(url) && owner_of(url).value() != peer_.context.self()) {
+    peer_.fetcher.fetch(url, [this, parameters, done](const Result<void>& fetched) {
+      fetched.ok() ? execute("wait_received", parameters, done) : done(fetched.error());
+    });
+    return {};
+  }
+  SYNCLINE_TRY_ASSIGN(object, object_in(parameters));
+  const auto store = [this, object = object, done](const Result<void>& synced) {
+    if (object->ready() && object->role() == Role::kNone)
+      return done(Error(Code::kDenied, "this peer is not a member of " + object->url()));
+    if (!synced.ok()) return done(synced.error());
+    const std::vector<Object*> objects = peer_.households.with_children(*object);
+    const Done<> step = after_all(objects.size(), answer_with({}, done));
+    for (Object* each : objects) each->when_stored(step);
   };
-  peer_.receipts.when_sent(*object, timeout ? Duration(*timeout) : tuning::kReceiptTimeout,
-                           explain);
+  peer_.sync_check.start(
+      *object,
+      {.limit = timeout ? Duration(*timeout) : tuning::kReceiptTimeout, .needs_source = true},
+      store);
   return {};
 }
 

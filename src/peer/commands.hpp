@@ -38,6 +38,7 @@ class Commands {
   Result<void> shared_url(const Value& parameters, const Done<Value>& done);
   Result<void> drop_copy(const Value& parameters, const Done<Value>& done);
   Result<void> wait(const Value& parameters, const Done<Value>& done);
+  Result<void> wait_received(const Value& parameters, const Done<Value>& done);
   Result<void> rejected(const Value& parameters, const Done<Value>& done);
   Result<void> lost(const Value& parameters, const Done<Value>& done);
   Result<void> export_copy(const Value& parameters, const Done<Value>& done);
@@ -51,6 +52,8 @@ class Commands {
   /// Waits for the relays that are still connecting, so that the ticket names them.
   Result<void> issue_when_connected(const Value& parameters, Duration started,
                                     const Done<Value>& done);
+  /// Adds what is known of the cause to the timeout of a wait for receipts.
+  Error explain_unsent(const Object& object, const Error& timeout) const;
   /// Error: kConflict "unsent_edits".
   Result<void> check_all_sent(const Object& object) const;
   void discard_copy(Object& object, bool is_forced, const Done<>& done);

@@ -28,11 +28,13 @@ using Done = std::function<void(Result<T>)>;
 struct StoreOptions {
   /// Whether to store the objects of other peers without being a member.
   bool relay = false;
-  /// If not empty, a relay stores only the objects of these owners.
+  /// If not empty, only the objects of these founders are stored without being asked for.
   std::set<PublicKey> allow = {};
   std::size_t quota_bytes = tuning::kQuotaBytes;
   std::size_t checkpoint_entries = tuning::kCheckpointEntries;
   std::size_t checkpoint_bytes = tuning::kCheckpointBytes;
+
+  bool allows(const PublicKey& founder) const { return allow.empty() || allow.contains(founder); }
 };
 
 struct Context {
@@ -53,6 +55,10 @@ struct Context {
   /// If an object has own changes that no other peer has, returns how far each own log was sent.
   std::function<std::optional<std::map<LogId, Sequence>>(const Object&)> sent_if_unsent =
       [](const Object&) { return std::nullopt; };
+  /// Gives an object and the others of its household the same members and keys.
+  std::function<void(Object&)> share_members = [](Object&) {};
+  /// Set if this peer dials and accepts no other.
+  bool is_offline = false;
 
   const PublicKey& self() const { return keys.public_key; }
 };

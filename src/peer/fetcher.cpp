@@ -46,6 +46,24 @@ void Fetcher::fetch(const std::string& url, Done<> done) {
   check(id);
 }
 
+void Fetcher::expect(const std::string& url, const PublicKey& neighbour) {
+  const ObjectId id = object_id(context_.crypto, url);
+  links_.send(neighbour, Ask{id});
+  if (fetches_.contains(id) || context_.options.relay) return;
+  Fetch& fetch = fetches_[id];
+  fetch.url = url;
+  fetch.patience = tuning::kFetchTimeout;
+  record_later(fetch);
+  await_answer(fetch, neighbour);
+  check(id);
+}
+
+void Fetcher::record_later(Fetch& fetch) {
+  fetch.record = context_.executor.after(tuning::kFetchRecordDelay, [this, url = fetch.url] {
+    if (settings_.incomplete.insert(url).second) settings_.save_later();
+  });
+}
+
 void Fetcher::await_answer(Fetch& fetch, const PublicKey& neighbour) {
   if (ssb::Connection* connection = node_.find(neighbour))
     fetch.unanswered[neighbour] = connection->call(
@@ -59,10 +77,7 @@ void Fetcher::on_have(const PublicKey& neighbour, const Have& have) {
   if (found == fetches_.end()) return;
   Fetch& fetch = found->second;
   if (fetch.source && fetch.source != neighbour && links_.is_open(*fetch.source)) return;
-  if (!fetch.source && !is_usable(objects_.find(found->first)))
-    fetch.record = context_.executor.after(tuning::kFetchRecordDelay, [this, url = have.url] {
-      if (settings_.incomplete.insert(url).second) settings_.save([](const Result<void>&) {});
-    });
+  if (!fetch.source && !is_usable(objects_.find(found->first))) record_later(fetch);
   fetch.source = neighbour;
   fetch.asked_at = context_.clock.now();
   fetch.expected = {have.tips.begin(), have.tips.end()};
@@ -148,8 +163,7 @@ void Fetcher::finish(ObjectId id) {
   fetch.unanswered.clear();
   fetch.wanted.reset();
   const Result<void> result = outcome(fetch);
-  if (result.ok() && settings_.incomplete.erase(fetch.url) > 0)
-    settings_.save([](const Result<void>&) {});
+  if (result.ok() && settings_.incomplete.erase(fetch.url) > 0) settings_.save_later();
   for (const Done<>& done : fetch.waiters) done(result);
 }
 

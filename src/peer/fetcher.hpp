@@ -35,6 +35,9 @@ class Fetcher {
   /// Calls `done` in a later turn, in the order of these calls. Errors: kNotFound; kUnavailable
   /// "incomplete" if the download has stalled.
   void fetch(const std::string& url, Done<> done);
+  /// Makes is_here() false until the rest of an object has come, of which `neighbour` has sent the
+  /// first entries.
+  void expect(const std::string& url, const PublicKey& neighbour);
 
  private:
   struct Fetch {
@@ -58,6 +61,8 @@ class Fetcher {
   /// Whether this peer has the object as a member, or as a former one.
   bool is_usable(const Object* object) const;
   void await_answer(Fetch& fetch, const PublicKey& neighbour);
+  /// Makes a restart remember the download, unless it ends soon.
+  void record_later(Fetch& fetch);
   void on_have(const PublicKey& neighbour, const Have& have);
   /// Finishes the fetch if it is complete, or else restarts its timer.
   void check(const ObjectId& id);

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "bus/creation_access.hpp"
+#include "peer/object/role_change.hpp"
+#include "peer/parameters.hpp"
 #include "peer/replies.hpp"
 #include "room/gate.hpp"
 #include "table/table.hpp"
@@ -81,12 +83,15 @@ bool Gateway::intercept(bus::Message& message) {
   if (!message.to.starts_with(kScheme)) return false;
   if (const auto* request = std::get_if<bus::Execute>(&message.body);
       request != nullptr && message.to == kCommandUrl) {
-    run_command(message, *request);
+    if (kicks_.is_idle() ||
+        !kicks_.hold(unalias(text_parameter(request->parameters, "url")), message))
+      run_command(message, *request);
     return true;
   }
   message.to = unalias(std::move(message.to));
   if (std::string* url = bus::url_in(message.body)) *url = message.to;
   message.identity = identity_;
+  if (!kicks_.is_idle() && kicks_.hold(message.to, message)) return true;
   const Result<bool> handled = handle(message);
   if (!handled.ok()) bus().refuse(message, handled.error());
   return !handled.ok() || *handled;
@@ -134,6 +139,7 @@ Result<bool> Gateway::handle(bus::Message& message) {
 
 Result<bool> Gateway::remove(const bus::Message& message, Object& object) {
   if (is_only_a_copy(object, context_.self())) {
+    if (!object.damaged()) SYNCLINE_TRY(households_.check_has_no_children(object));
     // A damaged copy is fetched again, and may have the only copy of a file.
     const bool keeps_files = object.damaged().has_value();
     object.discard(room::ReplicaEnd::kReload,
@@ -149,10 +155,24 @@ Result<bool> Gateway::remove(const bus::Message& message, Object& object) {
   return Error(Code::kDenied, "only the founder of " + message.to + " can delete it");
 }
 
+Result<void> Gateway::check_creator(const bus::Create& request, const PublicKey& owner) const {
+  const std::string& url = request.url;
+  const Object* const household = households_.above(url);
+  if (household == nullptr && owner == context_.self()) return {};
+  if (household == nullptr)
+    return Error(Code::kDenied, "cannot create " + url +
+                                    ": it has another peer's key; use peer://self/PATH, or open "
+                                    "its household first");
+  SYNCLINE_TRY(households_.check_may_add(*household));
+  if (!request.invite.empty()) return household_error(url, household->url());
+  const Object* const known = objects_.find(url);
+  if (settings_.ignored.contains(url) && (known == nullptr || !known->membership().created()))
+    return Error(Code::kConflict, "exists", url + " exists already");
+  return {};
+}
+
 Result<void> Gateway::check_create(const bus::Create& request, const PublicKey& owner) const {
-  if (owner != context_.self())
-    return Error(Code::kDenied, "cannot create " + request.url +
-                                    ": it has another peer's key; use peer://self/PATH");
+  SYNCLINE_TRY(check_creator(request, owner));
   if (const Object* object = objects_.find(request.url); object && object->membership().deleted())
     return Error(Code::kGone, request.url +
                                   " was deleted, and other peers may remember that: choose "
@@ -190,9 +210,9 @@ Result<void> Gateway::change_member(const bus::Message& message, const std::stri
   SYNCLINE_TRY_ASSIGN(member, parse_identity(identity));
   Object* const object = objects_.find(message.to);
   if (object == nullptr) return room::missing(message.to);
+  if (role == Role::kNone) return kicks_.start(message, *object, member);
   // An invitation without a role takes no right away.
-  if (role == Role::kReader) role = std::max(role, object->membership().role_of(member));
-  SYNCLINE_TRY(object->set_role(member, role));
+  SYNCLINE_TRY(object->set_role(member, std::max(role, object->membership().role_of(member))));
   object->when_stored(reply_to(context_, message));
   return {};
 }

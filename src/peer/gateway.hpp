@@ -25,6 +25,9 @@ class Gateway final : public bus::Interceptor {
         objects_(parts.objects),
         fetcher_(parts.fetcher),
         invitations_(parts.invitations),
+        settings_(parts.settings),
+        households_(parts.households),
+        kicks_(parts.kicks),
         catalog_(parts.files),
         files_(parts.context, parts.files, parts.file_fetcher),
         execute_(std::move(execute)),
@@ -41,6 +44,8 @@ class Gateway final : public bus::Interceptor {
   /// Returns true if the message is answered here.
   Result<bool> handle(bus::Message& message);
   Result<void> check_create(const bus::Create& request, const PublicKey& owner) const;
+  /// Whether this peer may create the object at the request's URL.
+  Result<void> check_creator(const bus::Create& request, const PublicKey& owner) const;
   Result<void> hold(const bus::Message& message);
   Result<void> change_member(const bus::Message& message, const std::string& identity, Role role);
   /// Returns false for the founder's deletion, which the room handles.
@@ -50,6 +55,9 @@ class Gateway final : public bus::Interceptor {
   Objects& objects_;
   Fetcher& fetcher_;
   InvitationInbox& invitations_;
+  const Settings& settings_;
+  Households& households_;
+  Kicks& kicks_;
   FileCatalog& catalog_;
   FileGateway files_;
   const Execute execute_;

@@ -34,6 +34,11 @@ Result<PublicKey> owner_of(std::string_view url);
 /// Replaces `self` in a URL or glob by `key`.
 std::string resolve_self(std::string url, const PublicKey& key);
 
+/// Whether `url` continues `parent` with at least one more segment.
+inline bool is_under(std::string_view url, std::string_view parent) {
+  return url.size() > parent.size() && url.starts_with(parent) && url[parent.size()] == '/';
+}
+
 /// Names an object without revealing its URL.
 using ObjectId = std::array<std::uint8_t, 16>;
 ObjectId object_id(const ssb::Crypto& crypto, std::string_view url);

@@ -50,8 +50,7 @@ Handle Objects::want(const std::string& url) {
 }
 
 bool Objects::relays(const PublicKey& owner) const {
-  const StoreOptions& options = context_.options;
-  return options.relay && (options.allow.empty() || options.allow.contains(owner));
+  return context_.options.relay && context_.options.allows(owner);
 }
 
 bool Objects::accepts(const std::string& url) const {
@@ -80,6 +79,12 @@ bool Objects::knows_member(const PublicKey& key) const {
   });
 }
 
+bool Objects::knows_only_as_former(const PublicKey& key) const {
+  return knows_member(key) && std::ranges::none_of(objects_, [&](const auto& held) {
+           return held.second->membership().role_of(key) != Role::kNone;
+         });
+}
+
 // ---- a relay's quota ----
 
 std::size_t Objects::bytes_of(const PublicKey& founder) const {
@@ -92,8 +97,8 @@ std::size_t Objects::bytes_of(const PublicKey& founder) const {
   return used;
 }
 
-void Objects::set_file_bytes(const ObjectId& id, std::size_t bytes) {
-  const bool has_shrunk = std::exchange(file_bytes_[id], bytes) > bytes;
+void Objects::set_file_bytes(const ObjectId& id, std::size_t bytes, bool has_deleted) {
+  const bool has_shrunk = std::exchange(file_bytes_[id], bytes) > bytes || has_deleted;
   const Object* const object = find(id);
   if (has_shrunk && object != nullptr) notify_if_room(object->membership().founder(), true);
 }

@@ -23,6 +23,11 @@ class Objects {
   /// Reports the changes of all objects. `observer` must stay valid while tasks run.
   void observe(Object::Observer observer) { observers_.push_back(std::move(observer)); }
 
+  /// Makes the observers look at all of a ready object again.
+  void announce(Object& object) const {
+    for (const Object::Observer& observer : observers_) observer(object, {.reloaded = true});
+  }
+
   const Map& all() const { return objects_; }
   /// Both return null if the object is not here.
   Object* find(const ObjectId& id) const;
@@ -41,6 +46,8 @@ class Objects {
   bool accepts(const std::string& url) const;
   /// Whether this peer takes in and passes on the object's data, as a member or as a relay.
   bool replicates(const Object& object) const;
+  /// Whether `key` was a member of an object, and is a member of none.
+  bool knows_only_as_former(const PublicKey& key) const;
   /// Whether `key` is or was a member of any object.
   bool knows_member(const PublicKey& key) const;
 
@@ -48,8 +55,9 @@ class Objects {
   bool has_room(const std::string& url, std::size_t bytes, const PublicKey& source);
   /// The same for the content of a file, which leaves a part of the quota for edits.
   bool has_room_for_file(const std::string& url, std::size_t bytes, const PublicKey& source);
-  /// Sets what an object's files take of the quota.
-  void set_file_bytes(const ObjectId& id, std::size_t bytes);
+  /// Sets what an object's files take of the quota. A deleted file frees space even if it was never
+  /// stored, since it no longer waits for any.
+  void set_file_bytes(const ObjectId& id, std::size_t bytes, bool has_deleted);
   /// The objects that lack content because of the quota.
   std::vector<ObjectId> starved() const;
   /// Reports an object each time that its content exceeds the quota.

@@ -8,6 +8,7 @@
 #include "peer/gossip/copy_check.hpp"
 #include "peer/gossip/downloads.hpp"
 #include "peer/gossip/feed_carrier.hpp"
+#include "peer/kicks.hpp"
 #include "peer/network/address_book.hpp"
 #include "peer/network/full_relays.hpp"
 #include "peer/network/invitation_inbox.hpp"
@@ -39,6 +40,9 @@ struct Parts {
   FileCatalog& files;
   FileFetcher& file_fetcher;
   CopyCheck& copy_check;
+  Households& households;
+  SyncCheck& sync_check;
+  Kicks& kicks;
   /// The addresses at which other peers can reach this one.
   const std::vector<ssb::Address>& addresses;
 };

@@ -12,6 +12,8 @@
 #include "peer/gossip/set_gossip.hpp"
 #include "peer/network/ephemeral.hpp"
 #include "peer/network/reception.hpp"
+#include "peer/network/refusals.hpp"
+#include "peer/network/ticket_relays.hpp"
 #include "peer/network/twins.hpp"
 #include "peer/room_storage.hpp"
 #include "peer/status.hpp"
@@ -39,6 +41,7 @@ struct Peer::Impl {
               .accept = [this](const PublicKey& key) { return accepts(key); },
               .accept_guest =
                   [this](const PublicKey& key) { return reception.accepts_guest(key); }}) {
+    context.is_offline = options.is_offline;
     context.sent_if_unsent = [this](const Object& object) {
       return receipts.sent_if_unsent(object);
     };
@@ -53,13 +56,23 @@ struct Peer::Impl {
   ssb::Node node;
   Settings settings{context.storage};
   Objects objects{context};
+  Households households{context, objects};
   ssb::Classic classic{node, context.storage};
   Dialer dialer{node};
   std::vector<ssb::Address> addresses;
   Links links{context, objects, settings, node, keys_of(options.connect)};
   Reception reception{context, objects, node};
   Twins twins{context, links};
-  SetGossip sets{context, objects, links};
+  ChildIntake children{context,
+                       objects,
+                       settings,
+                       links,
+                       households,
+                       [this](const std::string& url, const PublicKey& neighbour) {
+                         fetcher.expect(url, neighbour);
+                       }};
+  SetGossip sets{context, objects, links, children};
+  TicketRelays ticket_relays{context, objects, settings, links};
   LogGossip logs{context, objects, links, node};
   FileCatalog files{context, objects};
   FileFetcher file_fetcher{context, objects, links, files};
@@ -67,6 +80,7 @@ struct Peer::Impl {
   PartServer part_server{objects, links, files, file_fetcher};
   CopyCheck copy_check{context, links, files};
   FullRelays full_relays{context, objects, links};
+  Refusals refusals{context, objects, links, files, file_fetcher};
   Receipts receipts{context, objects, settings, links, files};
   AddressBook address_book{
       context, objects, settings, links, node, addresses, keys_of(options.connect)};
@@ -86,25 +100,29 @@ struct Peer::Impl {
   TicketOffice tickets{context, objects, settings, node};
   Joiner joiner{context, node};
   InvitationInbox invitations{
-      context, objects, settings,
-      links,   fetcher, [this](const std::string& url) { return joiner.is_joining(url); }};
-  Recovery recovery{context, objects, settings, {links, node, dialer}, fetcher, receipts};
-  const Parts parts{context, objects,      settings,         node,        classic,     links,
-                    dialer,  address_book, sets.downloads(), receipts,    own_feed,    carrier,
-                    fetcher, tickets,      joiner,           invitations, full_relays, recovery,
-                    files,   file_fetcher, copy_check,       addresses};
+      context, objects, settings, links, fetcher, [this](const std::string& url) {
+        return children.accepts(url) || joiner.is_joining(url);
+      }};
+  SyncCheck sync_check{context, objects, children, {links, node, dialer}};
+  Kicks kicks{context, households, sync_check};
+  Recovery recovery{context,    objects, settings, households, {links, node, dialer},
+                    sync_check, fetcher, receipts};
+  const Parts parts{context,  objects,      settings,         node,        classic,     links,
+                    dialer,   address_book, sets.downloads(), receipts,    own_feed,    carrier,
+                    fetcher,  tickets,      joiner,           invitations, full_relays, recovery,
+                    files,    file_fetcher, copy_check,       households,  sync_check,  kicks,
+                    addresses};
   Commands commands{parts};
   Gateway gateway{
       parts, [this](const std::string& method, const Value& parameters, const Done<Value>& done) {
         commands.execute(method, parameters, done);
       }};
-  RoomStorage room_storage{context, objects,
+  RoomStorage room_storage{context, objects, households,
                            [this](const Object& object) { ephemeral.on_room_opened(object); }};
 };
 
 bool Peer::Impl::accepts(const PublicKey& key) {
-  const StoreOptions& store = options.store;
-  if (store.relay && (store.allow.empty() || store.allow.contains(key))) return true;
+  if (objects.relays(key)) return true;
   const std::vector<PublicKey> followed = classic.feeds().followed();
   return objects.knows_member(key) || tickets.has_issued(key) ||
          std::ranges::find(followed, key) != followed.end();
@@ -122,6 +140,11 @@ std::optional<Duration> Peer::Impl::ask_for(const std::string& url) {
 }
 
 Result<void> Peer::Impl::go_online() {
+  if (options.is_offline) {
+    log::info("peer", "identity " + identity_of(context.self()));
+    log::info("peer", "offline: no other peer is dialed or accepted");
+    return {};
+  }
   std::optional<ssb::Address> listening;
   if (!options.gossip.empty()) {
     SYNCLINE_TRY_ASSIGN(address, address_book.listen(options.gossip));

@@ -38,6 +38,8 @@ struct Options {
   /// Null: the local network is not searched.
   std::unique_ptr<transport::Broadcast> lan = {};
   StoreOptions store = {};
+  /// Dials and accepts no peer, whatever the other options and the stored addresses say.
+  bool is_offline = false;
 };
 
 /// REQUIRES: the environment and the storage outlive it; it is destroyed right after the host, in

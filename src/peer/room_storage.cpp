@@ -30,7 +30,14 @@ storage::Ticket RoomStorage::append(std::vector<storage::Record> records,
 
 void RoomStorage::take_head(Object& object, const stored::Head& head) const {
   const Membership& membership = object.membership();
-  if (!object.ready() || membership.founder() != context_.self() || membership.deleted()) return;
+  if (!object.ready() || membership.deleted()) return;
+  if (const Object* const household = households_.above(object.url());
+      household != nullptr && !membership.created() && !head.deleted_ms) {
+    if (!households_.check_may_add(*household).ok()) return;
+    object.adopt(head);
+    return households_.add_child(*household, object);
+  }
+  if (membership.founder() != context_.self()) return;
   if (head.deleted_ms) return object.remove();
   if (membership.created()) return;
   object.create(head);

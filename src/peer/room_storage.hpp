@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "peer/objects.hpp"
+#include "peer/households.hpp"
 
 namespace syncline::peer {
 
@@ -13,8 +13,12 @@ namespace syncline::peer {
 class RoomStorage final : public storage::Storage {
  public:
   /// `on_open` learns of each object whose room is being loaded.
-  RoomStorage(Context& context, Objects& objects, std::function<void(const Object&)> on_open)
-      : context_(context), objects_(objects), on_open_(std::move(on_open)) {}
+  RoomStorage(Context& context, Objects& objects, Households& households,
+              std::function<void(const Object&)> on_open)
+      : context_(context),
+        objects_(objects),
+        households_(households),
+        on_open_(std::move(on_open)) {}
 
   storage::Ticket append(std::vector<storage::Record> records,
                          Done<storage::Ticket> on_durable) override;
@@ -33,6 +37,7 @@ class RoomStorage final : public storage::Storage {
 
   Context& context_;
   Objects& objects_;
+  Households& households_;
   const std::function<void(const Object&)> on_open_;
 };
 

@@ -82,6 +82,15 @@ Result<void> Settings::decode(ByteView bytes) {
   return Error(Code::kInternal, "the peer's settings cannot be read: " + in.error().message());
 }
 
+void Settings::save_later() {
+  is_due_ = std::exchange(is_saving_, true);
+  if (is_due_) return;
+  save([this](const Result<void>&) {
+    is_saving_ = false;
+    if (is_due_) save_later();
+  });
+}
+
 void Settings::save(Done<> done) {
   encoding::Writer out;
   out.var_uint(kSettingsVersion);

@@ -40,13 +40,16 @@ class Settings {
   /// Errors: those of the storage; kInternal if the record is unreadable.
   void load(Done<> done);
   void save(Done<> done);
+  /// Saves once for all calls that come during a write. A failure is ignored.
+  void save_later();
 
   /// Those that an earlier version has stored here, until the TicketLog has them.
   std::vector<IssuedTicket> earlier_tickets;
   /// The owners and pubs that were joined. They are dialed at every start.
   std::set<ssb::Address> owners;
   std::set<ssb::Address> pubs;
-  /// The objects that were joined by ticket, with the relays that it named.
+  /// The objects that were joined by ticket, with the relays that it named; and the other objects
+  /// that those relays have brought.
   std::map<std::string, std::set<ssb::Address>> joined;
   /// Where members, and this peer if it asks for port 0, were last known to listen.
   std::set<ssb::Address> contacts;
@@ -61,6 +64,8 @@ class Settings {
   Result<void> decode(ByteView bytes);
 
   storage::Storage& storage_;
+  bool is_saving_ = false;
+  bool is_due_ = false;
   CallbackScope scope_;
 };
 

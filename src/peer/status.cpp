@@ -18,18 +18,20 @@ Value describe_object(const Object& object, const Parts& peer) {
   if (membership.deleted()) role = "deleted";
   const ObjectFiles& files = peer.files.of(object.id());
   const Ledger& ledger = object.ledger();
-  return Value::object({{"url", object.url()},
-                        {"role", role},
-                        {"members", describe_members(membership)},
-                        {"keys", membership.key_count()},
-                        {"logs", ledger.logs().size()},
-                        {"entries", ledger.data_entries()},
-                        {"missing", ledger.missing().size()},
-                        {"bytes", ledger.bytes()},
-                        {"files", files.count},
-                        {"file_bytes", files.bytes},
-                        {"unsent", peer.receipts.count_unsent(object)},
-                        {"rejected_edits", object.undone_edits()}});
+  Value about = Value::object({{"url", object.url()},
+                               {"role", role},
+                               {"members", describe_members(membership)},
+                               {"keys", membership.key_count()},
+                               {"logs", ledger.logs().size()},
+                               {"entries", ledger.data_entries()},
+                               {"missing", ledger.missing().size()},
+                               {"bytes", ledger.bytes()},
+                               {"files", files.count},
+                               {"file_bytes", files.bytes},
+                               {"unsent", peer.receipts.count_unsent(object)},
+                               {"rejected_edits", object.undone_edits()}});
+  if (!membership.household().empty()) about.set("household", membership.household());
+  return about;
 }
 
 Value describe_downloads(const Parts& peer) {

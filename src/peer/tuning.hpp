@@ -169,6 +169,8 @@ inline constexpr Duration kFetchRecordDelay = std::chrono::milliseconds(500);
 inline constexpr std::size_t kHeldRequestsMax = 10'000;
 /// The time that a new ticket waits for a relay that is connecting. Past it, the relay is left out.
 inline constexpr Duration kRelayPatience = std::chrono::seconds(5);
+/// The time that a kick waits for the neighbours' entries. Past it, it goes on and warns.
+inline constexpr Duration kKickPatience = std::chrono::seconds(5);
 /// The time for the owner to redeem a ticket.
 inline constexpr Duration kJoinTimeout = std::chrono::seconds(10);
 /// The requests to join that a relay passes on at once. Past it: 503 "busy".

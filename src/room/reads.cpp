@@ -98,7 +98,10 @@ Value description_of(const RoomServices& room, const bus::Message& request, Exte
                              {"roots", std::move(extent.roots)}});
   access::Warnings warnings = access::warnings_of(head.rules, room.ports.policy);
   warnings.insert(warnings.end(), extent.data_warnings.begin(), extent.data_warnings.end());
-  if (const auto typo = unknown_role_warning(head, room.ports.policy)) warnings.push_back(*typo);
+  // The roles of peers need no rule.
+  if (const auto typo = unknown_role_warning(head, room.ports.policy);
+      typo && !head.url.starts_with("peer://"))
+    warnings.push_back(*typo);
   if (!warnings.empty()) out.set("warnings", Value::Array(warnings.begin(), warnings.end()));
   return out;
 }

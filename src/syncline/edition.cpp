@@ -16,7 +16,8 @@ detail::EditionSettings settings_of_edition(const Value& edition) {
           .unsubscribe_keeps = true,
           .removes_at_hub = true,
           .outlives_grants = true,
-          .local_first = true};
+          .local_first = true,
+          .strict_recover = true};
 }
 
 detail::EditionSettings settings_of(const SyncerOptions& options) {

@@ -24,6 +24,8 @@ struct EditionSettings {
   /// Whether every copy stays open when its grant is lost.
   bool outlives_grants = false;
   bool local_first = false;
+  /// The default of RecoverOptions::strict.
+  bool strict_recover = false;
 };
 
 /// Starts a syncer with `settings` in place of the edition and the strict fields of `options`. A

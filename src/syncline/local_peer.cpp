@@ -92,8 +92,6 @@ std::vector<ssb::Address> parse_endpoints(const std::vector<std::string>& endpoi
 
 peer::Options core_options(const PeerSetup& setup, ssb::Crypto& crypto) {
   const PeerOptions& given = setup.options;
-  if (!given.allow.empty() && !given.relay)
-    throw Error(Code::kMalformed, "allow lists the owners that a relay serves: also set relay");
   if (!given.announce.empty() && given.gossip.empty() && !given.lan)
     throw Error(Code::kMalformed, "announce names where others reach gossip: also set gossip");
   constexpr std::size_t kMibMax = std::numeric_limits<std::size_t>::max() >> 22;
@@ -105,12 +103,14 @@ peer::Options core_options(const PeerSetup& setup, ssb::Crypto& crypto) {
       .announce = parse_endpoints(given.announce),
       .connect = parse_addresses(given.connect),
       .pubs = parse_addresses(given.pub),
-      .store = {.relay = given.relay, .quota_bytes = std::min(given.quota_mib, kMibMax) << 20}};
+      .store = {.relay = given.relay, .quota_bytes = std::min(given.quota_mib, kMibMax) << 20},
+      .is_offline = given.offline};
   for (const std::string& identity : given.allow)
     options.store.allow.insert(peer::parse_identity(identity).take_or_throw());
   if (!setup.checkpoints)
     options.store.checkpoint_entries = options.store.checkpoint_bytes = ~std::size_t{0};
-  if (given.lan) options.lan = adapters::make_udp_broadcast(setup.runtime.executor());
+  if (given.lan && !given.offline)
+    options.lan = adapters::make_udp_broadcast(setup.runtime.executor());
   options.keys = load_or_make_keys(crypto, setup.directory);
   for (ssb::Address& address : options.announce) address.key = options.keys.public_key;
   return options;

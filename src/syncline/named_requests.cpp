@@ -357,20 +357,25 @@ constexpr Request kRequests[] = {
        return run(PeerCommands(c.syncer).set_role(c.given.url(), c.given.text("identity"),
                                                   role_of(c.given)));
      }},
-    {"found", R"({"path": null, "initial": null, "owners": [], "code": null})",
+    {"found", R"({"path": null, "initial": null, "owners": [], "code": null, "household": false})",
      [](C c) {
-       return run(PeerCommands(c.syncer).found(
-           c.given.text("path"), initial_of(c.given),
-           {.owners = c.given.texts("owners"), .code = c.given.optional_text("code")}));
+       return run(PeerCommands(c.syncer).found(c.given.text("path"), initial_of(c.given),
+                                               {.owners = c.given.texts("owners"),
+                                                .code = c.given.optional_text("code"),
+                                                .household = c.given.flag("household")}));
      }},
     {"recover",
-     R"({"url": null, "code": null, "remove": [], "owners": [], "delete": false, "force": false})",
+     R"({"url": null, "code": null, "remove": [], "owners": [], "delete": false, "force": false,
+         "strict": null})",
      [](C c) {
+       const auto strict =
+           c.given.has("strict") ? std::optional(c.given.flag("strict")) : std::nullopt;
        return run(PeerCommands(c.syncer).recover(c.given.url(), c.given.text("code"),
                                                  {.remove = c.given.texts("remove"),
                                                   .owners = c.given.texts("owners"),
                                                   .delete_object = c.given.flag("delete"),
-                                                  .force = c.given.flag("force")}));
+                                                  .force = c.given.flag("force"),
+                                                  .strict = strict}));
      }},
     {"shared_url", kUrlOnly,
      [](C c) { return run(PeerCommands(c.syncer).shared_url(c.given.url())); }},
@@ -391,6 +396,11 @@ constexpr Request kRequests[] = {
      [](C c) {
        return run(
            PeerCommands(c.syncer).wait_until_sent(c.given.url(), c.given.duration("within")));
+     }},
+    {"wait_until_received", R"({"url": null, "within": 25000})",
+     [](C c) {
+       return run(
+           PeerCommands(c.syncer).wait_until_received(c.given.url(), c.given.duration("within")));
      }},
     {"rejected_edits", kUrlOnly,
      [](C c) { return run(PeerCommands(c.syncer).rejected_edits(c.given.url())); }},

@@ -130,6 +130,8 @@ Pending<FoundedObject> PeerCommands::found(const std::string& path, Value initia
   Value parameters =
       Value::object({{"path", path}, {"data", std::move(initial)}, {"owners", options.owners}});
   if (!options.code.empty()) parameters.set("code", std::move(options.code));
+  // A peer of version 0.6 rejects the parameter.
+  if (options.household) parameters.set("household", true);
   return call<FoundedObject>("found", std::move(parameters), [](const Value& answer) {
     return FoundedObject{answer["url"].string(), answer["code"].string(),
                          answer["founder"].string()};
@@ -139,14 +141,15 @@ Pending<FoundedObject> PeerCommands::found(const std::string& path, Value initia
 Pending<std::map<std::string, PeerRole>> PeerCommands::recover(const std::string& url,
                                                                const std::string& code,
                                                                RecoverOptions options) const {
-  return call<std::map<std::string, PeerRole>>("recover",
-                                               Value::object({{"url", url},
-                                                              {"code", code},
-                                                              {"remove", std::move(options.remove)},
-                                                              {"owners", std::move(options.owners)},
-                                                              {"delete", options.delete_object},
-                                                              {"force", options.force}}),
-                                               peer_members_from);
+  Value parameters = Value::object({{"url", url},
+                                    {"code", code},
+                                    {"remove", std::move(options.remove)},
+                                    {"owners", std::move(options.owners)},
+                                    {"delete", options.delete_object},
+                                    {"force", options.force}});
+  if (options.strict.value_or(syncer_->impl_->settings.strict_recover))
+    parameters.set("strict", true);
+  return call<std::map<std::string, PeerRole>>("recover", std::move(parameters), peer_members_from);
 }
 
 Pending<std::string> PeerCommands::shared_url(const std::string& url) const {
@@ -180,6 +183,14 @@ Pending<Unit> PeerCommands::wait_until_sent(const std::string& url,
   return call_after_flush(
       "wait",
       Value::object({{"url", url}, {"timeout", std::chrono::duration<double>(timeout).count()}}));
+}
+
+Pending<Unit> PeerCommands::wait_until_received(const std::string& url,
+                                                std::chrono::milliseconds timeout) const {
+  return call<Unit>(
+      "wait_received",
+      Value::object({{"url", url}, {"timeout", std::chrono::duration<double>(timeout).count()}}),
+      ignore_answer);
 }
 
 Pending<Value> PeerCommands::rejected_edits(const std::string& url) const {

@@ -241,7 +241,7 @@ test("mistakes get one clear line", async (t) => {
   const data = temporaryDirectory();
   const start = (...more) => run(["peer", "--data", data, ...more]);
   assert.match((await start("--listen", "0.0.0.0:0")).stderr, /loopback/);
-  for (const more of [["--connect", "example"], ["--network", "short"], ["--allow", alice.identity]])
+  for (const more of [["--connect", "example"], ["--network", "short"], ["--allow", "alice"]])
     assert.equal((await start("--listen", "127.0.0.1:0", ...more)).status, 2, more.join(" "));
   writeFileSync(join(data, "secret"), "not a key");
   assert.match((await start("--listen", "127.0.0.1:0")).stderr, /secret: /);

@@ -15,5 +15,5 @@ syncline_test(sim_convergence LABEL sim TIMEOUT none
 if(SYNCLINE_SANITIZE)
   target_compile_definitions(sim_convergence PRIVATE SYNCLINE_SANITIZED)
 endif()
-syncline_test(sim_peers LABEL sim TIMEOUT none SOURCES peer_files_test.cpp peers_test.cpp
+syncline_test(sim_peers LABEL sim TIMEOUT none SOURCES households_test.cpp peer_files_test.cpp peers_test.cpp
   LINK syncline::peer syncline::host syncline::sync syncline::simulation syncline::adapters_sodium)

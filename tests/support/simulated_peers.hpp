@@ -33,7 +33,8 @@ inline Bytes update_setting(const std::string& member, const std::string& text,
 /// Makes entries with a member's keys, outside of its peer.
 struct Forger {
   Forger(ssb::Crypto& crypto, const ssb::KeyPair& keys, const peer::Object& object)
-      : ledger(object.membership().founder()), author(crypto, keys, object.url()) {
+      : ledger(object.membership().founder(), std::nullopt, object.url()),
+        author(crypto, keys, object.url()) {
     for (const peer::Entry* entry : object.ledger().entries()) {
       author.learn_keys(*entry, ledger);
       ledger.add(*entry);
@@ -119,7 +120,8 @@ class SimulatedPeer {
                                .announce = announce,
                                .connect = connect,
                                .pubs = pubs,
-                               .store = store});
+                               .store = store,
+                               .is_offline = is_offline});
       process = made.get();
       return made;
     });
@@ -149,10 +151,13 @@ class SimulatedPeer {
   /// Returns the full URL.
   std::string create(const std::string& path, const Value& content) {
     const std::string url = peer::resolve_self("peer://self/" + path, keys.public_key);
-    request<sync::Syncer::Object>([&](sync::Syncer& syncer, auto done) {
-      syncer.create(url, content, {}, done);
-    }).take_or_throw();
+    create_at(url, content).or_throw();
     return url;
+  }
+  Result<void> create_at(const std::string& url, const Value& content) {
+    SYNCLINE_TRY(request<sync::Syncer::Object>(
+        [&](sync::Syncer& syncer, auto done) { syncer.create(url, content, {}, done); }));
+    return {};
   }
   Result<Value> invite(const std::string& url, const SimulatedPeer& member, const char* role) {
     return command("invite",
@@ -267,6 +272,7 @@ class SimulatedPeer {
   std::vector<ssb::Address> connect;
   std::vector<ssb::Address> pubs;
   peer::StoreOptions store;
+  bool is_offline = false;
   /// Null while it is crashed.
   Process* process = nullptr;
 

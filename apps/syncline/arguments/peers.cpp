@@ -35,14 +35,14 @@ void add_peer(CommandLine& line) {
   CLI::Option* const relay =
       sub.add_flag("--relay", to.relay, "Store and pass on others' objects, without reading them");
   add_repeatable(sub, "--allow", to.allow, "IDENTITY",
-                 "Owner whose objects a relay stores; repeatable [everyone]");
-  sub.get_option("--allow")->needs(relay);
+                 "Founder whose objects are stored unasked; repeatable [everyone]");
   sub.add_option("--quota", to.quota_mib, "MiB that a relay stores per owner [256]")
       ->type_name("MIB")
       ->check(CLI::Range(1, 1'000'000))
       ->needs(relay);
   sub.add_option("--network", to.network, "Network key; ssb is the public one [Syncline's own]")
       ->type_name("BASE64|ssb");
+  sub.add_flag("--offline", to.offline, "Dial and accept no peer, as for reading a backup");
 }
 
 void add_peers(CommandLine& line) {
@@ -85,6 +85,7 @@ void add_found(CommandLine& line) {
   auto [sub, to] = line.add<Found>(
       "found", "Create a peer:// object whose founder is a recovery code",
       R"(  syncline found notes --data '{"title":"Plan"}' --owner hyperty://peer/KEY)"
+      "\n  syncline found home --household"
       "\n  syncline found photos --code -");
   sub.add_option("PATH", to.path, "The end of the object's URL")->type_name("")->required();
   sub.add_option("--data", to.content, "Initial content; - reads standard input [{}]")
@@ -92,6 +93,7 @@ void add_found(CommandLine& line) {
   add_repeatable(sub, "--owner", to.owners, "IDENTITY", "Owner besides this peer; repeatable");
   sub.add_option("--code", to.code, "Reuse a recovery code; - reads standard input [a new one]")
       ->type_name("CODE");
+  sub.add_flag("--household", to.household, "Share its members with all objects under its URL");
   add_json(sub, to.json);
   add_caller(sub, to.caller);
 }

@@ -50,7 +50,8 @@ PeerOptions peer_options(const Arguments& given) {
           .allow = given.texts("allow"),
           .quota_mib = static_cast<std::size_t>(given.count("quota_mib")),
           .network = given.optional_text("network"),
-          .announce = given.texts("announce")};
+          .announce = given.texts("announce"),
+          .offline = given.flag("offline")};
 }
 
 std::string data_path(const Arguments& given) {

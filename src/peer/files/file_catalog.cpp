@@ -144,7 +144,8 @@ void FileCatalog::set(const FileName& name, const File* file) {
     files.bytes += file->entry.size;
     files.stored_bytes += weight(*file);
   }
-  objects_.set_file_bytes(name.object, static_cast<std::size_t>(files.stored_bytes));
+  objects_.set_file_bytes(name.object, static_cast<std::size_t>(files.stored_bytes),
+                          file == nullptr || file->entry.is_drop);
 }
 
 void FileCatalog::add_own(FileEntry entry, Done<> done) {

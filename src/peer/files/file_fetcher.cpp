@@ -65,6 +65,7 @@ void FileFetcher::on_event(const FileName& name, FileEvent event) {
   const auto download = downloads_.find(name);
   if (event == FileEvent::kFailed) {
     postpone(name);
+    on_no_space_(name.object);
     fail_waiters(name,
                  {Code::kInternal, "storage", "the file cannot be stored: see the peer's log"});
   }
@@ -176,8 +177,9 @@ Result<void> FileFetcher::check_room(const Object& object, const File& file,
     return quota_error(object.membership().founder());
   const std::uint64_t stored = std::min(file.entry.size, file.stored_parts * bus::kFilePartBytes);
   const Result<void> fits = catalog_.store_of(object.id()).check_space(file.entry.size - stored);
-  if (!fits.ok())
-    context_.rejections.warning("files", object.url() + ": the disk has no space for a file");
+  if (fits.ok()) return {};
+  context_.rejections.warning("files", object.url() + ": the disk has no space for a file");
+  on_no_space_(object.id());
   return fits;
 }
 

@@ -130,7 +130,8 @@ void FeedCarrier::index(const ssb::Message& message) {
 }
 
 void FeedCarrier::on_changed(Object& object, const Change& change) {
-  if (!started_ || !object.can_receive()) return;
+  // A feed would carry a copy of the household's entries for each child.
+  if (!started_ || !object.can_receive() || object.membership().is_child()) return;
   Cargo& cargo = cargo_[object.id()];
   // A reload may have lost entries that the feeds brought.
   if (change.reloaded && !cargo.carriers.empty()) cargo.read = 0;

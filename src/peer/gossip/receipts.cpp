@@ -56,11 +56,15 @@ Receipts::Receipts(Context& context, Objects& objects, const Settings& settings,
                .on_closed = [this](const PublicKey& neighbour) { claims_.erase(neighbour); }});
 }
 
+bool Receipts::acts_as_founder(const Object& object) const {
+  return settings_.founded.contains(object.url()) ||
+         settings_.founded.contains(object.members_url());
+}
+
 void Receipts::on_changed(Object& object) {
   if (!object.ready()) return;
   wake(object);
-  if (object.role() >= Role::kWriter || settings_.founded.contains(object.url()))
-    claim_soon(object.id());
+  if (object.role() >= Role::kWriter || acts_as_founder(object)) claim_soon(object.id());
   for (const auto& [neighbour, claims] : claims_) answer(neighbour, object);
 }
 
@@ -72,8 +76,11 @@ Holding Receipts::unconfirmed(const Object& object) const {
   const ReceiptLog::Confirmed& confirmed = log_.of(object.id());
   Holding holding{object.id()};
   // The entries of a reader or a former member count only because an owner or a writer has them.
-  const bool acts_as_founder = settings_.founded.contains(object.url());
-  if (object.role() < (acts_as_founder ? Role::kReader : Role::kWriter)) return holding;
+  const bool is_founder = acts_as_founder(object);
+  if (object.role() < (is_founder ? Role::kReader : Role::kWriter)) return holding;
+  const ReceiptLog::Confirmed& of_household =
+      membership.is_child() ? log_.of(object_id(context_.crypto, membership.household()))
+                            : confirmed;
   for (const LogId& log : ledger.logs()) {
     const PublicKey* const author = membership.author_of(log);
     if (author != nullptr && *author == context_.self() && membership.stands(log.grant) &&
@@ -84,7 +91,8 @@ Holding Receipts::unconfirmed(const Object& object) const {
     const Entry& entry = *ledger.find(hash);
     const std::optional<PublicKey> signer = membership.signer_of(entry);
     if (entry.as<Checkpoint>() == nullptr && !confirmed.controls.contains(hash) &&
-        (signer == context_.self() || (acts_as_founder && signer == membership.founder())))
+        !of_household.controls.contains(hash) &&
+        (signer == context_.self() || (is_founder && signer == membership.founder())))
       holding.controls.push_back(hash);
   }
   return holding;
@@ -150,8 +158,8 @@ void Receipts::confirm(const Holding& holding) {
   });
   const std::set<Hash> stated(holding.controls.begin(), holding.controls.end());
   std::erase_if(news.controls, [&](const Hash& hash) { return !stated.contains(hash); });
-  if (news.empty()) return;
-  log_.add(news);
+  if (!news.empty()) log_.add(news);
+  // A household's receipt may have confirmed what a child waits for.
   wake(object);
 }
 

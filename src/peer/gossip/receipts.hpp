@@ -46,6 +46,8 @@ class Receipts {
     std::size_t items = 0;
   };
 
+  /// Whether the founder's entries count as this peer's.
+  bool acts_as_founder(const Object& object) const;
   void on_changed(Object& object);
   void claim_soon(const ObjectId& id);
   void claim(const Object& object, const std::vector<PublicKey>& neighbours);

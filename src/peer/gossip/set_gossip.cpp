@@ -6,10 +6,12 @@
 namespace syncline::peer {
 namespace {
 
+/// Leaves out those that a child has inherited, so a former member learns of no new child.
 Entries revocations_of(const PublicKey& member, const Object& object) {
   Answer answer(object);
   for (const Hash& hash : object.membership().revocations_of(member))
-    if (const Entry* entry = object.find_sendable(hash)) answer.add(*entry);
+    if (const Entry* entry = object.find_sendable(hash); entry && entry->url == object.url())
+      answer.add(*entry);
   return {object.url(), pack_entries(answer.entries())};
 }
 
@@ -23,12 +25,31 @@ Entries valid_removals(const Object& object) {
   return {object.url(), pack_entries(answer.entries())};
 }
 
+/// Saves a request for each child of a household, most of which have never had a checkpoint.
+bool may_have_pruned(const Object& object) {
+  const Ledger& ledger = object.ledger();
+  return !object.membership().is_child() ||
+         std::ranges::any_of(ledger.controls(), [&](const Hash& control) {
+           return ledger.find(control)->as<Checkpoint>() != nullptr;
+         });
+}
+
+/// A household announces the entries that its children inherit.
+std::vector<Hash> without_inherited(std::vector<Hash> controls, const Object& object) {
+  std::erase_if(controls, [&](const Hash& control) {
+    const Entry* const entry = object.ledger().find(control);
+    return entry != nullptr && object.membership().is_inherited(*entry);
+  });
+  return controls;
+}
+
 }  // namespace
 
-SetGossip::SetGossip(Context& context, Objects& objects, Links& links)
+SetGossip::SetGossip(Context& context, Objects& objects, Links& links, ChildIntake& children)
     : context_(context),
       objects_(objects),
       links_(links),
+      children_(children),
       inventory_(context, objects, links),
       search_(context, objects, links),
       downloads_(context, objects, links,
@@ -53,14 +74,18 @@ void SetGossip::ask(const ObjectId& object) {
 void SetGossip::on_open(const PublicKey& neighbour) {
   std::set<ObjectId>& offered = offered_[neighbour];
   if (links_.is_current(neighbour)) context_.warnings.clear({"version", identity_of(neighbour)});
+  // The cuts in the children come first, or a former member would take all its edits for rejected.
+  for (const auto& [id, object] : objects_.all())
+    if (object->membership().is_child()) send_revocations(neighbour, *object);
   for (const auto& [id, object] : objects_.all()) {
     if (links_.offers(neighbour, *object)) offered.insert(id);
     warn_if_outdated(neighbour, *object);
-    send_revocations(neighbour, *object);
+    if (!object->membership().is_child()) send_revocations(neighbour, *object);
     // After an owner's restore, only a former member may have a removal. Without it, the removed
     // member would keep its role but never get the later keys.
     if (const Membership& membership = object->membership();
-        membership.is_former(context_.self()) && membership.role_of(neighbour) == Role::kOwner)
+        membership.is_former(context_.self()) && membership.role_of(neighbour) == Role::kOwner &&
+        !membership.is_child())
       links_.send(neighbour, valid_removals(*object));
     if (links_.may_hold(neighbour, *object)) search_.hurry(*object);
   }
@@ -84,7 +109,7 @@ void SetGossip::on_message(const PublicKey& neighbour, const Message& message) {
 }
 
 void SetGossip::receive(const PublicKey& neighbour, const Have& have) {
-  if (!objects_.accepts(have.url)) {
+  if (!children_.accepts(have.url)) {
     if (context_.options.relay && have.complete)
       objects_.report(have.url, neighbour, {Code::kDenied, "--allow does not name its owner"});
     return;
@@ -94,17 +119,17 @@ void SetGossip::receive(const PublicKey& neighbour, const Have& have) {
     // source of the revocation, and could not invite this peer again without it.
     if (have.complete && object->membership().is_former(context_.self()) &&
         links_.may_hold(neighbour, *object))
-      links_.send(neighbour, revocations_of(context_.self(), *object));
+      send_unless_empty(neighbour, revocations_of(context_.self(), *object));
     return search_.add(neighbour, *object, have);
   }
   // No state is kept for an object until one of its entries has proved authentic.
-  if (!have.controls.empty())
-    links_.send(neighbour, Want{object_id(context_.crypto, have.url), have.controls});
+  if (std::vector<Hash> controls = children_.controls_to_request(have); !controls.empty())
+    links_.send(neighbour, Want{object_id(context_.crypto, have.url), std::move(controls)});
 }
 
 void SetGossip::receive(const PublicKey& neighbour, const std::string& url,
                         std::vector<Entry> entries) {
-  const std::optional<Intake> intake = objects_.receive(url, std::move(entries), neighbour);
+  const std::optional<Intake> intake = children_.receive(url, std::move(entries), neighbour);
   const Object* const object = objects_.find(url);
   if (!intake || object == nullptr) return;
   for (const Entry& entry : intake->postponed) {
@@ -128,11 +153,13 @@ void SetGossip::on_changed(Object& object, const Change& change) {
     const Entry* const entry = object.ledger().find(control);
     return entry != nullptr && entry->as<Revoke>() != nullptr;
   });
+  const std::vector<Hash> controls = without_inherited(change.controls, object);
   for (auto& [neighbour, offered] : offered_) {
     if (revokes || change.reloaded) send_revocations(neighbour, object);
     warn_if_outdated(neighbour, object);
     // Announcements during a reload were ignored, and a revocation may have voided a checkpoint.
-    const bool may_lack = change.reloaded || (revokes && object.membership().has_co_owners());
+    const bool may_lack = change.reloaded || (revokes && object.membership().has_co_owners() &&
+                                              may_have_pruned(object));
     // If its first write has failed, the object names no member to ask.
     const bool is_lost = !object.membership().created() && objects_.accepts(object.url());
     if (may_lack && (is_lost || links_.may_hold(neighbour, object)))
@@ -141,15 +168,21 @@ void SetGossip::on_changed(Object& object, const Change& change) {
       offered.erase(object.id());
     } else if (offered.insert(object.id()).second) {
       links_.send(neighbour, have_of(object, true));
-    } else {
-      links_.send(neighbour, Have{.url = object.url(), .controls = change.controls});
+    } else if (!controls.empty()) {
+      links_.send(neighbour, Have{.url = object.url(), .controls = controls});
     }
   }
 }
 
 void SetGossip::send_revocations(const PublicKey& neighbour, const Object& object) {
   const Membership& membership = object.membership();
-  if (membership.is_former(neighbour)) links_.send(neighbour, revocations_of(neighbour, object));
+  if (membership.is_former(neighbour) &&
+      (!membership.is_child() || links_.carries_children(neighbour)))
+    send_unless_empty(neighbour, revocations_of(neighbour, object));
+}
+
+void SetGossip::send_unless_empty(const PublicKey& neighbour, Entries entries) {
+  if (!entries.packed.empty()) links_.send(neighbour, std::move(entries));
 }
 
 void SetGossip::warn_if_outdated(const PublicKey& neighbour, const Object& object) {
@@ -159,6 +192,12 @@ void SetGossip::warn_if_outdated(const PublicKey& neighbour, const Object& objec
         {"version", identity_of(neighbour)},
         identity_of(neighbour) + " runs version 0.2, which cannot follow " + object.url() +
             " since a co-owner was named, and passes on no kick; upgrade that peer");
+  if (object.membership().is_household() && !links_.carries_children(neighbour) &&
+      links_.offers(neighbour, object))
+    context_.warnings.raise({"version", identity_of(neighbour)},
+                            identity_of(neighbour) +
+                                " runs version 0.6 or earlier, and gets no object under " +
+                                object.url() + "; upgrade that peer");
 }
 
 void SetGossip::announce_tips_when_quiet(const ObjectId& id) {

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "peer/gossip/child_intake.hpp"
 #include "peer/gossip/downloads.hpp"
 #include "peer/gossip/inventory.hpp"
 #include "peer/gossip/search.hpp"
@@ -18,7 +19,7 @@ namespace syncline::peer {
 /// Thread: the context's executor.
 class SetGossip {
  public:
-  SetGossip(Context& context, Objects& objects, Links& links);
+  SetGossip(Context& context, Objects& objects, Links& links, ChildIntake& children);
 
   /// Asks all neighbours for an object.
   void ask(const ObjectId& object);
@@ -34,6 +35,7 @@ class SetGossip {
 
   /// A former member is sent nothing else, and learns from these that it is one.
   void send_revocations(const PublicKey& neighbour, const Object& object);
+  void send_unless_empty(const PublicKey& neighbour, Entries entries);
   void warn_if_outdated(const PublicKey& neighbour, const Object& object);
   void announce_tips_when_quiet(const ObjectId& id);
 
@@ -45,6 +47,7 @@ class SetGossip {
   Context& context_;
   Objects& objects_;
   Links& links_;
+  ChildIntake& children_;
   Inventory inventory_;
   Search search_;
   Downloads downloads_;

@@ -16,7 +16,8 @@ AddressBook::AddressBook(Context& context, Objects& objects, Settings& settings,
       own_(own),
       configured_(std::move(configured)) {
   objects.observe([this](Object& object, const Change& change) {
-    if (!change.affects_members() || object.role() == Role::kNone) return;
+    if (!change.affects_members() || object.role() == Role::kNone || object.membership().is_child())
+      return;
     members_changed_ = true;
     review_soon();
   });
@@ -89,7 +90,7 @@ void AddressBook::receive(const PublicKey& neighbour, const Contacts& contacts) 
 }
 
 void AddressBook::review_soon() {
-  if (timer_) return;
+  if (timer_ || context_.is_offline) return;
   timer_ = context_.executor.after(tuning::kContactDelay, [this] {
     timer_.reset();
     if (std::exchange(members_changed_, false))
@@ -101,7 +102,8 @@ void AddressBook::review_soon() {
 std::set<PublicKey> AddressBook::common_members(const PublicKey& neighbour) const {
   std::set<PublicKey> keys;
   for (const auto& [id, object] : objects_.all())
-    if (object->role() != Role::kNone && object->membership().role_of(neighbour) != Role::kNone)
+    if (!object->membership().is_child() && object->role() != Role::kNone &&
+        object->membership().role_of(neighbour) != Role::kNone)
       for (const auto& [member, role] : object->membership().members()) keys.insert(member);
   keys.erase(neighbour);
   return keys;
@@ -124,7 +126,9 @@ void AddressBook::tell(const PublicKey& neighbour) {
 }
 
 std::vector<ssb::Address> AddressBook::addresses_to_dial(const Object& object) const {
-  if (object.role() == Role::kNone || object.membership().deleted()) return {};
+  if (object.membership().is_child() || object.role() == Role::kNone ||
+      object.membership().deleted())
+    return {};
   const std::map<PublicKey, Role> members = object.membership().members();
   const bool is_owner = object.role() == Role::kOwner;
   if (!is_owner && std::ranges::any_of(members, [this](const auto& member) {

@@ -11,7 +11,10 @@ Dialer::Dialer(ssb::Node& node) : node_(node) {
 }
 
 Handle Dialer::dial(const ssb::Address& address) {
-  return node_.dial(address, [this, address](const Error&) { untried_.erase(address); });
+  return node_.dial(address, [this, address](const Error& error) {
+    untried_.erase(address);
+    faults_[address] = error.message();
+  });
 }
 
 void Dialer::add(const ssb::Address& address) {
@@ -35,6 +38,22 @@ std::vector<ssb::Address> Dialer::addresses() const {
   all.reserve(dials_.size());
   for (const auto& [address, dial] : dials_) all.push_back(address);
   return all;
+}
+
+std::string Dialer::fault_of(const ssb::Address& address) const {
+  if (node_.find(address.key) != nullptr) return {};
+  const auto found = faults_.find(address);
+  return found != faults_.end() ? found->second
+                                : "it has not answered, or has closed the connection";
+}
+
+void Dialer::retry_failed() {
+  for (auto& [address, dialing] : dials_) {
+    if (node_.find(address.key) != nullptr || untried_.contains(address)) continue;
+    dialing.reset();
+    dialing = dial(address);
+    if (dialing) untried_.insert(address);
+  }
 }
 
 void Dialer::retry_now() {

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "ssb/lan.hpp"
@@ -30,10 +31,15 @@ class Dialer {
   std::vector<ssb::Address> addresses() const;
   /// Whether there is a connection, or a way to get one.
   bool has_sources() const { return !dials_.empty() || lan_ || !node_.connections().empty(); }
-  /// Whether the first attempt to connect to `address` is still in progress.
+  /// Whether the first attempt to connect to `address` is still in progress, or the first one after
+  /// retry_failed().
   bool is_first_attempt(const ssb::Address& address) const { return untried_.contains(address); }
   /// Dials all addresses that are not connected now, instead of after their back-off.
   void retry_now();
+  /// The same, but it leaves first attempts alone.
+  void retry_failed();
+  /// Why the last attempt has failed; empty while the address is connected.
+  std::string fault_of(const ssb::Address& address) const;
 
  private:
   Handle dial(const ssb::Address& address);
@@ -41,6 +47,7 @@ class Dialer {
   ssb::Node& node_;
   std::set<ssb::Address> untried_;
   std::map<ssb::Address, Handle> dials_;
+  std::map<ssb::Address, std::string> faults_;
   std::set<ssb::PublicKey> pubs_;
   std::optional<ssb::Lan> lan_;
   Handle watching_;

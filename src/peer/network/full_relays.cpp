@@ -1,15 +1,24 @@
 #include "peer/network/full_relays.hpp"
 
+#include <algorithm>
+
 namespace syncline::peer {
 namespace {
 
-Warnings::Key full_relay_key(const PublicKey& relay, const PublicKey& founder) {
-  return {"relay_full", identity_of(relay) + identity_of(founder)};
+Warnings::Key refusal_key(const PublicKey& relay, const PublicKey& founder, Refusal refusal) {
+  return {refusal == Refusal::kFounder ? "relay_refuses" : "relay_full",
+          identity_of(relay) + identity_of(founder)};
 }
 
-std::string full_relay_warning(const PublicKey& relay, const PublicKey& founder) {
-  return "the relay " + identity_of(relay) + " has no room for the objects of " +
-         identity_of(founder) +
+std::string refusal_warning(const PublicKey& relay, const PublicKey& founder, Refusal refusal) {
+  const std::string subject = "the relay " + identity_of(relay);
+  const std::string objects = "the objects of " + identity_of(founder);
+  if (refusal == Refusal::kFounder)
+    return subject + " refuses " + objects +
+           "; add that founder to its --allow, or found the objects with a code that it allows";
+  if (refusal == Refusal::kDisk)
+    return subject + " has no room for " + objects + ", because its disk is full; free space there";
+  return subject + " has no room for " + objects +
          "; delete files, delete content on an owner's peer, or restart it with a larger --quota";
 }
 
@@ -17,65 +26,47 @@ std::string full_relay_warning(const PublicKey& relay, const PublicKey& founder)
 
 FullRelays::FullRelays(Context& context, Objects& objects, Links& links)
     : context_(context), objects_(objects), links_(links) {
-  objects.on_starved([this](const ObjectId& id) {
-    for (const PublicKey& neighbour : links_.neighbours()) tell_full(neighbour, id);
-  });
-  objects.on_room([this](const ObjectId& id) {
-    if (const Object* const object = objects_.find(id)) tell_room(object->membership().founder());
-  });
   objects.observe([this](Object& object, const Change&) {
-    if (!full_.empty() && fault_of(object)) shrink_later(object);
+    if (std::ranges::any_of(refusals_, [&](const auto& one) {
+          return one.second == Refusal::kQuota && one.first.second == object.membership().founder();
+        }))
+      shrink_later(object);
   });
-  links.watch({.on_open =
-                   [this](const PublicKey& neighbour) {
-                     for (const ObjectId& id : objects_.starved()) tell_full(neighbour, id);
-                   },
-               .on_message =
+  links.watch({.on_message =
                    [this](const PublicKey& neighbour, const Message& message) {
                      if (const auto* full = std::get_if<Full>(&message)) receive(neighbour, *full);
                    },
                .on_closed =
                    [this](const PublicKey& neighbour) {
-                     std::erase_if(told_, [&](const Quota& one) { return one.first == neighbour; });
-                     for (const Quota& quota : std::set(full_))
-                       if (quota.first == neighbour) forget(quota);
+                     for (const auto& [pair, refusal] : std::map(refusals_))
+                       if (pair.first == neighbour) forget(neighbour, pair.second);
                    }});
 }
 
-void FullRelays::tell_full(const PublicKey& neighbour, const ObjectId& id) {
-  const Object* const object = objects_.find(id);
-  if (object == nullptr || !links_.carries_files(neighbour) || !links_.offers(neighbour, *object))
-    return;
-  const PublicKey& founder = object->membership().founder();
-  if (told_.insert({neighbour, founder}).second) links_.send(neighbour, Full{founder, true});
-}
-
-void FullRelays::tell_room(const PublicKey& founder) {
-  for (const PublicKey& neighbour : links_.neighbours())
-    if (told_.erase({neighbour, founder}) > 0) links_.send(neighbour, Full{founder, false});
-}
-
 void FullRelays::receive(const PublicKey& relay, const Full& full) {
-  if (!full.is_full) return forget({relay, full.founder});
+  forget(relay, full.founder);
+  if (full.refusal == Refusal::kNone || !links_.is_relay(relay)) return;
   for (const auto& [id, object] : objects_.all()) {
     if (object->membership().founder() != full.founder || object->role() == Role::kNone ||
-        !links_.is_relay(relay) || !links_.offers(relay, *object))
+        !links_.offers(relay, *object) ||
+        (full.refusal == Refusal::kFounder && object->membership().deleted()))
       continue;
-    full_.insert({relay, full.founder});
-    context_.warnings.raise(full_relay_key(relay, full.founder),
-                            full_relay_warning(relay, full.founder));
-    shrink_later(*object);
+    refusals_[{relay, full.founder}] = full.refusal;
+    context_.warnings.raise(refusal_key(relay, full.founder, full.refusal),
+                            refusal_warning(relay, full.founder, full.refusal));
+    if (full.refusal == Refusal::kQuota) shrink_later(*object);
   }
 }
 
-void FullRelays::forget(const Quota& quota) {
-  context_.warnings.clear(full_relay_key(quota.first, quota.second));
-  full_.erase(quota);
+void FullRelays::forget(const PublicKey& relay, const PublicKey& founder) {
+  if (const auto known = refusals_.extract({relay, founder}))
+    context_.warnings.clear(refusal_key(relay, founder, known.mapped()));
 }
 
 std::optional<std::string> FullRelays::fault_of(const Object& object) const {
-  for (const auto& [relay, founder] : full_)
-    if (founder == object.membership().founder()) return full_relay_warning(relay, founder);
+  for (const auto& [pair, refusal] : refusals_)
+    if (pair.second == object.membership().founder())
+      return refusal_warning(pair.first, pair.second, refusal);
   return std::nullopt;
 }
 

@@ -11,25 +11,25 @@ namespace syncline::peer {
 
 InvitationInbox::InvitationInbox(Context& context, Objects& objects, Settings& settings,
                                  Links& links, Fetcher& fetcher,
-                                 std::function<bool(const std::string&)> is_joining)
+                                 std::function<bool(const std::string&)> is_coming)
     : context_(context),
       objects_(objects),
       settings_(settings),
       links_(links),
       fetcher_(fetcher),
-      is_joining_(std::move(is_joining)) {
+      is_coming_(std::move(is_coming)) {
   links.watch({.on_message =
                    [this](const PublicKey& neighbour, const Message& message) {
                      if (const auto* have = std::get_if<Have>(&message)) receive(neighbour, *have);
-                     if (const auto* entries = std::get_if<Entries>(&message)) receive(*entries);
+                     if (const auto* entries = std::get_if<Entries>(&message))
+                       receive(neighbour, *entries);
                    },
                // An answer or a fetch may have been lost with the link.
                .on_closed = [this](const PublicKey&) { checked_.clear(); }});
 }
 
 bool InvitationInbox::is_of_interest(const std::string& url) const {
-  return !objects_.accepts(url) && !settings_.ignored.contains(url) &&
-         !settings_.joined.contains(url) && !is_joining_(url) &&
+  return !is_coming_(url) && !settings_.ignored.contains(url) && !settings_.joined.contains(url) &&
          (invitations_.size() < tuning::kInvitationsMax || invitations_.contains(url));
 }
 
@@ -44,7 +44,21 @@ void InvitationInbox::receive(const PublicKey& neighbour, const Have& have) {
   if (std::exchange(checked_[have.url], digest) != digest) links_.send(neighbour, want);
 }
 
-void InvitationInbox::receive(const Entries& entries) {
+bool InvitationInbox::fetches_unasked(const PublicKey& sender, const Membership& membership) const {
+  if (!context_.options.allows(membership.founder()) || objects_.knows_only_as_former(sender))
+    return false;
+  // A relay or another member may pass on what a former member has made.
+  bool has_former = false;
+  for (const auto& [member, role] : membership.members()) {
+    if (role != Role::kOwner || member == context_.self() || !objects_.knows_member(member))
+      continue;
+    if (!objects_.knows_only_as_former(member)) return true;
+    has_former = true;
+  }
+  return !has_former;
+}
+
+void InvitationInbox::receive(const PublicKey& neighbour, const Entries& entries) {
   const std::string& url = entries.url;
   if (!checked_.contains(url) || !is_of_interest(url)) return;
   Result<std::vector<Entry>> decoded = unpack_entries(context_.crypto, entries.packed);
@@ -63,7 +77,8 @@ void InvitationInbox::receive(const Entries& entries) {
                          table::NoticeAdded{std::string(room::kEverySession),
                                             bus::Invitation{.url = url, .from = identity_of(by)}});
   }
-  if (role == Role::kOwner) fetcher_.fetch(url, [](const Result<void>&) {});
+  if (role == Role::kOwner && fetches_unasked(neighbour, membership))
+    fetcher_.fetch(url, [](const Result<void>&) {});
 }
 
 void InvitationInbox::close(const std::string& url) {

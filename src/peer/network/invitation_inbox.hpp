@@ -20,9 +20,10 @@ class InvitationInbox {
     PublicKey by{};
   };
 
-  /// `is_joining` tells whether a ticket for a URL is being redeemed.
+  /// `is_coming` tells whether a URL needs no invitation: it is accepted, or a ticket for it is
+  /// being redeemed.
   InvitationInbox(Context& context, Objects& objects, Settings& settings, Links& links,
-                  Fetcher& fetcher, std::function<bool(const std::string&)> is_joining);
+                  Fetcher& fetcher, std::function<bool(const std::string&)> is_coming);
 
   /// The invitations since the start that no local client has answered, by URL.
   const std::map<std::string, Invitation>& all() const { return invitations_; }
@@ -34,14 +35,16 @@ class InvitationInbox {
  private:
   bool is_of_interest(const std::string& url) const;
   void receive(const PublicKey& neighbour, const Have& have);
-  void receive(const Entries& entries);
+  void receive(const PublicKey& neighbour, const Entries& entries);
+  /// Whether to fetch an object that names this peer an owner, without a client asking for it.
+  bool fetches_unasked(const PublicKey& sender, const Membership& membership) const;
 
   Context& context_;
   Objects& objects_;
   Settings& settings_;
   Links& links_;
   Fetcher& fetcher_;
-  const std::function<bool(const std::string&)> is_joining_;
+  const std::function<bool(const std::string&)> is_coming_;
   std::map<std::string, Invitation> invitations_;
   /// The control entries that were last asked for, by URL.
   std::map<std::string, Hash> checked_;

@@ -6,7 +6,7 @@
 namespace syncline::peer {
 namespace {
 
-constexpr int kControlVersion = 3;
+constexpr int kControlVersion = 4;
 
 }  // namespace
 
@@ -38,7 +38,7 @@ Links::Links(Context& context, Objects& objects, const Settings& settings, ssb::
 
 void Links::greet(ssb::Channel& channel, double version) const {
   const Hello hello{context_.options.relay, version >= 2 ? std::optional(instance_) : std::nullopt,
-                    version >= 3};
+                    version >= 3, version >= 4};
   channel.send({.bytes = encode_message(hello)});
 }
 
@@ -70,7 +70,8 @@ void Links::receive(const PublicKey& neighbour, ByteView bytes) {
   if (!message.ok()) return objects_.report(kControlMethod, neighbour, message.error());
   if (hello != nullptr) link.hello = *hello;
   if (hello != nullptr && link.dialed)
-    greet(*link.channel, 1 + (hello->instance ? 1 : 0) + (hello->carries_files ? 1 : 0));
+    greet(*link.channel, 1 + (hello->instance ? 1 : 0) + (hello->carries_files ? 1 : 0) +
+                             (hello->carries_children ? 1 : 0));
   for (const LinkEvents& watcher : watchers_) {
     if (hello != nullptr && watcher.on_open) watcher.on_open(neighbour);
     if (hello == nullptr && watcher.on_message) watcher.on_message(neighbour, *message);
@@ -104,6 +105,11 @@ bool Links::carries_files(const PublicKey& neighbour) const {
   return link != nullptr && link->hello->carries_files;
 }
 
+bool Links::carries_children(const PublicKey& neighbour) const {
+  const Link* const link = find(neighbour);
+  return link != nullptr && link->hello->carries_children;
+}
+
 std::uint64_t Links::bytes_received(const PublicKey& neighbour) const {
   const ssb::Connection* const connection = node_.find(neighbour);
   return connection != nullptr ? connection->traffic().bytes_received : 0;
@@ -120,7 +126,7 @@ void Links::send(const PublicKey& neighbour, const Message& message) {
 
 bool Links::trusts(const PublicKey& relay, const Object& object) const {
   if (trusted_.contains(relay)) return true;
-  const auto joined = settings_.joined.find(object.url());
+  const auto joined = settings_.joined.find(object.members_url());
   return joined != settings_.joined.end() &&
          std::ranges::count(joined->second, relay, &ssb::Address::key) > 0;
 }
@@ -128,6 +134,7 @@ bool Links::trusts(const PublicKey& relay, const Object& object) const {
 bool Links::offers(const PublicKey& neighbour, const Object& object) const {
   if (!is_open(neighbour) || !objects_.replicates(object)) return false;
   const Membership& membership = object.membership();
+  if (membership.is_child() && !carries_children(neighbour)) return false;
   return membership.role_of(neighbour) != Role::kNone ||
          (is_relay(neighbour) && trusts(neighbour, object) && !membership.is_former(neighbour));
 }

@@ -45,6 +45,8 @@ class Links {
   bool is_current(const PublicKey& neighbour) const { return instance_of(neighbour).has_value(); }
   /// Whether it speaks version 3.
   bool carries_files(const PublicKey& neighbour) const;
+  /// Whether it speaks version 4.
+  bool carries_children(const PublicKey& neighbour) const;
   /// The traffic of its current connection.
   std::uint64_t bytes_received(const PublicKey& neighbour) const;
   bool congested(const PublicKey& neighbour) const;

@@ -8,6 +8,7 @@ namespace {
 
 /// The last byte of a hello that has one.
 constexpr std::uint8_t kFilesVersion = 3;
+constexpr std::uint8_t kChildrenVersion = 4;
 
 struct MessageWriter {
   encoding::Writer& out;
@@ -15,7 +16,7 @@ struct MessageWriter {
   void operator()(const Hello& hello) const {
     out.u8(hello.relay ? 1 : 0);
     if (hello.instance) out.raw(*hello.instance);
-    if (hello.carries_files) out.u8(kFilesVersion);
+    if (hello.carries_files) out.u8(hello.carries_children ? kChildrenVersion : kFilesVersion);
   }
   void operator()(const Summary& summary) const { out.raw(summary.digest); }
   void operator()(const List& list) const {
@@ -107,7 +108,7 @@ struct MessageWriter {
   }
   void operator()(const Full& full) const {
     out.raw(full.founder);
-    out.u8(full.is_full ? 1 : 0);
+    out.u8(static_cast<std::uint8_t>(full.refusal));
   }
 };
 
@@ -133,8 +134,16 @@ std::string read_url(encoding::Reader& in) {
 Hello read_hello(encoding::Reader& in) {
   Hello hello{in.u8() != 0};
   if (!in.at_end()) hello.instance = read_array<Instance>(in);
-  if (!in.at_end()) hello.carries_files = in.u8() >= kFilesVersion;
+  const std::uint8_t version = in.at_end() ? 0 : in.u8();
+  hello.carries_files = version >= kFilesVersion;
+  hello.carries_children = version >= kChildrenVersion;
   return hello;
+}
+
+/// An unknown reason counts as a full quota, as in version 0.6.
+Refusal read_refusal(encoding::Reader& in) {
+  const auto refusal = static_cast<Refusal>(in.u8());
+  return refusal <= Refusal::kDisk ? refusal : Refusal::kQuota;
 }
 
 FileNews::Item read_file_item(encoding::Reader& in) {
@@ -209,7 +218,7 @@ Message read_message(encoding::Reader& in) {
     case 22:
       return FilePart{read_part_name(in), read_bytes(in)};
     case 23:
-      return Full{read_array<PublicKey>(in), in.u8() != 0};
+      return Full{read_array<PublicKey>(in), read_refusal(in)};
     default:
       in.fail("unknown type");
       return Hello{};

@@ -29,6 +29,8 @@ struct Hello {
   std::optional<Instance> instance = {};
   /// Set if both speak version 3. REQUIRES: an instance.
   bool carries_files = false;
+  /// Set if both speak version 4. REQUIRES: `carries_files`.
+  bool carries_children = false;
 };
 /// The digest of the List that the sender would send. If the receiver's differs, it sends its List.
 struct Summary {
@@ -159,10 +161,12 @@ struct FilePart {
   PartName part;
   Bytes sealed = {};
 };
+/// Why a relay rejects content. The last two need version 4.
+enum class Refusal : std::uint8_t { kNone = 0, kQuota = 1, kFounder = 2, kDisk = 3 };
 /// Whether the sender, a relay, rejects content of this founder's objects.
 struct Full {
   PublicKey founder{};
-  bool is_full = true;
+  Refusal refusal = Refusal::kQuota;
 };
 
 /// The index of an alternative, plus one, is its type in the format.

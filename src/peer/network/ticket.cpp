@@ -66,6 +66,11 @@ std::string encode_ticket(const Ticket& ticket) {
   return std::string(kTicketPrefix) + encoding::to_base64url(out.bytes());
 }
 
+std::string clean_pasted(std::string text) {
+  std::erase_if(text, [](unsigned char c) { return c <= ' ' || c > '~'; });
+  return text;
+}
+
 Result<Ticket> decode_ticket(std::string_view text) {
   Error invalid(Code::kMalformed,
                 "invalid ticket: copy all that `syncline invite --ticket` printed");

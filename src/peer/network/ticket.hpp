@@ -32,6 +32,8 @@ Bytes join_statement(const PublicKey& issuer, const PublicKey& member);
 
 /// Leaves out the addresses that do not fit.
 std::string encode_ticket(const Ticket& ticket);
+/// Removes what mail and chat programs add to a pasted ticket: all but visible ASCII characters.
+std::string clean_pasted(std::string text);
 /// Error: kMalformed, which does not quote `text`.
 Result<Ticket> decode_ticket(std::string_view text);
 

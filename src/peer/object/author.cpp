@@ -97,6 +97,7 @@ bool Author::can_write(const Ledger& ledger) const {
 Entry Author::write(const Ledger& ledger, ByteView update) {
   const Membership& membership = ledger.membership();
   Data data{.key = current_key(membership)};
+  if (membership.is_child()) data.child = id_;
   const bool continues = head_ && membership.limit(head_->at.log) == kUnlimited &&
                          ledger.length(head_->at.log) == head_->at.sequence &&
                          ledger.knows(head_->hash);
@@ -162,13 +163,16 @@ std::optional<Authority> Author::authority_for(const Membership& membership,
 Entry Author::sign_control(const Membership& membership, EntryBody body,
                            std::vector<SealedKey> keys, ByteView payload) {
   std::optional<Authority> authority = authority_for(membership, body);
-  return sign_entry(crypto_, keys_, {std::move(body), url_, std::move(keys), std::move(authority)},
+  // A child's keys are those of its household.
+  const std::string& url = membership.is_child() && !keys.empty() ? membership.household() : url_;
+  return sign_entry(crypto_, keys_, {std::move(body), url, std::move(keys), std::move(authority)},
                     payload);
 }
 
-Entry Author::create() {
-  return sign_entry(crypto_, keys_,
-                    {Create{}, url_, seal_new_key({{keys_.public_key, Role::kOwner}})});
+Entry Author::create(bool is_household) {
+  std::vector<SealedKey> keys = seal_new_key({{keys_.public_key, Role::kOwner}});
+  if (is_household) keys.push_back({.id = kTicketMark});
+  return sign_entry(crypto_, keys_, {Create{}, url_, std::move(keys)});
 }
 
 Entry Author::remove() { return sign_entry(crypto_, keys_, {Delete{}, url_}); }
@@ -209,6 +213,14 @@ Entry Author::extend_cuts(const Ledger& ledger, const PublicKey& member, std::ve
   Revoke revoke = ledger.cut(member, std::move(grants));
   revoke.grants = revoke.upheld = {};
   return sign_control(ledger.membership(), std::move(revoke), {});
+}
+
+std::optional<Entry> Author::keep_entries_of(const Ledger& ledger, const PublicKey& member) {
+  const Membership& membership = ledger.membership();
+  Revoke revoke = ledger.cut(member, membership.grants_of(member, Role::kWriter));
+  revoke.grants = {};
+  if (revoke.cut.empty() && revoke.upheld.empty()) return std::nullopt;
+  return sign_control(membership, std::move(revoke), {});
 }
 
 Entry Author::withdraw(const Membership& membership, const Hash& create) {

@@ -19,7 +19,7 @@ class Author {
  public:
   /// `crypto` and `keys` must outlive it.
   Author(ssb::Crypto& crypto, const ssb::KeyPair& keys, std::string url)
-      : crypto_(crypto), keys_(keys), url_(std::move(url)) {}
+      : crypto_(crypto), keys_(keys), url_(std::move(url)), id_(object_id(crypto, url_)) {}
   ~Author() { forget(); }
   Author(const Author&) = delete;
   Author& operator=(const Author&) = delete;
@@ -54,9 +54,11 @@ class Author {
   bool writes_to(const LogId& log) const { return head_ && head_->at.log == log; }
   /// Seals a new key to all members. REQUIRES: can_write().
   Entry renew_key(const Membership& membership);
+  /// See Membership::attests(). REQUIRES: can_write(), and the object is a child.
+  Entry attest(const Membership& membership) { return sign_control(membership, Keys{}, {}); }
 
   // These REQUIRE that this peer is the founder.
-  Entry create();
+  Entry create(bool is_household = false);
   Entry remove();
   /// Revokes `grants` without a new key.
   Entry revoke_grants(const Ledger& ledger, const PublicKey& member, std::vector<Hash> grants);
@@ -73,6 +75,9 @@ class Author {
   /// Revokes the grants of `member` that give at least `role`. If that is all of them, the entry is
   /// a removal, and brings a new key for the other members.
   Entry revoke(const Ledger& ledger, const PublicKey& member, Role role);
+  /// Keeps the entries of `member` in a child, before the household revokes its grants. Returns
+  /// nothing if it has none.
+  std::optional<Entry> keep_entries_of(const Ledger& ledger, const PublicKey& member);
   /// Seals to each member the keys that it lacks. Returns nothing if none does.
   std::optional<Entry> complete_keys(const Membership& membership);
   /// See Ledger::summarize() for `fingerprints_max`.
@@ -99,6 +104,7 @@ class Author {
   ssb::Crypto& crypto_;
   const ssb::KeyPair& keys_;
   const std::string url_;
+  const ObjectId id_;
   /// An id has several keys only if a member has lied. The one from its maker comes first.
   std::multimap<KeyId, ssb::Key> object_keys_;
   mutable SafeKey safe_key_;

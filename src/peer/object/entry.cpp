@@ -17,6 +17,8 @@ using encoding::Writer;
 constexpr std::uint8_t kEntryVersion = 1;
 /// Of a control entry with an Authority.
 constexpr std::uint8_t kAuthorityVersion = 2;
+/// Of a data entry of a household's child.
+constexpr std::uint8_t kChildVersion = 3;
 /// Keeps a signature from being valid in the handshake or in a classic feed.
 constexpr std::string_view kSignatureDomain = "syncline entry\n";
 /// For lists that only the size of the entry limits.
@@ -36,6 +38,12 @@ static_assert(std::variant_size_v<EntryBody> == kFork);
 
 Kind kind_of(const EntryBody& body) { return static_cast<Kind>(body.index() + 1); }
 bool carries_payload(Kind kind) { return kind == kData || kind == kCheckpoint; }
+
+std::uint8_t version_of(const Header& header) {
+  const auto* const data = std::get_if<Data>(&header.body);
+  if (data != nullptr && data->child) return kChildVersion;
+  return header.authority ? kAuthorityVersion : kEntryVersion;
+}
 
 Bytes signed_message(ByteView header) {
   Bytes message(kSignatureDomain.size() + header.size());
@@ -71,6 +79,7 @@ void write_body(Writer& out, const EntryBody& body) {
     write_position(out, {data->log, data->sequence});
     write_arrays(out, data->parents);
     out.var_uint(data->key);
+    if (data->child) out.raw(*data->child);
   } else if (const auto* grant = std::get_if<Grant>(&body)) {
     out.raw(grant->member);
     out.u8(static_cast<std::uint8_t>(grant->role));
@@ -166,13 +175,16 @@ SignedHeader read_signed_header(Reader& in) {
   const std::uint8_t version = in.u8();
   const std::uint8_t kind = in.u8();
   const bool has_authority = version == kAuthorityVersion && kind >= kGrant && kind <= kCheckpoint;
-  if (version != kEntryVersion && !has_authority) in.fail("unknown version: upgrade this peer");
+  const bool has_child = version == kChildVersion && kind == kData;
+  if (version != kEntryVersion && !has_authority && !has_child)
+    in.fail("unknown version: upgrade this peer");
   if (kind != kData) {
     read.header.url = in.var_string();
     read.header.keys = read_list(in, kAnyCount, read_sealed_key);
   }
   if (has_authority) read.header.authority = read_authority(in);
   read.header.body = read_body(in, kind);
+  if (has_child) std::get<Data>(read.header.body).child = read_array<ObjectId>(in);
   if (auto* revoke = std::get_if<Revoke>(&read.header.body); revoke != nullptr && has_authority)
     revoke->upheld = read_list(in, kAnyCount, read_array<Hash>);
   if (const auto* grant = std::get_if<Grant>(&read.header.body);
@@ -192,9 +204,9 @@ Fork read_fork(Reader& in) {
   const auto* one = std::get_if<Data>(&first.header.body);
   const auto* other = std::get_if<Data>(&second.header.body);
   if (one != nullptr && other != nullptr && one->log == other->log &&
-      one->sequence == other->sequence &&
+      one->sequence == other->sequence && one->child == other->child &&
       std::ranges::lexicographical_compare(first.bytes, second.bytes))
-    return {{one->log, one->sequence}};
+    return {{one->log, one->sequence}, one->child};
   in.fail("the headers prove no fork");
   return {};
 }
@@ -210,6 +222,11 @@ Entry assemble_entry(const ssb::Crypto& crypto, Header header, std::size_t heade
 
 Fingerprint fingerprint_of(const Hash& hash) { return ssb::to_array<sizeof(Fingerprint)>(hash); }
 
+bool Header::founds_household() const {
+  return std::holds_alternative<Create>(body) &&
+         std::ranges::count(keys, kTicketMark, &SealedKey::id) > 0;
+}
+
 std::string_view name(Role role) {
   constexpr std::string_view kNames[] = {"none", "reader", "writer", "owner"};
   return kNames[static_cast<std::size_t>(role)];
@@ -219,7 +236,7 @@ Entry sign_entry(const ssb::Crypto& crypto, const ssb::KeyPair& signer, Header h
                  ByteView payload) {
   const Kind kind = kind_of(header.body);
   Writer out;
-  out.u8(header.authority ? kAuthorityVersion : kEntryVersion);
+  out.u8(version_of(header));
   out.u8(kind);
   if (kind != kData) {
     out.var_string(header.url);
@@ -247,7 +264,7 @@ Entry prove_fork(const ssb::Crypto& crypto, const Entry& one, const Entry& other
   out.raw(second);
   const Data& data = *one.as<Data>();
   const std::size_t size = out.size();
-  return assemble_entry(crypto, {Fork{{data.log, data.sequence}}}, size, out.take());
+  return assemble_entry(crypto, {Fork{{data.log, data.sequence}, data.child}}, size, out.take());
 }
 
 Result<Entry> decode_entry(const ssb::Crypto& crypto, ByteView bytes) {

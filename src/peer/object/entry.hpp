@@ -50,7 +50,8 @@ struct SealedKey {
   std::array<std::uint8_t, sizeof(ssb::Key) + ssb::kSealBytes> box{};
 };
 
-/// A sealed key with this id holds no key. It names the ticket that a grant has used up.
+/// A sealed key with this id holds no key. In a grant, it names the ticket that was used up. In a
+/// create entry, it marks a household.
 inline constexpr KeyId kTicketMark = 0;
 
 /// The payload is an encrypted Yjs update, or encrypted nothing.
@@ -60,6 +61,8 @@ struct Data {
   /// The entries to apply first. From sequence 2 on, the first is the predecessor in the log.
   std::vector<Hash> parents;
   KeyId key = 0;
+  /// Set in a household's child, whose grants are also valid in its siblings. Only in version 3.
+  std::optional<ObjectId> child = {};
 };
 struct Create {};
 struct Grant {
@@ -90,6 +93,8 @@ struct Delete {};
 /// Holds two signed headers for one position. It has no signature of its own.
 struct Fork {
   Position at;
+  /// That of both headers.
+  std::optional<ObjectId> child = {};
 };
 
 /// The index of an alternative, plus one, is its kind in the format.
@@ -121,6 +126,8 @@ struct Header {
   const Issuer* issuer() const {
     return authority && authority->issuer ? &*authority->issuer : nullptr;
   }
+  /// Whether it is the create entry of a household.
+  bool founds_household() const;
 };
 
 /// Value type; copies share their bytes.

@@ -9,6 +9,12 @@
 namespace syncline::peer {
 namespace {
 
+bool changes_members(const Entry& entry) {
+  const auto* const revoke = entry.as<Revoke>();
+  return entry.as<Create>() != nullptr || entry.as<Grant>() != nullptr || !entry.keys.empty() ||
+         (revoke != nullptr && !revoke->grants.empty());
+}
+
 /// One call of take_in().
 struct Inspection {
   const ssb::Crypto& crypto;
@@ -63,10 +69,19 @@ struct Inspection {
     }));
   }
 
+  /// What the data entries of this object must state.
+  std::optional<ObjectId> child_id() const {
+    return membership().is_child() ? std::optional(object_id(crypto, url)) : std::nullopt;
+  }
+
+  void reject_foreign() { reject({Code::kDenied, "the entry belongs to another object"}); }
+
   /// A void entry is kept too, since writers may have used its grant or its key.
   void take_control(Entry entry) {
     if (ledger.find(entry.hash) != nullptr) return void(++result.known);
-    if (entry.url != url) return reject({Code::kDenied, "the entry belongs to another object"});
+    if (entry.url != url) return reject_foreign();
+    if (membership().is_child() && changes_members(entry))
+      return reject({Code::kDenied, "only the household's entries change its members and keys"});
     const Issuer* const issuer = entry.issuer();
     const PublicKey signer = *membership().signer_of(entry);
     if (!is_signed_by(crypto, entry, signer)) return reject_forgery(signer);
@@ -80,6 +95,7 @@ struct Inspection {
   }
 
   void take_proof(Entry proof) {
+    if (proof.as<Fork>()->child != child_id()) return reject_foreign();
     const Position at = proof.as<Fork>()->at;
     const PublicKey* const author = membership().author_of(at.log);
     if (author == nullptr) return result.postponed.push_back(std::move(proof));
@@ -97,6 +113,7 @@ struct Inspection {
       return std::tie(entry.as<Data>()->log, entry.as<Data>()->sequence);
     };
     if (!std::ranges::is_sorted(entries, {}, place)) std::ranges::sort(entries, {}, place);
+    const std::optional<ObjectId> child = child_id();
     std::vector<Entry> authentic;
     for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry) {
       const Data& data = *entry->as<Data>();
@@ -107,6 +124,8 @@ struct Inspection {
                            next->parents.front() == entry->hash;
       if (author == nullptr) {
         result.postponed.push_back(std::move(*entry));
+      } else if (data.child != child) {
+        reject_foreign();
       } else if (chained || ledger.has_successor(*entry) || is_signed_by(crypto, *entry, *author)) {
         authentic.push_back(std::move(*entry));
       } else {

@@ -83,7 +83,8 @@ void Ledger::settle() {
   for (const Hash& hash : std::vector(tips_.begin(), tips_.end())) count(hash);
   for (const Hash& control : controls_) {
     const Entry& entry = *find(control);
-    if (entry.as<Revoke>() != nullptr && !membership_.erased() && membership_.is_valid(entry))
+    if (entry.as<Revoke>() != nullptr && !membership_.erased() && membership_.is_valid(entry) &&
+        !membership_.is_inherited(entry))
       count_heads(*entry.as<Revoke>());
   }
   for (auto& [hash, node] : nodes_)
@@ -393,7 +394,7 @@ Revoke Ledger::cut(const PublicKey& member, std::vector<Hash> grants) const {
   for (const Hash& control : controls_) {
     const Entry& entry = *find(control);
     if (entry.issuer() != nullptr && std::ranges::count(revoke.grants, entry.issuer()->grant) > 0 &&
-        membership_.is_valid(entry))
+        membership_.is_valid(entry) && !membership_.is_inherited(entry))
       revoke.upheld.push_back(control);
   }
   return revoke;

@@ -27,12 +27,14 @@ class Ledger {
   /// While `holder` cannot write, the ledger keeps a reserve (see find_reserve()). A writer needs
   /// none, since it keeps a checkpoint in force by naming it. A co-owner keeps one, in order to
   /// tell its rejected edits from the rest of its void checkpoint.
-  explicit Ledger(const PublicKey& founder, std::optional<PublicKey> holder = std::nullopt)
-      : membership_(founder), holder_(holder) {}
+  explicit Ledger(const PublicKey& founder, std::optional<PublicKey> holder = std::nullopt,
+                  std::string url = {})
+      : membership_(founder, std::move(url)), holder_(holder) {}
   Ledger(Ledger&&) = default;
   Ledger& operator=(Ledger&&) = default;
 
-  /// Ignores an entry that is here already. REQUIRES: it is authentic, and of this object.
+  /// Ignores an entry that is here already. REQUIRES: it is authentic, and of this object or its
+  /// household.
   void add(Entry entry);
   /// Declares that payloads under `key` can be read.
   void add_key(KeyId key);

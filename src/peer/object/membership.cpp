@@ -18,6 +18,12 @@ bool names_removal(const Authority& authority, const Hash& removal) {
   return std::ranges::binary_search(authority.removals, fingerprint_of(removal));
 }
 
+/// Not a checkpoint, since those are pruned.
+bool can_attest(const Entry& entry) {
+  return entry.as<Keys>() != nullptr || entry.as<Revoke>() != nullptr ||
+         entry.as<Delete>() != nullptr;
+}
+
 }  // namespace
 
 // ---- adding ----
@@ -25,6 +31,9 @@ bool names_removal(const Authority& authority, const Hash& removal) {
 void Membership::add(const Entry& entry) {
   ++version_;
   add_keys(entry);
+  if (entry.founds_household() && !url_.empty()) household_ = entry.url;
+  if (can_attest(entry) && !is_inherited(entry))
+    attesters_.insert(entry.issuer() ? std::optional(entry.issuer()->grant) : std::nullopt);
   const auto* const grant = entry.as<Grant>();
   if (entry.as<Create>() != nullptr || (grant != nullptr && grant->member != founder_)) {
     Granted& granted = grants_[entry.hash];
@@ -62,12 +71,26 @@ void Membership::add_revocation(const Entry& entry, const Revoke& revoke) {
   Revoked& revoked = revocations_[revoke.member].emplace_back();
   revoked.origin = {entry.hash, entry.authority};
   revoked.grants.insert(revoke.grants.begin(), revoke.grants.end());
-  for (const auto& [log, sequence] : revoke.cut) revoked.cut[log] = sequence;
+  if (!is_inherited(entry))
+    for (const auto& [log, sequence] : revoke.cut) revoked.cut[log] = sequence;
   if (!entry.keys.empty()) {
     revoked.key = entry.keys.front().id;
     held_removals_.insert(fingerprint_of(entry.hash));
   }
   if (entry.issuer() == nullptr) upheld_.insert(revoke.upheld.begin(), revoke.upheld.end());
+}
+
+// ---- children ----
+
+bool Membership::attests(const Entry& entry) const {
+  const Issuer* const issuer = entry.issuer();
+  if (!can_attest(entry) || issuer == nullptr) return can_attest(entry);
+  return std::ranges::count(grants_of(issuer->member, Role::kWriter), issuer->grant) > 0;
+}
+
+bool Membership::is_attested() const {
+  return std::ranges::any_of(
+      attesters_, [this](const std::optional<Hash>& grant) { return !grant || stands(*grant); });
 }
 
 // ---- roles ----
@@ -140,6 +163,18 @@ bool Membership::is_former(const PublicKey& key) const {
                        return is_valid(one.origin);
                      });
   return known && role_of(key) == Role::kNone;
+}
+
+bool Membership::was_removed_by_founder(const PublicKey& key) const {
+  const auto is_founders = [](const Origin& one) {
+    return !one.authority || !one.authority->issuer;
+  };
+  return std::ranges::any_of(items_at(revocations_, key), [&](const Revoked& revoked) {
+    return revoked.key && is_founders(revoked.origin) &&
+           std::ranges::none_of(items_at(grants_of_, key), [&](const Hash& grant) {
+             return is_founders(grants_.at(grant).origin) && !ends(revoked, grants_.at(grant));
+           });
+  });
 }
 
 bool Membership::has_lost_inviter(const PublicKey& key) const {

@@ -7,12 +7,17 @@
 //
 // A founder that has lost its store may create the object a second time. It then *withdraws* that
 // create entry by revoking it.
+//
+// A household's *child* has no create entry, grant, removal or key of its own. It *inherits* the
+// household's entries, except for their cuts, which concern the household's logs.
 #pragma once
 
 #include <limits>
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include "peer/object/entry.hpp"
@@ -25,9 +30,11 @@ inline constexpr Sequence kUnlimited = std::numeric_limits<Sequence>::max();
 /// Value type.
 class Membership {
  public:
-  explicit Membership(const PublicKey& founder) : founder_(founder) {}
+  /// Without its `url`, the object cannot be a child.
+  explicit Membership(const PublicKey& founder, std::string url = {})
+      : founder_(founder), url_(std::move(url)) {}
 
-  /// REQUIRES: an authentic control entry of this object, added once.
+  /// REQUIRES: an authentic control entry of this object or its household, added once.
   void add(const Entry& entry);
   /// Grows with each entry.
   std::size_t version() const { return version_; }
@@ -43,6 +50,17 @@ class Membership {
   void keep_after_deletion(std::map<LogId, Sequence> sent) { kept_ = std::move(sent); }
   /// True once the founder has named a co-owner, even if that was undone.
   bool has_co_owners() const { return has_co_owners_; }
+
+  /// The URL of the household that this object is or belongs to; empty if there is none.
+  const std::string& household() const { return household_; }
+  bool is_household() const { return !household_.empty() && household_ == url_; }
+  bool is_child() const { return !household_.empty() && household_ != url_; }
+  bool is_inherited(const Entry& entry) const { return is_under(url_, entry.url); }
+  /// Whether a control entry of a child shows that it exists. That takes the signature of the
+  /// founder or of a current writer, so a relay or a former member cannot make up children.
+  bool attests(const Entry& entry) const;
+  /// Whether this child has such an entry.
+  bool is_attested() const;
 
   /// Whether a control entry takes effect. It need not have been added.
   bool is_valid(const Entry& entry) const;
@@ -61,6 +79,8 @@ class Membership {
   bool has_been_writer(const PublicKey& key) const;
   /// True if `key` was granted a role or revoked, and has no role now.
   bool is_former(const PublicKey& key) const;
+  /// True if the founder has removed `key`, and has not given it a role since.
+  bool was_removed_by_founder(const PublicKey& key) const;
   /// True if `key` is a former member only because the grant to it is void.
   bool has_lost_inviter(const PublicKey& key) const;
   /// The current members, including the founder.
@@ -129,6 +149,10 @@ class Membership {
   bool is_withdrawn_key(KeyId key) const;
 
   PublicKey founder_;
+  std::string url_;
+  std::string household_;
+  /// The issuers' grants of the entries that may attest a child; nothing for the founder.
+  std::set<std::optional<Hash>> attesters_;
   std::size_t version_ = 0;
   bool deleted_ = false;
   std::optional<std::map<LogId, Sequence>> kept_;

@@ -15,7 +15,7 @@ Object::Object(Context& context, std::string url, Observer observer)
       url_(std::move(url)),
       id_(object_id(context.crypto, url_)),
       observer_(std::move(observer)),
-      ledger_(owner_of(url_).value(), context.self()),
+      ledger_(owner_of(url_).value(), context.self(), url_),
       author_(context.crypto, context.keys, url_),
       store_(context.storage, context.crypto, url_),
       view_(context, author_, url_, [this] {
@@ -76,7 +76,7 @@ void Object::abort(const Error& error, room::ReplicaEnd end) {
   lost_.drop_copy();
   Change change{.reloaded = true};
   for (const LogId& log : ledger_.logs()) change.logs.cut.push_back({log, 0});
-  ledger_ = Ledger(owner_of(url_).value(), context_.self());
+  ledger_ = Ledger(owner_of(url_).value(), context_.self(), url_);
   author_.forget();
   for (const Batch& batch :
        {std::exchange(committing_, std::nullopt).value_or(Batch()), std::exchange(next_, {})}) {
@@ -155,12 +155,25 @@ void Object::look_for_copy(const Data& data) {
 }
 
 void Object::add_own(Entry entry) {
+  const bool is_control = entry.is_control();
   next_.own.insert(entry.hash);
   add(std::move(entry));
+  ledger_.settle();
+  if (is_control) context_.share_members(*this);
+}
+
+void Object::inherit(std::span<const Entry> entries) {
+  for (const Entry& entry : entries) {
+    if (ledger_.find(entry.hash) != nullptr) continue;
+    // This peer may have made it, and not stored it anywhere yet.
+    next_.own.insert(entry.hash);
+    add(entry);
+  }
   ledger_.settle();
 }
 
 Result<KeyId> Object::key_for_writing() {
+  context_.share_members(*this);
   if (!ready() || !author_.can_write(ledger_))
     return Error(Code::kDenied, "this peer may no longer write " + url_);
   if (!author_.safe_key(membership())) add_own(author_.renew_key(membership()));
@@ -185,6 +198,7 @@ void Object::append(ByteView update) {
 }
 
 Intake Object::receive(std::vector<Entry> entries, Allowance allowance) {
+  context_.share_members(*this);
   const auto creates = [this] { return membership().grants_of(context_.self(), Role::kOwner); };
   const bool may_repeat = context_.self() == membership().founder() && !view_.is_fetched() &&
                           std::ranges::any_of(entries, &Entry::as<Create>);
@@ -192,6 +206,7 @@ Intake Object::receive(std::vector<Entry> entries, Allowance allowance) {
   Intake intake = take_in(context_.crypto, url_, ledger_, std::move(entries), allowance,
                           [this](Entry entry) { add(std::move(entry)); });
   if (own.size() == 1 && creates().size() > 1) yield_to_earlier_create(own.front());
+  context_.share_members(*this);
   return intake;
 }
 
@@ -269,6 +284,7 @@ void Object::schedule_commit() {
 void Object::commit() {
   if (loading_) return void(commit_posted_ = false);
   if (damage_) return abort(*damage_);
+  context_.share_members(*this);
   std::vector<Bytes> updates = std::exchange(next_.updates, {});
   if (const Result<void> added =
           room_is_void_ && !updates.empty()
@@ -295,6 +311,9 @@ void Object::commit() {
       add_own(author_.extend_cuts(ledger_, member, std::move(grants)));
     maintain_checkpoint();
   }
+  if (membership().is_child() && !membership().is_attested() && author_.can_write(ledger_) &&
+      (can_receive() || !next_.entries.empty()))
+    add_own(author_.attest(membership()));
 
   commit_posted_ = false;
   Batch& batch = committing_.emplace(std::exchange(next_, {}));

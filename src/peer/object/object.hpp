@@ -55,12 +55,18 @@ class Object {
   const Author& author() const { return author_; }
   const RoomView& view() const { return view_; }
   const Membership& membership() const { return ledger_.membership(); }
+  /// The URL under which its members are changed: its own, or its household's.
+  const std::string& members_url() const {
+    return membership().is_child() ? membership().household() : url_;
+  }
   Role role() const { return membership().role_of(context_.self()); }
   bool loading() const { return loading_; }
   const std::optional<Error>& damaged() const { return damage_; }
   bool ready() const { return !loading_ && !damage_; }
   /// Whether receive() may be called. False also while the disk is known to be full.
   bool can_receive() const { return ready() && (!write_failed_ || storage_works()); }
+  /// Whether updates wait for the next commit.
+  bool has_updates() const { return !next_.updates.empty(); }
   /// The bytes of the entries that wait for the next commit.
   std::size_t unstored_bytes() const { return next_.bytes; }
 
@@ -87,6 +93,8 @@ class Object {
   /// These two are followed by write(). REQUIRES: ready(), and this peer is the founder.
   void create(const stored::Head& head);
   void remove() { add_own(author_.remove()); }
+  /// Takes the place of create() for a child, which then inherits its members.
+  void adopt(const stored::Head& head) { view_.adopt(head); }
 
   /// Gives `member` a role, or removes it with Role::kNone. `ticket` is the key of the ticket that
   /// it has used, or null. Errors: those of check_role_change(); kMalformed, kUnavailable.
@@ -94,6 +102,8 @@ class Object {
 
   /// Adds an entry that was signed on this peer. REQUIRES: ready().
   void add_own(Entry entry);
+  /// Adds those of a household's entries that are not here. REQUIRES: ready().
+  void inherit(std::span<const Entry> entries);
   /// Returns a key that no removed member has, and makes one if needed. Error: kDenied.
   Result<KeyId> key_for_writing();
   /// Does what this peer's role allows to free the space of deleted content on relays.

@@ -4,9 +4,15 @@
 
 namespace syncline::peer {
 
+Error household_error(const std::string& url, const std::string& household) {
+  return {Code::kConflict, "household",
+          url + " has the members of its household: use the URL " + household};
+}
+
 Result<void> check_may_grant(const std::string& url, const Membership& membership,
                              const PublicKey& by, Role role) {
   if (membership.deleted()) return Error(Code::kGone, url + " was deleted");
+  if (membership.is_child()) return household_error(url, membership.household());
   if (membership.role_of(by) != Role::kOwner)
     return Error(Code::kDenied, "only an owner of " + url + " can change its members");
   if (role == Role::kOwner && by != membership.founder())

@@ -8,7 +8,10 @@
 
 namespace syncline::peer {
 
-/// Whether `by` may hand out `role`. Errors: kDenied, kGone.
+/// {kConflict, "household"}, for changing the members of the object at `url`.
+Error household_error(const std::string& url, const std::string& household);
+
+/// Whether `by` may hand out `role`. Errors: kDenied, kGone; household_error() for a child.
 Result<void> check_may_grant(const std::string& url, const Membership& membership,
                              const PublicKey& by, Role role);
 

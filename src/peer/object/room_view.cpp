@@ -52,7 +52,7 @@ void RoomView::update_head(const Membership& membership) {
   head_.invited = {};
   for (const auto& [member, role] : membership.members())
     if (member != membership.founder())
-      head_.invited.set({identity_of(member), head_.owner, false});
+      head_.invited.set({identity_of(member), head_.owner, false, std::string(name(role))});
   head_.kicked.clear();
   if (membership.is_former(context_.self()))
     head_.kicked.emplace(

@@ -11,7 +11,7 @@ class Founder {
   /// `keys` and `object` must outlive it. REQUIRES: a ready object, whose founder has these keys.
   Founder(ssb::Crypto& crypto, const ssb::KeyPair& keys, Object& object);
 
-  void create() { add(author_.create()); }
+  void create(bool is_household) { add(author_.create(is_household)); }
   void remove() { add(author_.remove()); }
   /// Errors: those of change_role().
   Result<void> set_role(const PublicKey& member, Role role);

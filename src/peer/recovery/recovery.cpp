@@ -29,22 +29,20 @@ Result<Bytes> first_update(const Value* data, std::int64_t now_ms) {
 
 }  // namespace
 
-Recovery::Recovery(Context& context, Objects& objects, Settings& settings,
-                   SyncCheck::Network network, Fetcher& fetcher, Receipts& receipts)
+Recovery::Recovery(Context& context, Objects& objects, Settings& settings, Households& households,
+                   SyncCheck::Network network, SyncCheck& sync, Fetcher& fetcher,
+                   Receipts& receipts)
     : context_(context),
       objects_(objects),
       settings_(settings),
+      households_(households),
       network_(network),
+      sync_(sync),
       fetcher_(fetcher),
       receipts_(receipts) {
   objects.observe([this](Object& object, const Change& change) {
     if (!change.controls.empty()) look_for_second_create(object);
   });
-  network.links.watch({.on_message = [this](const PublicKey& neighbour, const Message& message) {
-    if (const auto* have = std::get_if<Have>(&message))
-      for (Attempt& attempt : attempts_)
-        if (attempt.sync) attempt.sync->receive(neighbour, *have);
-  }});
 }
 
 Result<std::set<PublicKey>> Recovery::identities_in(const Value& parameters,
@@ -72,7 +70,8 @@ void Recovery::note_founded(const std::string& url, Done<> done) {
 // ---- found ----
 
 Result<void> Recovery::found(const Value& parameters, const Done<Value>& done) {
-  SYNCLINE_TRY(check_parameter_names(parameters, {"path", "data", "owners", "code"}));
+  SYNCLINE_TRY(check_parameter_names(parameters, {"path", "data", "owners", "code", "household"}));
+  SYNCLINE_TRY_ASSIGN(is_household, flag_parameter(parameters, "household"));
   const Value* const given = parameters.find("code");
   const std::string code = given != nullptr && !given->is_null()
                                ? text_parameter(parameters, "code")
@@ -84,11 +83,13 @@ Result<void> Recovery::found(const Value& parameters, const Done<Value>& done) {
   SYNCLINE_TRY_ASSIGN(url,
                       bus::object_url(resolve_self(std::string(kSelf) + path, keys.public_key)));
   SYNCLINE_TRY(owner_of(url));
+  SYNCLINE_TRY(check_not_nested(url, is_household));
   SYNCLINE_TRY_ASSIGN(owners, identities_in(parameters, "owners"));
   owners.insert(context_.self());
   owners.erase(keys.public_key);
   SYNCLINE_TRY_ASSIGN(update, first_update(parameters.find("data"), context_.clock.wall_ms()));
-  const auto create = [this, url = url, keys = keys, owners = owners]() -> Result<Object*> {
+  const auto create = [this, url = url, keys = keys, owners = owners,
+                       is_household = is_household]() -> Result<Object*> {
     const bool is_known = settings_.ignored.contains(url);
     Object& object = objects_.open(url);
     if (object.membership().deleted())
@@ -96,7 +97,7 @@ Result<void> Recovery::found(const Value& parameters, const Done<Value>& done) {
     if (is_known || !object.ready() || object.membership().created())
       return Error(Code::kConflict, "exists", url + " exists already");
     Founder founder(context_.crypto, keys, object);
-    founder.create();
+    founder.create(is_household);
     for (const PublicKey& owner : owners) SYNCLINE_TRY(founder.set_role(owner, Role::kOwner));
     return &object;
   };
@@ -109,6 +110,19 @@ Result<void> Recovery::found(const Value& parameters, const Done<Value>& done) {
       done(stored.ok() ? Result<Value>(founded) : stored.error());
     });
   });
+  return {};
+}
+
+Result<void> Recovery::check_not_nested(const std::string& url, bool is_household) const {
+  if (const Object* const household = households_.above(url))
+    return Error(Code::kConflict, "household",
+                 url + " lies in the household " + household->url() + ": use `create` instead");
+  if (!is_household) return {};
+  for (const auto& [id, object] : objects_.all())
+    if (is_under(object->url(), url) && object->members_url() != url &&
+        object->membership().created())
+      return Error(Code::kConflict, "household",
+                   object->url() + " cannot become part of a household: choose another path");
   return {};
 }
 
@@ -126,8 +140,8 @@ void Recovery::look_for_second_create(const Object& object) const {
 
 Result<void> Recovery::recover(const std::string& url, const Value& parameters,
                                const Done<Value>& done) {
-  SYNCLINE_TRY(
-      check_parameter_names(parameters, {"url", "code", "remove", "owners", "delete", "force"}));
+  SYNCLINE_TRY(check_parameter_names(
+      parameters, {"url", "code", "remove", "owners", "delete", "force", "strict"}));
   SYNCLINE_TRY_ASSIGN(keys,
                       keys_of_recovery_code(context_.crypto, text_parameter(parameters, "code")));
   if (owner_of(url).value() != keys.public_key)
@@ -140,6 +154,15 @@ Result<void> Recovery::recover(const std::string& url, const Value& parameters,
     if (key == context_.self() || owners.contains(key))
       return Error(Code::kMalformed, "cannot remove " + identity_of(key) + ": it is " +
                                          (owners.contains(key) ? "named an owner" : "this peer"));
+  SYNCLINE_TRY_ASSIGN(is_strict, flag_parameter(parameters, "strict"));
+  const Object* const object = objects_.find(url);
+  const bool is_here = object != nullptr && object->membership().created();
+  const Object* const household =
+      !is_here || object->membership().is_child() ? households_.above(url) : nullptr;
+  if (household != nullptr &&
+      (!deletes || !removed.empty() || !owners.empty() || household->role() == Role::kNone))
+    return household_error(url, household->url());
+  if (is_here && !owners.contains(context_.self())) SYNCLINE_TRY(check_own_key(*object, is_strict));
   const auto attempt = attempts_.emplace(attempts_.end());
   attempt->url = url;
   attempt->keys = keys;
@@ -148,8 +171,25 @@ Result<void> Recovery::recover(const std::string& url, const Value& parameters,
   attempt->deletes = deletes;
   attempt->is_forced = is_forced;
   attempt->done = done;
-  const Object* const object = objects_.find(url);
-  object == nullptr || object->role() == Role::kNone ? introduce(attempt) : fetch(attempt);
+  const bool is_member = household != nullptr || (object && object->role() != Role::kNone);
+  is_member ? fetch(attempt) : introduce(attempt);
+  return {};
+}
+
+Result<void> Recovery::check_own_key(const Object& object, bool is_strict) const {
+  const PublicKey& self = context_.self();
+  if (object.role() != Role::kNone || !object.membership().was_removed_by_founder(self)) return {};
+  const std::string fact =
+      "the key " + identity_of(self) + " was removed from " + object.url() + " with the code";
+  if (is_strict)
+    return Error(Code::kConflict, "removed_key",
+                 fact +
+                     ": if it may be stolen, recover on a peer with an empty data directory; "
+                     "otherwise name it among the owners");
+  context_.warnings.raise({"removed_key", object.url()},
+                          fact +
+                              ", and `recover` admits it again; if it may be stolen, remove it "
+                              "from a peer with an empty data directory");
   return {};
 }
 
@@ -200,12 +240,14 @@ Result<Object*> Recovery::object_of(const Attempt& attempt) const {
 Result<void> Recovery::await_sync(Attempts::iterator attempt) {
   SYNCLINE_TRY_ASSIGN(object, object_of(*attempt));
   Founder(context_.crypto, attempt->keys, *object).share_keys();
-  attempt->sync.emplace(
-      context_, network_, *object, attempt->removed, [this, attempt](const Result<void>& synced) {
-        const bool needs_sync = !attempt->is_forced && !attempt->removed.empty();
-        const Result<void> done = synced.ok() || !needs_sync ? sign(attempt) : synced;
-        if (!done.ok()) finish(attempt, done.error());
-      });
+  sync_.start(*object, {attempt->removed}, [this, attempt](const Result<void>& synced) {
+    if (!synced.ok() && !attempt->is_forced && !attempt->removed.empty())
+      return finish(attempt, Error(Code::kUnavailable, "not_synced",
+                                   synced.error().message() +
+                                       "; try again, or use `force` to drop those that the removed "
+                                       "members made"));
+    if (const Result<void> done = sign(attempt); !done.ok()) finish(attempt, done.error());
+  });
   return {};
 }
 
@@ -221,6 +263,8 @@ Result<void> Recovery::sign(Attempts::iterator attempt) {
   Founder founder(context_.crypto, attempt->keys, *object);
   founder.share_keys();
   for (const PublicKey& member : attempt->removed)
+    households_.keep_edits(*object, member, Role::kNone, attempt->keys);
+  for (const PublicKey& member : attempt->removed)
     SYNCLINE_TRY(founder.set_role(member, Role::kNone));
   for (const PublicKey& member : attempt->owners)
     SYNCLINE_TRY(founder.set_role(member, Role::kOwner));
@@ -228,10 +272,10 @@ Result<void> Recovery::sign(Attempts::iterator attempt) {
   const auto is_owner = [&](const auto& one) {
     return one.first != key && one.second == Role::kOwner;
   };
-  if (std::ranges::none_of(membership.members(), is_owner))
+  if (!membership.is_child() && std::ranges::none_of(membership.members(), is_owner))
     SYNCLINE_TRY(founder.set_role(context_.self(), Role::kOwner));
   if (attempt->deletes) {
-    receipts_.waive(*object);
+    for (const Object* each : households_.with_children(*object)) receipts_.waive(*each);
     founder.remove();
   }
   object->when_stored([this, attempt, object = object](const Result<void>& stored) {

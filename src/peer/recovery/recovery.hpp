@@ -11,16 +11,16 @@
 
 #include "peer/fetcher.hpp"
 #include "peer/gossip/receipts.hpp"
+#include "peer/gossip/sync_check.hpp"
 #include "peer/recovery/introduction.hpp"
-#include "peer/recovery/sync_check.hpp"
 
 namespace syncline::peer {
 
 /// If a command returns an error, it does not call `done`. Thread: the context's executor.
 class Recovery {
  public:
-  Recovery(Context& context, Objects& objects, Settings& settings, SyncCheck::Network network,
-           Fetcher& fetcher, Receipts& receipts);
+  Recovery(Context& context, Objects& objects, Settings& settings, Households& households,
+           SyncCheck::Network network, SyncCheck& sync, Fetcher& fetcher, Receipts& receipts);
 
   Result<void> found(const Value& parameters, const Done<Value>& done);
   /// `url` is the one in the parameters, in its canonical form.
@@ -36,7 +36,6 @@ class Recovery {
     bool is_forced = false;
     Done<Value> done;
     std::optional<Introduction> introduction = {};
-    std::optional<SyncCheck> sync = {};
     Handle ending = {};
   };
   using Attempts = std::list<Attempt>;
@@ -44,6 +43,11 @@ class Recovery {
   Result<std::set<PublicKey>> identities_in(const Value& parameters, const char* name) const;
   /// Makes the founder's entries count as this peer's, until another peer has them.
   void note_founded(const std::string& url, Done<> done);
+  /// A household's URL covers all objects under it. Error: kConflict "household".
+  Result<void> check_not_nested(const std::string& url, bool is_household) const;
+  /// Warns if this peer's key is about to return after the founder has removed it. With
+  /// `is_strict`, that is the error kConflict "removed_key".
+  Result<void> check_own_key(const Object& object, bool is_strict) const;
   /// Warns if the object was founded twice.
   void look_for_second_create(const Object& object) const;
 
@@ -59,7 +63,9 @@ class Recovery {
   Context& context_;
   Objects& objects_;
   Settings& settings_;
+  Households& households_;
   const SyncCheck::Network network_;
+  SyncCheck& sync_;
   Fetcher& fetcher_;
   Receipts& receipts_;
   Attempts attempts_;

@@ -20,7 +20,7 @@ const roleChange = (weight, role, { isUnnoticed = false } = {}) => ({
     // A removed member sends nothing, not even what it alone has confirmed for others.
     if (!role) for (const operation of run.operations) if (operation.peer !== member) operation.mayLackWitness = true;
     member.wasOwner ||= role === "owner";
-    const { url } = run;
+    const url = run.membersUrl;
     const { identity } = member;
     if (member !== owner) await unlessRefused(role ? owner.command("invite", { url, identity, role }) : owner.syncer.kick(url, identity));
   },

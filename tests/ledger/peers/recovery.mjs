@@ -15,7 +15,7 @@ export async function loseAndRecover(run, chance) {
   await work();
   await run.files.upload(eve, chance.from(1, run.quota ? 3000 : 600_000));
   run.script.push({ event: "wait", by: eve.name });
-  await eve.command("wait", { url: run.url, timeout: 60 });
+  await eve.command("wait", { url: run.membersUrl, timeout: 60 });
   for (const operation of run.operations) operation.isConfirmed ||= operation.peer === eve && !operation.isForgotten;
 
   if (chance.chance(0.5)) run.move(eve, eve.name);
@@ -31,7 +31,7 @@ export async function loseAndRecover(run, chance) {
   const peer = await run.bringOnline(name, 0, { writes: false });
   const owner = run.peer("bob");
   run.script.push({ event: "recover, and name as owner", by: name, argument: owner.name });
-  const roles = await peer.command("recover", { url: run.url, code: run.code, remove: [eve.identity], owners: [owner.identity] });
+  const roles = await peer.command("recover", { url: run.membersUrl, code: run.code, remove: [eve.identity], owners: [owner.identity] });
   if (roles[eve.identity] || roles[owner.identity] !== "owner") throw new Error(`recover has returned ${JSON.stringify(roles)}`);
   owner.wasOwner = true;
   peer.wasOwner ||= name === "fay";

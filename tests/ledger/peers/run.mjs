@@ -1,6 +1,7 @@
 // One run: four or five peers, perhaps a relay, their object, and the ledger of what they do.
 //
 // Peers have no common order, so the ledger takes all edits as concurrent.
+import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import * as Y from "yjs";
@@ -23,6 +24,8 @@ const PATIENCE_MS = 60_000;
 const FEATURES = { relay: 0.35, "co-owners": 0.6, restarts: 0.6, "open clients": 0.4, restores: 0.4, "lost stores": 0.25, pruning: 0.5 };
 /** The same for a recovery, for a full relay if there is one, and for a file's step after each other step. */
 const [RECOVERY, FULL_RELAY, FILE_STEP] = [0.35, 0.5, 0.2];
+const HOUSEHOLD = 0.3;
+const { SYNCLINE_HOUSEHOLDS } = process.env;
 const MEMBERS = ["title", "point", "position", "tags", "tags", "labels", "notes", "cards", "cards", "rows", "queue", "outline"];
 /** The first edit of each of these creates its container. Every run has one of them. */
 const UNUSED_MEMBERS = ["summary", "memo", "likes", "guests"];
@@ -47,6 +50,7 @@ export class PeerRun {
   resumed = 0;
   /** The number of edits that a program saved just before it was killed. */
   saved = 0;
+  #household = null;
   #gates = [];
   /** By peer, the tokens that it has shown. */
   #shown = new Map();
@@ -66,6 +70,20 @@ export class PeerRun {
       writers.eve = "owner";
       writers.ann = "owner";
     }
+    if (chance.chance(HOUSEHOLD) && !features.includes("lost stores")) this.#useHousehold();
+    if (SYNCLINE_HOUSEHOLDS) this.#useHousehold();
+  }
+
+  /** The board becomes a child, which needs a recovery code. */
+  #useHousehold() {
+    const { features, writers } = this.setup;
+    this.setup.features = [...new Set([...features, "recovery", "household"])].filter((name) => name !== "lost stores");
+    Object.assign(writers, { ann: "owner", eve: "owner" });
+  }
+
+  /** Where the members are changed: at the board, or at its household. */
+  get membersUrl() {
+    return this.#household ?? this.url;
   }
 
   /** The edits, uploads and deletions of all peers. */
@@ -122,7 +140,7 @@ export class PeerRun {
     await (this.peer("eve") ? this.#found(creator) : this.create());
     for (const peer of this.members.filter((other) => other !== creator)) {
       const role = this.setup.writers[peer.name];
-      if (!this.code || role !== "owner") await creator.command("invite", { url: this.url, identity: peer.identity, role });
+      if (!this.code || role !== "owner") await creator.command("invite", { url: this.membersUrl, identity: peer.identity, role });
       await peer.syncer.read(this.url);
     }
     await this.sync();
@@ -152,7 +170,13 @@ export class PeerRun {
 
   async #found(peer) {
     const owners = this.members.filter((other) => other !== peer && other.wasOwner).map(({ identity }) => identity);
-    ({ url: this.url, code: this.code } = await peer.command("found", { path: "board", owners }));
+    const household = this.setup.features.includes("household");
+    ({ url: this.url, code: this.code } = await peer.command("found", { path: "board", owners, household }));
+    if (household) {
+      this.#household = this.url;
+      this.url += "/child";
+      await peer.syncer.create(this.url, {});
+    }
     await peer.follow(this.url);
     peer.object.doc.transact(() => fillBoard(peer.object.doc));
     await peer.object.flush();
@@ -353,7 +377,7 @@ export class PeerRun {
     await this.until(async () => {
       for (const peer of this.members.slice(1)) {
         const { members } = await founder.status(this.url);
-        if (!canWrite({ role: members[peer.identity] })) await founder.command("invite", { url: this.url, identity: peer.identity, role: "writer" });
+        if (!canWrite({ role: members[peer.identity] })) await founder.command("invite", { url: this.membersUrl, identity: peer.identity, role: "writer" });
         if (!canWrite(await peer.status(this.url))) return `${peer.name} may not write again`;
         await this.rejectedEdits(peer, "resume");
         if ((await peer.status(this.url)).unsent > 0) return `${peer.name} has unsent changes`;

@@ -28,5 +28,6 @@ export function settingsOf(edition: number, explicit: Explicit): Settings {
     rejectsDeniedEdits: isFirst,
     outlivesGrants: isFirst,
     localFirst: explicit.localFirst ?? isFirst,
+    strictRecover: isFirst,
   };
 }

@@ -483,7 +483,9 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** Calls a method of the object's owner. Errors: 400 (a cycle), 403, 503 (no handler), 408, and the method's own. */
   async execute(url: string, method: string, parameters: JsonInput = null): Promise<Json> {
-    const sent = sendable(parameters, `the parameters of ${method}`);
+    let sent = sendable(parameters, `the parameters of ${method}`);
+    if (this.wire.settings.strictRecover && url === "peer://local/commands" && method === "recover")
+      sent = { strict: true, ...(sent as object) };
     return expect(await this.requests.send({ type: "execute", url, method, parameters: sent }), "value").value;
   }
 

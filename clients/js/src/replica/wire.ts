@@ -29,6 +29,8 @@ export interface Settings {
   readonly outlivesGrants: boolean;
   /** Whether lists show the device's copies, and deletions are stored offline. */
   readonly localFirst: boolean;
+  /** The default of `strict` in a peer's command `recover`. */
+  readonly strictRecover: boolean;
 }
 
 /** What has happened to a copy: an edit here, one of another client, or its object's end. */

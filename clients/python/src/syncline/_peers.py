@@ -10,6 +10,9 @@ from ._requests import Awaiting, Blocking, Request, request
 
 Role = Literal["reader", "writer", "owner"]
 
+# The peer ends a wait itself, with an error that has the cause. The caller waits longer for that.
+_ANSWER_SECONDS = 2
+
 
 @dataclass(frozen=True, kw_only=True)
 class PeerOptions:
@@ -21,10 +24,12 @@ class PeerOptions:
         pub: The addresses of Scuttlebutt pubs.
         lan: Finds and announces peers on the local network.
         relay: Stores the objects of other peers, without being able to read them.
-        allow: If it is not empty, a relay stores only the objects of these identities.
+        allow: If it is not empty, a relay stores only the objects of these founders, and another
+            peer fetches only theirs without being asked.
         quota_mib: What a relay stores per owner.
         network: "ssb", or a 32-byte key in base64. None is Syncline's own network.
         announce: The HOST:PORTs at which others reach `gossip`, as behind a forwarded port.
+        offline: Dials and accepts no peer, whatever the other options and stored addresses say.
     """
 
     gossip: str | None = None
@@ -36,6 +41,7 @@ class PeerOptions:
     quota_mib: int = 256
     network: str | None = None
     announce: Sequence[str] = ()
+    offline: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,6 +120,14 @@ class FoundedObject:
     founder: str
 
 
+def _wait(name: str, url: str, timeout: float) -> Request[None]:
+    # The request rejects anything but a positive number.
+    is_valid = isinstance(timeout, int | float) and not isinstance(timeout, bool) and timeout > 0
+    return Request(
+        name, timeout + _ANSWER_SECONDS if is_valid else timeout, {"url": url, "within": timeout}
+    )
+
+
 class _Commands:
     def __init__(self, perform: Callable[[Request[Any]], Any]) -> None:
         self._perform = perform
@@ -137,10 +151,15 @@ class _Commands:
         *,
         owners: Sequence[str] = (),
         code: str | None = None,
+        household: bool = False,
         timeout: float | None = None,
     ) -> Request[FoundedObject]:
-        """Creates an object whose founder is a recovery code: a new one, or `code`."""
-        arguments = {"path": path, "initial": initial, "owners": owners, "code": code}
+        """Creates an object whose founder is a recovery code: a new one, or `code`.
+
+        The members of a `household` are also those of all objects created under its URL.
+        """
+        options = {"owners": owners, "code": code, "household": household}
+        arguments = {"path": path, "initial": initial, **options}
         return Request("found", timeout, arguments, lambda given: FoundedObject(**given))
 
     @request
@@ -153,15 +172,17 @@ class _Commands:
         owners: Sequence[str] = (),
         delete: bool = False,
         force: bool = False,
+        strict: bool | None = None,
         timeout: float | None = None,
     ) -> Request[dict[str, Role]]:
         """Syncs the object, acts as its founder, and returns its members.
 
         This peer becomes an owner if it is no member, or if no other owner remains. `delete`
         deletes the object for all members. `force` goes on although a relay is out of reach.
+        `strict`, the default of edition 1, fails if the founder has removed this peer's key.
         """
         changes = {"remove": remove, "owners": owners, "delete": delete, "force": force}
-        return Request("recover", timeout, {"url": url, "code": code, **changes})
+        return Request("recover", timeout, {"url": url, "code": code, "strict": strict, **changes})
 
     @request
     def shared_url(self, url: str, *, timeout: float | None = None) -> Request[str]:
@@ -207,7 +228,12 @@ class _Commands:
     @request
     def wait_until_sent(self, url: str, *, timeout: float = 25) -> Request[None]:
         """Waits until another peer, a relay or a pub has stored all of this peer's changes."""
-        return Request("wait_until_sent", timeout, {"url": url, "within": timeout})
+        return _wait("wait_until_sent", url, timeout)
+
+    @request
+    def wait_until_received(self, url: str, *, timeout: float = 25) -> Request[None]:
+        """Waits until this peer has all changes that its relays and the connected members have."""
+        return _wait("wait_until_received", url, timeout)
 
     @request
     def rejected_edits(self, url: str, *, timeout: float | None = None) -> Request[list[Change]]:
