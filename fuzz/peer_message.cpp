@@ -20,6 +20,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text = std::string(peer::kTicketPrefix) + encoding::to_base64url(input);
   if (const auto ticket = peer::decode_ticket(text); ticket.ok())
     SYNCLINE_CHECK(peer::decode_ticket(peer::encode_ticket(*ticket)).ok(), "a ticket");
+  const std::string pasted = peer::clean_pasted(std::string(text_of(input)));
+  SYNCLINE_CHECK(peer::clean_pasted(" " + pasted + "\r\n") == pasted, "a pasted ticket");
   if (const auto key = peer::parse_identity(text_of(input)); key.ok())
     SYNCLINE_CHECK(peer::identity_of(*key) == text_of(input), "an identity has two spellings");
   if (const auto content = encoding::parse_json(text_of(input)); content.ok())

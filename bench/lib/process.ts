@@ -15,7 +15,7 @@ export function buildCpp(job: string, build = "build/release", out = `build/benc
 /** Runs a command to its end, and returns what it prints. It throws if the command fails. */
 export async function outputOf(command: Command, timeoutMs?: number): Promise<string> {
   const [program, ...rest] = command.map(String);
-  const { stdout, stderr } = await promisify(execFile)(program, rest, { timeout: timeoutMs });
+  const { stdout, stderr } = await promisify(execFile)(program, rest, { timeout: timeoutMs, maxBuffer: Infinity });
   process.stderr.write(stderr);
   return stdout;
 }

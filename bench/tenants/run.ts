@@ -20,7 +20,7 @@ import { parseOptions, SYNCLINE } from "../lib/options.js";
 import { Process } from "../lib/process.js";
 import { targetTable } from "../lib/table.js";
 
-const given = parseOptions({ rounds: 5, objects: 30_000, syncline: SYNCLINE });
+const given = parseOptions({ rounds: 5, jobs: "updates,flood,count", objects: 30_000, syncline: SYNCLINE });
 const TENANTS = 1000;
 const NEIGHBOR_BYTES_PER_SECOND = 1_000_000;
 const QUIET_WRITES = 500;
@@ -127,7 +127,7 @@ async function measureCount(folder: string, options: string[]): Promise<void> {
 
 await withFolder(async (folder) => {
   const options = configure(folder);
-  await measureUpdates(options);
-  await measureFlood(options);
-  await measureCount(folder, options);
+  if (given.jobs.includes("updates")) await measureUpdates(options);
+  if (given.jobs.includes("flood")) await measureFlood(options);
+  if (given.jobs.includes("count")) await measureCount(folder, options);
 });

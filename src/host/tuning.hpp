@@ -180,8 +180,8 @@ inline constexpr Duration kAuthorizationRetryAfterMost = seconds(60);
 /// How often expired answers are removed.
 inline constexpr Duration kAuthorizationSweep = seconds(10);
 
-/// The left channels of a session that still get the rejections of their updates. Past it: those are
-/// dropped, and the client sends the updates again.
+/// The left channels of a session that still get the rejections of their updates. Past it: those
+/// are dropped, and the client sends the updates again.
 inline constexpr std::size_t kLeftChannels = 1024;
 
 // ---- audit

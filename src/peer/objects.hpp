@@ -69,6 +69,12 @@ class Objects {
     room_observers_.push_back(std::move(observer));
   }
 
+  /// Notes that the disk has not taken a file of an object that is here.
+  void report_full_disk(const ObjectId& id) const { on_full_disk_(*find(id)); }
+  void on_full_disk(std::function<void(const Object&)> observer) {
+    on_full_disk_ = std::move(observer);
+  }
+
   /// Verifies and adds entries, and logs rejected ones as coming from `source`. Returns nothing if
   /// the object is not accepted, or cannot take entries now.
   std::optional<Intake> receive(const std::string& url, std::vector<Entry> entries,
@@ -104,6 +110,7 @@ class Objects {
   std::map<ObjectId, std::size_t> file_bytes_;
   std::vector<std::function<void(const ObjectId&)>> room_observers_;
   std::vector<std::function<void(const ObjectId&)>> starved_observers_;
+  std::function<void(const Object&)> on_full_disk_ = [](const Object&) {};
   std::uint64_t received_ = 0;
   std::uint64_t rejected_ = 0;
   CallbackScope scope_;

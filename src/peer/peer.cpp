@@ -80,7 +80,7 @@ struct Peer::Impl {
   PartServer part_server{objects, links, files, file_fetcher};
   CopyCheck copy_check{context, links, files};
   FullRelays full_relays{context, objects, links};
-  Refusals refusals{context, objects, links, files, file_fetcher};
+  Refusals refusals{context, objects, links, files};
   Receipts receipts{context, objects, settings, links, files};
   AddressBook address_book{
       context, objects, settings, links, node, addresses, keys_of(options.connect)};

@@ -281,6 +281,8 @@ class HouseholdScenario {
 
   /// An acknowledged edit is in the object. If its author was revoked, it may have it alone.
   void check_edits() {
+    // A restarted peer asks again for the receipts that a full disk did not take.
+    net_.world.run_for(15s);
     for (Actor& actor : actors_) {
       SCOPED_TRACE(actor.peer.node.name());
       for (const auto& [url, member] : actor.acknowledged) {

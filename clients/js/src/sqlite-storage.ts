@@ -79,7 +79,9 @@ class SqliteStorage extends QueuedStorage<Query> {
 
   protected commit(query: Query, changes: RecordChange[]): Promise<unknown> {
     // One byte is spare, since a library may bind an empty blob as NULL.
-    const values = new Uint8Array(changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 1));
+    const values = new Uint8Array(
+      changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 1),
+    );
     let end = 0;
     const index = changes.map(({ url, key, value }) => {
       const start = end;

@@ -65,7 +65,7 @@ void FileFetcher::on_event(const FileName& name, FileEvent event) {
   const auto download = downloads_.find(name);
   if (event == FileEvent::kFailed) {
     postpone(name);
-    on_no_space_(name.object);
+    objects_.report_full_disk(name.object);
     fail_waiters(name,
                  {Code::kInternal, "storage", "the file cannot be stored: see the peer's log"});
   }
@@ -179,7 +179,7 @@ Result<void> FileFetcher::check_room(const Object& object, const File& file,
   const Result<void> fits = catalog_.store_of(object.id()).check_space(file.entry.size - stored);
   if (fits.ok()) return {};
   context_.rejections.warning("files", object.url() + ": the disk has no space for a file");
-  on_no_space_(object.id());
+  objects_.report_full_disk(object.id());
   return fits;
 }
 

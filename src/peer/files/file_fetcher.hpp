@@ -25,10 +25,6 @@ class FileFetcher {
   void observe(std::function<void(const FileName&)> observer) {
     observers_.push_back(std::move(observer));
   }
-  /// Reports the object of each file that the disk does not take.
-  void on_no_space(std::function<void(const ObjectId&)> observer) {
-    on_no_space_ = std::move(observer);
-  }
   /// Whether the file is being downloaded from a neighbour that has all of it.
   bool is_coming(const FileName& name) const;
   /// Whether the file was asked for, and no neighbour offers it.
@@ -113,7 +109,6 @@ class FileFetcher {
   Handle review_;
   Handle retry_;
   std::vector<std::function<void(const FileName&)>> observers_;
-  std::function<void(const ObjectId&)> on_no_space_ = [](const ObjectId&) {};
 };
 
 }  // namespace syncline::peer

@@ -166,7 +166,9 @@ Result<void> FileGossip::receive_entry(const PublicKey& neighbour, const Object&
     if (!objects_.has_room(object.url(), item.entry.size(), neighbour)) return {};
   }
   catalog_.add_received(std::move(entry), [this, id = object.id()](const Result<void>& stored) {
-    if (!stored.ok()) compare_later(id);
+    if (stored.ok()) return;
+    if (stored.error().code() != Code::kGone) objects_.report_full_disk(id);
+    compare_later(id);
   });
   return {};
 }

@@ -28,11 +28,16 @@ bool ChildIntake::accepts(const std::string& url) const {
   return household->role() >= (settings_.ignored.contains(url) ? Role::kOwner : Role::kReader);
 }
 
-std::vector<Hash> ChildIntake::controls_to_request(const Have& have) const {
+std::vector<Hash> ChildIntake::entries_to_request(const Have& have) const {
   std::vector<Hash> hashes = have.controls;
-  if (const Object* const household = households_.above(have.url))
-    std::erase_if(hashes,
-                  [&](const Hash& one) { return household->ledger().find(one) != nullptr; });
+  const Object* const household = households_.above(have.url);
+  if (household == nullptr) return hashes;
+  std::erase_if(hashes, [&](const Hash& one) { return household->ledger().find(one) != nullptr; });
+  // If its creator was removed, the edit of a remaining writer may still attest it.
+  if (const auto known = discoveries_.find(household->id());
+      known != discoveries_.end() &&
+      known->second.refused.contains(object_id(context_.crypto, have.url)))
+    hashes.insert(hashes.end(), have.tips.begin(), have.tips.end());
   return hashes;
 }
 
@@ -84,13 +89,17 @@ bool ChildIntake::admit(Object& household, const std::string& url,
     return false;
   }
   const Membership& membership = household.membership();
+  const ObjectId id = object_id(context_.crypto, url);
   const auto attests = [&](const Entry& entry) {
-    return entry.url == url && membership.attests(entry) &&
+    const Data* const data = entry.as<Data>();
+    return (data != nullptr ? data->child == id : entry.url == url) && membership.attests(entry) &&
            is_signed_by(context_.crypto, entry, *membership.signer_of(entry));
   };
   if (membership.deleted()) return false;
   if (std::ranges::none_of(entries, attests)) {
-    discoveries_[household.id()].has_refused = true;
+    std::set<ObjectId>& refused = discoveries_[household.id()].refused;
+    if (refused.size() < tuning::kItemsMax && refused.insert(id).second)
+      links_.send(source, Ask{id});
     return false;
   }
   // Like a file, a new child leaves a part of a relay's quota for edits.
@@ -107,7 +116,7 @@ void ChildIntake::on_changed(Object& object, const Change& change) {
   if (object.membership().is_household()) {
     Discovery& discovery = discoveries_[object.id()];
     const bool has_risen = std::exchange(discovery.role, object.role()) < object.role();
-    if (std::exchange(discovery.has_refused, false) || has_risen || change.reloaded)
+    if (!std::exchange(discovery.refused, {}).empty() || has_risen || change.reloaded)
       discover(object);
   } else if (!object.membership().created()) {
     // Its first write has failed, or its copy was damaged.

@@ -25,8 +25,8 @@ class ChildIntake {
 
   /// As Objects::accepts(), and also true under the URL of a household of this peer.
   bool accepts(const std::string& url) const;
-  /// The control entries to request of an object that is not here.
-  std::vector<Hash> controls_to_request(const Have& have) const;
+  /// The first entries to request of an object that is not here.
+  std::vector<Hash> entries_to_request(const Have& have) const;
   /// As Objects::receive(), for any object.
   std::optional<Intake> receive(const std::string& url, std::vector<Entry> entries,
                                 const PublicKey& source);
@@ -44,8 +44,8 @@ class ChildIntake {
   struct Discovery {
     /// This peer's role at the household's last change.
     Role role = Role::kNone;
-    /// A child was not attested, which an entry that is still on its way may change.
-    bool has_refused = false;
+    /// The children that were not attested, which an entry that is still on its way may change.
+    std::set<ObjectId> refused;
     Handle timer;
   };
 

@@ -123,8 +123,8 @@ void SetGossip::receive(const PublicKey& neighbour, const Have& have) {
     return search_.add(neighbour, *object, have);
   }
   // No state is kept for an object until one of its entries has proved authentic.
-  if (std::vector<Hash> controls = children_.controls_to_request(have); !controls.empty())
-    links_.send(neighbour, Want{object_id(context_.crypto, have.url), std::move(controls)});
+  if (std::vector<Hash> hashes = children_.entries_to_request(have); !hashes.empty())
+    links_.send(neighbour, Want{object_id(context_.crypto, have.url), std::move(hashes)});
 }
 
 void SetGossip::receive(const PublicKey& neighbour, const std::string& url,

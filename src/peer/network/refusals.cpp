@@ -4,8 +4,7 @@
 
 namespace syncline::peer {
 
-Refusals::Refusals(Context& context, Objects& objects, Links& links, FileCatalog& catalog,
-                   FileFetcher& fetcher)
+Refusals::Refusals(Context& context, Objects& objects, Links& links, FileCatalog& catalog)
     : context_(context), objects_(objects), links_(links) {
   if (!context.options.relay) return;
   objects.on_starved([this](const ObjectId& id) {
@@ -15,13 +14,13 @@ Refusals::Refusals(Context& context, Objects& objects, Links& links, FileCatalog
     if (const Object* const object = objects_.find(id))
       end(object->membership().founder(), Refusal::kQuota);
   });
+  // The disk counts as full until the next attempt to write is due.
   objects.observe([this](Object& object, const Change& change) {
-    if (change.reloaded && object.loading() && !context_.storage.writable().ok())
-      note_full_disk(object, {});
+    if (change.reloaded && object.loading() && object.has_failed_write())
+      note_full_disk(object, tuning::kWantTimeout + tuning::kReloadDelay);
   });
-  // The fetcher tries a file again after kPartTimeout.
-  fetcher.on_no_space([this](const ObjectId& id) {
-    note_full_disk(*objects_.find(id), tuning::kPartTimeout + tuning::kReloadDelay);
+  objects.on_full_disk([this](const Object& object) {
+    note_full_disk(object, tuning::kPartTimeout + tuning::kReloadDelay);
   });
   catalog.observe([this, &catalog](const FileName& name, FileEvent event) {
     if (event != FileEvent::kEntry || !catalog.find(name)->entry.is_drop) return;

@@ -4,15 +4,15 @@
 #include <map>
 #include <utility>
 
-#include "peer/files/file_fetcher.hpp"
+#include "peer/files/file_catalog.hpp"
+#include "peer/network/links.hpp"
 
 namespace syncline::peer {
 
 /// Thread: the context's executor.
 class Refusals {
  public:
-  Refusals(Context& context, Objects& objects, Links& links, FileCatalog& catalog,
-           FileFetcher& fetcher);
+  Refusals(Context& context, Objects& objects, Links& links, FileCatalog& catalog);
 
  private:
   struct FullDisk {

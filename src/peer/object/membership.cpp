@@ -18,8 +18,7 @@ bool names_removal(const Authority& authority, const Hash& removal) {
   return std::ranges::binary_search(authority.removals, fingerprint_of(removal));
 }
 
-/// Not a checkpoint, since those are pruned.
-bool can_attest(const Entry& entry) {
+bool attests_for_good(const Entry& entry) {
   return entry.as<Keys>() != nullptr || entry.as<Revoke>() != nullptr ||
          entry.as<Delete>() != nullptr;
 }
@@ -32,7 +31,7 @@ void Membership::add(const Entry& entry) {
   ++version_;
   add_keys(entry);
   if (entry.founds_household() && !url_.empty()) household_ = entry.url;
-  if (can_attest(entry) && !is_inherited(entry))
+  if (attests_for_good(entry) && !is_inherited(entry))
     attesters_.insert(entry.issuer() ? std::optional(entry.issuer()->grant) : std::nullopt);
   const auto* const grant = entry.as<Grant>();
   if (entry.as<Create>() != nullptr || (grant != nullptr && grant->member != founder_)) {
@@ -83,8 +82,10 @@ void Membership::add_revocation(const Entry& entry, const Revoke& revoke) {
 // ---- children ----
 
 bool Membership::attests(const Entry& entry) const {
+  if (const Data* const data = entry.as<Data>())
+    return author_of(data->log) != nullptr && stands(data->log.grant);
   const Issuer* const issuer = entry.issuer();
-  if (!can_attest(entry) || issuer == nullptr) return can_attest(entry);
+  if (issuer == nullptr) return attests_for_good(entry);
   return std::ranges::count(grants_of(issuer->member, Role::kWriter), issuer->grant) > 0;
 }
 

@@ -56,10 +56,10 @@ class Membership {
   bool is_household() const { return !household_.empty() && household_ == url_; }
   bool is_child() const { return !household_.empty() && household_ != url_; }
   bool is_inherited(const Entry& entry) const { return is_under(url_, entry.url); }
-  /// Whether a control entry of a child shows that it exists. That takes the signature of the
-  /// founder or of a current writer, so a relay or a former member cannot make up children.
+  /// Whether an entry of a child shows that it exists. That takes the signature of the founder or
+  /// of a current writer, so a relay or a former member cannot make up children.
   bool attests(const Entry& entry) const;
-  /// Whether this child has such an entry.
+  /// Whether this child has such an entry, of a kind that is never pruned.
   bool is_attested() const;
 
   /// Whether a control entry takes effect. It need not have been added.

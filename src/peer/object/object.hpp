@@ -63,6 +63,7 @@ class Object {
   bool loading() const { return loading_; }
   const std::optional<Error>& damaged() const { return damage_; }
   bool ready() const { return !loading_ && !damage_; }
+  bool has_failed_write() const { return write_failed_; }
   /// Whether receive() may be called. False also while the disk is known to be full.
   bool can_receive() const { return ready() && (!write_failed_ || storage_works()); }
   /// Whether updates wait for the next commit.

@@ -201,6 +201,13 @@ TEST_F(CApi, ASyncerCanBeAPeer) {
   asks(0, peer, nullptr, "create", {{"url", "peer://self/map"}});
   EXPECT_EQ(asks(0, peer, nullptr, "peer_status")["objects"][0]["role"], "owner");
   syncline_release(peer);
+
+  ok(syncline_new, R"({"peer": {"offline": true}})", nullptr, &peer);
+  const std::string home =
+      asks(0, peer, nullptr, "found", {{"path", "home"}, {"household", true}})["url"];
+  asks(0, peer, nullptr, "create", {{"url", home + "/summer"}});
+  asks(503, peer, nullptr, "wait_until_received", {{"url", home}, {"within", 1}});
+  syncline_release(peer);
 }
 
 #ifndef _WIN32

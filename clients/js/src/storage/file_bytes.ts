@@ -65,7 +65,11 @@ export async function readFile(store: PartStore, url: string, file: FileReferenc
   return new Blob(parts, { type: file.type });
 }
 
-export async function readBase64(store: PartStore, url: string, file: FileReference): Promise<string> {
+export async function readBase64(
+  store: PartStore,
+  url: string,
+  file: FileReference,
+): Promise<string> {
   const parts: Uint8Array[] = [];
   for (const offset of offsetsOf(file)) parts.push(await readPart(store, url, file, offset));
   return base64Of(parts);

@@ -18,7 +18,14 @@ import type {
 import { baseOf } from "../../document/incarnation.js";
 import type { RejectedEdit } from "../../rejected/rejected.js";
 import type { StoredRequest, Target } from "../../rejected/stored_request.js";
-import { deleteParts, partRecords, partsOf, readBase64, readFile, readPart } from "../../storage/file_bytes.js";
+import {
+  deleteParts,
+  partRecords,
+  partsOf,
+  readBase64,
+  readFile,
+  readPart,
+} from "../../storage/file_bytes.js";
 import type { Store } from "../../storage/store.js";
 import type { Wire } from "../../replica/wire.js";
 import type { DataObject } from "../data_object.js";
@@ -124,7 +131,8 @@ export class Attachments {
     requireBlobs("fileUrl()");
     if (keep) this.requireStore();
     const mayBeLocal = this.store !== null || this.unsent(url, id) !== undefined;
-    const local = mayBeLocal && (await this.read(url, id, (file) => readFile(this.requests.parts, url, file)));
+    const local =
+      mayBeLocal && (await this.read(url, id, (file) => readFile(this.requests.parts, url, file)));
     if (local) {
       throwIfAborted(signal);
       onProgress?.({ bytes: local.size, total: local.size });
@@ -233,7 +241,11 @@ export class Attachments {
   }
 
   /** Resolves to null if the device lacks the bytes. An upload that ends meanwhile deletes them. */
-  private async read<T>(url: string, id: string, use: (file: FileReference) => Promise<T>): Promise<T | null> {
+  private async read<T>(
+    url: string,
+    id: string,
+    use: (file: FileReference) => Promise<T>,
+  ): Promise<T | null> {
     const file = this.unsent(url, id) ?? (await this.kept(url, id));
     return file ? use(file).catch(() => null) : null;
   }
@@ -242,7 +254,10 @@ export class Attachments {
     const { parts } = this.requests;
     const type = HARMLESS.test(file.type) ? file.type : BYTES;
     if (!hasBlobs())
-      return { url: `data:${type};base64,${await readBase64(parts, object, file)}`, validFor: LINK_TIME };
+      return {
+        url: `data:${type};base64,${await readBase64(parts, object, file)}`,
+        validFor: LINK_TIME,
+      };
     const url = URL.createObjectURL(await readFile(parts, object, { ...file, type }));
     this.links.set(
       url,
