@@ -149,7 +149,7 @@ test("signOut() keeps the user's edits for another hub, and one that a tab store
   const away = start({ url: "ws://elsewhere.invalid", storage: storage(), token: tokenOf("ann"), WebSocket: NoNetwork });
   const { url } = await away.create(unique(), { text: "draft" });
   const tab = await openTab(storage);
-  await assert.rejects(tab.signOut(), { reason: "unsent_edits" });
+  await assert.rejects(tab.signOut(), { reason: "unsent_edits", message: /at the hub .*elsewhere\.invalid/ });
   await away.forget(url);
   await assert.rejects(tab.signOut({ timeout: -1 }), { code: 400 });
   const { close } = storage();

@@ -26,7 +26,7 @@ export function indexedDbStorage(name = "syncline"): Storage {
 class IndexedDbStorage implements Storage {
   readonly unavailable = globalThis.indexedDB
     ? undefined
-    : 'IndexedDB is not available: in Node, use fileStorage() from "@syncline/client/file-storage"';
+    : 'IndexedDB is not available: in Node, use fileStorage() from "@syncline/client/file-storage"; in React Native, sqliteStorage()';
   readonly mayBlock = true;
   private database: Promise<IDBDatabase> | null = null;
   private opened: IDBDatabase | null = null;

@@ -19,15 +19,16 @@ export interface Losses {
 
 const NAMED_URLS_MAX = 3;
 
-export async function lossesIn(storage: Storage, prefixes: string[]): Promise<Losses> {
+/** Each part has its prefix, and a text to append to its URLs. */
+export async function lossesIn(storage: Storage, parts: [string, string][]): Promise<Losses> {
   const losses: Losses = { unsent: [], rejected: [] };
-  for (const prefix of prefixes) {
+  for (const [prefix, place] of parts) {
     for (const url of await editedIn(storage, prefix))
-      if (url !== REQUESTS) losses.unsent.push(url);
+      if (url !== REQUESTS) losses.unsent.push(url + place);
     for (const [url, key] of await keysIn(storage, prefix)) {
-      if (url === REQUESTS) losses.unsent.push(urlInRequestKey(key));
-      if (key === LOST) losses.unsent.push(url);
-      if (key.startsWith(REJECTED)) losses.rejected.push(url);
+      if (url === REQUESTS) losses.unsent.push(urlInRequestKey(key) + place);
+      if (key === LOST) losses.unsent.push(url + place);
+      if (key.startsWith(REJECTED)) losses.rejected.push(url + place);
     }
   }
   return losses;

@@ -230,7 +230,11 @@ export class UserStorage implements Storage {
     const author = lacksToken(user) && authorOf(user, await this.users(list));
     const last = author && !author[1].wiped && { id: author[0], user: author[1], list };
     const parts = await this.ownParts(last || part);
-    const losses = await lossesIn(this.storage, prefixesOf(parts));
+    const places = parts.map(([id, { hub }]): [string, string] => [
+      prefixOf(id),
+      hub && hub !== user.hub ? ` (at the hub ${hub}, which needs a syncer of its own)` : "",
+    ]);
+    const losses = await lossesIn(this.storage, places);
     return [
       parts,
       { ...losses, needSignIn: !!last && losses.unsent.length + losses.rejected.length > 0 },
@@ -481,10 +485,6 @@ export class UserStorage implements Storage {
       .map(([id, bytes]): Entry => [id, decodeRecord(bytes)])
       .sort(([, a], [, b]) => b.time - a.time);
   }
-}
-
-function prefixesOf(parts: Entry[]): string[] {
-  return parts.map(([id]) => prefixOf(id));
 }
 
 function wipedError(): SynclineError {

@@ -14,6 +14,7 @@ import type { ListEntry, ListResult, LiveList } from "./live_list.js";
 import { GRACE } from "./local_copies.js";
 import type { LocalCopies } from "./local_copies.js";
 import { Overlay } from "./overlay.js";
+import { withSorted } from "./sorted.js";
 
 /** @shortKeys */
 export interface ListSources {
@@ -37,7 +38,7 @@ export class ListState {
   private readonly overlay: Overlay | null;
   private readonly keeper: Keeper | null;
   /** The hub's rows, and their entries in the list's order. */
-  private order: [Rows, ListEntry<object>[]] | undefined;
+  private order: [Rows, ListEntry<object>[]] = [new Map(), []];
   private unobserve: (() => void) | undefined;
 
   /** Throws 400. */
@@ -50,7 +51,7 @@ export class ListState {
     const { localCopies, storedLists, cachedCopies } = sources;
     this.id = storedLists && request.key && listId(request.key);
     this.overlay = isLocalFirst
-      ? new Overlay(request, new Selector(request), localCopies, () => this.show())
+      ? new Overlay(request, new Selector(request), this.page, localCopies, () => this.show())
       : null;
     const progressed = (): void => {
       this.store([], []);
@@ -115,29 +116,35 @@ export class ListState {
     const { list, keeper } = this;
     if (this.isClosed) return;
     const fromHub = this.sorted();
-    const result = this.overlay?.merge(fromHub, this.page) ?? fromHub;
-    const before = new Map(list.entries.map((entry) => [entry.url, entry]));
-    const entries = result.entries.map((plain) => {
-      const [entry, known] = [keeper?.withError(plain) ?? plain, before.get(plain.url)];
+    const result = this.overlay?.merge(fromHub) ?? fromHub;
+    const shown = list.entries;
+    let before: Map<string, ListEntry<object>> | undefined;
+    const entries = result.entries.map((plain, at) => {
+      const entry = keeper?.withError(plain) ?? plain;
+      let known = shown[at];
+      if (known === entry) return entry;
+      if (known?.url !== entry.url)
+        known = (before ??= new Map(shown.map((one) => [one.url, one]))).get(entry.url);
       return known && known.error === entry.error && equalityDeep(known, entry) ? known : entry;
     });
-    const isSame =
-      before.size === entries.length && entries.every((one, at) => one === list.entries[at]);
+    const isSame = shown.length === entries.length && entries.every((one, at) => one === shown[at]);
     const kept = keeper ? entries.filter((entry) => keeper.isKept(entry)).length : 0;
     const rest = { ...result, error: this.fault, confirmed: this.isConfirmed, kept };
     const names = ["more", "total", "error", "confirmed", "kept"] as const;
     if (always || !isSame || names.some((name) => rest[name] !== list[name]))
-      list.show({ ...rest, entries: isSame && !always ? list.entries : entries });
+      list.show({ ...rest, entries: isSame && !always ? shown : entries });
   }
 
   /** A stored page may be longer than this list's limit. */
   private sorted(): ListResult<object> {
     const { rows, more, total } = this.page;
-    if (this.order?.[0] !== rows)
-      this.order = [
-        rows,
-        Array.from(rows.values(), ({ listed }) => listed).sort(this.request.compare),
-      ];
+    const [earlier, ordered] = this.order;
+    if (earlier !== rows) {
+      const added: ListEntry<object>[] = [];
+      rows.forEach((row, url) => earlier.get(url)?.listed === row.listed || added.push(row.listed));
+      const rest = ordered.filter((entry) => rows.get(entry.url)?.listed === entry);
+      this.order = [rows, withSorted(rest, added, this.request.compare)];
+    }
     const [, entries] = this.order;
     const limit = this.isConfirmed ? Infinity : this.request.limit;
     return { entries: entries.slice(0, limit), more: more || entries.length > limit, total };
@@ -145,8 +152,13 @@ export class ListState {
 
   private copiesChanged(urls: string[]): void {
     void this.overlay!.refresh(urls);
-    if (!this.keeper || !urls.some((url) => this.page.rows.has(url))) return;
-    if (this.isConfirmed) this.keeper.update();
+    const { keeper, page } = this;
+    const touched = urls.flatMap((url) => page.rows.get(url)?.listed ?? []);
+    if (!keeper || touched.length === 0) return;
+    // An edit of a kept copy changes no count.
+    if (this.list.kept === this.list.entries.length && touched.every((one) => keeper.isKept(one)))
+      return;
+    if (this.isConfirmed) keeper.update();
     this.show();
   }
 

@@ -8,6 +8,7 @@ import type { ListEntry, ListResult } from "./live_list.js";
 import type { CopyContent, LocalCopies } from "./local_copies.js";
 import { covers, merged, patternsOf, project } from "./projection.js";
 import type { Pattern } from "./projection.js";
+import { withSorted } from "./sorted.js";
 
 type Listed = ListEntry<object>;
 
@@ -34,6 +35,7 @@ export class Overlay {
   constructor(
     private readonly request: ListRequest,
     private readonly selector: Selector,
+    private readonly page: HubPage,
     private readonly copies: LocalCopies,
     private readonly changed: () => void,
   ) {
@@ -63,23 +65,36 @@ export class Overlay {
   }
 
   /** `fromHub` has the hub's entries in their order. */
-  merge(fromHub: ListResult<object>, page: HubPage): ListResult<object> {
+  merge(fromHub: ListResult<object>): ListResult<object> {
     const { local, request, selector } = this;
     if (local.size === 0) return fromHub;
     const last = fromHub.more ? fromHub.entries.at(-1) : undefined;
-    const entries = fromHub.entries.filter(({ url }) => !local.has(url));
+    const own: Listed[] = [];
     for (const [url, entry] of local) {
-      const listed = page.rows.get(url)?.listed;
-      if (!entry.built || entry.built[0] !== listed) entry.built = [listed, entry.build(listed)];
-      const [, built] = entry.built;
+      const built = this.build(url, entry);
       // Unknown objects lie between the hub's last entry and one behind it.
-      if (built && !(last && request.compare(built, last) > 0)) entries.push(built);
+      if (built && !(last && request.compare(built, last) > 0)) own.push(built);
     }
+    const others = fromHub.entries.filter(({ url }) => !local.has(url));
+    const entries = withSorted(others, own, request.compare);
     return {
-      entries: entries.sort(request.compare).slice(0, request.limit),
+      entries: entries.slice(0, request.limit),
       more: fromHub.more || entries.length > request.limit,
       total: fromHub.more || !selector.counts ? fromHub.total : entries.length,
     };
+  }
+
+  private build(url: string, entry: LocalEntry): Listed | undefined {
+    const listed = this.page.rows.get(url)?.listed;
+    if (!entry.built || entry.built[0] !== listed) entry.built = [listed, entry.build(listed)];
+    return entry.built[1];
+  }
+
+  /** Returns whether the entry differs from the last one. Most keystrokes change nothing that a list shows. */
+  private set(url: string, entry: LocalEntry): boolean {
+    const before = this.local.get(url);
+    this.local.set(url, entry);
+    return !before || !equalityDeep(this.build(url, before), this.build(url, entry));
   }
 
   private async readAll(urls: string[]): Promise<void> {
@@ -91,9 +106,9 @@ export class Overlay {
     const { copies, local, reads } = this;
     reads.delete(url);
     if (!copies.isAhead(url, this.since)) return local.delete(url);
-    if (copies.isGone(url)) return !!local.set(url, { build: () => undefined });
+    if (copies.isGone(url)) return this.set(url, { build: () => undefined });
     const take = (copy: CopyContent | null): boolean =>
-      copy ? !!local.set(url, this.entryFor(url, copy)) : local.delete(url);
+      copy ? this.set(url, this.entryFor(url, copy)) : local.delete(url);
     const read = copies.read(url);
     if (!(read instanceof Promise)) return take(read);
     reads.set(url, read);
