@@ -165,6 +165,7 @@ class OnPeers extends OnHub {
   #processes = new Map();
   #identities = new Map();
   #bobsAddress;
+  #objects = 0;
 
   get data() {
     return this.#processes.get(this.bob)?.data ?? this.dataOf(this.bob);
@@ -187,8 +188,10 @@ class OnPeers extends OnHub {
     this.#bobsAddress = `net:127.0.0.1:${this.cable.port}~${key}`;
   }
 
+  /** Every second object is the child of a household. */
   async create(name, initial) {
-    const url = `${this.#identities.get(this.bob).replace("hyperty://peer/", "peer://")}/${name}`;
+    let url = `${this.#identities.get(this.bob).replace("hyperty://peer/", "peer://")}/${name}`;
+    if (++this.#objects % 2 === 1) url = `${(await this.#command(this.bob, "found", { path: name, household: true })).url}/child`;
     await this.bob.call("create", { url, value: { initial, access: "owner" } });
     await this.unlock(url);
     return url;
@@ -251,7 +254,7 @@ class OnPeers extends OnHub {
   }
 
   #setRole(url, role) {
-    return this.#command(this.bob, "invite", { url, identity: this.#identities.get(this.ann), role });
+    return this.#command(this.bob, "invite", { url: url.replace(/\/child$/, ""), identity: this.#identities.get(this.ann), role });
   }
 
   #command(program, method, parameters = {}) {
