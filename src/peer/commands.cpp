@@ -328,7 +328,7 @@ Result<void> Commands::wait(const Value& parameters, const Done<Value>& done) {
   const Done<> step = after_all(objects.size(), answer_with({}, done));
   for (Object* each : objects) {
     const auto explain = [this, each, is_child = each != object, step](const Result<void>& sent) {
-      if (sent.ok() || (is_child && sent.error().code() == Code::kGone)) return step({});
+      if (sent.ok() || (is_child && each->membership().erased())) return step({});
       step(sent.error().code() == Code::kTimeout ? explain_unsent(*each, sent.error())
                                                  : sent.error());
     };
@@ -364,6 +364,9 @@ Result<void> Commands::wait_received(const Value& parameters, const Done<Value>&
     if (object->ready() && object->role() == Role::kNone)
       return done(Error(Code::kDenied, "this peer is not a member of " + object->url()));
     if (!synced.ok()) return done(synced.error());
+    if (const auto fault = peer_.full_relays.fault_of(*object))
+      return done(Error(Code::kUnavailable, "not_synced",
+                        "changes of " + object->url() + " may be missing: " + *fault));
     const std::vector<Object*> objects = peer_.households.with_children(*object);
     const Done<> step = after_all(objects.size(), answer_with({}, done));
     for (Object* each : objects) each->when_stored(step);

@@ -49,13 +49,28 @@ void Fetcher::fetch(const std::string& url, Done<> done) {
 void Fetcher::expect(const std::string& url, const PublicKey& neighbour) {
   const ObjectId id = object_id(context_.crypto, url);
   links_.send(neighbour, Ask{id});
-  if (fetches_.contains(id) || context_.options.relay) return;
+  if (const auto found = fetches_.find(id); found != fetches_.end())
+    return found->second.given_up.clear();
+  if (context_.options.relay) return;
   Fetch& fetch = fetches_[id];
   fetch.url = url;
   fetch.patience = tuning::kFetchTimeout;
   record_later(fetch);
   await_answer(fetch, neighbour);
   check(id);
+}
+
+void Fetcher::give_up_on(const std::string& url, const PublicKey& neighbour) {
+  const auto found = fetches_.find(object_id(context_.crypto, url));
+  if (found == fetches_.end()) return;
+  Fetch& fetch = found->second;
+  fetch.given_up.insert(neighbour);
+  if (fetch.source != neighbour) return;
+  fetch.source.reset();
+  fetch.expected.clear();
+  fetch.record.reset();
+  if (settings_.incomplete.erase(url) > 0) settings_.save_later();
+  check(found->first);
 }
 
 void Fetcher::record_later(Fetch& fetch) {
@@ -76,6 +91,7 @@ void Fetcher::on_have(const PublicKey& neighbour, const Have& have) {
   const auto found = fetches_.find(object_id(context_.crypto, have.url));
   if (found == fetches_.end()) return;
   Fetch& fetch = found->second;
+  if (fetch.given_up.contains(neighbour)) return;
   if (fetch.source && fetch.source != neighbour && links_.is_open(*fetch.source)) return;
   if (!fetch.source && !is_usable(objects_.find(found->first))) record_later(fetch);
   fetch.source = neighbour;
@@ -151,6 +167,7 @@ Result<void> Fetcher::outcome(const Fetch& fetch) const {
                      " is only partly here, and no peer in reach sends the rest; its "
                      "download resumes when one does");
   if (is_usable(object)) return {};
+  if (auto error = sources_.explain_absence(fetch.url, fetch.unanswered.empty())) return *error;
   const std::string remedy =
       fetch.patience == Duration{}
           ? "this peer has no other to ask: start it with --connect, --pub or --lan"
@@ -160,9 +177,9 @@ Result<void> Fetcher::outcome(const Fetch& fetch) const {
 
 void Fetcher::finish(ObjectId id) {
   Fetch fetch = std::move(fetches_.extract(id).mapped());
-  fetch.unanswered.clear();
   fetch.wanted.reset();
   const Result<void> result = outcome(fetch);
+  fetch.unanswered.clear();
   if (result.ok() && settings_.incomplete.erase(fetch.url) > 0) settings_.save_later();
   for (const Done<>& done : fetch.waiters) done(result);
 }

@@ -22,6 +22,9 @@ class Fetcher {
     std::function<std::optional<Duration>(const std::string& url)> ask;
     /// The pubs that are sending entries of the object.
     std::function<std::set<PublicKey>(const ObjectId&)> busy_pubs;
+    /// The error for an object that no neighbour has offered, if that is not the usual one.
+    /// `has_answers` is false if a neighbour has not read the request.
+    std::function<std::optional<Error>(const std::string& url, bool has_answers)> explain_absence;
   };
 
   Fetcher(Context& context, Objects& objects, Settings& settings, Links& links, ssb::Node& node,
@@ -33,11 +36,13 @@ class Fetcher {
     return fetches_.contains(object_id(context_.crypto, url));
   }
   /// Calls `done` in a later turn, in the order of these calls. Errors: kNotFound; kUnavailable
-  /// "incomplete" if the download has stalled.
+  /// "incomplete" if the download has stalled; those of Sources::explain_absence.
   void fetch(const std::string& url, Done<> done);
   /// Makes is_here() false until the rest of an object has come, of which `neighbour` has sent the
   /// first entries.
   void expect(const std::string& url, const PublicKey& neighbour);
+  /// Stops waiting for `neighbour`, whose copy of the object was not accepted.
+  void give_up_on(const std::string& url, const PublicKey& neighbour);
 
  private:
   struct Fetch {
@@ -48,6 +53,7 @@ class Fetcher {
     std::optional<PublicKey> source;
     std::set<Hash> expected;
     Duration asked_at{};
+    std::set<PublicKey> given_up;
     /// For each neighbour that has not read the request yet, a call that was sent behind it.
     std::map<PublicKey, Handle> unanswered;
     /// The bytes that each awaited neighbour had sent when the timer started.

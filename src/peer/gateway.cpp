@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "bus/creation_access.hpp"
-#include "peer/object/role_change.hpp"
 #include "peer/parameters.hpp"
 #include "peer/replies.hpp"
 #include "room/gate.hpp"
@@ -164,7 +163,10 @@ Result<void> Gateway::check_creator(const bus::Create& request, const PublicKey&
                                     ": it has another peer's key; use peer://self/PATH, or open "
                                     "its household first");
   SYNCLINE_TRY(households_.check_may_add(*household));
-  if (!request.invite.empty()) return household_error(url, household->url());
+  if (!request.invite.empty() || request.access == Value("private"))
+    return Error(Code::kConflict, "household",
+                 "all members of " + household->url() + " read " + url +
+                     ", so it cannot be private or have invitations");
   const Object* const known = objects_.find(url);
   if (settings_.ignored.contains(url) && (known == nullptr || !known->membership().created()))
     return Error(Code::kConflict, "exists", url + " exists already");

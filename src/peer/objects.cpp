@@ -54,6 +54,7 @@ bool Objects::relays(const PublicKey& owner) const {
 }
 
 bool Objects::accepts(const std::string& url) const {
+  if (const Object* const object = find(url); object != nullptr && replicates(*object)) return true;
   const Result<PublicKey> owner = owner_of(url);
   return owner.ok() && (relays(*owner) || is_involved_in(url));
 }

@@ -49,6 +49,7 @@ struct Peer::Impl {
 
   bool accepts(const PublicKey& key);
   std::optional<Duration> ask_for(const std::string& url);
+  std::optional<Error> explain_absence(const std::string& url, bool has_answers) const;
   Result<void> go_online();
 
   Options options;
@@ -63,14 +64,20 @@ struct Peer::Impl {
   Links links{context, objects, settings, node, keys_of(options.connect)};
   Reception reception{context, objects, node};
   Twins twins{context, links};
-  ChildIntake children{context,
-                       objects,
-                       settings,
-                       links,
-                       households,
-                       [this](const std::string& url, const PublicKey& neighbour) {
-                         fetcher.expect(url, neighbour);
-                       }};
+  Fetcher fetcher{
+      context,
+      objects,
+      settings,
+      links,
+      node,
+      {.ask = [this](const std::string& url) { return ask_for(url); },
+       .busy_pubs =
+           [this](const ObjectId& id) {
+             return carrier.is_downloading(id) ? dialer.pubs() : std::set<PublicKey>();
+           },
+       .explain_absence = [this](const std::string& url,
+                                 bool has_answers) { return explain_absence(url, has_answers); }}};
+  ChildIntake children{context, objects, settings, links, households, fetcher};
   SetGossip sets{context, objects, links, children};
   TicketRelays ticket_relays{context, objects, settings, links};
   LogGossip logs{context, objects, links, node};
@@ -87,16 +94,6 @@ struct Peer::Impl {
   Ephemeral ephemeral{context, objects, links, files};
   OwnFeed own_feed{context, node, classic, dialer};
   FeedCarrier carrier{context, objects, classic, own_feed, receipts};
-  Fetcher fetcher{context,
-                  objects,
-                  settings,
-                  links,
-                  node,
-                  {.ask = [this](const std::string& url) { return ask_for(url); },
-                   .busy_pubs =
-                       [this](const ObjectId& id) {
-                         return carrier.is_downloading(id) ? dialer.pubs() : std::set<PublicKey>();
-                       }}};
   TicketOffice tickets{context, objects, settings, node};
   Joiner joiner{context, node};
   InvitationInbox invitations{
@@ -137,6 +134,18 @@ std::optional<Duration> Peer::Impl::ask_for(const std::string& url) {
   sets.ask(object_id(context.crypto, url));
   carrier.fetch(url);
   return dialer.pubs().empty() && !has_strangers ? tuning::kFetchTimeout : tuning::kPubFetchTimeout;
+}
+
+/// A 404 makes `open` create the child, whose initial values could then replace the real ones.
+std::optional<Error> Peer::Impl::explain_absence(const std::string& url, bool has_answers) const {
+  const Object* const household = households.above(url);
+  if (household == nullptr || household->role() == Role::kNone) return std::nullopt;
+  std::optional<std::string> doubt = full_relays.fault_of(*household);
+  if (!doubt) doubt = sync_check.missing_source(*household);
+  if (!doubt && !has_answers) doubt = "a connected peer has not answered";
+  if (!doubt) return Error(Code::kNotFound, url + " is not here, and no peer in reach has it");
+  return Error(Code::kUnavailable, "not_synced",
+               url + " is not here, but may exist (`create` makes a new one): " + *doubt);
 }
 
 Result<void> Peer::Impl::go_online() {

@@ -46,7 +46,7 @@ test("a writer's album reaches the household, and one kick covers it", async (t)
 
 test("edition 1 does not recover with a removed key", async (t) => {
   const { ann, bob, url, code } = await household(t);
-  await ann.ok(["recover", url, "--code", code, "--remove", bob.identity]);
+  assert.equal((await run(["recover", url, "--code", code, "--remove", bob.identity], ann.env)).status, 0);
   await eventually("the removal", async () => (await bob.json(["peers", "--json"])).objects[0].role === "revoked");
   await assert.rejects(connect(t, bob, { edition: 1 }).execute(COMMANDS, "recover", { url, code }), { code: 409, reason: "removed_key" });
   assert.match((await run(["recover", url, "--code", code, "--edition", "1"], bob.env)).stderr, /empty data directory/);

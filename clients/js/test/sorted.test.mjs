@@ -7,7 +7,10 @@ test("every split of a list merges into its order", () => {
   const all = [0, 1, 2, 3, 4, 5, 6];
   for (let chosen = 0; chosen < 1 << all.length; chosen++) {
     const [sorted, added] = [0, 1].map((side) => all.filter((n) => ((chosen >> n) & 1) === side));
-    assert.deepEqual(withSorted(sorted, added.reverse(), (a, b) => a - b), all);
+    assert.deepEqual(
+      withSorted(sorted, added.reverse(), (a, b) => a - b),
+      all,
+    );
   }
 });
 

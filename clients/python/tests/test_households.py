@@ -27,6 +27,17 @@ def test_one_ticket_covers_all_albums(relay):
         assert bob.subscribe(home + "/summer")["title"] == "Summer"
         with raises(syncline.ConflictError, "household", home):
             ann.kick(home + "/summer", bob.identity)
+        with raises(syncline.ConflictError, "household", "private"):
+            bob.create(home + "/diary", access="private")
+
+
+def test_open_does_not_create_a_child_that_may_exist(relay):
+    with start(relay) as other, start(edition=1) as ann:
+        home = ann.peer.found("home", owners=[other.identity], household=True).url
+        with raises(syncline.UnavailableError, "not_synced", "may exist"):
+            ann.open(home + "/summer", {"title": "Untitled"})
+        assert [one.url for one in ann.peer.status().objects] == [home]
+        assert ann.create(home + "/summer", {"title": "Summer"})["title"] == "Summer"
 
 
 def test_a_timeout_has_the_reason_for_the_wait(relay):

@@ -6,13 +6,13 @@
 namespace syncline::peer {
 
 ChildIntake::ChildIntake(Context& context, Objects& objects, const Settings& settings, Links& links,
-                         Households& households, OnArrival on_arrival)
+                         Households& households, Fetcher& fetcher)
     : context_(context),
       objects_(objects),
       settings_(settings),
       links_(links),
       households_(households),
-      on_arrival_(std::move(on_arrival)) {
+      fetcher_(fetcher) {
   objects.observe([this](Object& object, const Change& change) { on_changed(object, change); });
   objects.on_room([this](const ObjectId& id) {
     const Object* const object = objects_.find(id);
@@ -78,7 +78,7 @@ void ChildIntake::pass_up(const std::string& url, std::vector<Entry>& entries,
   Handle wanted = is_unasked ? objects_.want(household) : Handle();
   objects_.receive(household, std::move(inherited), source);
   wanted.reset();
-  if (is_unasked && objects_.accepts(household)) on_arrival_(household, source);
+  if (is_unasked && objects_.accepts(household)) fetcher_.expect(household, source);
 }
 
 bool ChildIntake::admit(Object& household, const std::string& url,
@@ -98,14 +98,14 @@ bool ChildIntake::admit(Object& household, const std::string& url,
   if (membership.deleted()) return false;
   if (std::ranges::none_of(entries, attests)) {
     std::set<ObjectId>& refused = discoveries_[household.id()].refused;
-    if (refused.size() < tuning::kItemsMax && refused.insert(id).second)
-      links_.send(source, Ask{id});
+    const bool is_first = refused.size() < tuning::kItemsMax && refused.insert(id).second;
+    is_first ? links_.send(source, Ask{id}) : fetcher_.give_up_on(url, source);
     return false;
   }
   // Like a file, a new child leaves a part of a relay's quota for edits.
   if (!objects_.has_room_for_file(household.url(), 0, source)) return false;
   households_.add_child(household, objects_.open(url));
-  on_arrival_(url, source);
+  fetcher_.expect(url, source);
   return true;
 }
 

@@ -4,24 +4,20 @@
 // is stored only if one of its own entries attests it (Membership::attests).
 #pragma once
 
-#include <functional>
 #include <map>
 #include <set>
 #include <string>
 
+#include "peer/fetcher.hpp"
 #include "peer/households.hpp"
-#include "peer/network/links.hpp"
 
 namespace syncline::peer {
 
 /// Thread: the context's executor.
 class ChildIntake {
  public:
-  /// Is told of each object that has begun to arrive from a neighbour.
-  using OnArrival = std::function<void(const std::string& url, const PublicKey& neighbour)>;
-
   ChildIntake(Context& context, Objects& objects, const Settings& settings, Links& links,
-              Households& households, OnArrival on_arrival);
+              Households& households, Fetcher& fetcher);
 
   /// As Objects::accepts(), and also true under the URL of a household of this peer.
   bool accepts(const std::string& url) const;
@@ -54,7 +50,7 @@ class ChildIntake {
   const Settings& settings_;
   Links& links_;
   Households& households_;
-  const OnArrival on_arrival_;
+  Fetcher& fetcher_;
   std::map<ObjectId, Discovery> discoveries_;
 };
 

@@ -147,7 +147,9 @@ void SetGossip::receive(const PublicKey& neighbour, const std::string& url,
 void SetGossip::on_changed(Object& object, const Change& change) {
   search_.on_progress(object);
   if (offered_.empty()) return;
-  announce_tips_when_quiet(object.id());
+  // A change of a household's members leaves the logs of most children as they are.
+  if (!object.membership().is_child() || change.reloaded || !change.logs.grown.empty())
+    announce_tips_when_quiet(object.id());
   if (!change.affects_members()) return;
   const bool revokes = std::ranges::any_of(change.controls, [&](const Hash& control) {
     const Entry* const entry = object.ledger().find(control);
@@ -192,8 +194,9 @@ void SetGossip::warn_if_outdated(const PublicKey& neighbour, const Object& objec
         {"version", identity_of(neighbour)},
         identity_of(neighbour) + " runs version 0.2, which cannot follow " + object.url() +
             " since a co-owner was named, and passes on no kick; upgrade that peer");
+  // The founder's key connects only to introduce a device that recovers.
   if (object.membership().is_household() && !links_.carries_children(neighbour) &&
-      links_.offers(neighbour, object))
+      neighbour != object.membership().founder() && links_.offers(neighbour, object))
     context_.warnings.raise({"version", identity_of(neighbour)},
                             identity_of(neighbour) +
                                 " runs version 0.6 or earlier, and gets no object under " +

@@ -56,7 +56,7 @@ void SyncCheck::receive(Check& check, const PublicKey& neighbour, const Message&
   }
 }
 
-bool SyncCheck::awaits_entries(Check& check) const {
+std::optional<std::string> SyncCheck::awaited_peer(Check& check) const {
   const auto is_complete = [this](auto& announced) {
     auto& [url, expected] = announced;
     const Object* const object = objects_.find(url);
@@ -67,30 +67,44 @@ bool SyncCheck::awaits_entries(Check& check) const {
     return object->membership().deleted() ||
            (expected.hashes.empty() && object->ledger().missing().empty());
   };
-  bool waits = !check.object.ready();
+  std::optional<std::string> awaited;
   for (auto& [key, neighbour] : check.asked) {
     for (auto one = neighbour.expected.begin(); one != neighbour.expected.end();)
       one = is_complete(*one) ? neighbour.expected.erase(one) : std::next(one);
-    waits = waits || neighbour.barrier || !neighbour.expected.empty();
+    if (neighbour.barrier || !neighbour.expected.empty()) awaited = identity_of(key);
   }
-  return waits ||
-         std::ranges::any_of(network_.node.connections(), [&](const ssb::Connection* connection) {
-           return network_.links.awaits_hello(connection->peer()) &&
-                  !check.options.excluded.contains(connection->peer());
-         });
+  for (const ssb::Connection* connection : network_.node.connections())
+    if (const PublicKey& key = connection->peer();
+        network_.links.awaits_hello(key) && !check.options.excluded.contains(key))
+      awaited = identity_of(key);
+  return check.object.ready() ? awaited : "this peer's disk";
 }
 
-std::vector<ssb::Address> SyncCheck::absent_relays(const Check& check) const {
-  const Membership& membership = check.object.membership();
+std::vector<ssb::Address> SyncCheck::absent_relays(const Object& object,
+                                                   const std::set<PublicKey>& excluded) const {
+  const Membership& membership = object.membership();
   std::vector<ssb::Address> absent = network_.dialer.addresses();
   // A writer keeps the edits that it has by itself.
   std::erase_if(absent, [&](const ssb::Address& address) {
     const PublicKey& key = address.key;
-    return !network_.links.trusts(key, check.object) || check.asked.contains(key) ||
-           network_.node.find(key) != nullptr || check.options.excluded.contains(key) ||
-           membership.role_of(key) != Role::kNone || membership.is_former(key);
+    return !network_.links.trusts(key, object) || network_.node.find(key) != nullptr ||
+           excluded.contains(key) || membership.role_of(key) != Role::kNone ||
+           membership.is_former(key);
   });
   return absent;
+}
+
+std::optional<std::string> SyncCheck::missing_source(const Object& household) const {
+  if (const auto absent = absent_relays(household, {}); !absent.empty())
+    return absent.front().endpoint() + " is out of reach";
+  const Links& links = network_.links;
+  // The members always include the founder and this peer.
+  if (household.membership().members().size() <= 2 ||
+      std::ranges::any_of(links.neighbours(), [&](const PublicKey& key) {
+        return links.carries_children(key) && links.offers(key, household);
+      }))
+    return std::nullopt;
+  return "no relay or member is in reach";
 }
 
 void SyncCheck::poll_after(Checks::iterator check, Duration delay) {
@@ -114,11 +128,11 @@ void SyncCheck::poll(Checks::iterator check) {
     check->progressed_at = now;
   }
   const std::string& url = check->object.url();
-  const std::vector<ssb::Address> absent = absent_relays(*check);
+  const std::vector<ssb::Address> absent = absent_relays(check->object, options.excluded);
   std::string fault;
   bool may_pass = now - check->started < tuning::kRelayPatience;
-  if (awaits_entries(*check)) {
-    fault = "a peer has not sent all changes of " + url;
+  if (const std::optional<std::string> awaited = awaited_peer(*check)) {
+    fault = *awaited + " has not delivered all changes of " + url;
     may_pass = now - check->progressed_at < tuning::kFetchStall;
   } else if (!absent.empty()) {
     fault = absent.front().endpoint() + " is out of reach, and may have changes of " + url;

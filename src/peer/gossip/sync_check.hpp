@@ -40,6 +40,8 @@ class SyncCheck {
   /// Calls `done` in a later turn. Error: kUnavailable "not_synced" if a relay is out of reach, or
   /// a neighbour does not send its entries in time.
   void start(const Object& object, SyncOptions options, Done<> done);
+  /// Says why the neighbours may lack a child of `household`, without asking them.
+  std::optional<std::string> missing_source(const Object& household) const;
 
  private:
   /// The entries that a neighbour has announced for one object, and that are not here.
@@ -70,10 +72,11 @@ class SyncCheck {
   void ask(Checks::iterator check, const PublicKey& key);
   void poll_after(Checks::iterator check, Duration delay);
   void poll(Checks::iterator check);
-  /// Forgets the entries that have arrived. Returns whether an answer or an entry is outstanding.
-  bool awaits_entries(Check& check) const;
+  /// Forgets the entries that have arrived. Names the peer whose answer or entry is outstanding.
+  std::optional<std::string> awaited_peer(Check& check) const;
   /// The dialed addresses that may be relays of the object, and are not connected.
-  std::vector<ssb::Address> absent_relays(const Check& check) const;
+  std::vector<ssb::Address> absent_relays(const Object& object,
+                                          const std::set<PublicKey>& excluded) const;
 
   Context& context_;
   const Objects& objects_;

@@ -114,6 +114,7 @@ TEST_F(Household, ANewDeviceRecoversAllAlbumsFromTheRelay) {
   SimulatedPeer& fresh = start("fresh", {relay.address()});
   recover(fresh, url, without(alice)).value();
   EXPECT_EQ(fresh.get(album).value()["title"], Value("Summer"));
+  EXPECT_EQ(relay.warnings(), "");
 }
 
 TEST_F(Household, AChildHasNoMembersOfItsOwn) {
@@ -231,6 +232,31 @@ TEST_F(Household, TheCutOfAKickCoversNoLogOfAChild) {
   EXPECT_EQ(alice.get(album).value(), Value::object());
 }
 
+TEST_F(Household, AMissingChildIsNotFoundOnlyIfItsHoldersCanBeAsked) {
+  SimulatedPeer& bob = member("bob", "writer", relay);
+  EXPECT_EQ(bob.get(album).error().code(), Code::kNotFound);
+  network.part({&bob.node}, simulation::Partition::kStall);
+  EXPECT_EQ(outcome_of(bob.get(album)), "not_synced");
+  bob.is_offline = true;
+  restart(bob);
+  EXPECT_EQ(outcome_of(bob.get(album)), "not_synced");
+}
+
+TEST_F(Household, AChildThatOnlyAFormerMemberAttestsIsNotFound) {
+  SimulatedPeer& phone = member("phone", "writer", relay);
+  isolate(alice);
+  phone.create_at(album, {{"text", std::string(5000, 'x')}}).or_throw();
+  wait_until_sent(phone).value();
+  phone.crash();
+  alice.kick(url, phone).or_throw();
+  settle();
+  ASSERT_TRUE(has(relay, album));
+  EXPECT_EQ(alice.get(album).error().code(), Code::kNotFound);
+  EXPECT_EQ(outcome_of(alice.command("wait_received", {{"url", url}})), "ok");
+  EXPECT_EQ(outcome_of(alice.create_at(album, {{"n", 1}})), "ok");
+  EXPECT_EQ(alice.get(album).value(), Value::object({{"n", 1}}));
+}
+
 TEST_F(Household, AChildIsNotShownBeforeItsContentIsHere) {
   alice.create_at(album, {{"text", std::string(2'000'000, 'x')}}).or_throw();
   SimulatedPeer& bob = start("bob", {relay.address()});
@@ -274,6 +300,7 @@ TEST_F(Household, AFullRelayTakesANewChildOnceItHasRoom) {
   alice.create_at(album, {{"n", 1}}).or_throw();
   settle();
   EXPECT_EQ(alice.warnings(), "relay_full");
+  EXPECT_EQ(outcome_of(alice.command("wait_received", {{"url", url}})), "not_synced");
   alice.remove_file(url, file).or_throw();
   EXPECT_EQ(outcome_of(wait_until_sent(alice)), "ok");
   EXPECT_TRUE(has(relay, album));
