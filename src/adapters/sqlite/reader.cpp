@@ -48,8 +48,9 @@ Reader::~Reader() {
 }
 
 Result<void> Reader::prepare() {
-  // 256 kB hold the indexes. A snapshot is read once, and each commit empties this cache anyway.
-  SYNCLINE_TRY(database_.execute("PRAGMA cache_size=-256"));
+  // 1 MB holds the indexes of 30,000 objects. A snapshot is read once, and each commit empties this
+  // cache anyway.
+  SYNCLINE_TRY(database_.execute("PRAGMA cache_size=-1024"));
   SYNCLINE_TRY(rows_.prepare(database_));
   SYNCLINE_TRY(sizes_.prepare(database_));
   return database_.prepare(
