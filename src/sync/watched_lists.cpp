@@ -100,19 +100,19 @@ void WatchedLists::read(const std::string& glob, const WatchListOptions& options
   Result<std::shared_ptr<WatchedList>> list = make_list(options);
   if (options.keep) list = Error(Code::kMalformed, "keep needs a list that is watched");
   if (!list.ok()) return executor_.post([done = std::move(done), list] { done(list.error()); });
-  link_.request(
-      watch_request(++last_list_, glob, options, {{"once", true}}), Repeat::kYes,
-      [this, number = last_list_, list = *list, done = std::move(done)](Result<Answer> answer) {
-        const Result<bus::ListChanged> page = page_in(std::move(answer), true);
-        if (!page.ok()) {
-          // After a timeout, the host may still open it.
-          if (!scope_.is_closed()) link_.send(bus::UnwatchList{number});
-          return done(page.error());
-        }
-        list->page->apply(*page, {});
-        list->is_ranked = true;
-        done(list->result());
-      });
+  const auto number = ++last_list_;
+  link_.request(watch_request(number, glob, options, {{"once", true}}), Repeat::kYes,
+                [this, number, list = *list, done = std::move(done)](Result<Answer> answer) {
+                  const Result<bus::ListChanged> page = page_in(std::move(answer), true);
+                  if (!page.ok()) {
+                    // After a timeout, the host may still open it.
+                    if (!scope_.is_closed()) link_.send(bus::UnwatchList{number});
+                    return done(page.error());
+                  }
+                  list->page->apply(*page, {});
+                  list->is_ranked = true;
+                  done(list->result());
+                });
 }
 
 void WatchedLists::forget(const std::string& glob, const WatchListOptions& options, Finished done) {

@@ -176,7 +176,7 @@ Result<void> FileFetcher::check_room(const Object& object, const File& file,
       !objects_.has_room_for_file(object.url(), static_cast<std::size_t>(file.entry.size), source))
     return quota_error(object.membership().founder());
   const std::uint64_t stored = std::min(file.entry.size, file.stored_parts * bus::kFilePartBytes);
-  const Result<void> fits = catalog_.store_of(object.id()).check_space(file.entry.size - stored);
+  Result<void> fits = catalog_.store_of(object.id()).check_space(file.entry.size - stored);
   if (fits.ok()) return {};
   context_.rejections.warning("files", object.url() + ": the disk has no space for a file");
   objects_.report_full_disk(object.id());

@@ -46,7 +46,7 @@ Result<TenantLimits> read_limits(const Value& given, const std::string& where,
 }
 
 Result<std::string> read_prefix(const Value& pattern) {
-  const Error invalid = encoding::invalid_field(
+  Error invalid = encoding::invalid_field(
       "tenants.pattern", pattern,
       R"(a glob such as "orgs/*/**", whose first wildcard is the whole segment that names the tenant, followed by /**)");
   if (!pattern.is_string() || pattern.string().starts_with('/')) return invalid;

@@ -29,7 +29,7 @@ Result<void> check_limit(const bus::WatchList& request) {
 std::optional<Value> take_option(Value& options, std::string_view name) {
   const Value* const found = options.find(name);
   if (found == nullptr) return std::nullopt;
-  const Value value = *found;
+  Value value = *found;
   std::erase_if(options.members(),
                 [&](const Value::Member& option) { return option.first == name; });
   return value;
