@@ -1,5 +1,5 @@
 // What React Native's native code and a current Hermes provide. It is not compiled, and Hermes 0.12 has no classes or block scopes.
-/* global print, HermesInternal */
+/* global HermesInternal */
 (function (global) {
   const pending = new Map();
   let lastId = 0;

@@ -1,4 +1,5 @@
 // What the tests call in Hermes. Parameters and results are JSON.
+/* global require */
 import { Syncer, UndoHistory } from "@syncline/client";
 import { sqliteStorage } from "@syncline/client/sqlite-storage";
 import { openDatabaseSync } from "expo-sqlite";
