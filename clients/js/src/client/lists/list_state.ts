@@ -121,7 +121,7 @@ export class ListState {
     let before: Map<string, ListEntry<object>> | undefined;
     const entries = result.entries.map((plain, at) => {
       const entry = keeper?.withError(plain) ?? plain;
-      let known = shown[at];
+      let known: ListEntry<object> | undefined = shown[at];
       if (known === entry) return entry;
       if (known?.url !== entry.url)
         known = (before ??= new Map(shown.map((one) => [one.url, one]))).get(entry.url);
