@@ -100,7 +100,8 @@ for (const template of templates) {
     write(join(shell.cwd, file), complete(source));
     const { status, output } = await shell.run(script);
     if (status === NO_NATS_SERVER && !process.env.SYNCLINE_REQUIRE_CLUSTER_TESTS) return t.skip(output);
-    // The output ends with the cause, and a shell program's can be long enough for a CI log to cut it.
-    assert.equal(status, 0, output.split("\n").slice(-80).join("\n"));
+    // The cause is the last line before the servers' logs, and the output can be long enough for a CI log to cut it.
+    const [own, ...logs] = output.split(/^(?===> )/m);
+    assert.equal(status, 0, [own, logs.join("")].map((text) => text.split("\n").slice(-40).join("\n")).join("\n"));
   });
 }
