@@ -86,7 +86,7 @@ TEST_F(CApi, EachDocumentedRequestTakesItsDocumentedArguments) {
                 "unknown argument \"?\": " + at->str(1) + " takes " +
                     (expected.empty() ? "none" : expected));
   }
-  EXPECT_EQ(count, 65U);
+  EXPECT_EQ(count, 66U);
 }
 
 TEST_F(CApi, AnUploadCanBeCancelled) {
