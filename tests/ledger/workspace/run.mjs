@@ -110,9 +110,9 @@ export class WorkspaceRun {
     if (!card.known) return;
     card.known.mayBeDeleted = true;
     for (const entry of this.entries) if (entry.life === card.known) entry.isGivenUp = true;
-    // JavaScript needs the hub to delete a creation that may have been sent, or that another tab holds.
+    // A syncer needs the hub to delete a creation that may have been sent, or that another tab holds.
     const isOwn = this.entries.some(({ kind, life }) => kind === "creation" && life === card.known);
-    const mayWait = !this.isOnline && isOwn && this.device.switchTab;
+    const mayWait = !this.isOnline && isOwn;
     const deletion = this.work("deletion", "remove", card, {});
     if (mayWait && (await Promise.race([deletion, sleep(2000, "waits", { ref: false })])) === "waits") {
       this.script.push("  it waits for the hub");
