@@ -196,8 +196,12 @@ export const EVENTS = {
     needs: "compaction",
     weight: 8,
     async perform({ hub, ledger }) {
-      await hub.ok("POST", "/compact");
-      ledger.wasCompacted = true;
+      try {
+        await hub.ok("POST", "/compact");
+        ledger.wasCompacted = true;
+      } catch (error) {
+        if (error.reason !== "tenant_full") throw error;
+      }
     },
   },
 
