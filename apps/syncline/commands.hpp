@@ -94,6 +94,8 @@ struct Peer {
   std::string network;
   std::vector<std::string> announce;
   bool offline = false;
+  std::optional<std::string> tls_cert;
+  std::optional<std::string> tls_key;
 };
 struct Found {
   Caller caller;

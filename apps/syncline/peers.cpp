@@ -14,6 +14,7 @@
 #include "page_table.hpp"
 #include "peer/network/ticket.hpp"
 #include "server/hub_process.hpp"
+#include "server/reload.hpp"
 #include "ssb/keys.hpp"
 #include "terminal.hpp"
 
@@ -134,12 +135,21 @@ int run(const Peer& arguments) {
                              .network = arguments.network,
                              .announce = arguments.announce,
                              .offline = arguments.offline};
+  const server::SettingsFiles files{.tls_cert = arguments.tls_cert, .tls_key = arguments.tls_key};
+  const server::Settings settings = must_mean([&] { return server::load_settings(files); });
+  options.settings = settings;
+  server::log_certificate(settings);
   const auto peer =
       must_mean([&] { return std::make_unique<server::HubProcess>(std::move(options)); });
   log::info("peer", "data directory: " + adapters::os::to_text(std::filesystem::canonical(
                                              adapters::os::to_path(arguments.data))));
-  while (peer->wait_for_signal() == adapters::os::kHangupSignal && outlives_terminal)
-    log::info("peer", "terminal closed: the peer keeps running");
+  while (peer->wait_for_signal() == adapters::os::kHangupSignal &&
+         (settings.certificate || outlives_terminal)) {
+    if (settings.certificate)
+      server::reload(files, settings, *peer);
+    else
+      log::info("peer", "terminal closed: the peer keeps running");
+  }
   log::info("peer", "stopping");
   peer->stop();
   log::info("peer", "stopped");

@@ -49,7 +49,7 @@ HubProcess::HubProcess(HubProcessOptions options)
     options.hub.limits = options.settings.limits;
     options.hub.totals = std::make_shared<transport::WebSocketTotals>(make_lock());
     options.hub.totals->gate = [this](std::size_t bytes) { return memory_.admit_buffer(bytes); };
-    if (options.settings.certificate)
+    if (options.settings.certificate && !options.peer)
       options.hub.certificate_end_ms = [this] { return tls_->certificate().end_ms(); };
     if (options.data) open_data(*options.data, options.peer.has_value());
     open(options);
@@ -94,6 +94,16 @@ void HubProcess::open_data(const std::string& directory, bool is_peer) {
                     ": choose another directory for the hub's data");
 }
 
+void HubProcess::open_peer(const HubProcessOptions& options) {
+  detail::PeerSetup setup{first(), *threads_.front().storage, options.data.value_or(""),
+                          *options.peer};
+  if (tls_)
+    setup.accept_tls = [this](std::unique_ptr<transport::Stream> stream, ByteView early) {
+      return tls_->certificate().accept(first().executor(), std::move(stream), early);
+    };
+  peer_ = detail::open_peer(std::move(setup));
+}
+
 void HubProcess::open(const HubProcessOptions& options) {
   std::vector<Executor*> executors;
   for (Thread& thread : threads_) executors.push_back(&thread.runtime.executor());
@@ -105,9 +115,12 @@ void HubProcess::open(const HubProcessOptions& options) {
     const Executor::Guard guard = executor.enter();
     if (options.cluster) thread.cluster = options.cluster(thread.runtime, shard);
     if (!thread.storage) thread.storage = std::make_unique<storage::MemoryStorage>(executor);
-    if (options.peer)
-      peer_ = detail::open_peer(
-          {thread.runtime, *thread.storage, options.data.value_or(""), *options.peer});
+    transport::Network* network = &thread.runtime.network();
+    if (shard == 0 && options.settings.certificate) {
+      tls_.emplace(executor, *network, *options.settings.certificate);
+      if (!options.peer) network = &*tls_;
+    }
+    if (options.peer) open_peer(options);
     storage::Storage* storage = peer_ ? &peer_->storage() : thread.storage.get();
     if (thread.cluster) storage = &thread.cluster->storage();
     // Other hubs may reach the rooms before apply().
@@ -118,9 +131,6 @@ void HubProcess::open(const HubProcessOptions& options) {
       verifier = &keys_.add_thread(executor, thread.policy, [&thread] {
         if (thread.host) thread.host->verify_again();
       });
-    transport::Network* network = &thread.runtime.network();
-    if (shard == 0 && options.settings.certificate)
-      network = &tls_.emplace(executor, *network, *options.settings.certificate);
     thread.host = std::make_unique<host::Host>(
         executor, executor, thread.runtime.random(), *storage,
         host::HostOptions{.verifier = verifier,

@@ -85,6 +85,7 @@ class HubProcess {
   /// The thread that listens and receives signals.
   Runtime& first() { return threads_.front().runtime; }
   void open_data(const std::string& directory, bool is_peer);
+  void open_peer(const HubProcessOptions& options);
   void open(const HubProcessOptions& options);
   void tear_down();
 

@@ -34,7 +34,7 @@ struct Settings {
   /// Also from that section, but for all tokens. Both REQUIRE `keys`.
   std::optional<std::int64_t> max_token_age_ms = std::nullopt;
   std::optional<host::AuthorizationSettings> authorization = std::nullopt;
-  /// Makes the port speak TLS.
+  /// Makes a hub's port speak TLS. A peer offers it on its gossip port.
   std::optional<adapters::TlsCertificate> certificate = std::nullopt;
   /// Signs the links to files. Without it, a single hub uses a random one.
   std::optional<Bytes> link_secret = std::nullopt;

@@ -120,8 +120,9 @@ class SodiumPeer final : public LocalPeer {
  public:
   explicit SodiumPeer(const PeerSetup& setup)
       : runtime_(setup.runtime),
-        core_({runtime_.executor(), runtime_.executor(), runtime_.network(), *crypto_},
-              runtime_.random(), setup.storage, core_options(setup, *crypto_)) {}
+        network_(runtime_.executor(), runtime_.network(), setup.accept_tls),
+        core_({runtime_.executor(), runtime_.executor(), network_, *crypto_}, runtime_.random(),
+              setup.storage, core_options(setup, *crypto_)) {}
 
   std::string identity() const override { return peer::identity_of(core_.keys().public_key); }
   storage::Storage& storage() override { return core_.storage(); }
@@ -139,6 +140,7 @@ class SodiumPeer final : public LocalPeer {
  private:
   Runtime& runtime_;
   const std::unique_ptr<ssb::Crypto> crypto_ = adapters::make_sodium_crypto();
+  transport::TunnelNetwork network_;
   peer::Peer core_;
 };
 

@@ -9,6 +9,7 @@
 #include "host/host.hpp"
 #include "syncline/peer.hpp"
 #include "syncline/runtime.hpp"
+#include "transport/tunnel_network.hpp"
 
 namespace syncline::peer {
 class Peer;
@@ -41,6 +42,8 @@ struct PeerSetup {
   const PeerOptions& options;
   /// False keeps all entries, for benchmarks.
   bool checkpoints = true;
+  /// Lets web pages reach the gossip port over TLS.
+  transport::AcceptTls accept_tls = {};
   std::unique_ptr<LocalPeer> made = nullptr;
 };
 

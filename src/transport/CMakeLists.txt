@@ -1,3 +1,10 @@
+# A browser has its own HTTP and WebSockets, so its peer needs neither Boost nor zlib.
+if(EMSCRIPTEN)
+  syncline_layer(transport SOURCES compressed_parts.cpp http.cpp loopback.cpp)
+  target_compile_definitions(syncline_transport PRIVATE SYNCLINE_VERSION="${PROJECT_VERSION}")
+  return()
+endif()
+
 find_package(ZLIB REQUIRED)
 syncline_layer(transport LINK ZLIB::ZLIB SOURCES
   connector.cpp
@@ -13,6 +20,7 @@ syncline_layer(transport LINK ZLIB::ZLIB SOURCES
   loopback.cpp
   proxy.cpp
   server.cpp
+  tunnel_network.cpp
   websocket.cpp
   websocket_connection.cpp)
 

@@ -38,6 +38,9 @@ inline constexpr std::size_t kStrangerBytesMax = std::size_t{1} << 20;
 /// The same for a client: whoever it chose to ask answers with whole objects, and those grow by
 /// many messages. Memory is taken for what arrives, never for what is declared. Past it: 1009.
 inline constexpr std::size_t kAnswerBytesMax = std::size_t{1} << 30;
+/// The largest message of a WebSocket that tunnels a stream. A reader sees progress only at the end
+/// of a message, and a stranger can make a server buffer one. Past it: 1009.
+inline constexpr std::size_t kTunnelMessageBytes = std::size_t{64} << 10;
 /// Messages of one connection that are taken in one turn: a few bytes may ask for a whole object,
 /// and others want to be served meanwhile. Past it: reading pauses, the rest has the next turn.
 inline constexpr int kMessagesPerTurn = 32;

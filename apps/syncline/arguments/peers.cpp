@@ -23,8 +23,17 @@ void add_peer(CommandLine& line) {
       ->type_name("DIR");
   add_repeatable(sub, "--origin", to.origins, "ORIGIN",
                  "Web origin that may connect, in addition to loopback; repeatable");
-  sub.add_option("--gossip", to.gossip, "Address for other peers; port 0 picks a free port [none]")
-      ->type_name("ADDRESS:PORT");
+  CLI::Option* const gossip =
+      sub.add_option("--gossip", to.gossip,
+                     "Address for other peers; port 0 picks a free port [none]")
+          ->type_name("ADDRESS:PORT");
+  CLI::Option* const certificate =
+      sub.add_option("--tls-cert", to.tls_cert, "PEM certificate chain, for peers in https pages")
+          ->type_name("FILE")
+          ->needs(gossip);
+  certificate->needs(sub.add_option("--tls-key", to.tls_key, "PEM private key of the certificate")
+                         ->type_name("FILE")
+                         ->needs(certificate));
   add_repeatable(sub, "--announce", to.announce, "HOST:PORT",
                  "Where others reach --gossip, as behind a forwarded port; repeatable");
   add_repeatable(sub, "--connect", to.connect, "ADDRESS",

@@ -89,12 +89,19 @@ bool TlsCertificate::expired() const {
   return X509_cmp_current_time(not_after(context_.get())) < 0;
 }
 
+std::unique_ptr<transport::Stream> TlsCertificate::accept(Executor& executor,
+                                                          std::unique_ptr<transport::Stream> stream,
+                                                          ByteView early) const {
+  std::shared_ptr<SSL> ssl = make_ssl(context_.get());
+  SSL_set_accept_state(ssl.get());
+  if (!early.empty()) feed_ssl(ssl.get(), early);
+  return make_tls_stream(executor, std::move(ssl), std::move(stream));
+}
+
 Result<std::unique_ptr<transport::Listener>> TlsNetwork::listen(
     const std::string& address, std::function<void(std::unique_ptr<transport::Stream>)> on_accept) {
   return network_.listen(address, [this, on_accept = std::move(on_accept)](auto stream) {
-    std::shared_ptr<SSL> ssl = make_ssl(certificate_.context_.get());
-    SSL_set_accept_state(ssl.get());
-    on_accept(make_tls_stream(executor_, std::move(ssl), std::move(stream)));
+    on_accept(certificate_.accept(executor_, std::move(stream)));
   });
 }
 

@@ -1,4 +1,4 @@
-// TLS for a hub's port.
+// TLS for the port of a hub or a relay.
 #pragma once
 
 #include <cstdint>
@@ -36,9 +36,12 @@ class TlsCertificate {
   std::int64_t end_ms() const;
   bool expired() const;
 
- private:
-  friend class TlsNetwork;
+  /// Speaks TLS as the server of `stream`, from which `early` has already been read.
+  std::unique_ptr<transport::Stream> accept(Executor& executor,
+                                            std::unique_ptr<transport::Stream> stream,
+                                            ByteView early = {}) const;
 
+ private:
   TlsCertificate() = default;
 
   std::shared_ptr<ssl_ctx_st> context_;

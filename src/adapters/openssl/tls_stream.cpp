@@ -84,7 +84,8 @@ class TlsCore final : public transport::StreamEvents, public std::enable_shared_
         ssl_(std::move(ssl)),
         stream_(std::move(stream)),
         is_server_(SSL_is_server(ssl_.get()) == 1),
-        started_(SSL_in_before(ssl_.get()) != 1) {}
+        started_(SSL_in_before(ssl_.get()) != 1 || BIO_ctrl_pending(SSL_get_rbio(ssl_.get())) > 0) {
+  }
 
   void set_events(transport::StreamEvents* events) {
     events_ = events;
