@@ -221,7 +221,7 @@ Result<Input> to_input(const ContentNode& node) {
 }  // namespace
 
 const char* kind_name(TypeKind kind) {
-  const auto* const names = std::ranges::find(kKindNames, kind, &KindNames::kind);
+  const auto names = std::ranges::find(kKindNames, kind, &KindNames::kind);
   return names != kKindNames.end() ? names->name : "unknown";
 }
 
@@ -255,7 +255,7 @@ Value to_typed(const ContentNode& node) {
     if (node.value.find(kTypeMember) == nullptr) return node.value;
     return Value::object({{kTypeMember, "value"}, {"value", node.value}});
   }
-  const auto* const names = std::ranges::find(kKindNames, node.type, &KindNames::kind);
+  const auto names = std::ranges::find(kKindNames, node.type, &KindNames::kind);
   SYNCLINE_CHECK(names != kKindNames.end(), "the typed form needs a type that has a kind");
   Value::Object typed{{kTypeMember, names->name}};
   if (has_name(node.type)) typed.emplace_back("name", node.text);

@@ -27,7 +27,7 @@ std::string_view take_line(std::string_view& text) {
 std::optional<FrontMatter> find_front_matter(std::string_view markdown) {
   std::string_view rest = markdown;
   if (rest.starts_with("\xef\xbb\xbf")) rest.remove_prefix(3);
-  const auto* const syntax =
+  const auto syntax =
       std::ranges::find(kFrontMatterSyntaxes, take_line(rest), &FrontMatterSyntax::fence);
   const std::string_view inside = rest;
   if (syntax == kFrontMatterSyntaxes.end()) return std::nullopt;
@@ -44,7 +44,7 @@ std::optional<FrontMatter> find_front_matter(std::string_view markdown) {
 }
 
 std::optional<std::string> write_front_matter(std::string_view language, std::string_view content) {
-  const auto* const syntax =
+  const auto syntax =
       std::ranges::find(kFrontMatterSyntaxes, language, &FrontMatterSyntax::language);
   if (syntax == kFrontMatterSyntaxes.end()) return std::nullopt;
   const std::string fence(syntax->fence);

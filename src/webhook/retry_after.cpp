@@ -34,7 +34,7 @@ std::optional<std::int64_t> parse_http_date(std::string_view text) {
   }
   if (words.size() == 5) words = {words[0], words[2], words[1], words[4], words[3], "GMT"};
   if (words.size() != 6 || words[5] != "GMT") return std::nullopt;
-  const auto* const month = std::ranges::find(kMonths, words[2]);
+  const auto month = std::ranges::find(kMonths, words[2]);
   if (month == kMonths.end()) return std::nullopt;
   return parse_iso_time((words[3].size() == 2 ? "20" : "") + std::string(words[3]) + '-' +
                         two_digits(std::to_string(month - kMonths.begin() + 1)) + '-' +

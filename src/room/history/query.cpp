@@ -113,7 +113,7 @@ Result<VersionRef> VersionRef::parse(const Value& at) {
 Result<HistoryQuery> HistoryQuery::parse(const bus::History& request) {
   constexpr std::array<std::string_view, 6> kOps{"list",   "read", "export",
                                                  "revert", "name", "files"};
-  const auto* const found = std::ranges::find(kOps, request.op);
+  const auto found = std::ranges::find(kOps, request.op);
   if (found == kOps.end())
     return invalid_argument("op", request.op, "list, read, export, revert, name or files");
   HistoryQuery query{.op = static_cast<Op>(found - kOps.begin()), .limit = kVersionsListed};
