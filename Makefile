@@ -28,6 +28,11 @@ package: build setup-package
 	@packaging/build.sh build/release build/packages
 	@packaging/wheel.sh build/release build/packages
 
+## browser-peer: the npm package @syncline/peer, in build/browser-peer (needs micromamba, which installs Emscripten)
+browser-peer: setup-build
+	@tools/ports/setup.sh browser
+	@CMAKE_BUILD_PARALLEL_LEVEL=$(JOBS) $(STAGE) "build the browser's peer" clients/peer/build.sh
+
 ## examples: the C++ examples, at build/examples/NAME/NAME
 examples: build
 	@cmake --install build/release --component library --prefix build/prefix >/dev/null
@@ -133,5 +138,5 @@ help:
 
 # The set-up must finish before a build starts, also under make -j. The builds run in parallel by themselves.
 .NOTPARALLEL:
-.PHONY: demo build install package examples docs test test-all test-rest sanitize check format bench bench-hub instructions soak ports build-time clean \
+.PHONY: demo build install package browser-peer examples docs test test-all test-rest sanitize check format bench bench-hub instructions soak ports build-time clean \
         release dev help setup-build setup-package setup-docs setup-test setup-test-all setup-check setup-sanitize setup-bench

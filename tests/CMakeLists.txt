@@ -16,7 +16,7 @@ if(SYNCLINE_TESTS_MOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 include(gtest.cmake)
-foreach(layer base encoding schema crdt content doc editors object access bus query storage room transport ssb peer webhook host sync hub adapters simulation syncline)
+foreach(layer base encoding schema crdt content doc editors object access bus query storage room transport ssb peer webhook host sync hub adapters simulation syncline browser_peer)
   add_subdirectory(unit/${layer})
 endforeach()
 if(SYNCLINE_C)

@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # The release checks stay byte for byte as they were released.
 mapfile -t cpp < <(git ls-files '*.cpp' '*.hpp' '*.c' '*.h' ':!tests/release/*/*')
-mapfile -t client < <(git ls-files 'clients/js/*.'{ts,cts,js,mjs} | grep -vxFf tools/lint/exempt.txt)
+mapfile -t client < <(git ls-files 'clients/js/*.'{ts,cts,js,mjs} 'clients/peer/*.ts' | grep -vxFf tools/lint/exempt.txt)
 
 if [ "${1:-}" = fix ]; then
   clang-format-19 -i "${cpp[@]}"
@@ -52,3 +52,4 @@ echo "check: types of the TypeScript sources"
 npm run --silent build --workspace clients/js
 npm run --silent typecheck --workspaces --if-present
 node_modules/.bin/tsc --project bench
+node_modules/.bin/tsc --project clients/peer --noEmit

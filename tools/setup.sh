@@ -42,6 +42,9 @@ servers() {
   tools/promtool.sh --version >/dev/null 2>&1 || true
 }
 
+# Without micromamba, the tests of the browser's peer are skipped, and the linter says what it leaves out.
+emscripten() { ! command -v micromamba >/dev/null || tools/ports/setup.sh browser; }
+
 # Provides build/generators/openapi-generator-cli.jar, and the Go module that its clients import.
 openapi_generator() {
   local artifact=org.openapitools:openapi-generator-cli:7.27.0 stamp=build/generators/.installed
@@ -99,12 +102,16 @@ case $1 in
     scuttlebutt_peers
     npm_packages test
     [ "$1" = test ] || servers
-    [ "$1" != test-all ] || locked_packages tests/react_native 'React Native' ;;
+    if [ "$1" = test-all ]; then
+      locked_packages tests/react_native 'React Native'
+      emscripten
+    fi ;;
   check)
     python_requirements tests/requirements.txt .installed
     python_requirements tools/lint/requirements.txt .installed-lint
     # zig, which has the headers of macOS.
     python_requirements tests/ports/requirements.txt .installed-ports
+    emscripten
     # bench/tree needs Loro's type declarations.
     npm_packages bench ;;
   bench)

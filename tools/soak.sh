@@ -69,6 +69,7 @@ printf 'queries env SYNCLINE_QUERY_SEEDS=%d node tests/e2e/query_model.mjs build
 for language in javascript python c cpp; do
   printf 'ledger_workspace_%s env SYNCLINE_SEEDS=%d node tests/ledger/workspace.mjs build/release/syncline %s build/dev/tests/ledger/ledger_device\n' "$language" $((minutes * 20)) "$language" >>"$plan"
 done
+printf 'ledger_browser env SYNCLINE_BROWSER=1 SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 5)) >>"$plan"
 printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"
 printf 'crossings_data node tests/crossings/data.mjs build/release/syncline --driver build/dev/tests/crossings/crossings_driver\n' >>"$plan"
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
@@ -137,6 +138,7 @@ if planned build/tsan; then
 fi
 if planned build/releases; then tests/upgrade/build_release.sh "$released"; fi
 if planned '^file_systems '; then tools/setup.sh file-systems; fi
+if planned '^ledger_browser '; then make --no-print-directory browser-peer; fi
 if planned '^litestream '; then tools/setup.sh litestream; fi
 if planned '^browsers '; then tools/setup.sh browsers; fi
 if planned '^generated_clients '; then tools/setup.sh generators; fi

@@ -131,6 +131,9 @@ target() {
       clang_19
       need libc++ 'libc++-19-dev, libc++abi-19-dev' with_clang -stdlib=libc++ header cxxabi.h ;;
     ports-macos | ports-gcc | ports-conan | ports-pip) python_development ;;
+    ports-browser)
+      product
+      need xz xz-utils program xz ;;
     ports-container) programs need buildah debootstrap ;;
     ports-debian12 | ports-debian13) programs need debootstrap ;;
     *) printf 'usage: tools/setup.sh build|package|docs|test|test-all|check|sanitize|bench\n' >&2; exit 2 ;;

@@ -215,6 +215,7 @@ Result<void> Commands::join(const Value& parameters, const Done<Value>& done) {
   SYNCLINE_TRY_ASSIGN(ticket, decode_ticket(text));
   if (ticket.issuer == peer_.context.self())
     return Error(Code::kConflict, "this peer issued the ticket: run `join` on the invitee's peer");
+  if (peer_.context.prefers_relays && !ticket.relays.empty()) ticket.addresses.clear();
   // Behind a forwarded port, the issuer does not know the address that reaches it.
   for (const ssb::Address& address : peer_.dialer.addresses())
     if (address.key == ticket.issuer && std::ranges::count(ticket.addresses, address) == 0)

@@ -59,6 +59,8 @@ struct Context {
   std::function<void(Object&)> share_members = [](Object&) {};
   /// Set if this peer dials and accepts no other.
   bool is_offline = false;
+  /// See Options::prefers_relays.
+  bool prefers_relays = false;
 
   const PublicKey& self() const { return keys.public_key; }
 };

@@ -42,6 +42,7 @@ struct Peer::Impl {
               .accept_guest =
                   [this](const PublicKey& key) { return reception.accepts_guest(key); }}) {
     context.is_offline = options.is_offline;
+    context.prefers_relays = options.prefers_relays;
     context.sent_if_unsent = [this](const Object& object) {
       return receipts.sent_if_unsent(object);
     };

@@ -40,6 +40,9 @@ struct Options {
   StoreOptions store = {};
   /// Dials and accepts no peer, whatever the other options and the stored addresses say.
   bool is_offline = false;
+  /// Dials no member's address, and a ticket's issuer only if the ticket names no relay. Most of
+  /// those addresses are private ones, which a browser blocks or asks its user about.
+  bool prefers_relays = false;
 };
 
 /// REQUIRES: the environment and the storage outlive it; it is destroyed right after the host, in

@@ -80,6 +80,14 @@ zig=$(build/python/bin/python -m ziglang c++ -target aarch64-macos.13.3 -v -E -x
   grep -oE -- '-isystem [^ ]+/(libcxx/include|any-darwin-any)|-D _LIBCPP[^ ]+' |
   sed '/darwin/s/-isystem/-idirafter/' | xargs)
 foreign macos '/os/macos\.cpp$' --target=arm64-apple-macos13.3 -nostdlibinc "$zig"
+browser='/clients/peer/native/(event_loop|module|page_network)\.[ch]pp$'
+if sysroot=$(compgen -G 'build/ports/browser/deps/emscripten/lib/emscripten-*/cache/sysroot'); then
+  foreign browser "$browser" --target=wasm32-unknown-emscripten -fwasm-exceptions "--sysroot=$sysroot" \
+    -isystem "$sysroot/include/c++/v1" -isystem "$sysroot/include/compat"
+else
+  echo "lint: leaving out the WebAssembly module, because Emscripten is not installed" >&2
+  for file in "${!pending[@]}"; do [[ ! $file =~ $browser ]] || unset 'pending[$file]'; done
+fi
 
 headers=()
 for file in "${!pending[@]}"; do

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs the compiler, the emulator and the libraries of one target of `make ports`, on Debian 12 for x86-64.
+# Installs the compiler, the emulator and the libraries of one target of `make ports`, on Debian 12 for x86-64. The target
+# `browser` is that of `make browser-peer`.
 #
 #   tools/ports/setup.sh TARGET
 #
@@ -73,6 +74,17 @@ build_cmark_for_windows() {
   cp "$deps/cmark/build/src/config.h" "$deps/Library/include/"
 }
 
+# Emscripten's own Binaryen, version 117, cannot link an optimized module.
+browser_toolchain() {
+  conda_packages "$deps/emscripten" emscripten=4.0.9
+  conda_packages "$deps/binaryen" binaryen=121
+  for library in libsodium lz4 libzstd; do
+    private_apt amd64 source --download-only "$library"
+    mkdir -p "$deps/$library"
+    tar -xf build/ports/apt/amd64/"$library"_*.orig.tar.[gx]z -C "$deps/$library" --strip-components=1
+  done
+}
+
 tools/setup.sh "ports-$target"
 # The stamp is a copy of this script, so a change of the script installs the libraries again.
 if cmp -s tools/ports/setup.sh "$deps.done" || [[ $target =~ ^(libc\+\+|pip|container|debian) ]]; then
@@ -94,6 +106,7 @@ case $target in
   macos)
     conda_packages "$deps" --platform osx-arm64 --no-deps "${conda_libraries[@]}"
     link_headers "$deps" ;;
+  browser) browser_toolchain ;;
   gcc) conda_packages "$deps" gxx_linux-64 libboost-headers "${conda_libraries[@]}" ;;
   conan)
     python3 -m venv "$deps/python"

@@ -95,7 +95,7 @@ void AddressBook::review_soon() {
     timer_.reset();
     if (std::exchange(members_changed_, false))
       for (const PublicKey& neighbour : links_.neighbours()) tell(neighbour);
-    dial_members();
+    if (!context_.prefers_relays) dial_members();
   });
 }
 
