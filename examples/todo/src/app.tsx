@@ -9,7 +9,7 @@ interface Todo {
   done: boolean;
 }
 
-interface TodoList {
+export interface TodoList {
   todos: Todo[];
 }
 
@@ -20,11 +20,19 @@ export function App() {
   if (!object) return <p>Loading…</p>;
   return (
     <>
+      <List object={object} />
+      <Status object={object} />
+    </>
+  );
+}
+
+export function List({ object }: { object: DataObject<TodoList> }) {
+  return (
+    <>
       <h1>Todos</h1>
       <NewTodo list={object.value} />
       <Todos list={object.value} />
       <Footer object={object} />
-      <Status object={object} />
     </>
   );
 }
