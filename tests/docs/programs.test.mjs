@@ -31,6 +31,7 @@ const RUNNERS = {
 const RUN_ELSEWHERE = [
   "access-recipes.json", // tests/crossings/recipes.mjs
   "backup.yaml", // tests/e2e/litestream.mjs
+  "browser-peer.js", // tests/e2e/browser_peer_guide.mjs
   "javascript.jsx", // tests/e2e/js_react.mjs
   "javascript.svelte", // tests/e2e/js_frameworks.mjs
   "javascript.vue", // tests/e2e/js_frameworks.mjs

@@ -7,15 +7,21 @@ import { launchChromium } from "./browser.mjs";
 
 const ENTRY = 'import * as syncline from "@syncline/client"; import * as Y from "yjs"; Object.assign(globalThis, { syncline, Y });';
 
-/** Resolves to the page's HTTP server. The page runs `program` after the client has loaded. */
-export async function servePage(program = "") {
+/** Resolves to the module that defines those globals. */
+export async function bundleClient() {
   const input = fileURLToPath(new URL("entry.js", import.meta.url));
   const plugins = [{ name: "entry", resolveId: (id) => (id === input ? id : null), load: (id) => (id === input ? ENTRY : null) }];
   const { output } = await build({ configFile: false, logLevel: "error", plugins, build: { write: false, minify: false, rollupOptions: { input } } });
+  return output[0].code;
+}
+
+/** Resolves to the page's HTTP server. The page runs `program` after the client has loaded. */
+export async function servePage(program = "") {
+  const client = await bundleClient();
   const server = createServer(({ url }, response) => {
     const isScript = url === "/client.js";
     response.setHeader("content-type", isScript ? "text/javascript" : "text/html");
-    response.end(isScript ? output[0].code : `<!doctype html><script type="module" src="/client.js"></script><script type="module">${program}</script>`);
+    response.end(isScript ? client : `<!doctype html><script type="module" src="/client.js"></script><script type="module">${program}</script>`);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   return server;

@@ -51,6 +51,13 @@ add_test(NAME ledger.peers
 set_tests_properties(ledger.peers PROPERTIES LABELS e2e TIMEOUT 600 FIXTURES_REQUIRED "client_js;client_python"
                      ENVIRONMENT SYNCLINE_FIRST_SEED=1)
 
+add_test(NAME ledger.peers_browser
+         COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/peers.mjs ${SYNCLINE_RELEASE_TREE}/syncline
+         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties(ledger.peers_browser PROPERTIES LABELS e2e TIMEOUT 600 SKIP_RETURN_CODE 77
+                     FIXTURES_REQUIRED "client_js;client_python;browser_peer"
+                     ENVIRONMENT "SYNCLINE_BROWSER=1;SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=2")
+
 # A member is kicked by an owner whom it knows to be removed, and the founder upholds that kick.
 add_test(NAME ledger.peers_upheld_kick
          COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/peers.mjs ${SYNCLINE_RELEASE_TREE}/syncline

@@ -47,6 +47,7 @@ export const EVENTS = {
   stop: { needs: "restarts", weight: 6, for: isRunning, perform: (run, peer) => run.stop(peer) },
   start: { weight: 20, for: (peer) => !peer.isRunning, perform: (_run, peer) => peer.start() },
   "run a program": { needs: "restarts", weight: 4, for: isRunning, perform: (run, peer, _argument, chance) => run.editInProgram(peer, chance) },
+  "change the tab": { needs: "browser", weight: 5, for: (peer) => peer.isBrowser && peer.isRunning, perform: (_run, peer) => peer.changeTab() },
 
   kick: roleChange(3),
   demote: roleChange(2, "reader"),
@@ -84,7 +85,7 @@ export const EVENTS = {
   "back up": {
     needs: "restores",
     weight: 6,
-    for: isRunning,
+    for: (peer) => peer.isRunning && !peer.isBrowser,
     async perform(run, peer) {
       await peer.useBackup("backup");
       peer.backupTime = run.ledger.time;

@@ -25,7 +25,8 @@ const FEATURES = { relay: 0.35, "co-owners": 0.6, restarts: 0.6, "open clients":
 /** The same for a recovery, for a full relay if there is one, and for a file's step after each other step. */
 const [RECOVERY, FULL_RELAY, FILE_STEP] = [0.35, 0.5, 0.2];
 const HOUSEHOLD = 0.3;
-const { SYNCLINE_HOUSEHOLDS } = process.env;
+const { SYNCLINE_BROWSER, SYNCLINE_HOUSEHOLDS } = process.env;
+const { BrowserPeer } = SYNCLINE_BROWSER ? await import("./browser.mjs") : {};
 const MEMBERS = ["title", "point", "position", "tags", "tags", "labels", "notes", "cards", "cards", "rows", "queue", "outline"];
 /** The first edit of each of these creates its container. Every run has one of them. */
 const UNUSED_MEMBERS = ["summary", "memo", "likes", "guests"];
@@ -72,6 +73,7 @@ export class PeerRun {
     }
     if (chance.chance(HOUSEHOLD) && !features.includes("lost stores")) this.#useHousehold();
     if (SYNCLINE_HOUSEHOLDS) this.#useHousehold();
+    if (SYNCLINE_BROWSER) this.setup.features.push("browser");
   }
 
   /** The board becomes a child, which needs a recovery code. */
@@ -123,7 +125,7 @@ export class PeerRun {
 
   async #start() {
     for (const [name, role] of Object.entries(this.setup.writers)) {
-      const peer = new Peer(name);
+      const peer = new (name === "dan" && BrowserPeer ? BrowserPeer : Peer)(name);
       peer.wasOwner = role === "owner";
       this.peers.push(peer);
       this.#shown.set(peer, new Set());
@@ -133,7 +135,7 @@ export class PeerRun {
     if (this.setup.features.includes("full relay")) this.quota = new Quota(this);
     this.members = this.peers.filter((peer) => peer !== relay);
     for (const from of this.members) {
-      for (const to of relay ? [relay] : this.members.filter((other) => other !== from)) await this.#connect(from, to);
+      for (const to of relay ? [relay] : this.members.filter((other) => other !== from && !other.isBrowser)) await this.#connect(from, to);
     }
     for (const peer of [...this.peers].reverse()) await peer.start();
     const creator = this.peer("eve") ?? this.peer("ann");
@@ -200,6 +202,7 @@ export class PeerRun {
   /** Replaces the peer by a program that edits, waits for `save()` and is killed. */
   async editInProgram(peer, chance) {
     if (!(await this.mayWrite(peer))) return;
+    if (peer.isBrowser) return this.#editAndKill(peer, chance);
     await this.stop(peer);
     const program = new Program(peer, this.url);
     try {
@@ -209,6 +212,12 @@ export class PeerRun {
       await program.kill();
     }
     await peer.start();
+  }
+
+  async #editAndKill(browser, chance) {
+    await this.edit(browser, chance, this.setup.members.slice(-1));
+    await browser.stop();
+    await browser.start();
   }
 
   async #step(chance) {
