@@ -36,6 +36,7 @@ const programs = {
   game: { file: 'game/run.sh', args: () => [], report: ownReport },
   gossip: { file: 'gossip/run.ts' },
   peer_storage: { file: 'peer_storage/run.ts', args: fewRounds },
+  browser_peer: { file: 'browser_peer/run.ts' },
   // History costs a few percent, which fewer rounds cannot tell from noise.
   history: { file: 'history/run.ts', args: ({ rounds }) => ['--rounds', 3 * rounds] },
   partial: { file: 'partial/run.ts' },
