@@ -28,7 +28,7 @@ package: build setup-package
 	@packaging/build.sh build/release build/packages
 	@packaging/wheel.sh build/release build/packages
 
-## browser-peer: the npm package @syncline/peer, in build/browser-peer (needs micromamba, which installs Emscripten)
+## browser-peer: the npm package @syncline/peer, in build/browser-peer and build/packages (needs micromamba, which installs Emscripten)
 browser-peer: setup-build
 	@tools/ports/setup.sh browser
 	@CMAKE_BUILD_PARALLEL_LEVEL=$(JOBS) $(STAGE) "build the browser's peer" clients/peer/build.sh

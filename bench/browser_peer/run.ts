@@ -85,7 +85,7 @@ async function timeStart(browser: PeerBrowser, objects: number): Promise<[number
 
 async function measureStart(origin: string, folder: string): Promise<void> {
   const [full, empty] = ["full", "empty"].map((name) => new PeerBrowser(origin, join(folder, name)));
-  await (await full.tab()).evaluate(async ([objects, fileBytes]) => {
+  await (await full.tab()).evaluate(async ([objects, fileBytes]: number[]) => {
     for (let at = 0; at < objects; at++) {
       const album = await syncer.create<Record<string, unknown>>(`peer://self/album-${at}`, { title: `Album ${at}` });
       album.value.photo = await album.upload(new Blob([new Uint8Array(fileBytes)]));

@@ -183,6 +183,9 @@ Result<void> Commands::issue_when_connected(const Value& parameters, Duration st
   for (const ssb::Address& address : peer_.dialer.addresses())
     if (peer_.links.is_relay(address.key) && peer_.links.offers(address.key, *object))
       ticket.relays.push_back(address);
+  if (peer_.context.prefers_relays && ticket.relays.empty())
+    return Error(Code::kConflict, "a page's ticket needs a relay that is online and stores " +
+                                      object->url() + ": pass its address in `connect`");
   if (ticket.addresses.empty() && peer_.links.neighbours().empty())
     return Error(Code::kConflict,
                  "a ticket needs a way to this peer: start it with --gossip ADDRESS:PORT or --lan, "

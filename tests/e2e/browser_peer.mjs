@@ -111,6 +111,9 @@ test("a page dials the issuer of a ticket only if that names no relay", async (t
     await becomes(async () => (await ann.syncer.subscribe(url)).toJSON(), { joined: true });
   }
   assert.equal(dials, 0);
+  // A ticket's relay stores only that ticket's object.
+  const { url } = await command(page, "found", { path: "own" });
+  await assert.rejects(command(page, "ticket", { url }), /needs a relay .* pass its address in `connect`/);
 });
 
 test("wrong options are named, and a closed peer ends its syncers", async (t) => {
@@ -118,6 +121,8 @@ test("wrong options are named, and a closed peer ends its syncers", async (t) =>
   await assert.rejects(browser.tab({ connect: ["relay.example.org"] }), /cannot open the peer: .*relay\.example\.org/);
   await assert.rejects(browser.tab({ connect: "net:a:1" }), /connect must be an array of strings/);
   await assert.rejects(browser.tab({ network: "short" }), /cannot open the peer: .*network/);
+  await assert.rejects(browser.tab({ conect: [] }), /unknown option "conect"/);
+  await assert.rejects(browser.tab({ name: 1 }), /name must be a string/);
   const [page, other] = [await browser.tab(), await browser.tab({ name: "other" })];
   assert.notEqual(await identityOf(page), await identityOf(other));
   await page.evaluate(() => peer.close());

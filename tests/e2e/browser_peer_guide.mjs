@@ -1,12 +1,13 @@
-// Runs the code of docs/guides/browser-peer.md under Vite's development server, with the package in node_modules.
+// Runs the code of docs/guides/browser-peer.md under Vite's development server, with the package installed from its tarball.
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import test from "node:test";
 import ts from "typescript";
 import { createServer } from "vite";
 import { readSteps } from "../docs/steps.mjs";
-import { newBrowser, startRelay } from "./browser_peer_support.mjs";
+import { becomes, nativePeer, newBrowser, startRelay } from "./browser_peer_support.mjs";
 import { PACKAGE } from "./peer_page.mjs";
 import { temporaryDirectory } from "./support.mjs";
 
@@ -15,10 +16,10 @@ const [viteConfig, opening, sharing, joining, inviting, showing, recovering, sig
 assert.deepEqual(others, []);
 
 const root = temporaryDirectory();
-mkdirSync(join(root, "node_modules/@syncline"), { recursive: true });
-cpSync(PACKAGE, join(root, "node_modules/@syncline/peer"), { recursive: true });
-symlinkSync(resolve("clients/js"), join(root, "node_modules/@syncline/client"));
+const { version } = JSON.parse(readFileSync(join(PACKAGE, "package.json"), "utf8"));
 writeFileSync(join(root, "package.json"), '{ "type": "module" }');
+execFileSync("npm", ["install", "--offline", "--no-audit", resolve(`build/packages/syncline-peer-${version}.tgz`)], { cwd: root });
+symlinkSync(resolve("clients/js"), join(root, "node_modules/@syncline/client"));
 writeFileSync(join(root, "vite.config.js"), viteConfig);
 writeFileSync(join(root, "index.html"), '<!doctype html><script type="module" src="/main.js"></script>');
 
@@ -32,7 +33,7 @@ test("the package's types suit a syncer", () => {
 test("the guide's code shares, invites, shows a file, signs out and recovers", async (t) => {
   const relay = await startRelay(t);
   writeFileSync(join(root, "main.js"), `${opening.replace(/net:[^"]+/, relay.address)}\nObject.assign(globalThis, { peer, syncer, command });`);
-  const server = await createServer({ root, logLevel: "error", server: { host: "127.0.0.1", port: 0, fs: { strict: false } } });
+  const server = await createServer({ root, logLevel: "error", server: { host: "127.0.0.1", port: 0, fs: { allow: [root, resolve("clients/js"), resolve("node_modules")] } } });
   await server.listen();
   t.after(() => server.close());
   async function visit(origin = server.resolvedUrls.local[0]) {
@@ -50,7 +51,8 @@ test("the guide's code shares, invites, shows a file, signs out and recovers", a
   assert.equal(await run(ann, {}, withFile, "(await fetch(image.src)).text()"), "photo");
 
   const cat = await visit();
-  await run(ann, { url, invitee: await cat.evaluate("peer.identity") }, inviting, "null");
+  const invitee = await cat.evaluate("peer.identity");
+  await run(ann, { url, invitee }, inviting, "null");
   const first = await run(ann, {}, `board.value.title = "Last";\n${signingOut}`, "peer.identity");
   assert.deepEqual(await ann.evaluate("indexedDB.databases()"), []);
   assert.equal(await run(cat, { url }, "", "(await syncer.subscribe(url)).value.title"), "Last");
@@ -59,4 +61,15 @@ test("the guide's code shares, invites, shows a file, signs out and recovers", a
   await ann.waitForFunction("globalThis.command");
   const recovered = await run(ann, { url, code, first }, recovering, "[members[peer.identity], members[first], (await syncer.subscribe(url)).value.title]");
   assert.deepEqual(recovered, ["owner", "owner", "Last"]);
+
+  // Cat edits while she cannot hear of her removal.
+  await relay.stop();
+  await run(cat, { url }, "const board = await syncer.subscribe(url); board.value.late = true; await board.flush();", "null");
+  await cat.goto("about:blank");
+  await nativePeer(t, ["--relay", "--gossip", /net:(.*)~/.exec(relay.address)[1]], { data: relay.data });
+  await run(ann, { url, invitee }, 'await syncer.kick(url, invitee); await command("wait", { url });', "null");
+  await cat.goBack();
+  await cat.waitForFunction("globalThis.command");
+  await becomes(() => run(cat, {}, "", '(await command("status")).objects[0].rejected_edits'), 1);
+  await assert.rejects(run(cat, {}, signingOut, "null"), /has rejected edits/);
 });

@@ -1,5 +1,5 @@
 // Chromium with a profile on disk, and a page that has @syncline/peer. Importing this skips a test if that is not built.
-import { spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -74,7 +74,9 @@ export class PeerBrowser {
   async kill() {
     if (!this.context) return;
     const closed = once(this.context, "close");
-    spawnSync("pkill", ["-KILL", "-f", "--", `--user-data-dir=${this.profile}( |$)`]);
+    // Playwright gives the browser a process group of its own, whose leader is its oldest process.
+    const group = execFileSync("pgrep", ["--oldest", "--full", "--", `--user-data-dir=${this.profile}( |$)`], { encoding: "utf8" });
+    process.kill(-Number(group), "SIGKILL");
     await closed;
     this.context = null;
   }

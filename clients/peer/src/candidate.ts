@@ -61,7 +61,7 @@ export class Candidate {
       if (!signal.aborted)
         this.#fail(
           event.message ||
-            "cannot load worker.js; with Vite, add @syncline/peer to optimizeDeps.exclude",
+            "cannot load worker.js; with Vite, install @syncline/peer from its tarball, and add it to optimizeDeps.exclude",
         );
     };
     worker.postMessage(this.start());

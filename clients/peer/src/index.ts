@@ -36,27 +36,40 @@ function logToConsole(line: string, level: LogLevel): void {
   if (level === "warning" || level === "error") console.warn(`syncline: ${line}`);
 }
 
+const DEFAULTS: Required<PeerOptions> = {
+  connect: [],
+  network: "",
+  name: "syncline-peer",
+  log: logToConsole,
+  onStorageError: (error) => console.error(error),
+};
+
+function withDefaults(options: PeerOptions): Required<PeerOptions> {
+  const wrong = (what: string): Error => new TypeError(`cannot open the peer: ${what}`);
+  if (typeof options !== "object" || options === null) throw wrong("the options must be an object");
+  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  for (const [key, value] of given) {
+    if (!Object.hasOwn(DEFAULTS, key))
+      throw wrong(`unknown option "${key}": expected one of ${Object.keys(DEFAULTS).join(", ")}`);
+    const type = typeof DEFAULTS[key as keyof PeerOptions];
+    if (key !== "connect" && typeof value !== type) throw wrong(`${key} must be a ${type}`);
+    if (
+      key === "connect" &&
+      !(Array.isArray(value) && value.every((text) => typeof text === "string"))
+    )
+      throw wrong("connect must be an array of strings");
+  }
+  return { ...DEFAULTS, ...Object.fromEntries(given) };
+}
+
 /** Starts this browser's peer, or connects to the tab that runs it. The first call makes its key. */
 export async function openPeer(options: PeerOptions = {}): Promise<Peer> {
-  const {
-    connect = [],
-    network = "",
-    name = "syncline-peer",
-    log = logToConsole,
-    onStorageError = console.error,
-  } = options;
+  const { connect, network, name, ...listeners } = withDefaults(options);
   if (!globalThis.isSecureContext || !navigator.locks)
     throw new Error(
       "cannot open the peer: it needs a browser with Web Locks, and a page from https: or localhost",
     );
-  if (
-    !Array.isArray(connect) ||
-    [...connect, network, name].some((text) => typeof text !== "string")
-  )
-    throw new TypeError(
-      "cannot open the peer: connect must be an array of strings, and network and name strings",
-    );
-  const tab = new Tab({ name, connect: [...connect], network }, { log, onStorageError });
+  const tab = new Tab({ name, connect: [...connect], network }, listeners);
   const identity = await tab.opened;
   // Firefox asks its user, so this does not wait for the answer.
   navigator.storage?.persist?.().catch(() => {});
