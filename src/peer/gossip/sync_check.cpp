@@ -115,7 +115,13 @@ void SyncCheck::poll(Checks::iterator check) {
   const Links& links = network_.links;
   const SyncOptions& options = check->options;
   const Duration now = context_.clock.now();
-  std::erase_if(check->asked, [&](const auto& one) { return !links.is_open(one.first); });
+  // A neighbour that is removed meanwhile delivers nothing more.
+  std::erase_if(check->asked,
+                [&](const auto& one) { return !links.may_hold(one.first, check->object); });
+  // One that hears of its demotion withdraws the edits that it has announced, so it is asked again.
+  if (now - check->progressed_at >= tuning::kFetchQuiet &&
+      !std::exchange(check->has_asked_again, true))
+    std::erase_if(check->asked, [](const auto& one) { return !one.second.barrier; });
   std::uint64_t bytes = 0;
   for (const PublicKey& key : links.neighbours()) {
     if (!links.may_hold(key, check->object) || options.excluded.contains(key)) continue;

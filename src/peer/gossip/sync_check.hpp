@@ -64,6 +64,7 @@ class SyncCheck {
     Duration progressed_at = started;
     std::uint64_t bytes_received = 0;
     std::map<PublicKey, Neighbour> asked = {};
+    bool has_asked_again = false;
     Handle timer = {};
   };
   using Checks = std::list<Check>;

@@ -105,6 +105,30 @@ TEST_F(PeerNotices, WaitingUntilReceivedNeedsAPeerInReach) {
   EXPECT_EQ(outcome_of(alice.command("wait_received", {{"url", url}})), "not_synced");
 }
 
+TEST_F(PeerNotices, WaitingUntilReceivedGivesUpAMemberThatIsRemovedMeanwhile) {
+  SimulatedPeer& phone = member("phone", "writer", alice);
+  settle();
+  network.part({&phone.node}, simulation::Partition::kStall);
+  world.after(1s, [&] { alice.client().kick(url, phone.identity(), "", [](const auto&) {}); });
+  const Duration before = world.now();
+  EXPECT_EQ(outcome_of(alice.command("wait_received", {{"url", url}})), "ok");
+  EXPECT_GE(world.now() - before, 1s);
+  EXPECT_LT(world.now() - before, 3s);
+}
+
+TEST_F(PeerNotices, WaitingUntilReceivedGivesUpAnEditThatItsAuthorWithdraws) {
+  SimulatedPeer& phone = member("phone", "writer", alice);
+  settle();
+  network.part({&phone.node}, simulation::Partition::kStall);
+  alice.invite(url, phone, "reader").value();
+  phone.set(url, "late", 1).or_throw();
+  // The phone announces its edit before it has fetched its demotion.
+  world.after(100ms, [&] { network.heal(); });
+  const Duration before = world.now();
+  EXPECT_EQ(outcome_of(alice.command("wait_received", {{"url", url}})), "ok");
+  EXPECT_LT(world.now() - before, 3s);
+}
+
 TEST_F(PeerNotices, ARelayTellsThatItDoesNotAllowAFounder) {
   relay.store.allow = {alice.keys.public_key, peer::owner_of(url).value()};
   restart(relay);
