@@ -64,7 +64,8 @@ export class Database {
       const rows = this.connection.transaction(ROWS).objectStore(ROWS);
       return (await Promise.all(ranges.map((range) => readRange(rows, range)))).flat();
     } catch (error) {
-      throw this.explain(error);
+      // A damaged row fails only its own object. A closed connection needs a new run.
+      throw hasName(error, "InvalidStateError") ? this.explain(error) : error;
     }
   }
 
