@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { brotliCompressSync } from "node:zlib";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { PACKAGE, PeerBrowser, servePeerPage } from "../../tests/e2e/peer_page.mjs";
+import type * as PeerPage from "../../tests/e2e/peer_page.mjs";
 import { withFolder } from "../lib/hub_process.js";
 import { median } from "../lib/median.mjs";
 import { parseOptions, SYNCLINE } from "../lib/options.js";
@@ -18,6 +19,9 @@ const RECORDS = 10_000;
 const [OBJECTS, FILE_BYTES] = [100, 1e6];
 
 const given = parseOptions({ rounds: 5, jobs: "join,start,download", syncline: SYNCLINE });
+execFileSync("make", ["browser-peer"], { stdio: ["ignore", 2, 2] });
+// It needs the built package, and must not be bundled, because it finds files by its own path.
+const { PACKAGE, PeerBrowser, servePeerPage } = (await import(pathToFileURL("tests/e2e/peer_page.mjs").href)) as typeof PeerPage;
 const report = targetTable();
 
 /** The global of a `PeerBrowser`'s tab. */
@@ -44,7 +48,7 @@ async function measureJoin(origin: string, folder: string): Promise<void> {
   let bytes = 0;
   for (let round = 0; round <= given.rounds; round++) {
     for (const [side, run] of sides.entries()) {
-      const data = { records: Array.from({ length: RECORDS }, (_, at) => ({ id: crypto.randomUUID(), title: `Record ${at} of round ${round}`, note: crypto.randomUUID(), x: at, done: false })) };
+      const data = { records: Array.from({ length: RECORDS }, (_, at) => ({ id: crypto.randomUUID(), title: `Record ${at} of round ${round}`, note: crypto.randomUUID(), done: false })) };
       bytes = JSON.stringify(data).length;
       const { url } = (await owner.execute(COMMANDS, "found", { path: "records", data })) as { url: string };
       await owner.execute(COMMANDS, "wait", { url });
@@ -67,7 +71,7 @@ function megabytesBelow(pid = process.pid): number {
 }
 
 /** Returns the milliseconds until a new browser's peer lists its objects, and the memory that this adds. */
-async function timeStart(browser: PeerBrowser, objects: number): Promise<[number, number]> {
+async function timeStart(browser: PeerPage.PeerBrowser, objects: number): Promise<[number, number]> {
   const page = await browser.emptyTab();
   await page.evaluate(`import("/client.js").then(() => {})`);
   const before = megabytesBelow();
@@ -110,7 +114,6 @@ function measureDownload(): void {
   report("the download, with Brotli", `${(bytes / 1e6).toFixed(3)} MB`, "at most 1.2 MB", bytes <= 1.2e6);
 }
 
-execFileSync("make", ["browser-peer"], { stdio: ["ignore", 2, 2] });
 const site = await servePeerPage();
 if (given.jobs.includes("join")) await withFolder((folder) => measureJoin(site.origin, folder));
 if (given.jobs.includes("start")) await withFolder((folder) => measureStart(site.origin, folder));

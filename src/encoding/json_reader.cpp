@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <cstdlib>
 #include <limits>
 #include <optional>
 #include <set>
@@ -60,6 +61,10 @@ bool is_too_large(std::string_view number) {
 bool parse_double(std::string_view digits, double& number) {
 #ifdef __cpp_lib_to_chars
   return std::from_chars(digits.data(), digits.data() + digits.size(), number).ec == std::errc{};
+#elif defined(__EMSCRIPTEN__)
+  // It has only the C locale, and streams would add 100 kB to the download.
+  number = std::strtod(std::string(digits).c_str(), nullptr);
+  return true;
 #else
   // libc++ 19 has no from_chars for double. Its streams store infinity or zero when out of range.
   std::istringstream in{std::string(digits)};

@@ -24,6 +24,12 @@ test("edits, presence and files cross a relay that cannot read them", async (t) 
   native.value.title = "Plan B";
   for (const read of [() => content(page), () => native.toJSON()]) await becomes(read, { title: "Plan B", note: "plaintext-of-a-file" });
 
+  // The module reads and writes numbers with other library functions than a native peer does.
+  const numbers = [0.1, -1.5e-7, 1e21, 123456789012345680000, 5e-324];
+  await command(page, "publish", { type: "numbers", numbers });
+  const messages = await command(page, "read", { feed: (await command(page, "status")).feed });
+  assert.ok(JSON.stringify(messages).includes(JSON.stringify(numbers)), JSON.stringify(messages));
+
   await page.evaluate(() => board.awareness.setLocalState({ name: "Bob" }));
   await becomes(() => [...native.awareness.getStates().values()].filter(({ name }) => name), [{ name: "Bob" }]);
 

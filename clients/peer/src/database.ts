@@ -81,7 +81,7 @@ export class Database {
         ended.delete(this.run);
         for (const change of changes) {
           if ("end" in change) rows.delete(IDBKeyRange.bound(change.key, change.end, false, true));
-          else rows.put(change.value, change.key);
+          else rows.put(change);
         }
       });
     } catch (error) {
@@ -139,7 +139,7 @@ async function connect(name: string, mayCreate: boolean): Promise<IDBDatabase | 
   request.onupgradeneeded = () => {
     isMissing = !mayCreate;
     if (isMissing) return request.transaction?.abort();
-    request.result.createObjectStore(ROWS);
+    request.result.createObjectStore(ROWS, { keyPath: "key" });
     request.result.createObjectStore(ENDED).add(null, 0);
     request.result.createObjectStore(KEY).add(crypto.getRandomValues(new Uint8Array(32)), "seed");
   };
@@ -156,17 +156,9 @@ async function connect(name: string, mayCreate: boolean): Promise<IDBDatabase | 
   }
 }
 
-async function readRange(rows: IDBObjectStore, { first, end, limit }: Range): Promise<Row[]> {
-  const range = IDBKeyRange.bound(first, end, false, true);
-  const count = limit || undefined;
-  const [keys, values] = await Promise.all([
-    result(rows.getAllKeys(range, count)),
-    result(rows.getAll(range, count)),
-  ]);
-  return keys.map((key, at) => ({
-    key: new Uint8Array(key as ArrayBuffer),
-    value: values[at] as Bytes,
-  }));
+/** The key is part of a stored row, so one request reads both. */
+function readRange(rows: IDBObjectStore, { first, end, limit }: Range): Promise<Row[]> {
+  return result<Row[]>(rows.getAll(IDBKeyRange.bound(first, end, false, true), limit || undefined));
 }
 
 function result<T>(request: IDBRequest<T>): Promise<T> {
