@@ -38,9 +38,9 @@ val to_array(ByteView bytes) {
 }
 
 Bytes from_array(const val& array) {
-  Bytes bytes(array["length"].as<std::size_t>());
-  val(emscripten::typed_memory_view(bytes.size(), bytes.data())).call<void>("set", array);
-  return bytes;
+  // Embind copies an array into a string in one call, and calls cost more than a second copy.
+  const auto bytes = array.as<std::string>();
+  return {bytes.begin(), bytes.end()};
 }
 
 Duration EventLoop::now() const {

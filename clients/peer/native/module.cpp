@@ -50,9 +50,11 @@ class DatabaseRows final : public Rows {
     }
     call("read", all, [done = std::move(done)](const Result<val>& found) {
       if (!found.ok()) return done(found.error());
+      const val key("key");
+      const val value("value");
       std::vector<Row> rows;
       for (const val& row : emscripten::vecFromJSArray<val>(*found))
-        rows.push_back({std::string(text_of(from_array(row["key"]))), from_array(row["value"])});
+        rows.push_back({row[key].as<std::string>(), from_array(row[value])});
       done(std::move(rows));
     });
   }

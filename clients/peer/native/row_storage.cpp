@@ -189,7 +189,7 @@ void RowStorage::check_fold() {
   const Fold fold = *std::exchange(calls_.front().fold, std::nullopt);
   const auto on_rows = scope_.bind([this, fold](const RowsRead& rows) {
     const auto check = [&]() -> Result<void> {
-      SYNCLINE_TRY(rows);
+      if (!rows.ok()) return rows.error();
       if (rows->empty()) return storage::no_such_object(fold.object);
       SYNCLINE_TRY_ASSIGN(stored, decode_object(fold.object, *rows));
       if (fold.upto < stored.upto) return storage::stale_fold(fold.object, fold.upto, stored.upto);

@@ -26,6 +26,7 @@ const [ROWS, KEY, ENDED] = ["rows", "key", "ended"];
 export class Database {
   /** False while a full storage has kept this run from ending the one before it. It then only reads. */
   private isSoleWriter = false;
+  private reading: IDBObjectStore | null = null;
 
   private constructor(
     private readonly connection: IDBDatabase,
@@ -61,7 +62,7 @@ export class Database {
 
   async read(ranges: Range[]): Promise<Row[]> {
     try {
-      const rows = this.connection.transaction(ROWS).objectStore(ROWS);
+      const rows = this.openForReading();
       return (await Promise.all(ranges.map((range) => readRange(rows, range)))).flat();
     } catch (error) {
       // A damaged row fails only its own object. A closed connection needs a new run.
@@ -89,6 +90,12 @@ export class Database {
     }
   }
 
+  /** The reads of one turn share a transaction, which costs more than a small read. */
+  private openForReading(): IDBObjectStore {
+    if (!this.reading) queueMicrotask(() => (this.reading = null));
+    return (this.reading ??= this.connection.transaction(ROWS).objectStore(ROWS));
+  }
+
   private async endLastRun(): Promise<void> {
     await this.commit((ended) => ended.add(null, this.run - 1));
     this.isSoleWriter = true;
@@ -96,6 +103,7 @@ export class Database {
 
   /** Commits without waiting for a result, so that a tab that freezes now does not block the database. */
   private commit(change: (ended: IDBObjectStore, rows: IDBObjectStore) => void): Promise<unknown> {
+    this.reading = null;
     const transaction = this.connection.transaction([ENDED, ROWS], "readwrite", {
       durability: "strict",
     });
