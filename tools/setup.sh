@@ -42,8 +42,8 @@ servers() {
   tools/promtool.sh --version >/dev/null 2>&1 || true
 }
 
-# Without micromamba, the tests of the browser's peer are skipped, and the linter says what it leaves out.
-emscripten() { ! command -v micromamba >/dev/null || tools/ports/setup.sh browser; }
+# It needs micromamba and Debian 12. Without it, the tests of the browser's peer are skipped, and the linter says what it leaves out.
+emscripten() { tools/ports/setup.sh browser || true; }
 
 # Provides build/generators/openapi-generator-cli.jar, and the Go module that its clients import.
 openapi_generator() {

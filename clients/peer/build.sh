@@ -5,7 +5,7 @@ set -euo pipefail
 cd -P "$(dirname "$0")/../.."
 deps=$PWD/build/ports/browser/deps tree=build/ports/browser/tree package=build/browser-peer
 # The tests take 77 for a skip.
-[ -d "$deps/emscripten" ] || { echo "Emscripten is not installed: run make browser-peer" >&2; exit 77; }
+[ -f "$deps.done" ] || { echo "Emscripten is not installed: run make browser-peer" >&2; exit 77; }
 
 with_emscripten() { PATH=$deps/emscripten/bin:$PATH CONDA_PREFIX=$deps/emscripten EM_BINARYEN_ROOT=$deps/binaryen "$@"; }
 with_emscripten emcmake cmake -S . -B "$tree" -G Ninja -D CMAKE_BUILD_TYPE=MinSizeRel -D SYNCLINE_LIBRARY_SOURCES="$deps" >/dev/null

@@ -27,8 +27,8 @@ private_apt() {
     # The Debian mirror that this system uses.
     local mirror
     # shellcheck disable=SC2016
-    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Codename: bookworm' | sed -n 1p)
-    [ -n "$mirror" ] || fail "apt knows no mirror of Debian 12: run apt-get update"
+    mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' 'Release: bookworm' | sed -n 1p)
+    [ -n "$mirror" ] || fail "apt's sources name no mirror of Debian 12"
     printf '%s [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] %s bookworm main\n' \
       deb "$mirror" deb-src "$mirror" >"$state/sources.list"
     apt-get "${options[@]}" update
@@ -92,7 +92,7 @@ if cmp -s tools/ports/setup.sh "$deps.done" || [[ $target =~ ^(libc\+\+|pip|cont
   exit 0
 fi
 printf 'setup: installing the libraries for %s\n' "$target"
-rm -rf "$deps"
+rm -rf "$deps" "$deps.done"
 mkdir -p "${deps%/*}"
 case $target in
   windows)
