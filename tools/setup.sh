@@ -57,7 +57,7 @@ openapi_generator() {
       fail "mvn could not fetch $artifact (is Maven Central reachable?)"
     printf '%s\n' "$artifact" >"$stamp"
   fi
-  (cd tests/e2e/generated_clients && PATH=$PATH:/usr/local/go/bin go mod download) ||
+  (cd tests/e2e/hub/generated_clients && PATH=$PATH:/usr/local/go/bin go mod download) ||
     fail "go mod download failed (is the Go proxy reachable?)"
 }
 
@@ -126,7 +126,7 @@ case $1 in
     scuttlebutt_peers
     npm_packages bench ;;
   generators)
-    python_requirements tests/e2e/generated_clients/requirements.txt .installed-generators
+    python_requirements tests/e2e/hub/generated_clients/requirements.txt .installed-generators
     openapi_generator ;;
   litestream) build_litestream ;;
   ports-macos) python_requirements tests/ports/requirements.txt .installed-ports ;;

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { build } from "esbuild";
 import type { Browser, CDPSession, Page } from "playwright-core";
-import { launchChromium } from "../../tests/e2e/browser.mjs";
+import { launchChromium } from "../../tests/e2e/support/browser.mjs";
 import { Hub } from "../lib/hub.js";
 import { median } from "../lib/median.mjs";
 import type { Report } from "../lib/table.js";

@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { brotliCompressSync } from "node:zlib";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import type * as PeerPage from "../../tests/e2e/peer_page.mjs";
+import type * as PeerPage from "../../tests/e2e/support/peer_page.mjs";
 import { withFolder } from "../lib/hub_process.js";
 import { median } from "../lib/median.mjs";
 import { parseOptions, SYNCLINE } from "../lib/options.js";
@@ -21,7 +21,7 @@ const [OBJECTS, FILE_BYTES] = [100, 1e6];
 const given = parseOptions({ rounds: 5, jobs: "join,start,download", syncline: SYNCLINE });
 execFileSync("make", ["browser-peer"], { stdio: ["ignore", 2, 2] });
 // It needs the built package, and must not be bundled, because it finds files by its own path.
-const { PACKAGE, PeerBrowser, servePeerPage } = (await import(pathToFileURL("tests/e2e/peer_page.mjs").href)) as typeof PeerPage;
+const { PACKAGE, PeerBrowser, servePeerPage } = (await import(pathToFileURL("tests/e2e/support/peer_page.mjs").href)) as typeof PeerPage;
 const report = targetTable();
 
 /** The global of a `PeerBrowser`'s tab. */

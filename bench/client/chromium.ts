@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { launchChromium } from "../../tests/e2e/browser.mjs";
+import { launchChromium } from "../../tests/e2e/support/browser.mjs";
 import type { Cost, Options } from "./host.js";
 
 interface TraceEvent {

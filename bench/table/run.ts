@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { resolve } from "node:path";
 import { buildSync } from "esbuild";
 import type { Page } from "playwright-core";
-import { launchChromium } from "../../tests/e2e/browser.mjs";
+import { launchChromium } from "../../tests/e2e/support/browser.mjs";
 import { withHub } from "../lib/hub_process.js";
 import { median } from "../lib/median.mjs";
 import { parseOptions, SYNCLINE } from "../lib/options.js";

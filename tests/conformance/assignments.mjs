@@ -7,8 +7,8 @@ import { after, test } from "node:test";
 import { elementIds } from "../../clients/js/dist/view/list_changes.js";
 import { LANGUAGES, Program } from "../crossings/data/program.mjs";
 import { SETTINGS } from "../crossings/data/settings.mjs";
-import { restClient } from "../e2e/rest_client.mjs";
-import { as, asking, startHub, syncer } from "../e2e/support.mjs";
+import { restClient } from "../e2e/support/rest_client.mjs";
+import { as, asking, startHub, syncer } from "../e2e/support/support.mjs";
 import { randomWork } from "./random_grids.mjs";
 
 const [firstSeed, seeds] = [Number(process.env.SYNCLINE_FIRST_SEED ?? 1), Number(process.env.SYNCLINE_SEEDS ?? 60)];

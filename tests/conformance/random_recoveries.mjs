@@ -3,7 +3,7 @@
 //     SYNCLINE_SEEDS=1000 node tests/conformance/random_recoveries.mjs build/release/syncline
 import assert from "node:assert/strict";
 import test from "node:test";
-import { startHub, syncer } from "../e2e/support.mjs";
+import { startHub, syncer } from "../e2e/support/support.mjs";
 import { Chance } from "../property/support.mjs";
 import { javaScriptWriter, operate, pythonWriter, recover, startPython } from "./recover.mjs";
 

@@ -11,8 +11,8 @@ import { fileURLToPath } from "node:url";
 import { liveText, Syncer, UndoHistory } from "@syncline/client";
 import { WebSocket } from "ws";
 import { Cable } from "../crossings/data/cable.mjs";
-import { denying } from "../e2e/js_support.mjs";
-import { command, startHub, syncer, unique } from "../e2e/support.mjs";
+import { denying } from "../e2e/support/js_support.mjs";
+import { command, startHub, syncer, unique } from "../e2e/support/support.mjs";
 import { Chance } from "../property/support.mjs";
 import { operate } from "./recover.mjs";
 

@@ -6,8 +6,8 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { Counter, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
-import { denying, offlineSyncer } from "../e2e/js_support.mjs";
-import { command, run, temporaryDirectory, unique } from "../e2e/support.mjs";
+import { denying, offlineSyncer } from "../e2e/support/js_support.mjs";
+import { command, run, temporaryDirectory, unique } from "../e2e/support/support.mjs";
 
 /** Makes one operation in a view, or in plain data. */
 export function operate(root, [operation, pointer, value]) {

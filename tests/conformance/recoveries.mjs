@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import { startHub, syncer, temporaryDirectory } from "../e2e/support.mjs";
+import { startHub, syncer, temporaryDirectory } from "../e2e/support/support.mjs";
 import { javaScriptWriter, pythonWriter, recover, startPython } from "./recover.mjs";
 import { exampleOf } from "./recovery_example.mjs";
 

@@ -7,8 +7,8 @@ import test from "node:test";
 import { replace, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
-import { denying, offlineSyncer } from "../e2e/js_support.mjs";
-import { startHub, syncer, temporaryDirectory, unique } from "../e2e/support.mjs";
+import { denying, offlineSyncer } from "../e2e/support/js_support.mjs";
+import { startHub, syncer, temporaryDirectory, unique } from "../e2e/support/support.mjs";
 import { operate, startPython } from "./recover.mjs";
 import { CASES, INITIAL } from "./resume_cases.mjs";
 

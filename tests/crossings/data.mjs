@@ -3,7 +3,7 @@
 //     node tests/crossings/data.mjs SYNCLINE [--sample] [--driver PATH] [PATTERN…]
 import { existsSync } from "node:fs";
 import process from "node:process";
-import { startHub } from "../e2e/support.mjs";
+import { startHub } from "../e2e/support/support.mjs";
 import { COLUMNS } from "./data/columns.mjs";
 import { LIMITS, UNPLAYABLE } from "./data/limits.mjs";
 import { patterns, sample } from "./data/options.mjs";

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { DEADLINE, run, startHub, temporaryDirectory, unique } from "../e2e/support.mjs";
+import { DEADLINE, run, startHub, temporaryDirectory, unique } from "../e2e/support/support.mjs";
 import { Cable } from "./data/cable.mjs";
 import { patterns } from "./data/options.mjs";
 import { Program } from "./data/program.mjs";

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import test from "node:test";
 import { Counter, OrderedList, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
-import { enter } from "../e2e/field_support.mjs";
-import { denying, offlineSyncer } from "../e2e/js_support.mjs";
-import { startHub, syncer, temporaryDirectory, unique } from "../e2e/support.mjs";
+import { enter } from "../e2e/support/field_support.mjs";
+import { denying, offlineSyncer } from "../e2e/support/js_support.mjs";
+import { startHub, syncer, temporaryDirectory, unique } from "../e2e/support/support.mjs";
 
 const hub = await startHub();
 const bob = syncer(hub, "bob");

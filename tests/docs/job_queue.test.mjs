@@ -9,7 +9,7 @@ import { dirname, resolve } from "node:path";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { command, startHub, syncer } from "../e2e/support.mjs";
+import { command, startHub, syncer } from "../e2e/support/support.mjs";
 import { GUIDE_LEASE, SECTION, Worker } from "./job_queue_worker.mjs";
 
 const OUTAGE_SECONDS = Number(process.env.SYNCLINE_OUTAGE_SECONDS ?? 0);

@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { WebSocket, WebSocketServer } from "ws";
-import { freePort } from "../e2e/free_ports.mjs";
-import { command } from "../e2e/support.mjs";
+import { freePort } from "../e2e/support/free_ports.mjs";
+import { command } from "../e2e/support/support.mjs";
 import { eventually } from "./reader.mjs";
 
 export const SECTION = readFileSync("docs/guides/conditional-writes.md", "utf8").split("## Build a job queue")[1];

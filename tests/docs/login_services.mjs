@@ -6,7 +6,7 @@
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { Webhook } from "standardwebhooks";
-import { makeKey, signToken } from "../e2e/identity_provider.mjs";
+import { makeKey, signToken } from "../e2e/support/identity_provider.mjs";
 
 const [address, secret] = process.argv.slice(2);
 const key = makeKey("RS256");

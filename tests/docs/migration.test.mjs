@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { createHash, randomBytes, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import { launchChromium } from "../e2e/browser.mjs";
-import { freePorts } from "../e2e/free_ports.mjs";
-import { makeCertificate, startProvider } from "../e2e/identity_provider.mjs";
-import { DEADLINE } from "../e2e/support.mjs";
+import { launchChromium } from "../e2e/support/browser.mjs";
+import { freePorts } from "../e2e/support/free_ports.mjs";
+import { makeCertificate, startProvider } from "../e2e/support/identity_provider.mjs";
+import { DEADLINE } from "../e2e/support/support.mjs";
 import { eventually, Reader } from "./reader.mjs";
 import { readSteps } from "./steps.mjs";
 

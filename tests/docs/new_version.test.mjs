@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { resolve } from "node:path";
 import test from "node:test";
 import { promisify } from "node:util";
-import { command, startHub, syncer, temporaryDirectory, unique, within } from "../e2e/support.mjs";
+import { command, startHub, syncer, temporaryDirectory, unique, within } from "../e2e/support/support.mjs";
 import { blocksOf, newBrowser, runBlock, SITUATIONS } from "./situations.mjs";
 
 const blocks = (heading, language = "js") => blocksOf("new-version", heading, language);

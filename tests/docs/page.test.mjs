@@ -3,7 +3,7 @@
 //     node tests/docs/page.test.mjs build/release/syncline PAGE.md
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import { freePorts } from "../e2e/free_ports.mjs";
+import { freePorts } from "../e2e/support/free_ports.mjs";
 import { Reader } from "./reader.mjs";
 import { readSteps } from "./steps.mjs";
 

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import { freePorts } from "../e2e/free_ports.mjs";
+import { freePorts } from "../e2e/support/free_ports.mjs";
 import { Reader } from "./reader.mjs";
 import { readSteps } from "./steps.mjs";
 

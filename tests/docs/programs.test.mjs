@@ -5,9 +5,9 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import test from "node:test";
-import { freePorts } from "../e2e/free_ports.mjs";
-import { install } from "../e2e/installed.mjs";
-import { command, startHub } from "../e2e/support.mjs";
+import { freePorts } from "../e2e/support/free_ports.mjs";
+import { install } from "../e2e/support/installed.mjs";
+import { command, startHub } from "../e2e/support/support.mjs";
 import { fill, hoistImports } from "./programs.mjs";
 import { Shell, write } from "./shell.mjs";
 import { readSteps } from "./steps.mjs";
@@ -30,11 +30,11 @@ const RUNNERS = {
 /** Blocks that other tests run, by guide and language. */
 const RUN_ELSEWHERE = [
   "access-recipes.json", // tests/crossings/recipes.mjs
-  "runbook.yaml", // tests/e2e/litestream.mjs
-  "browser-peer.js", // tests/e2e/browser_peer_guide.mjs
-  "javascript.jsx", // tests/e2e/js_react.mjs
-  "javascript.svelte", // tests/e2e/js_frameworks.mjs
-  "javascript.vue", // tests/e2e/js_frameworks.mjs
+  "runbook.yaml", // tests/e2e/hub/litestream.mjs
+  "browser-peer.js", // tests/e2e/peers/browser_peer_guide.mjs
+  "javascript.jsx", // tests/e2e/js/js_react.mjs
+  "javascript.svelte", // tests/e2e/js/js_frameworks.mjs
+  "javascript.vue", // tests/e2e/js/js_frameworks.mjs
   "presence.js", // presence.test.mjs
   "react-native.js", // tests/react_native/project.mjs
   "react-native.ts",
@@ -53,7 +53,7 @@ for (const name of templates.map((file) => file.split(".")[0]).filter((page) => 
 function runsElsewhere(guide, { action, argument, heading, language, code }) {
   if (action === "fragment") return false;
   if (RUN_ELSEWHERE.includes(`${guide}.${language}`)) return true;
-  // migration.test.mjs follows the numbered steps, and tests/e2e/migration_leveldb.mjs runs the script.
+  // migration.test.mjs follows the numbered steps, and tests/e2e/hub/migration_leveldb.mjs runs the script.
   if (guide === "migration") return /^\d\./.test(heading) || code.includes("LeveldbPersistence");
   // syncline_example() builds it.
   if (guide === "objects") return code.includes("int main(");

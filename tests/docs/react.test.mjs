@@ -1,4 +1,4 @@
-// Lints the React blocks of the JavaScript guide as the examples are linted. tests/e2e/js_react.mjs runs them.
+// Lints the React blocks of the JavaScript guide as the examples are linted. tests/e2e/js/js_react.mjs runs them.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import test from "node:test";

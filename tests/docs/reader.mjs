@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { launchChromium } from "../e2e/browser.mjs";
-import { buildProject, install } from "../e2e/installed.mjs";
-import { DEADLINE, temporaryDirectory } from "../e2e/support.mjs";
+import { launchChromium } from "../e2e/support/browser.mjs";
+import { buildProject, install } from "../e2e/support/installed.mjs";
+import { DEADLINE, temporaryDirectory } from "../e2e/support/support.mjs";
 import { Shell, write } from "./shell.mjs";
 import { appearsIn } from "./steps.mjs";
 

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { temporaryDirectory, within } from "../e2e/support.mjs";
+import { temporaryDirectory, within } from "../e2e/support/support.mjs";
 
 const MODULES = fileURLToPath(new URL("../../node_modules", import.meta.url));
 /** The npm packages that a page may tell its reader to install, Node's stand-ins for IndexedDB and the DOM, and a JWT library. */

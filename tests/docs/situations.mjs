@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { indexedDbStorage } from "@syncline/client";
 import "fake-indexeddb/auto";
-import { offlineSyncer } from "../e2e/js_support.mjs";
-import { unique } from "../e2e/support.mjs";
+import { offlineSyncer } from "../e2e/support/js_support.mjs";
+import { unique } from "../e2e/support/support.mjs";
 import { readSteps } from "./steps.mjs";
 
 const AsyncFunction = (async () => {}).constructor;

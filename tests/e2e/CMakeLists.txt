@@ -17,170 +17,78 @@ foreach(script ${client_js_tests})
   set_tests_properties(client_js.${name} PROPERTIES LABELS unit TIMEOUT 900 FIXTURES_REQUIRED client_js)
 endforeach()
 
-# syncline_e2e(NAME [TIMEOUT seconds] [ARGS argument...]): runs NAME.mjs.
-function(syncline_e2e name)
-  cmake_parse_arguments(ARG "" "TIMEOUT" "ARGS" ${ARGN})
-  if(NOT ARG_TIMEOUT)
-    # It only ends a hang. On two busy cores, a browser test takes several minutes.
-    set(ARG_TIMEOUT 600)
-  endif()
-  add_test(NAME e2e.${name}
-           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${ARG_ARGS}
-           WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT ${ARG_TIMEOUT} FIXTURES_REQUIRED client_js
-                       ENVIRONMENT SYNCLINE_E2E_TIMEOUT=${ARG_TIMEOUT})
+# syncline_e2e(FOLDER NAME... [ARGS argument...]): each NAME becomes the test e2e.NAME, which runs FOLDER/NAME.mjs.
+# A script exits with 77, and so is skipped, if it lacks a NATS server, Emscripten or network namespaces.
+function(syncline_e2e folder)
+  cmake_parse_arguments(ARG "" "" "ARGS" ${ARGN})
+  # It only ends a hang. On two busy cores, a browser test takes several minutes.
+  set(timeout 600)
+  foreach(name IN LISTS ARG_UNPARSED_ARGUMENTS)
+    add_test(NAME e2e.${name}
+             COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/${name}.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${ARG_ARGS}
+             WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+    set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT ${timeout} FIXTURES_REQUIRED client_js SKIP_RETURN_CODE 77
+                         ENVIRONMENT SYNCLINE_E2E_TIMEOUT=${timeout})
+  endforeach()
 endfunction()
 
+syncline_e2e(support harness)
 
-include(cli.cmake)
+syncline_e2e(cli
+  cli_access cli_arguments cli_bench cli_compact cli_data_key cli_demo cli_engine cli_files cli_hub cli_import
+  cli_members cli_objects cli_proxy cli_schema cli_storage cli_tls cli_warnings operators)
 
-include(cluster.cmake)
+syncline_e2e(cluster
+  cluster cluster_applications cluster_conditions cluster_editors cluster_errors cluster_history cluster_inspector
+  cluster_ledger cluster_lists cluster_login cluster_members cluster_moves cluster_operations cluster_operators
+  cluster_schemas cluster_space cluster_tenants cluster_webhooks)
+add_test(NAME e2e.cluster_storage
+         COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/cluster/cluster_storage.mjs $<TARGET_FILE:unit_adapters_nats>
+         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties(e2e.cluster_storage PROPERTIES LABELS e2e TIMEOUT 400 FIXTURES_REQUIRED client_js SKIP_RETURN_CODE 77
+                     ENVIRONMENT SYNCLINE_E2E_TIMEOUT=400)
 
-syncline_e2e(alerts)
-syncline_e2e(harness)
-syncline_e2e(history)
-syncline_e2e(history_rules)
-syncline_e2e(file_rights)
-syncline_e2e(hocuspocus)
-syncline_e2e(hostile)
-syncline_e2e(http)
-syncline_e2e(inspect_routes)
-syncline_e2e(nginx)
-syncline_e2e(js_client)
-syncline_e2e(js_compaction)
-syncline_e2e(js_creations)
-syncline_e2e(js_duplicates)
-syncline_e2e(js_edition)
-syncline_e2e(js_editor_document)
-syncline_e2e(js_editor_rebuilds)
-syncline_e2e(js_edits)
-syncline_e2e(js_flat)
-syncline_e2e(js_intent)
-syncline_e2e(js_moves)
-syncline_e2e(js_recovery_cost)
-syncline_e2e(js_resume)
-syncline_e2e(js_rewind)
-syncline_e2e(js_second_rebuild)
-syncline_e2e(js_foresight)
-syncline_e2e(js_hooks)
-syncline_e2e(js_values)
-syncline_e2e(js_lost_grants)
-syncline_e2e(js_lost_objects)
-syncline_e2e(js_react)
-syncline_e2e(js_react_18)
-syncline_e2e(js_server_rendering)
-syncline_e2e(js_offline)
-syncline_e2e(js_sessions)
-syncline_e2e(js_sign_out)
-syncline_e2e(js_storage_faults)
-syncline_e2e(js_storages)
-syncline_e2e(js_tabs)
-syncline_e2e(js_tentative)
-syncline_e2e(js_typing)
-syncline_e2e(js_lost_acks)
-syncline_e2e(js_views)
-syncline_e2e(y_sweet)
-syncline_e2e(y_websocket)
-syncline_e2e(editors)
-syncline_e2e(editor_formats)
-syncline_e2e(editor_prose)
-syncline_e2e(editor_readmes)
-syncline_e2e(conversions)
+syncline_e2e(hub
+  alerts compression conditions conversions disk_space durability editor_formats editor_prose editor_readmes editors
+  file_links file_rights file_totals file_transfers files first_members full_device groups heavy_use history
+  history_rules hocuspocus hostile http hub_config hub_tls inspect_routes inspector inspector_scale kill9
+  large_documents list_index live_lists login login_keys login_tenants login_tokens members memory migration_leveldb
+  nginx offline old_shape open_editors openapi operations page partial queries query_model query_vectors quotas
+  read_only_editors real_clients rest rights rule_values rules second_version tagged_bytes tenants threads tokens
+  webhooks workers y_sweet y_websocket yjs_clients)
+add_executable(cpp_editor hub/cpp_editor.cpp)
+target_link_libraries(cpp_editor PRIVATE syncline_flags syncline::syncline)
+syncline_e2e(hub cpp_editors ARGS $<TARGET_FILE:cpp_editor>)
 # Its slow conversion must end within the hub's 60 s for a request, which takes a core of its own.
 set_tests_properties(e2e.conversions PROPERTIES RUN_SERIAL ON)
-syncline_e2e(migration_leveldb)
-syncline_e2e(yjs_clients)
-syncline_e2e(read_only_editors)
-syncline_e2e(open_editors)
 set_property(TEST e2e.open_editors APPEND PROPERTY ENVIRONMENT SYNCLINE_FIRST_SEED=1)
-add_executable(cpp_editor cpp_editor.cpp)
-target_link_libraries(cpp_editor PRIVATE syncline_flags syncline::syncline)
-syncline_e2e(cpp_editors ARGS $<TARGET_FILE:cpp_editor>)
-syncline_e2e(real_clients)
-syncline_e2e(large_documents)
-syncline_e2e(heavy_use)
-syncline_e2e(kill9)
-syncline_e2e(durability)
-syncline_e2e(workers)
-syncline_e2e(offline)
-syncline_e2e(partial)
-syncline_e2e(conditions)
-syncline_e2e(rights)
-syncline_e2e(second_version)
-syncline_e2e(old_shape)
-syncline_e2e(members)
-syncline_e2e(groups)
-syncline_e2e(tagged_bytes)
-syncline_e2e(files)
-syncline_e2e(disk_space)
-syncline_e2e(tenants)
-syncline_e2e(full_device)
-syncline_e2e(memory)
-syncline_e2e(file_links)
-syncline_e2e(file_transfers)
-syncline_e2e(file_totals)
-syncline_e2e(list_index)
-syncline_e2e(live_lists)
-syncline_e2e(first_members)
-syncline_e2e(sync_status)
-syncline_e2e(local_lists)
-syncline_e2e(attached_files)
-syncline_e2e(queries)
-syncline_e2e(query_model)
-syncline_e2e(query_vectors)
-syncline_e2e(rules)
-syncline_e2e(rule_values)
-syncline_e2e(peers)
-syncline_e2e(peers_files)
-syncline_e2e(peers_lan)
-set_tests_properties(e2e.peers_lan PROPERTIES SKIP_RETURN_CODE 77)
-syncline_e2e(peers_merging)
-syncline_e2e(peers_households)
-syncline_e2e(peers_losses)
-syncline_e2e(peers_pub)
-syncline_e2e(gossip_port)
+
+syncline_e2e(js
+  attached_files js_blocked_tabs js_client js_compaction js_creations js_duplicates js_edition js_editor_document
+  js_editor_pages js_editor_rebuilds js_edits js_flat js_foresight js_frameworks js_full_storage js_hooks js_indexeddb
+  js_input js_intent js_lost_acks js_lost_grants js_lost_objects js_media js_moves js_offline js_page_presence
+  js_react js_react_18 js_recovery_cost js_refill js_reloads js_resume js_rewind js_second_rebuild js_server_rendering
+  js_sessions js_sign_out js_storage_faults js_storages js_stored_edits js_table js_tabs js_tentative js_todo
+  js_typing js_values js_views local_lists sync_status)
+syncline_e2e(js js_kanban ARGS ${PROJECT_SOURCE_DIR}/build/python/bin/python)
+set_property(TEST e2e.js_kanban APPEND PROPERTY FIXTURES_REQUIRED client_python)
+set_property(TEST e2e.js_kanban APPEND PROPERTY ENVIRONMENT PYTHONPATH=${SYNCLINE_RELEASE_TREE}/python/site)
+
+syncline_e2e(peers
+  gossip_port peers peers_files peers_households peers_lan peers_losses peers_merging peers_pub)
 # Without Emscripten, the build and its tests are skipped.
 add_test(NAME browser_peer.build COMMAND ${PROJECT_SOURCE_DIR}/clients/peer/build.sh)
 set_tests_properties(browser_peer.build PROPERTIES LABELS e2e TIMEOUT 3600 PROCESSORS 2 SKIP_RETURN_CODE 77
                      FIXTURES_SETUP browser_peer)
 foreach(name browser_peer browser_peer_guide browser_peer_storage browser_peer_todo)
-  syncline_e2e(${name})
-  set_tests_properties(e2e.${name} PROPERTIES SKIP_RETURN_CODE 77 FIXTURES_REQUIRED "client_js;browser_peer" RESOURCE_LOCK browser)
+  syncline_e2e(peers ${name})
+  set_tests_properties(e2e.${name} PROPERTIES FIXTURES_REQUIRED "client_js;browser_peer" RESOURCE_LOCK browser)
 endforeach()
-syncline_e2e(quotas)
-syncline_e2e(rest)
-syncline_e2e(openapi)
-syncline_e2e(threads)
-syncline_e2e(compression)
-syncline_e2e(tokens)
-syncline_e2e(webhooks)
-syncline_e2e(login)
-syncline_e2e(login_keys)
-syncline_e2e(login_tenants)
-syncline_e2e(login_tokens)
-syncline_e2e(operations)
-syncline_e2e(hub_config)
-syncline_e2e(hub_tls)
+
 # The main job, for `make test`: programs share an object through a hub, also offline and across its crash.
 set_tests_properties(e2e.cli_demo e2e.js_client e2e.rest e2e.y_websocket e2e.offline e2e.kill9 PROPERTIES LABELS main)
-# Starts a browser: more than one at a time would starve the others.
-syncline_e2e(page)
-syncline_e2e(js_frameworks)
-syncline_e2e(js_media)
-syncline_e2e(js_editor_pages)
-syncline_e2e(js_input)
-syncline_e2e(js_refill)
-syncline_e2e(js_table)
-syncline_e2e(js_todo)
-syncline_e2e(js_kanban ARGS ${PROJECT_SOURCE_DIR}/build/python/bin/python)
-set_property(TEST e2e.js_kanban APPEND PROPERTY FIXTURES_REQUIRED client_python)
-set_property(TEST e2e.js_kanban APPEND PROPERTY ENVIRONMENT PYTHONPATH=${SYNCLINE_RELEASE_TREE}/python/site)
-syncline_e2e(js_indexeddb)
-syncline_e2e(js_reloads)
-syncline_e2e(js_blocked_tabs)
-syncline_e2e(js_page_presence)
-syncline_e2e(js_full_storage)
-syncline_e2e(js_stored_edits)
-syncline_e2e(inspector)
-syncline_e2e(inspector_scale)
-set_tests_properties(e2e.page e2e.js_frameworks e2e.js_media e2e.js_editor_pages e2e.js_sign_out e2e.js_input e2e.js_refill e2e.js_table e2e.js_todo e2e.js_kanban e2e.js_reloads e2e.js_blocked_tabs e2e.js_page_presence e2e.js_full_storage e2e.js_stored_edits e2e.inspector e2e.inspector_scale e2e.cluster_inspector PROPERTIES RESOURCE_LOCK browser)
+# These start a browser: more than one at a time would starve the others.
+foreach(name cluster_inspector inspector inspector_scale js_blocked_tabs js_editor_pages js_frameworks js_full_storage js_input
+             js_kanban js_media js_page_presence js_refill js_reloads js_sign_out js_stored_edits js_table js_todo page)
+  set_tests_properties(e2e.${name} PROPERTIES RESOURCE_LOCK browser)
+endforeach()

@@ -1,7 +1,7 @@
 // Installs Jest from the registry and the client from its tarball, and runs jest/ without a configuration.
 import { join } from "node:path";
 import test from "node:test";
-import { startHub, temporaryDirectory } from "../e2e/support.mjs";
+import { startHub, temporaryDirectory } from "../e2e/support/support.mjs";
 import { copySources, output, repository } from "./support.mjs";
 
 test("the client works in Jest", async (t) => {

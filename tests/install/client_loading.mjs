@@ -7,7 +7,7 @@ import test from "node:test";
 import { build } from "esbuild";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
-import { startHub, temporaryDirectory } from "../e2e/support.mjs";
+import { startHub, temporaryDirectory } from "../e2e/support/support.mjs";
 import { attempt, output, repository } from "./support.mjs";
 
 const pkgDir = join(repository, "clients/js");

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { temporaryDirectory } from "../e2e/support.mjs";
+import { temporaryDirectory } from "../e2e/support/support.mjs";
 import { attempt, output, repository } from "./support.mjs";
 
 const work = temporaryDirectory();

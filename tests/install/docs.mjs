@@ -7,8 +7,8 @@ import { dirname, extname, join, relative } from "node:path";
 import test from "node:test";
 import * as client from "@syncline/client";
 import { parse } from "../docs/links.mjs";
-import { launchChromium } from "../e2e/browser.mjs";
-import { DEADLINE, temporaryDirectory } from "../e2e/support.mjs";
+import { launchChromium } from "../e2e/support/browser.mjs";
+import { DEADLINE, temporaryDirectory } from "../e2e/support/support.mjs";
 import { attempt, output, repository } from "./support.mjs";
 
 const PYTHON = join(repository, "build/python/bin/python");

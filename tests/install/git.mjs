@@ -5,8 +5,8 @@ import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { pathToFileURL } from "node:url";
-import { startBrowser } from "../e2e/client_page.mjs";
-import { Running, startHub, temporaryDirectory, within } from "../e2e/support.mjs";
+import { startBrowser } from "../e2e/support/client_page.mjs";
+import { Running, startHub, temporaryDirectory, within } from "../e2e/support/support.mjs";
 import { isPublic, symbols } from "./public_api.mjs";
 import { buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
 

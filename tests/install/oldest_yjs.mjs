@@ -6,7 +6,7 @@ import { mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 
 import { join, resolve } from "node:path";
 import process from "node:process";
 import test from "node:test";
-import { command, temporaryDirectory } from "../e2e/support.mjs";
+import { command, temporaryDirectory } from "../e2e/support/support.mjs";
 import { output, repository } from "./support.mjs";
 
 const { peerDependencies } = JSON.parse(readFileSync(join(repository, "clients/js/package.json")));
@@ -28,6 +28,6 @@ test(`the tests get Yjs ${version}`, () => {
 
 const scripts = [
   ...readdirSync(join(repository, "clients/js/test")).filter((name) => name.endsWith(".test.mjs")).map((name) => `clients/js/test/${name}`),
-  ...END_TO_END.map((name) => `tests/e2e/js_${name}.mjs`),
+  ...END_TO_END.map((name) => `tests/e2e/js/js_${name}.mjs`),
 ];
 for (const script of scripts) test(`${script} passes`, () => void node(script, resolve(command)));

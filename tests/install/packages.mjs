@@ -5,9 +5,9 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import test from "node:test";
-import { launchChromium } from "../e2e/browser.mjs";
-import { buildProject, cachedBelow } from "../e2e/installed.mjs";
-import { asking, command, DEADLINE, run, Running, startHub, temporaryDirectory, when } from "../e2e/support.mjs";
+import { launchChromium } from "../e2e/support/browser.mjs";
+import { buildProject, cachedBelow } from "../e2e/support/installed.mjs";
+import { asking, command, DEADLINE, run, Running, startHub, temporaryDirectory, when } from "../e2e/support/support.mjs";
 import { attempt, buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
 
 const work = temporaryDirectory();

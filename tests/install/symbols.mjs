@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { install } from "../e2e/installed.mjs";
+import { install } from "../e2e/support/installed.mjs";
 import { symbols } from "./public_api.mjs";
 
 const prefix = install();

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import process from "node:process";
-import { startHub, syncer } from "../e2e/support.mjs";
+import { startHub, syncer } from "../e2e/support/support.mjs";
 import { BrowserDevice, ProgramDevice } from "./workspace/devices.mjs";
 import { WorkspaceRun } from "./workspace/run.mjs";
 import { WriterProcess } from "./writers/program.mjs";

@@ -8,9 +8,9 @@ import test from "node:test";
 import { Syncer } from "@syncline/client";
 import { SignJWT } from "jose";
 import { WebSocket } from "ws";
-import { writeTemporary } from "../e2e/identity_provider.mjs";
-import { objectPath } from "../e2e/rest_client.mjs";
-import { Running, temporaryDirectory, within } from "../e2e/support.mjs";
+import { writeTemporary } from "../e2e/support/identity_provider.mjs";
+import { objectPath } from "../e2e/support/rest_client.mjs";
+import { Running, temporaryDirectory, within } from "../e2e/support/support.mjs";
 import { output } from "../install/support.mjs";
 
 const USER = 4455;

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import process from "node:process";
 import test from "node:test";
 import { readSteps } from "../docs/steps.mjs";
-import { temporaryDirectory } from "../e2e/support.mjs";
+import { temporaryDirectory } from "../e2e/support/support.mjs";
 import { output, repository } from "../install/support.mjs";
 
 // The manual's own tests skip these blocks.

@@ -9,8 +9,8 @@ import { existsSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileS
 import { join } from "node:path";
 import process from "node:process";
 import test from "node:test";
-import { eventually } from "../e2e/peer_support.mjs";
-import { as, Running, startHub, temporaryDirectory, unique, within } from "../e2e/support.mjs";
+import { eventually } from "../e2e/support/peer_support.mjs";
+import { as, Running, startHub, temporaryDirectory, unique, within } from "../e2e/support/support.mjs";
 
 const windows = process.env.SYNCLINE_PORT === "windows";
 const ported = { name: "ported", through: [] };

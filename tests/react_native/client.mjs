@@ -7,8 +7,8 @@ import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { tokenIssuer, until } from "../e2e/providers.mjs";
-import { startHub, syncer, temporaryDirectory, unique } from "../e2e/support.mjs";
+import { tokenIssuer, until } from "../e2e/support/providers.mjs";
+import { startHub, syncer, temporaryDirectory, unique } from "../e2e/support/support.mjs";
 import { Phone } from "./phone.mjs";
 import { bundle, compile, makeProject } from "./project.mjs";
 

@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { isDeepStrictEqual } from "node:util";
 import { WebSocket } from "ws";
-import { until } from "../e2e/providers.mjs";
-import { SqliteProcess } from "../e2e/sqlite_process.mjs";
-import { within } from "../e2e/support.mjs";
+import { until } from "../e2e/support/providers.mjs";
+import { SqliteProcess } from "../e2e/support/sqlite_process.mjs";
+import { within } from "../e2e/support/support.mjs";
 import { HERE, PACKAGES } from "./project.mjs";
 
 /** The address in the guide. */

@@ -6,7 +6,7 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { readSteps } from "../docs/steps.mjs";
-import { temporaryDirectory } from "../e2e/support.mjs";
+import { temporaryDirectory } from "../e2e/support/support.mjs";
 
 export const HERE = dirname(fileURLToPath(import.meta.url));
 export const PACKAGES = join(HERE, "node_modules");

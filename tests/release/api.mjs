@@ -6,8 +6,8 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import test from "node:test";
 import { promisify } from "node:util";
-import { buildProject, install } from "../e2e/installed.mjs";
-import { startHub } from "../e2e/support.mjs";
+import { buildProject, install } from "../e2e/support/installed.mjs";
+import { startHub } from "../e2e/support/support.mjs";
 
 const program = join(buildProject(process.argv[3], install()), "api");
 

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { install } from "../e2e/installed.mjs";
+import { install } from "../e2e/support/installed.mjs";
 import { output, repository } from "../install/support.mjs";
 
 const prefix = install();

@@ -7,7 +7,7 @@ import process from "node:process";
 import { test } from "node:test";
 import { startDriver } from "./driver.mjs";
 import { pull, startStock, until } from "./stock.mjs";
-import { enterOwnNamespace, namespaceOf } from "../e2e/network_namespace.mjs";
+import { enterOwnNamespace, namespaceOf } from "../e2e/support/network_namespace.mjs";
 
 enterOwnNamespace();
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { freePort } from "../e2e/free_ports.mjs";
+import { freePort } from "../e2e/support/free_ports.mjs";
 
 export const require = createRequire(import.meta.url);
 export const pull = require("pull-stream");

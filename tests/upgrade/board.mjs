@@ -1,7 +1,7 @@
 // One object of the cluster, and a ledger of what the hubs have acknowledged for it.
 import assert from "node:assert/strict";
-import { filesOf, Uploader } from "../e2e/files_support.mjs";
-import { objectPath } from "../e2e/rest_client.mjs";
+import { filesOf, Uploader } from "../e2e/support/files_support.mjs";
+import { objectPath } from "../e2e/support/rest_client.mjs";
 import { answered } from "./writers.mjs";
 
 /** The guests read only a part, so their subscriptions use the messages for partial copies. */

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
-import { filesOf, postFile } from "../e2e/files_support.mjs";
-import { writeTemporary } from "../e2e/identity_provider.mjs";
-import { NatsServer, ready, RECOVERY, startMember } from "../e2e/nats.mjs";
-import { until } from "../e2e/providers.mjs";
-import { objectPath } from "../e2e/rest_client.mjs";
-import { asking, temporaryDirectory } from "../e2e/support.mjs";
+import { filesOf, postFile } from "../e2e/support/files_support.mjs";
+import { writeTemporary } from "../e2e/support/identity_provider.mjs";
+import { NatsServer, ready, RECOVERY, startMember } from "../e2e/support/nats.mjs";
+import { until } from "../e2e/support/providers.mjs";
+import { objectPath } from "../e2e/support/rest_client.mjs";
+import { asking, temporaryDirectory } from "../e2e/support/support.mjs";
 import { asOwner } from "./board.mjs";
 import { NEW, OLD } from "./versions.mjs";
 import { Workload } from "./workload.mjs";

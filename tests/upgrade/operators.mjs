@@ -4,11 +4,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import * as Y from "yjs";
-import { writeTemporary } from "../e2e/identity_provider.mjs";
-import { NatsServer, ready, RECOVERY, startMember } from "../e2e/nats.mjs";
-import { until } from "../e2e/providers.mjs";
-import { objectPath, restClient } from "../e2e/rest_client.mjs";
-import { as, killChildren, run, startHub, temporaryDirectory } from "../e2e/support.mjs";
+import { writeTemporary } from "../e2e/support/identity_provider.mjs";
+import { NatsServer, ready, RECOVERY, startMember } from "../e2e/support/nats.mjs";
+import { until } from "../e2e/support/providers.mjs";
+import { objectPath, restClient } from "../e2e/support/rest_client.mjs";
+import { as, killChildren, run, startHub, temporaryDirectory } from "../e2e/support/support.mjs";
 import { OLD } from "./versions.mjs";
 
 const BOB = "hyperty://example.org/bob";

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { eventually, reaches, startPeer } from "../e2e/peer_support.mjs";
-import { run } from "../e2e/support.mjs";
+import { eventually, reaches, startPeer } from "../e2e/support/peer_support.mjs";
+import { run } from "../e2e/support/support.mjs";
 import { NEW, OLD } from "./versions.mjs";
 
 const stop = async (peer) => assert.equal((await peer.stop()).status, 0, peer.stderr);

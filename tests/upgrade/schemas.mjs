@@ -1,10 +1,10 @@
 // Changes of schema and minimum versions beside a release that has neither.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { writeTemporary } from "../e2e/identity_provider.mjs";
-import { NatsServer, ready, RECOVERY, startMember } from "../e2e/nats.mjs";
-import { until } from "../e2e/providers.mjs";
-import { as, holds, killChildren, run, startHub, within } from "../e2e/support.mjs";
+import { writeTemporary } from "../e2e/support/identity_provider.mjs";
+import { NatsServer, ready, RECOVERY, startMember } from "../e2e/support/nats.mjs";
+import { until } from "../e2e/support/providers.mjs";
+import { as, holds, killChildren, run, startHub, within } from "../e2e/support/support.mjs";
 import { NEW, OLD } from "./versions.mjs";
 
 const SCHEMA = { required: ["title"] };

@@ -4,7 +4,7 @@ import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { command } from "../e2e/support.mjs";
+import { command } from "../e2e/support/support.mjs";
 
 const release = process.argv[3];
 if (!release) {

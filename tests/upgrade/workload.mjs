@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { Uploader } from "../e2e/files_support.mjs";
-import { RECOVERY } from "../e2e/nats.mjs";
-import { until } from "../e2e/providers.mjs";
-import { objectPath } from "../e2e/rest_client.mjs";
+import { Uploader } from "../e2e/support/files_support.mjs";
+import { RECOVERY } from "../e2e/support/nats.mjs";
+import { until } from "../e2e/support/providers.mjs";
+import { objectPath } from "../e2e/support/rest_client.mjs";
 import { asOwner, Board } from "./board.mjs";
 import { NEW, OLD } from "./versions.mjs";
 import { answered, RestWriter, SyncerWriter, Unavailable, YjsWriter } from "./writers.mjs";

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import "fake-indexeddb/auto";
 import { indexedDbStorage } from "@syncline/client";
-import { offlineSyncer } from "../e2e/js_support.mjs";
-import { NatsServer, ready, RECOVERY, startMember } from "../e2e/nats.mjs";
-import { until } from "../e2e/providers.mjs";
-import { killChildren, startHub, unique } from "../e2e/support.mjs";
+import { offlineSyncer } from "../e2e/support/js_support.mjs";
+import { NatsServer, ready, RECOVERY, startMember } from "../e2e/support/nats.mjs";
+import { until } from "../e2e/support/providers.mjs";
+import { killChildren, startHub, unique } from "../e2e/support/support.mjs";
 import { OLD } from "./versions.mjs";
 
 test.after(killChildren);

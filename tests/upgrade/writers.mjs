@@ -3,11 +3,11 @@
 // `append(url, entry)` adds the entry to a list in the object, and `upload(url, bytes)` stores a file. Both resolve
 // once the hub has acknowledged that. They reject with Unavailable if the outcome is unknown.
 import assert from "node:assert/strict";
-import { filesOf } from "../e2e/files_support.mjs";
-import { appendUpdate, joinRoom } from "../e2e/frames.mjs";
-import { RECOVERY } from "../e2e/nats.mjs";
-import { objectPath, restClient } from "../e2e/rest_client.mjs";
-import { within } from "../e2e/support.mjs";
+import { filesOf } from "../e2e/support/files_support.mjs";
+import { appendUpdate, joinRoom } from "../e2e/support/frames.mjs";
+import { RECOVERY } from "../e2e/support/nats.mjs";
+import { objectPath, restClient } from "../e2e/support/rest_client.mjs";
+import { within } from "../e2e/support/support.mjs";
 
 export class Unavailable extends Error {}
 

@@ -31,7 +31,7 @@ command_tests() {
   script "$work/syncline" "${@:2}" "$work/tree/syncline$1"
   script "$work/ledger_writer" "${@:2}" "$work/tree/tests/ports/ledger_writer$1"
   SYNCLINE_PORT=$target node tests/ports/interop.mjs "$work/syncline" "$native"
-  node tests/e2e/kill9.mjs "$work/syncline"
+  node tests/e2e/hub/kill9.mjs "$work/syncline"
   # A cross build has no Python wheel.
   export SYNCLINE_SEEDS=${SYNCLINE_SEEDS:-5} SYNCLINE_LEDGER_WITHOUT=python
   node tests/ledger/ledger.mjs "$work/syncline" writes "$work/ledger_writer"

@@ -1,4 +1,4 @@
-// Writes that the rules forbid by path throw. tests/e2e/js_foresight.mjs compares that with a real room.
+// Writes that the rules forbid by path throw. tests/e2e/js/js_foresight.mjs compares that with a real room.
 import assert from "node:assert/strict";
 import * as Y from "yjs";
 import { toShared } from "../dist/index.js";

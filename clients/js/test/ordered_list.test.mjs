@@ -1,4 +1,4 @@
-// OrderedList against a fake hub. tests/e2e/cpp_editors.mjs shares one with C++.
+// OrderedList against a fake hub. tests/e2e/hub/cpp_editors.mjs shares one with C++.
 import assert from "node:assert/strict";
 import test from "node:test";
 import { OrderedList } from "../dist/index.js";

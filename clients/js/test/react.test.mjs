@@ -1,4 +1,4 @@
-// The React hooks, under StrictMode. tests/e2e/js_todo.mjs runs them in a browser.
+// The React hooks, under StrictMode. tests/e2e/js/js_todo.mjs runs them in a browser.
 import assert from "node:assert/strict";
 import { createElement as h, memo, StrictMode } from "react";
 import { act, create } from "react-test-renderer";

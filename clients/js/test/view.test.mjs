@@ -1,4 +1,4 @@
-// Views against a fake hub. tests/e2e/js_views.mjs has the property test, rejections and rules.
+// Views against a fake hub. tests/e2e/js/js_views.mjs has the property test, rejections and rules.
 import assert from "node:assert/strict";
 import * as Y from "yjs";
 import { toShared } from "../dist/index.js";

@@ -3,7 +3,7 @@
 // All cells of a column share the two programs. So `play` yields each event that affects them all,
 // and continues when every cell has come that far. After "sync" and "reconnect", both copies are equal.
 import assert from "node:assert/strict";
-import { eventually } from "../../e2e/peer_support.mjs";
+import { eventually } from "../../e2e/support/peer_support.mjs";
 
 const COMPACTED = "409 compacted";
 const DENIED = "403 denied";

@@ -1,7 +1,7 @@
 // Plays the cells of one column side by side, each on its own object.
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { eventually } from "../../e2e/peer_support.mjs";
+import { eventually } from "../../e2e/support/peer_support.mjs";
 import { User } from "./user.mjs";
 
 let objects = 0;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { command, DEADLINE, within } from "../../e2e/support.mjs";
+import { command, DEADLINE, within } from "../../e2e/support/support.mjs";
 import { WriterProcess } from "../../ledger/writers/program.mjs";
 import { driver } from "./options.mjs";
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
-import { eventually } from "../../e2e/peer_support.mjs";
-import { run, startHub, temporaryDirectory } from "../../e2e/support.mjs";
+import { eventually } from "../../e2e/support/peer_support.mjs";
+import { run, startHub, temporaryDirectory } from "../../e2e/support/support.mjs";
 import { Cable } from "./cable.mjs";
 import { Program } from "./program.mjs";
 

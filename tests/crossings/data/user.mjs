@@ -1,7 +1,7 @@
 // What one user does and checks in one cell.
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { eventually } from "../../e2e/peer_support.mjs";
+import { eventually } from "../../e2e/support/peer_support.mjs";
 
 const valueAt = (content, path) => path.reduce((value, step) => value?.[step], content);
 

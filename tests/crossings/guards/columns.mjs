@@ -1,5 +1,5 @@
 // The guards. `expect(row)` returns the error as "CODE" or "CODE REASON", DELAYED, or false if the row is allowed.
-import { objectPath } from "../../e2e/rest_client.mjs";
+import { objectPath } from "../../e2e/support/rest_client.mjs";
 import { ALL_WRITE, allow, DELAYED, deny } from "./cell.mjs";
 import { DISK_COLUMNS } from "./disk_columns.mjs";
 import { identity as identityOf, LIMITS, token } from "./hub.mjs";

@@ -1,8 +1,8 @@
 // A hub with tokens, a history, webhooks, quotas, tenants and a hub-wide rule.
 import assert from "node:assert/strict";
 import { createHmac, randomBytes } from "node:crypto";
-import { startHub } from "../../e2e/support.mjs";
-import { startReceiver, writeConfig } from "../../e2e/webhook_receiver.mjs";
+import { startHub } from "../../e2e/support/support.mjs";
+import { startReceiver, writeConfig } from "../../e2e/support/webhook_receiver.mjs";
 
 const secret = randomBytes(32);
 export const identity = (name) => `hyperty://example.org/${name}`;

@@ -1,6 +1,6 @@
 // Where the rows that join a room run. Each returns `hubs` and `close()`. A hosting syncer has no tokens, so none has.
-import { startHub } from "../../e2e/support.mjs";
-import { writeConfig } from "../../e2e/webhook_receiver.mjs";
+import { startHub } from "../../e2e/support/support.mjs";
+import { writeConfig } from "../../e2e/support/webhook_receiver.mjs";
 import { deny } from "./cell.mjs";
 import { identity } from "./hub.mjs";
 
@@ -13,7 +13,7 @@ export const JOIN_HOSTS = {
   },
 
   async cluster() {
-    const { NatsServer, ready, startMember } = await import("../../e2e/nats.mjs");
+    const { NatsServer, ready, startMember } = await import("../../e2e/support/nats.mjs");
     const nats = await new NatsServer().start();
     const hubs = await Promise.all([0, 1].map(() => startMember(nats.url, { threads: 1, more: config() })));
     await ready(...hubs);

@@ -1,6 +1,6 @@
 // The operations of openapi.yaml. A name with a comma is a further form of one.
 import assert from "node:assert/strict";
-import { objectPath } from "../../e2e/rest_client.mjs";
+import { objectPath } from "../../e2e/support/rest_client.mjs";
 import { ALLOWED, FILE, firstState } from "./cell.mjs";
 import { identity } from "./hub.mjs";
 import * as is from "./kinds.mjs";

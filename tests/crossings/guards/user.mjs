@@ -4,7 +4,7 @@ import { request } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { WebSocket } from "ws";
 import { decode, encode } from "../../../clients/js/dist/protocol/codec.js";
-import { encodeMaintain } from "../../e2e/operators/maintain.mjs";
+import { encodeMaintain } from "../../e2e/cli/operators/maintain.mjs";
 
 /** An error that the hub has sent. */
 export class Rejection extends Error {

@@ -3,7 +3,7 @@ import { Counter, editorDocument, OrderedList, replace, SharedSet, Tree, writeBa
 import { Immer, produce } from "immer";
 import _ from "lodash";
 import * as Y from "yjs";
-import { enter } from "../../e2e/field_support.mjs";
+import { enter } from "../../e2e/support/field_support.mjs";
 import { alone, byIndex, copying, dependent, fromCopy, only, transaction, valueAfter } from "./idiom.mjs";
 
 const unfrozen = new Immer({ autoFreeze: false }); // a view cannot be frozen

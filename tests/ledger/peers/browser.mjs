@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { Syncer } from "@syncline/client";
 import { createWebSocketStream, WebSocket, WebSocketServer } from "ws";
-import { PeerBrowser, servePeerPage } from "../../e2e/peer_page.mjs";
+import { PeerBrowser, servePeerPage } from "../../e2e/support/peer_page.mjs";
 import { Peer } from "./peer.mjs";
 
 const site = await servePeerPage();

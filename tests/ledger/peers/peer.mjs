@@ -5,7 +5,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Counter, liveText, SharedSet, Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { run, startHub, temporaryDirectory } from "../../e2e/support.mjs";
+import { run, startHub, temporaryDirectory } from "../../e2e/support/support.mjs";
 import { IDIOMS } from "../idioms/javascript.mjs";
 import { Gate } from "./gate.mjs";
 

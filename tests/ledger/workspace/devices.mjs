@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { NoNetwork } from "../../e2e/js_support.mjs";
+import { NoNetwork } from "../../e2e/support/js_support.mjs";
 import { Disk } from "../world/disk.mjs";
 import { contentOf } from "./model.mjs";
 

@@ -1,7 +1,7 @@
 // One seed: Bob's device works on cards while Alice deletes them, creates them again and changes his rights.
 import { setTimeout as sleep } from "node:timers/promises";
-import { restClient, objectPath } from "../../e2e/rest_client.mjs";
-import { DEADLINE, within } from "../../e2e/support.mjs";
+import { restClient, objectPath } from "../../e2e/support/rest_client.mjs";
+import { DEADLINE, within } from "../../e2e/support/support.mjs";
 import { Chance } from "../../property/support.mjs";
 import { Gate } from "../peers/gate.mjs";
 import { Card, contentOf, faultOf } from "./model.mjs";

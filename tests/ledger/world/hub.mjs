@@ -6,7 +6,7 @@ import { Agent, request } from "node:http";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as Y from "yjs";
-import { run, Running, startHub, temporaryDirectory } from "../../e2e/support.mjs";
+import { run, Running, startHub, temporaryDirectory } from "../../e2e/support/support.mjs";
 import { withoutSecrets } from "../secrets.mjs";
 
 const OWNER = "hyperty://owners.example.org/olga";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocketServer } from "ws";
-import { temporaryDirectory } from "../../e2e/support.mjs";
+import { temporaryDirectory } from "../../e2e/support/support.mjs";
 import { IDIOMS as C_IDIOMS } from "../idioms/c.mjs";
 import { IDIOMS as CPP_IDIOMS } from "../idioms/cpp.mjs";
 import { IDIOMS as PYTHON_IDIOMS } from "../idioms/python.mjs";

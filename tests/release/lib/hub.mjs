@@ -1,7 +1,7 @@
 // The helpers that each release's client.mjs imports, built on those of the end-to-end tests.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import * as e2e from "../../e2e/support.mjs";
+import * as e2e from "../../e2e/support/support.mjs";
 
 /** Polls `condition`. Resolves to whether it held before the deadline. */
 export async function until(condition) {

@@ -1,4 +1,4 @@
-// The cluster's storage on real NATS servers, which tests/e2e/cluster_storage.mjs starts.
+// The cluster's storage on real NATS servers, which tests/e2e/cluster/cluster_storage.mjs starts.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -26,7 +26,7 @@ struct Connection {
 
   static adapters::NatsOptions options_of(const std::string& cluster_name) {
     const char* const urls = std::getenv("SYNCLINE_TEST_NATS");
-    SYNCLINE_CHECK(urls != nullptr, "run this with tests/e2e/cluster_storage.mjs");
+    SYNCLINE_CHECK(urls != nullptr, "run this with tests/e2e/cluster/cluster_storage.mjs");
     return {.servers = adapters::parse_nats_servers(urls).take_or_throw(),
             .cluster_name = cluster_name};
   }

@@ -1,4 +1,4 @@
-// The engine through its public header alone. tests/e2e/cpp_editors.mjs compares it with Yjs.
+// The engine through its public header alone. tests/e2e/hub/cpp_editors.mjs compares it with Yjs.
 #include "syncline/doc.hpp"
 
 #include <gtest/gtest.h>

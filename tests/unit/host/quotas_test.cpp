@@ -1,4 +1,4 @@
-// The accounting of quotas. tests/e2e/quotas.mjs has the clients.
+// The accounting of quotas. tests/e2e/hub/quotas.mjs has the clients.
 #include "host/quotas.hpp"
 
 #include <gtest/gtest.h>

@@ -8,7 +8,7 @@ import { Counter, indexedDbStorage, liveText, OrderedList, SharedSet, Syncer, Sy
 import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { memoryStorage } from "../../../e2e/memory_storage.mjs";
+import { memoryStorage } from "../../../e2e/support/memory_storage.mjs";
 
 /** The member at `path`, and the value of a write to it. */
 function targetOf(object, { path, value }) {
