@@ -1,5 +1,5 @@
 // ESLint's and typescript-eslint's recommended rules, for every file but those of tools/lint/exempt.txt
-// and the release checks, which never change.
+// and the frozen scripts of the releases.
 // The rules need no type information: `npm run typecheck` runs the type checker on the sources.
 import { readFileSync } from "node:fs";
 import js from "@eslint/js";
@@ -13,7 +13,7 @@ const exempt = readFileSync(new URL("tools/lint/exempt.txt", import.meta.url), "
   .filter((line) => line && !line.startsWith("#"));
 
 export default defineConfig(
-  globalIgnores(["**/build/", "**/dist/", "**/.next/", ".cache/", "tests/release/*/{client,stored}.mjs", ...exempt]),
+  globalIgnores(["**/build/", "**/dist/", "**/.next/", ".cache/", "tests/release/*/{basics,client,stored}.mjs", ...exempt]),
   js.configs.recommended,
   typescript.configs.recommended,
   { files: ["examples/**/*.{ts,tsx}"], extends: [reactHooks.configs.flat.recommended] },

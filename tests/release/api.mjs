@@ -1,27 +1,21 @@
-// Builds a release's api.cpp against the installed Syncline, and runs it. With --hub, it runs it again with a hub's URL.
+// Builds a release's api.cpp and api.c against the installed Syncline, and runs them.
 //
-//     node tests/release/api.mjs build/release/syncline tests/release/COMMIT [--hub]
+//     node tests/release/api.mjs build/release/syncline tests/release/COMMIT
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { join } from "node:path";
 import test from "node:test";
-import { promisify } from "node:util";
 import { buildProject, install } from "../e2e/support/installed.mjs";
-import { startHub } from "../e2e/support/support.mjs";
+import { output } from "../install/support.mjs";
 
-const program = join(buildProject(process.argv[3], install()), "api");
+const release = process.argv[3];
+const prefix = install();
 
-async function passes(...args) {
-  const { stdout } = await promisify(execFile)(program, args);
-  assert.match(stdout, /^api(\.cpp)?: [1-9]\d* passed, 0 failed$/m);
-}
+test("the released C++ program builds and passes", () => {
+  assert.match(output(join(buildProject(release, prefix), "api")), /^api\.cpp: [1-9]\d* passed, 0 failed$/m);
+});
 
-test("the released C++ API works when a syncer hosts the objects", () => passes());
-
-if (process.argv[4] === "--hub") {
-  test("the released C++ API works through a hub", async (t) => {
-    const hub = await startHub();
-    t.after(() => hub.stop());
-    await passes(hub.url);
-  });
-}
+test("the released C program builds and passes", () => {
+  const program = join(prefix, "api");
+  output("cc", ["-std=c99", join(release, "api.c"), `-I${prefix}/include`, `-L${prefix}/lib`, "-lsyncline-c", "-o", program]);
+  assert.match(output(program, [], { env: { LD_LIBRARY_PATH: join(prefix, "lib") } }), /^api\.c: [1-9]\d* passed, 0 failed$/m);
+});

@@ -23,11 +23,3 @@ test("a program that was compiled with the first header links and runs", () => {
   assert.match(output("readelf", ["--dynamic", program]), /\[libsyncline-c\.so\.1\]/);
   output(program, [], { env: { LD_LIBRARY_PATH: join(prefix, "lib") } });
 });
-
-for (const commit of ["5254dcf", "afa57e5"]) {
-  test(`the C program of ${commit} builds and passes`, () => {
-    const program = join(prefix, "api");
-    output("cc", ["-std=c99", join(repository, "tests/release", commit, "api.c"), `-I${prefix}/include`, `-L${prefix}/lib`, "-lsyncline-c", "-o", program]);
-    assert.match(output(program, [], { env: { LD_LIBRARY_PATH: join(prefix, "lib") } }), /[1-9]\d* passed, 0 failed/);
-  });
-}

@@ -1,32 +1,33 @@
-// The helpers that each release's client.mjs imports, built on those of the end-to-end tests.
-import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
+// The helpers that the releases' scripts import, built on those of the other tests.
 import * as e2e from "../../e2e/support/support.mjs";
+import * as polling from "../../support/until.mjs";
 
-/** Polls `condition`. Resolves to whether it held before the deadline. */
-export async function until(condition) {
-  for (const end = Date.now() + e2e.DEADLINE; Date.now() < end; await sleep(25)) {
-    if (await condition()) return true;
+/** Polls `condition`. Resolves to false at the deadline, so that the caller can report what it has found instead. */
+export async function until(condition, ms = 0) {
+  const timeout = new Error("timed out");
+  const giveUp = () => Promise.reject(timeout);
+  try {
+    return await polling.until(condition, giveUp, Math.max(ms, polling.DEADLINE));
+  } catch (error) {
+    if (error !== timeout) throw error;
+    return false;
   }
-  return false;
 }
 
-/** Starts a hub that can be stopped, and started again with the same port and data. */
-export async function startHub() {
-  // Some checks expect the hub to read two clients' messages in the order in which they were sent.
-  const more = ["--threads", "1"];
-  let hub = await e2e.startHub({ more });
+/** Starts a hub with the further arguments `more`. It can be stopped, and started again with the same port and data. */
+export async function startHub(executable, more = []) {
+  let hub = await e2e.startHub({ executable, more });
   return {
     ws: hub.url,
     stop: () => hub.stop(),
     async start() {
-      hub = await e2e.startHub({ data: hub.data, port: hub.port, more });
+      hub = await e2e.startHub({ executable, more, data: hub.data, port: hub.port });
     },
   };
 }
 
 /** Ends the process, with status 0 if `ok`. */
 export function verdict(ok, expected, got) {
-  assert.ok(ok, `expected ${expected}; got ${got}`);
-  process.exit(0);
+  if (!ok) console.error(`expected ${expected}; got ${got}`);
+  process.exit(ok ? 0 : 1);
 }
