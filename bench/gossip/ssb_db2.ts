@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
+import { until } from "../../tests/support/until.mjs";
 
 type Callback<T = void> = (error: Error | null, value: T) => void;
 
@@ -28,7 +29,6 @@ interface StockPeer {
 }
 interface Stock {
   startStock(options: { db: string }): Promise<StockPeer>;
-  until(what: string, condition: () => Promise<boolean>): Promise<boolean>;
 }
 
 export interface CatchUp {
@@ -43,11 +43,11 @@ const loadStock = (): Promise<Stock> => import(pathToFileURL(resolve("tests/ssb/
 /** Publishes the feed, reports its address to the parent, and serves until the parent leaves. */
 async function serveFeed(messages: number): Promise<void> {
   process.once("disconnect", () => process.exit());
-  const { startStock, until } = await loadStock();
+  const { startStock } = await loadStock();
   const source = await startStock({ db: "ssb-db2" });
   for (let index = 0; index < messages; ++index) await source.publish({ type: "set", key: `k${index}`, value: index });
   // A peer that connects earlier is told a shorter feed, and then waits for batches of live updates.
-  await until("the vector clock", async () => (await promisify(source.ssb.ebt.clock)())[source.id] === messages);
+  await until(async () => (await promisify(source.ssb.ebt.clock)())[source.id] === messages, "the vector clock");
   process.send?.({ id: source.id, address: source.address });
 }
 

@@ -4,11 +4,10 @@ import { createHmac, randomUUID } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
-import { isDeepStrictEqual } from "node:util";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { DEADLINE, run, startHub, temporaryDirectory, unique } from "../e2e/support/support.mjs";
+import { run, startHub, temporaryDirectory, unique } from "../e2e/support/support.mjs";
+import { becomes, DEADLINE } from "../support/until.mjs";
 import { Cable } from "./data/cable.mjs";
 import { patterns } from "./data/options.mjs";
 import { Program } from "./data/program.mjs";
@@ -40,22 +39,22 @@ const COLUMNS = {
   async "another user's token"(cell) {
     await cell.call("set token", { value: tokenOf("bob") });
     cell.cable.plug();
-    await eventually(() => cell.call("connection error"), "401 other_identity");
+    await becomes(() => cell.call("connection error"), "401 other_identity");
     assert.equal(await cell.noteOnHub(), undefined);
     await cell.call("set token", { value: tokenOf("ann") });
-    await eventually(() => cell.noteOnHub(), cell.note);
+    await becomes(() => cell.noteOnHub(), cell.note);
   },
 
   async "another user's token after an empty one"(cell) {
     await cell.call("set token", { value: "" });
     cell.cable.plug();
-    await eventually(() => cell.call("connection error"), "401 unauthenticated");
+    await becomes(() => cell.call("connection error"), "401 unauthenticated");
     await cell.call("assign", { path: ["note"], value: "later" });
     await cell.call("set token", { value: tokenOf("bob") });
-    await eventually(() => cell.call("connection error"), "401 other_identity");
+    await becomes(() => cell.call("connection error"), "401 other_identity");
     assert.equal(await cell.noteOnHub(), undefined);
     await cell.call("set token", { value: tokenOf("ann") });
-    await eventually(() => cell.noteOnHub(), "later");
+    await becomes(() => cell.noteOnHub(), "later");
   },
 
   async "another user's start"(cell) {
@@ -111,7 +110,7 @@ const COLUMNS = {
   async kick(cell) {
     await carl.kick(cell.url, ANN);
     cell.cable.plug();
-    await eventually(() => cell.call("objects"), []);
+    await becomes(() => cell.call("objects"), []);
     if (cell.row.storage) assert.deepEqual(await cell.call("reports"), ["403 kicked"]);
     await cell.leave();
     await cell.expectGone(cell.secret);
@@ -143,7 +142,7 @@ const COLUMNS = {
 
   async "safe sign-out on a dead link"(cell) {
     cell.cable.plug();
-    await eventually(() => cell.call("connected"), true);
+    await becomes(() => cell.call("connected"), true);
     await cell.call("catch up");
     cell.cable.stall();
     await cell.call("assign", { path: ["note"], value: "later" });
@@ -247,11 +246,11 @@ class Cell {
     await this.start(tokenOf("ann"));
     await this.call("subscribe");
     this.cable.unplug();
-    await eventually(() => this.call("connected"), false);
+    await becomes(() => this.call("connected"), false);
     await this.call("assign", { path: ["note"], value: this.note });
     assert.deepEqual(await this.call("objects"), [this.url]);
     // This shows that `expectGone` would find them.
-    if (this.row.storage && !this.row.options?.data_key) await eventually(() => this.#stored(this.secret, this.note), [this.secret, this.note]);
+    if (this.row.storage && !this.row.options?.data_key) await becomes(() => this.#stored(this.secret, this.note), [this.secret, this.note]);
   }
 
   /** In a row that `closes`, the copy is open only during a call that needs the object. */
@@ -281,7 +280,7 @@ class Cell {
 
   async sendAndLeave() {
     this.cable.plug();
-    await eventually(() => this.call("connected"), true);
+    await becomes(() => this.call("connected"), true);
     await this.call("catch up");
     await this.leave();
   }
@@ -291,7 +290,7 @@ class Cell {
     await carl.create(this.url, { log: ["new"] }, { access: "open" });
     await this.start(tokenOf("ann"));
     await this.call("subscribe");
-    await eventually(() => this.call("read", { path: ["log"] }), ["new"]);
+    await becomes(() => this.call("read", { path: ["log"] }), ["new"]);
   }
 
   async noteOnHub() {
@@ -325,12 +324,6 @@ class Cell {
     const content = this.row.isFile ? Buffer.concat(files.map(({ name }) => readFileSync(join(this.#folder, name)))) : await this.call("stored");
     return texts.filter((text) => content.includes(text));
   }
-}
-
-async function eventually(read, expected) {
-  const end = Date.now() + DEADLINE;
-  while (Date.now() < end && !isDeepStrictEqual(await read(), expected)) await sleep(20);
-  assert.deepEqual(await read(), expected);
 }
 
 async function succeed(...words) {

@@ -5,9 +5,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { until } from "../e2e/support/providers.mjs";
 import { connect, continues, id, startSite, waits } from "../e2e/support/restored_hub.mjs";
 import { as, run, temporaryDirectory } from "../e2e/support/support.mjs";
+import { until } from "../support/until.mjs";
 import { readSteps } from "./steps.mjs";
 
 const [BOARD, PLAN] = ["board", "plan"].map((name) => `comm://example.org/${name}`);

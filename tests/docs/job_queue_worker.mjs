@@ -7,7 +7,7 @@ import { dirname, resolve } from "node:path";
 import { WebSocket, WebSocketServer } from "ws";
 import { freePort } from "../e2e/support/free_ports.mjs";
 import { command } from "../e2e/support/support.mjs";
-import { eventually } from "./reader.mjs";
+import { until } from "../support/until.mjs";
 
 export const SECTION = readFileSync("docs/guides/conditional-writes.md", "utf8").split("## Build a job queue")[1];
 const [, SOURCE] = SECTION.match(/```python\n(.*?)```/s);
@@ -112,7 +112,7 @@ export class Worker {
       assert.equal(this.#child.exitCode, null, `the worker has exited:\n${this.#output}`);
       return condition();
     };
-    return eventually(check, () => `still no ${what}. The worker has printed:\n${this.#output}`);
+    return until(check, () => `${what}. The worker has printed:\n${this.#output}`);
   }
 
   kill() {

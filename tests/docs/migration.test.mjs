@@ -7,8 +7,8 @@ import test from "node:test";
 import { launchChromium } from "../e2e/support/browser.mjs";
 import { freePorts } from "../e2e/support/free_ports.mjs";
 import { makeCertificate, startProvider } from "../e2e/support/identity_provider.mjs";
-import { DEADLINE } from "../e2e/support/support.mjs";
-import { eventually, Reader } from "./reader.mjs";
+import { becomes, DEADLINE } from "../support/until.mjs";
+import { Reader } from "./reader.mjs";
 import { readSteps } from "./steps.mjs";
 
 const DATABASE = new URL("../e2e/fixtures/hocuspocus.sqlite", import.meta.url).pathname;
@@ -76,10 +76,7 @@ test("the migration guide leads from Hocuspocus to a hub", async (t) => {
   await reader.output({ code: `${ann} changed docs/plan: {"type":"doc"..."${TYPED_TEXT}"...]}` });
 
   await reader.follow(revert);
-  await eventually(
-    async () => (await content.innerHTML()) === before,
-    async () => `the editor shows ${await content.innerHTML()} instead of ${before}`,
-  );
+  await becomes(() => content.innerHTML(), before);
   assert.equal(await shell("syncline get docs/plan --as prosemirror"), imported);
   const log = (await shell("syncline log docs/plan --json")).trim().split("\n").map((line) => JSON.parse(line));
   const authors = log.map(({ by }) => by).filter((by, index, all) => by !== all[index - 1]);

@@ -1,6 +1,5 @@
-// Lets a JavaScript program of programs/ go offline. programs.test.mjs copies this file beside the program.
-import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
+// Lets a JavaScript program of programs/ go offline. programs.test.mjs puts a link to this file beside the program.
+import { until } from "../support/until.mjs";
 
 let isOnline = true;
 let socket;
@@ -10,10 +9,6 @@ export function Switched(...given) {
   if (isOnline) return (socket = new globalThis.WebSocket(...given));
   setTimeout(() => this.onclose?.({ code: 1006 }));
   this.close = () => {};
-}
-
-export async function until(holds) {
-  for (const end = Date.now() + 20_000; !holds(); await sleep(10)) assert.ok(Date.now() < end, `never true: ${holds}`);
 }
 
 /** Without a syncer, the next one starts offline. */

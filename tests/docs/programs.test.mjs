@@ -22,7 +22,7 @@ const PYTHON_PATH = `PYTHONPATH="${resolve(dirname(command), "python/site")}"`;
 /** The file name of a program in each language, the script that runs it, and a function that completes its source. */
 const RUNNERS = {
   cpp: ["main.cpp", "c++ -std=c++20 -fPIC main.cpp $(pkg-config --cflags --libs syncline Qt6Core) -o main\n./main"],
-  js: ["main.mjs", `cp "${resolve("tests/docs/network.mjs")}" .\nnode main.mjs`, hoistImports],
+  js: ["main.mjs", `ln -s "${resolve("tests/docs/network.mjs")}" "${resolve("tests/support/until.mjs")}" .\nnode main.mjs`, hoistImports],
   python: ["main.py", `${PYTHON_PATH} "${resolve("build/python/bin/python")}" main.py`],
   sh: ["main.sh", `CHECKOUT="${resolve(".")}" ${PYTHON_PATH} bash main.sh`, (source) => `. "$CHECKOUT/tests/docs/prelude.sh"\n${source}`],
 };

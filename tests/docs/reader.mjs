@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { launchChromium } from "../e2e/support/browser.mjs";
 import { buildProject, install } from "../e2e/support/installed.mjs";
-import { DEADLINE, temporaryDirectory } from "../e2e/support/support.mjs";
+import { temporaryDirectory } from "../e2e/support/support.mjs";
+import { DEADLINE, until } from "../support/until.mjs";
 import { Shell, write } from "./shell.mjs";
 import { appearsIn } from "./steps.mjs";
 
@@ -22,13 +22,6 @@ async function listens(host, port) {
   const connected = await once(socket, "connect").then(Boolean, () => false);
   socket.destroy();
   return connected;
-}
-
-/** Polls `condition` until it holds. After `ms`, fails with the text that `explain` returns. */
-export async function eventually(condition, explain, ms = DEADLINE) {
-  for (const end = Date.now() + ms; !(await condition()); await sleep(50)) {
-    if (Date.now() > end) assert.fail(await explain());
-  }
 }
 
 /** Has one method for each action of a step. */
@@ -83,10 +76,10 @@ export class Reader {
     if (isHub) this.#hub = job;
     const text = step.argument.replace(/^until\s+/, "");
     const ready = async () => job.output.includes(text) && (!isHub || (await listens("127.0.0.1", this.#hubPort)));
-    const explain = () => `did not ${text ? `print "${text}"` : "start"}:\n${job.output}`;
+    const explain = () => `the block to ${text ? `print "${text}"` : "start"}:\n${job.output}`;
     // The block may compile a program first.
-    await eventually(async () => job.status !== undefined || (await ready()), explain, 10 * DEADLINE);
-    assert.ok(await ready(), explain());
+    await until(async () => job.status !== undefined || (await ready()), explain, 10 * DEADLINE);
+    assert.ok(await ready(), `expected ${explain()}`);
   }
 
   hub() {
@@ -104,19 +97,16 @@ export class Reader {
 
   output({ code }) {
     const outputs = () => [this.#previous, ...this.#background].map((job) => job?.output ?? "");
-    return eventually(
+    return until(
       () => outputs().some((output) => appearsIn(code, output)),
-      () => `these lines were not printed. The outputs are:\n${outputs().join("\n-----\n")}`,
+      () => `these lines. The outputs are:\n${outputs().join("\n-----\n")}`,
     );
   }
 
   async browse({ argument }) {
     const [, url, text] = /^(\S+) shows (.+)$/.exec(argument) ?? assert.fail("expected: browse URL shows TEXT");
     const { hostname, port } = new URL(url);
-    await eventually(
-      () => listens(hostname, Number(port)),
-      () => `nothing listens at ${url}`,
-    );
+    await until(() => listens(hostname, Number(port)), `a server at ${url}`);
     const browser = await launchChromium();
     try {
       const page = await browser.newPage();

@@ -8,7 +8,8 @@ import test from "node:test";
 import * as client from "@syncline/client";
 import { parse } from "../docs/links.mjs";
 import { launchChromium } from "../e2e/support/browser.mjs";
-import { DEADLINE, temporaryDirectory } from "../e2e/support/support.mjs";
+import { temporaryDirectory } from "../e2e/support/support.mjs";
+import { DEADLINE } from "../support/until.mjs";
 import { attempt, output, repository } from "./support.mjs";
 
 const PYTHON = join(repository, "build/python/bin/python");

@@ -7,7 +7,8 @@ import { dirname, join } from "node:path";
 import test from "node:test";
 import { launchChromium } from "../e2e/support/browser.mjs";
 import { buildProject, cachedBelow } from "../e2e/support/installed.mjs";
-import { asking, command, DEADLINE, run, Running, startHub, temporaryDirectory, when } from "../e2e/support/support.mjs";
+import { asking, command, run, Running, startHub, temporaryDirectory, when } from "../e2e/support/support.mjs";
+import { DEADLINE } from "../support/until.mjs";
 import { attempt, buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
 
 const work = temporaryDirectory();

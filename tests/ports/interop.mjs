@@ -9,8 +9,8 @@ import { existsSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileS
 import { join } from "node:path";
 import process from "node:process";
 import test from "node:test";
-import { eventually } from "../e2e/support/peer_support.mjs";
 import { as, Running, startHub, temporaryDirectory, unique, within } from "../e2e/support/support.mjs";
+import { until } from "../support/until.mjs";
 
 const windows = process.env.SYNCLINE_PORT === "windows";
 const ported = { name: "ported", through: [] };
@@ -99,7 +99,7 @@ for (const [first, second] of [[ported, native], [native, ported]]) {
     const url = await ok(first, ann, ["create", "peer://self/plan", "--data", "{}"]);
     await ok(second, bob, ["join", await ok(first, ann, ["invite", url, "--ticket", "--role", "writer"])]);
     await Promise.all([ok(first, ann, ["set", url, "/ann", "1"]), ok(second, bob, ["set", url, "/bob", "2"])]);
-    for (const one of [ann, bob]) await eventually("both edits", async () => Object.keys(await get(native, one, url)).length === 2);
+    for (const one of [ann, bob]) await until(async () => Object.keys(await get(native, one, url)).length === 2, "both edits");
     await interrupt(ann);
 
     const moved = await start(t, second, { ...peer, data });

@@ -7,8 +7,9 @@ import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { tokenIssuer, until } from "../e2e/support/providers.mjs";
+import { tokenIssuer } from "../e2e/support/providers.mjs";
 import { startHub, syncer, temporaryDirectory, unique } from "../e2e/support/support.mjs";
+import { becomes, until } from "../support/until.mjs";
 import { Phone } from "./phone.mjs";
 import { bundle, compile, makeProject } from "./project.mjs";
 
@@ -27,7 +28,7 @@ test.after(() => Promise.all([bob.close(), hub.stop()]));
 const newDatabase = () => join(temporaryDirectory(), "syncline.db");
 const bytesOf = (size) => Buffer.from(new Uint8Array(size).map((_, at) => at % 251));
 const fetched = async (url) => Buffer.from(await (await fetch(url)).arrayBuffer());
-const reaches = (object, expected) => until(() => isDeepStrictEqual(object.toJSON(), expected), JSON.stringify(expected));
+const reaches = (object, expected) => becomes(() => object.toJSON(), expected);
 
 function newPhone(t, options) {
   const phone = new Phone({ bundle: runnable, database: newDatabase(), hub, ...options });

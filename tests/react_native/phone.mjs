@@ -5,11 +5,10 @@ import { EventEmitter } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { isDeepStrictEqual } from "node:util";
 import { WebSocket } from "ws";
-import { until } from "../e2e/support/providers.mjs";
 import { SqliteProcess } from "../e2e/support/sqlite_process.mjs";
 import { within } from "../e2e/support/support.mjs";
+import { becomes, until } from "../support/until.mjs";
 import { HERE, PACKAGES } from "./project.mjs";
 
 /** The address in the guide. */
@@ -52,8 +51,7 @@ export class Phone extends EventEmitter {
 
   /** Waits until a step returns `expected`. */
   async shows(step, expected) {
-    let actual;
-    await until(async () => isDeepStrictEqual((actual = await this.do(step)), expected), step).catch(() => assert.deepEqual(actual, expected));
+    await becomes(() => this.do(step), expected);
   }
 
   setOnline(isOnline) {

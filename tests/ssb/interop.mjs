@@ -5,8 +5,9 @@ import { copyFileSync, cpSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
+import { until } from "../support/until.mjs";
 import { startDriver } from "./driver.mjs";
-import { collect, pull, startStock, temporaryDirectory, until } from "./stock.mjs";
+import { collect, pull, startStock, temporaryDirectory } from "./stock.mjs";
 
 /** Contents whose canonical JSON is easy to get wrong. */
 const CONTENTS = [
@@ -29,8 +30,8 @@ async function assertSameFeed(driver, stock, feed, count) {
     return messages.length === count && messages;
   };
   assert.deepEqual(
-    await until(`${count} messages in the driver`, holds(() => driver.run("messages", feed))),
-    await until(`${count} messages in the stock peer`, holds(() => stock.messages(feed))),
+    await until(holds(() => driver.run("messages", feed)), `${count} messages in the driver`),
+    await until(holds(() => stock.messages(feed)), `${count} messages in the stock peer`),
   );
 }
 
@@ -83,12 +84,12 @@ for (const db of ["ssb-db", "ssb-db2"]) {
     await author.run("publish", { type: "post", blob });
     await author.run("dial", relay.address);
     await assertSameFeed(author, relay, author.id, 1);
-    await until("the blob in the relay", () => relay.hasBlob(blob));
+    await until(() => relay.hasBlob(blob), "the blob in the relay");
     await author.stop();
 
     const reader = await started(t, startDriver());
     await reader.run("dial", relay.address);
-    await until("the connection", async () => (await reader.run("connections")).length === 1);
+    await until(async () => (await reader.run("connections")).length === 1, "the connection");
     await reader.run("follow", author.id);
     await assertSameFeed(reader, relay, author.id, 1);
     assert.equal(await reader.run("get_blob", blob), bytes);
@@ -106,7 +107,7 @@ for (const db of ["ssb-db", "ssb-db2"]) {
     for (const [directory, count] of [[first.directory, 2], [backup, 3]]) {
       const driver = await started(t, startDriver({ directory }));
       await driver.run("dial", stock.address);
-      await until("the own feed", () => driver.run("caught_up", stock.id));
+      await until(() => driver.run("caught_up", stock.id), "the own feed");
       await driver.run("publish", { type: "after", count });
       await assertSameFeed(driver, stock, driver.id, count);
       await driver.stop();
@@ -185,5 +186,5 @@ test("a stock peer of another network is rejected", async (t) => {
   const driver = await started(t, startDriver({ network: randomBytes(32).toString("base64") }));
   const stock = await started(t, startStock());
   await assert.rejects(stock.connect(await driver.run("listen", "127.0.0.1:0")));
-  await until("the log line", () => driver.log.includes("wrong network key"));
+  await until(() => driver.log.includes("wrong network key"), "the log line");
 });

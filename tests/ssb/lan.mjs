@@ -5,8 +5,9 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import process from "node:process";
 import { test } from "node:test";
+import { until } from "../support/until.mjs";
 import { startDriver } from "./driver.mjs";
-import { pull, startStock, until } from "./stock.mjs";
+import { pull, startStock } from "./stock.mjs";
 import { enterOwnNamespace, namespaceOf } from "../e2e/support/network_namespace.mjs";
 
 enterOwnNamespace();
@@ -41,12 +42,12 @@ test("Syncline peers and ssb-lan discover each other", async (t) => {
     await driver.run("lan");
   }
 
-  await until("connections across the pair", async () => {
+  await until(async () => {
     const peers = await far.run("connections");
     return peers.includes(near.id) && peers.includes(stock.id);
-  });
+  }, "connections across the pair");
   const address = addresses.at(-1).replace("0.0.0.0", "10.77.0.2");
-  await until("a verified announcement", () => discovered.some((it) => it.address === address && it.verified));
+  await until(() => discovered.some((it) => it.address === address && it.verified), "a verified announcement");
   assert.deepEqual(await stranger.run("connections"), []);
   assert.equal(stranger.log, "");
 });

@@ -4,7 +4,6 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { freePort } from "../e2e/support/free_ports.mjs";
 
@@ -20,15 +19,6 @@ process.on("exit", () => directories.forEach((it) => rmSync(it, { recursive: tru
 export function temporaryDirectory() {
   directories.push(mkdtempSync(join(tmpdir(), "syncline-ssb-")));
   return directories.at(-1);
-}
-
-/** Polls until `condition` returns a truthy value, and returns that. */
-export async function until(what, condition) {
-  for (const deadline = Date.now() + 30_000; Date.now() < deadline; await sleep(50)) {
-    const result = await condition();
-    if (result) return result;
-  }
-  throw new Error(`timed out waiting for ${what}`);
 }
 
 /** Reads a pull-stream source to its end. */

@@ -3,7 +3,7 @@
 // All cells of a column share the two programs. So `play` yields each event that affects them all,
 // and continues when every cell has come that far. After "sync" and "reconnect", both copies are equal.
 import assert from "node:assert/strict";
-import { eventually } from "../../e2e/support/peer_support.mjs";
+import { until } from "../../support/until.mjs";
 
 const COMPACTED = "409 compacted";
 const DENIED = "403 denied";
@@ -540,7 +540,7 @@ export const COLUMNS = [
       yield "sync";
       yield "stall";
       await ann.inCopy.add(1);
-      await eventually("Ann's edit at the hub", () => bob.inCopy.sees([1]).then(() => true, () => false));
+      await until(() => bob.inCopy.sees([1]).then(() => true, () => false), "Ann's edit at the hub");
       yield "disconnect";
       yield "restore";
       yield "reconnect";

@@ -1,7 +1,7 @@
 // Plays the cells of one column side by side, each on its own object.
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { eventually } from "../../e2e/support/peer_support.mjs";
+import { until } from "../../support/until.mjs";
 import { User } from "./user.mjs";
 
 let objects = 0;
@@ -14,10 +14,10 @@ async function forEach(cells, action) {
 function sync(setting, cells) {
   return forEach(cells, async ({ url, ann, bob }) => {
     // A client may still be rebuilding its copy after a rejection.
-    await eventually("equal copies", async () => {
+    await until(async () => {
       await setting.sync(url);
       return isDeepStrictEqual(await ann.content(), await bob.content());
-    });
+    }, "equal copies");
   });
 }
 

@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { command, DEADLINE, within } from "../../e2e/support/support.mjs";
+import { command, within } from "../../e2e/support/support.mjs";
 import { WriterProcess } from "../../ledger/writers/program.mjs";
+import { DEADLINE } from "../../support/until.mjs";
 import { driver } from "./options.mjs";
 
 const file = (path) => fileURLToPath(new URL(path, import.meta.url));

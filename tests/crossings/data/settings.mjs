@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
-import { eventually } from "../../e2e/support/peer_support.mjs";
 import { run, startHub, temporaryDirectory } from "../../e2e/support/support.mjs";
+import { until } from "../../support/until.mjs";
 import { Cable } from "./cable.mjs";
 import { Program } from "./program.mjs";
 
@@ -42,7 +42,7 @@ class OnHub {
 
   async startClient(program, port = program === this.ann ? this.cable.port : this.cable.target) {
     await program.start({ hub: `ws://127.0.0.1:${port}`, identity: identityOf(program.name), data: this.dataOf(program) });
-    if (port !== this.cable.port) await eventually(`${program.name}'s hub`, () => program.call("connected"));
+    if (port !== this.cable.port) await until(() => program.call("connected"), `${program.name}'s hub`);
   }
 
   dataOf(program) {
@@ -63,7 +63,7 @@ class OnHub {
 
   async disconnect() {
     this.cable.unplug();
-    await eventually("Ann to be offline", async () => !(await this.isConnected(this.ann)));
+    await until(async () => !(await this.isConnected(this.ann)), "Ann to be offline");
   }
 
   async reconnect() {
@@ -72,7 +72,7 @@ class OnHub {
   }
 
   connected(program) {
-    return eventually(`${program.name} to be online`, () => this.isConnected(program));
+    return until(() => this.isConnected(program), `${program.name} to be online`);
   }
 
   /** Waits until the program and its hub, host or local peer have each other's changes. */

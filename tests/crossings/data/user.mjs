@@ -1,7 +1,7 @@
 // What one user does and checks in one cell.
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { eventually } from "../../e2e/support/peer_support.mjs";
+import { until } from "../../support/until.mjs";
 
 const valueAt = (content, path) => path.reduce((value, step) => value?.[step], content);
 
@@ -158,7 +158,7 @@ export class User {
     const listed = JSON.stringify(this.#checkedLosses.filter(({ path }) => path.startsWith("/cards/")).map(({ value }) => value));
     assert.ok(listed.includes(text), `${this.program.name} has lost ${listed}, expected ${text}`);
     const isWarning = (line) => line.includes(`${url}: edits at "/cards/`);
-    await eventually("one warning of the loss", async () => (await setting.peerLog(this.program, url)).filter(isWarning).length === 1);
+    await until(async () => (await setting.peerLog(this.program, url)).filter(isWarning).length === 1, "one warning of the loss");
   }
 
   /** Checks that exactly one warning names the object and matches `pattern`. */

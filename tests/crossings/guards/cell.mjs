@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as Y from "yjs";
-import { until } from "../../e2e/support/providers.mjs";
 import { objectPath } from "../../e2e/support/rest_client.mjs";
 import { within } from "../../e2e/support/support.mjs";
+import { until } from "../../support/until.mjs";
 import { identity, token } from "./hub.mjs";
 import { Rejection, User } from "./user.mjs";
 

@@ -1,10 +1,10 @@
 // The columns of a hub whose small volume has only the reserve for edits left, or nothing.
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
-import { until } from "../../e2e/support/providers.mjs";
 import { objectPath } from "../../e2e/support/rest_client.mjs";
 import { isReady } from "../../e2e/support/space_support.mjs";
 import { MIB, mountVolume } from "../../e2e/support/volume.mjs";
+import { until } from "../../support/until.mjs";
 import { startGuardedHub } from "./hub.mjs";
 
 /** Its reserve for edits is 4 MiB. */

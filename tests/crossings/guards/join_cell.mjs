@@ -1,8 +1,8 @@
 // One cell of the rows that join a room: Bob gets Ann's later change only if the column lets him read.
 import assert from "node:assert/strict";
-import { until } from "../../e2e/support/providers.mjs";
 import { objectPath } from "../../e2e/support/rest_client.mjs";
 import { within } from "../../e2e/support/support.mjs";
+import { until } from "../../support/until.mjs";
 import { allow, deny, NO_BYTES } from "./cell.mjs";
 import { identity } from "./hub.mjs";
 import { User } from "./user.mjs";

@@ -1,8 +1,8 @@
 // The ways in which a session joins a room. README.md explains the fields.
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
-import { until } from "../../e2e/support/providers.mjs";
 import { objectPath } from "../../e2e/support/rest_client.mjs";
+import { until } from "../../support/until.mjs";
 import { firstState, NO_BYTES } from "./cell.mjs";
 import { Rejection } from "./user.mjs";
 import { sendUpdate } from "./yjs_rows.mjs";

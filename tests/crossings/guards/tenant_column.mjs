@@ -1,7 +1,7 @@
 // The column of a tenant that has reached its limit of bytes.
 import { randomBytes } from "node:crypto";
-import { until } from "../../e2e/support/providers.mjs";
 import { objectPath } from "../../e2e/support/rest_client.mjs";
+import { until } from "../../support/until.mjs";
 import { DELAYED } from "./cell.mjs";
 import { TENANT_BYTES, token } from "./hub.mjs";
 import { User } from "./user.mjs";

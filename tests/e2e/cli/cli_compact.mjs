@@ -4,7 +4,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import * as Y from "yjs";
-import { hocuspocus, until, yWebsocket } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { hocuspocus, yWebsocket } from "../support/providers.mjs";
 import { asking, run, startHub, temporaryDirectory } from "../support/support.mjs";
 
 const config = join(temporaryDirectory(), "hub.json");

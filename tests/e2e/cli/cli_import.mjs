@@ -9,7 +9,8 @@ import test from "node:test";
 import { fileURLToPath } from "node:url";
 import * as Y from "yjs";
 import { tiptap } from "../../editors/tiptap.mjs";
-import { hocuspocus, slowLink, tokenIssuer, until } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { hocuspocus, slowLink, tokenIssuer } from "../support/providers.mjs";
 import { as, asking, command, run, Running, startHub, temporaryDirectory } from "../support/support.mjs";
 
 const fixture = (name) => fileURLToPath(new URL(`../fixtures/${name}`, import.meta.url));

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import test from "node:test";
 import { WebSocket, WebSocketServer } from "ws";
 import { decode } from "../../../clients/js/dist/protocol/codec.js";
+import { until } from "../../support/until.mjs";
 import { writeTemporary } from "../support/identity_provider.mjs";
-import { until } from "../support/providers.mjs";
 import { objectPath, restClient } from "../support/rest_client.mjs";
 import { as, asking, run, Running, startHub, syncer, unique } from "../support/support.mjs";
 

@@ -6,8 +6,8 @@ import { once } from "node:events";
 import { readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
-import { DEADLINE, as, holds, run, startHub, syncer, temporaryDirectory } from "../support/support.mjs";
+import { until } from "../../support/until.mjs";
+import { as, holds, run, startHub, syncer, temporaryDirectory } from "../support/support.mjs";
 import { metricOf } from "../support/tables.mjs";
 
 const PAGE = 4096;
@@ -22,14 +22,6 @@ async function request(hub, method, path, body) {
 const object = (name) => `/api/v1/objects/${encodeURIComponent(url(name))}`;
 const status = async (...words) => (await request(...words)).status;
 const create = (hub, name, data) => status(hub, "POST", "/api/v1/objects", { url: url(name), data });
-
-async function eventually(condition, what) {
-  const end = Date.now() + DEADLINE;
-  while (!(await condition())) {
-    assert.ok(Date.now() < end, `timed out waiting for ${what}`);
-    await sleep(50);
-  }
-}
 
 test("check names the objects on a damaged page; the hub serves the others and lets these go", async () => {
   let hub = await startHub();
@@ -79,10 +71,10 @@ test("/readyz is 503 while the disk is full, and deleting returns the space", as
   assert.equal(await status(hub, "GET", "/healthz"), 200);
 
   execFileSync("prlimit", ["--fsize=unlimited", `--pid=${hub.child.pid}`]);
-  await eventually(async () => (await status(hub, "GET", "/readyz")) === 200, "readiness");
+  await until(async () => (await status(hub, "GET", "/readyz")) === 200, "readiness");
   for (let i = 0; i < stored; ++i) assert.equal(await status(hub, "DELETE", object(`o${i}`)), 204);
   const size = (name) => statSync(join(hub.data, name)).size;
-  await eventually(() => size("syncline.db") + size("syncline.db-wal") < 200_000, "smaller files");
+  await until(() => size("syncline.db") + size("syncline.db-wal") < 200_000, "smaller files");
   await hub.stop();
 });
 
@@ -114,7 +106,7 @@ test("a backup of a running hub is restored, and a client that is ahead resends 
   assert.equal(await status(hub, "PUT", `${object("board")}/data/since`, 3), 204);
   await holds(board, ({ since }) => since === 3, "the change made after the restore");
   const stored = async () => JSON.parse((await request(hub, "GET", `${object("board")}/data`)).body);
-  await eventually(async () => (await stored()).after === 2, "the change that the backup lacks");
+  await until(async () => (await stored()).after === 2, "the change that the backup lacks");
   assert.deepEqual(await stored(), { before: 1, after: 2, since: 3 });
   await hub.stop();
 });
@@ -134,7 +126,7 @@ test("erasures and deletions reach the files of a running hub", async () => {
   for (const [secret, words] of Object.entries(erasures)) {
     assert.ok(isStored(secret), secret);
     assert.equal((await run(words, hub.env)).status, 0);
-    await eventually(() => !isStored(secret), `the erasure of ${secret}`);
+    await until(() => !isStored(secret), `the erasure of ${secret}`);
   }
   assert.equal((await run(["set", url("plan"), "/note", "2", "--identity", eve], hub.env)).status, 0);
   await hub.stop("SIGKILL");

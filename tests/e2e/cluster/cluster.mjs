@@ -7,9 +7,10 @@ import test from "node:test";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { appendUpdate, joinRoom } from "../support/frames.mjs";
 import { findServer, ready, RECOVERY, startMember, startNats, urlsOf } from "../support/nats.mjs";
-import { hocuspocus, tokenIssuer, until, yWebsocket } from "../support/providers.mjs";
+import { hocuspocus, tokenIssuer, yWebsocket } from "../support/providers.mjs";
 import { as, asking, holds, run, Running, startHub, syncer, temporaryDirectory, unique, within } from "../support/support.mjs";
 
 const nats = await startNats();

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { filesOf, postFile, Uploader } from "../support/files_support.mjs";
 import { writeTemporary } from "../support/identity_provider.mjs";
 import { NatsServer, ready, RECOVERY, startMember } from "../support/nats.mjs";
-import { until } from "../support/providers.mjs";
 import { asking, startHub, syncer, temporaryDirectory } from "../support/support.mjs";
 
 const KILLS = Number(process.env.SYNCLINE_KILLS ?? 1);

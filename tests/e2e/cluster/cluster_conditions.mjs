@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../support/until.mjs";
 import { NatsServer, ready, RECOVERY, startMember } from "../support/nats.mjs";
-import { until } from "../support/providers.mjs";
 import { syncer } from "../support/support.mjs";
 
 const KILLS = Number(process.env.SYNCLINE_KILLS ?? 2);

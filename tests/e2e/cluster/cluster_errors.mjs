@@ -5,9 +5,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
+import { until } from "../../support/until.mjs";
 import { findServer, NatsServer, ready, required, startMember, startNats, urlsOf } from "../support/nats.mjs";
 import { operatorSetup } from "../support/nats_credentials.mjs";
-import { until } from "../support/providers.mjs";
 import { run, temporaryDirectory } from "../support/support.mjs";
 
 const IDENTITY = "identity=hyperty://example.org/alice";

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { appendUpdate } from "../support/frames.mjs";
 import { ready, RECOVERY, startMember, startNats, urlsOf } from "../support/nats.mjs";
-import { until } from "../support/providers.mjs";
 import { objectPath, restClient } from "../support/rest_client.mjs";
 import { asking, startHub, syncer, temporaryDirectory } from "../support/support.mjs";
 

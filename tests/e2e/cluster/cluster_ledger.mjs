@@ -7,10 +7,11 @@ import process from "node:process";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { appendUpdate, joinRoom } from "../support/frames.mjs";
 import { addMachine, enterPrivateNetwork, partition } from "../support/namespaces.mjs";
 import { ready, RECOVERY, skipAll, startMember, startNats, urlsOf } from "../support/nats.mjs";
-import { tokenIssuer, until } from "../support/providers.mjs";
+import { tokenIssuer } from "../support/providers.mjs";
 
 const obstacle = enterPrivateNetwork();
 if (obstacle) skipAll(obstacle);

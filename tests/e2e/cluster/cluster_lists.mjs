@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { filesOf, postFile } from "../support/files_support.mjs";
 import { ListModel } from "../support/list_model.mjs";
 import { NatsServer, ready, startMember } from "../support/nats.mjs";
-import { until } from "../support/providers.mjs";
 import { metric } from "../support/rest_client.mjs";
 import { as, asking, killChildren, run, temporaryDirectory } from "../support/support.mjs";
 

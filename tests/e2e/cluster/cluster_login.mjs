@@ -1,10 +1,10 @@
 // A provider's tokens and TLS in a cluster, where each hub fetches the keys itself.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { makeCertificate, startProvider, writeTemporary } from "../support/identity_provider.mjs";
 import { configWith, rest } from "../support/login_support.mjs";
 import { NatsServer, RECOVERY, startMember } from "../support/nats.mjs";
-import { until } from "../support/providers.mjs";
 import { asking, run, unique } from "../support/support.mjs";
 
 test("identities and configured grants hold on whichever hub owns an object", async (t) => {

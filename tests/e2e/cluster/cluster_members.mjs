@@ -2,9 +2,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { writeTemporary } from "../support/identity_provider.mjs";
 import { NatsServer, ready, RECOVERY, startMember } from "../support/nats.mjs";
-import { until, yWebsocket } from "../support/providers.mjs";
+import { yWebsocket } from "../support/providers.mjs";
 import { restClient } from "../support/rest_client.mjs";
 import { killChildren, syncer, within } from "../support/support.mjs";
 

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../support/until.mjs";
 import { NatsServer, ready, RECOVERY, startMember } from "../support/nats.mjs";
-import { hocuspocus, until, yWebsocket } from "../support/providers.mjs";
+import { hocuspocus, yWebsocket } from "../support/providers.mjs";
 import { as, asking, syncer } from "../support/support.mjs";
 import { startReceiver, writeConfig } from "../support/webhook_receiver.mjs";
 

@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { describe, it } from "node:test";
+import { until } from "../../support/until.mjs";
 import { openRoom } from "../support/login_support.mjs";
 import { NatsServer, ready, RECOVERY, startMember, startNats, urlsOf } from "../support/nats.mjs";
-import { slowLink, until } from "../support/providers.mjs";
+import { slowLink } from "../support/providers.mjs";
 import { run, Running, startHub, temporaryDirectory } from "../support/support.mjs";
 
 const ALICE = "identity=hyperty://example.org/alice";

@@ -1,8 +1,9 @@
 // Changes of schema and minimum versions, through a hub that does not own the object.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { NatsServer, ready, RECOVERY, startMember } from "../support/nats.mjs";
-import { until, yWebsocket } from "../support/providers.mjs";
+import { yWebsocket } from "../support/providers.mjs";
 import { objectPath, restClient } from "../support/rest_client.mjs";
 import { holds, killChildren, syncer, within } from "../support/support.mjs";
 

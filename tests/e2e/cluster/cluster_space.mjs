@@ -2,16 +2,14 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import test from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../support/until.mjs";
 import { deleteWhatCannotBeLoaded } from "../support/memory_support.mjs";
 import { NatsServer, ready, RECOVERY, startMember } from "../support/nats.mjs";
-import { until } from "../support/providers.mjs";
 import { isReady, noise, overfill, request, reuseSpace, succeeds } from "../support/space_support.mjs";
 import { MIB } from "../support/volume.mjs";
 
 const LOGS = [...Array(8).keys()].map((number) => `log${number}`);
 const streamName = (stream) => `syncline_space_${stream}`;
-const eventually = (condition, what) => until(async () => (await condition()) || sleep(200, false), what, RECOVERY);
 
 async function startCluster(t, storage) {
   const server = await new NatsServer({ storage }).start();
@@ -45,8 +43,8 @@ for (const limited of ["server", "streams"]) {
     }
     await overfill(hubs[0], { bytes: 20 * MIB, count: 1 });
     await overfill(hubs.at(-1), { count: 8 });
-    await eventually(async () => (await subjectsOf(server)).length === before.length, "the erasure");
-    await eventually(async () => (await request(hubs[0], "POST", "/album/files", randomBytes(100_000))).status === 201, "space for a photo");
+    await until(async () => (await subjectsOf(server)).length === before.length, "the erasure", RECOVERY);
+    await until(async () => (await request(hubs[0], "POST", "/album/files", randomBytes(100_000))).status === 201, "space for a photo", RECOVERY);
   });
 }
 
@@ -59,7 +57,7 @@ test("deleted bytes that may still fill the disk count against uploads, but not 
   const { server, hubs: [hub] } = await startCluster(t, "max_file_store: 150MB");
   const { file } = (await succeeds(hub, "POST", "/album/files", Buffer.alloc(120 * MIB))).json;
   await succeeds(hub, "DELETE", `/album/files/${file}`);
-  await eventually(async () => (await server.request("$JS.API.INFO")).storage < MIB, "the erasure");
+  await until(async () => (await server.request("$JS.API.INFO")).storage < MIB, "the erasure", RECOVERY);
   await overfill(hub, { bytes: 120 * MIB, count: 1 });
   await succeeds(hub, "POST", "/album/files", Buffer.alloc(20 * MIB));
 });
@@ -76,9 +74,9 @@ test("deleting works on full storage, and the next owner lists no deleted file",
   for (let key = 0; (await request(first, "PUT", `/board/data/k${key}`, noise(200_000))).status < 300; key++);
   await succeeds(first, "DELETE", `/album/files/${video}`);
   await succeeds(second, "DELETE", "/other");
-  await eventually(async () => (await subjectsOf(server)).length === before.length && (await isReady(second)), "the erasure");
+  await until(async () => (await subjectsOf(server)).length === before.length && (await isReady(second)), "the erasure", RECOVERY);
   await first.stop();
-  await eventually(async () => (await request(second, "GET", "/album")).status === 200, "the takeover");
+  await until(async () => (await request(second, "GET", "/album")).status === 200, "the takeover", RECOVERY);
   assert.deepEqual((await succeeds(second, "GET", "/album/files")).json.files, []);
 });
 

@@ -1,8 +1,8 @@
 // Webhooks and quotas in a cluster.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { NatsServer, ready, RECOVERY, startMember } from "../support/nats.mjs";
-import { until } from "../support/providers.mjs";
 import { metric, restClient } from "../support/rest_client.mjs";
 import { unique } from "../support/support.mjs";
 import { startReceiver, writeConfig } from "../support/webhook_receiver.mjs";

@@ -7,7 +7,8 @@ import { join } from "node:path";
 import test from "node:test";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { hocuspocus, until, yWebsocket } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { hocuspocus, yWebsocket } from "../support/providers.mjs";
 import { asking, startHub, syncer, temporaryDirectory, unique, within } from "../support/support.mjs";
 
 const ROWS = Array.from({ length: 20_000 }, (_, i) => ({ id: i, name: `item ${i}`, done: i % 2 === 0 }));

@@ -41,12 +41,12 @@ async function join(t, room) {
   return doc;
 }
 
-const until = (doc, condition) => when(condition, (check) => doc.on("update", check), "the expected content");
+const whenUpdated = (doc, condition) => when(condition, (check) => doc.on("update", check), "the expected content");
 
 /** Waits until the hub has all of `doc`. */
 async function stored(t, room, doc) {
   const witness = await join(t, room);
-  await until(witness, () => Y.equalSnapshots(Y.snapshot(witness), Y.snapshot(doc)));
+  await whenUpdated(witness, () => Y.equalSnapshots(Y.snapshot(witness), Y.snapshot(doc)));
 }
 
 test("C++ and Quill edit one text, and follow each other's cursors", async (t) => {
@@ -97,7 +97,7 @@ test("C++ and ProseMirror edit one tree", async (t) => {
     attributes: { level: 1 },
     text: [{ insert: "big ", attributes: { strong: {} } }, { insert: "plan" }],
   });
-  await until(doc, () => doc.getXmlFragment("prosemirror").length === 2);
+  await whenUpdated(doc, () => doc.getXmlFragment("prosemirror").length === 2);
   const shown = editor.view.state.doc;
   shown.check();
   assert.equal(String(shown), 'doc(heading(em("The "), strong("big "), "plan"), bullet_list(list_item(paragraph("from C++"))))');

@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { copyFileSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from "node:fs";
 import test from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { until } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
 import { isReady, noise, overfill, request, reuseSpace, succeeds } from "../support/space_support.mjs";
 import { run, Running, startHub, syncer, temporaryDirectory } from "../support/support.mjs";
 import { MIB, mountVolume } from "../support/volume.mjs";

@@ -13,7 +13,8 @@ import * as Y from "yjs";
 import { lexical } from "../../editors/lexical.mjs";
 import { QuillEditor } from "../../editors/quill.mjs";
 import { tiptap } from "../../editors/tiptap.mjs";
-import { goOffline, hocuspocus, until } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { goOffline, hocuspocus } from "../support/providers.mjs";
 import { as, asking, run, Running, startHub, temporaryDirectory } from "../support/support.mjs";
 
 const hub = await startHub({ more: ["--threads", "2"] });

@@ -14,7 +14,8 @@ import { ProseMirror } from "../../editors/prosemirror.mjs";
 import { QuillEditor } from "../../editors/quill.mjs";
 import { slate } from "../../editors/slate.mjs";
 import { tiptap } from "../../editors/tiptap.mjs";
-import { goOffline, hocuspocus, until } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { goOffline, hocuspocus } from "../support/providers.mjs";
 import { asking, run, startHub } from "../support/support.mjs";
 
 const hub = await startHub();

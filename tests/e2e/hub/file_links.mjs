@@ -5,10 +5,11 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../support/until.mjs";
 import { writeTemporary } from "../support/identity_provider.mjs";
 import { startTokenHub, tokenOf } from "../support/links_support.mjs";
 import { objectPath } from "../support/rest_client.mjs";
-import { DEADLINE, run, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
+import { run, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
 
 const PHOTO = new Blob(["a photo"], { type: "image/svg+xml" });
 const links = { secret: "the secret of the links in these tests" };
@@ -145,7 +146,7 @@ test("a link ends when the application's backend withdraws the object", async (t
   assert.equal(await outcome(link), "a photo");
   role = "none";
   // A download that is running when the right ends is cut off, so this asks only for the status.
-  for (const end = Date.now() + DEADLINE; (await fetch(link, { method: "HEAD" })).ok && Date.now() < end; ) await sleep(100);
+  await until(async () => !(await fetch(link, { method: "HEAD" })).ok, "the end of the link");
   assert.match(await outcome(link), /^404 /);
 });
 

@@ -4,8 +4,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { filesOf, postFile } from "../support/files_support.mjs";
-import { until } from "../support/providers.mjs";
 import { metric } from "../support/rest_client.mjs";
 import { as, asking, killChildren, run, startHub, syncer, temporaryDirectory } from "../support/support.mjs";
 

@@ -5,11 +5,11 @@ import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocket } from "ws";
 import { decode, encode } from "../../../clients/js/dist/protocol/codec.js";
+import { becomes, until } from "../../support/until.mjs";
 import { digest, digestOf, PART } from "../support/files_support.mjs";
 import { startTokenHub, tokenOf } from "../support/links_support.mjs";
-import { until } from "../support/providers.mjs";
 import { objectPath } from "../support/rest_client.mjs";
-import { DEADLINE, unique, within } from "../support/support.mjs";
+import { unique, within } from "../support/support.mjs";
 
 const LARGE = randomBytes(8 * PART);
 const SMALL = randomBytes(5000);
@@ -78,8 +78,7 @@ test("a cancelled small upload leaves nothing", async (t) => {
   const [board] = await heldBoard(t);
   const stop = new AbortController();
   await assert.rejects(board.upload(SMALL, { signal: stop.signal, onProgress: () => stop.abort() }), { name: "AbortError" });
-  for (const end = Date.now() + DEADLINE; (await board.files()).length > 0 && Date.now() < end; ) await sleep(20);
-  assert.deepEqual(await board.files(), []);
+  await becomes(() => board.files(), []);
 });
 
 test("uploads that wait for a quota hold up no edit and no download", async (t) => {

@@ -9,9 +9,9 @@ import { join } from "node:path";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileStorage } from "@syncline/client/file-storage";
+import { until } from "../../support/until.mjs";
 import { digest, digestOf, filesOf, filesPath, PART, postFile, Uploader } from "../support/files_support.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { until } from "../support/providers.mjs";
 import { as, asking, command, run, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
 
 const KILLS = Number(process.env.SYNCLINE_KILLS ?? 5);

@@ -2,9 +2,10 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { startTokenHub, tokenOf } from "../support/links_support.mjs";
 import { rest } from "../support/login_support.mjs";
-import { until, yWebsocket } from "../support/providers.mjs";
+import { yWebsocket } from "../support/providers.mjs";
 import { run, temporaryDirectory, within } from "../support/support.mjs";
 
 const who = (name) => `hyperty://example.org/${name}`;

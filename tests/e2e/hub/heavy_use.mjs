@@ -6,7 +6,7 @@ import { join } from "node:path";
 import test from "node:test";
 import * as encoding from "lib0/encoding";
 import { WebSocket } from "ws";
-import { until } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
 import { Running, asking, startHub, temporaryDirectory, within } from "../support/support.mjs";
 
 const PATIENCE = 240_000;

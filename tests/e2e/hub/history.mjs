@@ -8,7 +8,8 @@ import { isDeepStrictEqual } from "node:util";
 import * as Y from "yjs";
 import { ProseMirror } from "../../editors/prosemirror.mjs";
 import { Chance } from "../../property/support.mjs";
-import { hocuspocus, until, yWebsocket } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { hocuspocus, yWebsocket } from "../support/providers.mjs";
 import { as, asking, run, startHub, syncer, temporaryDirectory } from "../support/support.mjs";
 
 const ALICE = "hyperty://example.org/alice";

@@ -8,9 +8,10 @@ import { text } from "node:stream/consumers";
 import test from "node:test";
 import tls from "node:tls";
 import { WebSocket } from "ws";
+import { until } from "../../support/until.mjs";
 import { makeCertificate, makeKey, reload, writeTemporary } from "../support/identity_provider.mjs";
 import { answers, openRoom } from "../support/login_support.mjs";
-import { hocuspocus, tokenIssuer, until } from "../support/providers.mjs";
+import { hocuspocus, tokenIssuer } from "../support/providers.mjs";
 import { asking, run, Running, startHub, temporaryDirectory, unique, within } from "../support/support.mjs";
 
 const read = (path) => readFileSync(path, "utf8");

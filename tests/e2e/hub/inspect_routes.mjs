@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { rest, who } from "../support/inspector_support.mjs";
-import { tokenIssuer, until, yWebsocket } from "../support/providers.mjs";
+import { tokenIssuer, yWebsocket } from "../support/providers.mjs";
 import { run, startHub, temporaryDirectory } from "../support/support.mjs";
 
 const { keyFile, tokenOf } = tokenIssuer();

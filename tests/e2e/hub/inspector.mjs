@@ -11,8 +11,9 @@ import test from "node:test";
 import { OrderedList, Syncer, Tree } from "@syncline/client";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { rest, startBrowser, who } from "../support/inspector_support.mjs";
-import { tokenIssuer, until, yWebsocket } from "../support/providers.mjs";
+import { tokenIssuer, yWebsocket } from "../support/providers.mjs";
 import { command, startHub, temporaryDirectory } from "../support/support.mjs";
 
 const { keyFile, tokenOf } = tokenIssuer();

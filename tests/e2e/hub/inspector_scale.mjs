@@ -6,8 +6,9 @@ import test from "node:test";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { decode, encode, SUBPROTOCOL, VERSION } from "../../../clients/js/dist/protocol/codec.js";
+import { until } from "../../support/until.mjs";
 import { rest, startBrowser, who } from "../support/inspector_support.mjs";
-import { tokenIssuer, until } from "../support/providers.mjs";
+import { tokenIssuer } from "../support/providers.mjs";
 import { run, startHub } from "../support/support.mjs";
 
 const SIZE = Number(process.env.SYNCLINE_INSPECTOR_SIZE ?? 1000);

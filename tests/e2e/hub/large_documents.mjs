@@ -5,7 +5,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import * as Y from "yjs";
 import { ProseMirror } from "../../editors/prosemirror.mjs";
-import { hocuspocus, slowLink, until, yWebsocket } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { hocuspocus, slowLink, yWebsocket } from "../support/providers.mjs";
 import { asking, startHub } from "../support/support.mjs";
 
 const PATIENCE = 120_000;

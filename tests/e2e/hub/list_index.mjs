@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { at, examined, id, ListModel } from "../support/list_model.mjs";
-import { until, yWebsocket } from "../support/providers.mjs";
+import { yWebsocket } from "../support/providers.mjs";
 import { metric } from "../support/rest_client.mjs";
 import { asking, killChildren, startHub, syncer, temporaryDirectory } from "../support/support.mjs";
 

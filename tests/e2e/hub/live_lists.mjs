@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { isDeepStrictEqual } from "node:util";
 import { Chance } from "../../property/support.mjs";
+import { becomes } from "../../support/until.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { until, yWebsocket } from "../support/providers.mjs";
+import { yWebsocket } from "../support/providers.mjs";
 import { as, Running, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
 
 const id = (name) => `hyperty://example.org/${name}`;
@@ -21,7 +21,7 @@ test.after(async () => {
 
 const TITLE = { only: ["/title"] };
 const values = (list) => list.entries.map(({ value }) => value);
-const shows = (list, expected) => until(() => isDeepStrictEqual(values(list), expected), JSON.stringify(expected), 10_000).catch(() => assert.deepEqual(values(list), expected));
+const shows = (list, expected) => becomes(() => values(list), expected, 10_000);
 const OWNER = { effect: "allow", actions: ["read", "subscribe", "write", "administer", "delete"], who: "owner" };
 const HIDING = { rules: [OWNER, { effect: "allow", actions: ["read"], who: "*" }, { effect: "deny", actions: ["read"], who: id("bob"), path: "/title" }] };
 
@@ -75,7 +75,7 @@ test("a list equals what list and read give, after any changes", async (t) => {
       };
       const expected = { entries: await Promise.all(listed.slice(0, limit).map(withValue)), more: listed.length > limit };
       const shown = () => ({ entries: lists[i].entries, more: lists[i].more });
-      await until(() => isDeepStrictEqual(shown(), expected), "the list", 10_000).catch(() => assert.deepEqual(shown(), expected));
+      await becomes(shown, expected, 10_000);
     }
   }
   for (const list of lists) list.close();

@@ -6,9 +6,10 @@ import { join } from "node:path";
 import test from "node:test";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
+import { until } from "../../support/until.mjs";
 import { makeCertificate, makeKey, signToken, startProvider, writeTemporary } from "../support/identity_provider.mjs";
 import { identityOf, openRoom, rest, startLoginHub, statusOf } from "../support/login_support.mjs";
-import { hocuspocus, tokenIssuer, until } from "../support/providers.mjs";
+import { hocuspocus, tokenIssuer } from "../support/providers.mjs";
 import { asking, startHub, temporaryDirectory, unique, within } from "../support/support.mjs";
 
 const rsa = makeKey("RS256");

@@ -5,9 +5,10 @@ import { writeFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
+import { until } from "../../support/until.mjs";
 import { makeCertificate, makeKey, reload, signToken, startProvider } from "../support/identity_provider.mjs";
 import { answers, configWith, openRoom, rest, startLoginHub, statusOf } from "../support/login_support.mjs";
-import { hocuspocus, until } from "../support/providers.mjs";
+import { hocuspocus } from "../support/providers.mjs";
 import { unique, within } from "../support/support.mjs";
 
 const ALICE = { sub: "alice" };

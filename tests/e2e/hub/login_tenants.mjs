@@ -9,9 +9,10 @@ import { Syncer } from "@syncline/client";
 import { Webhook } from "standardwebhooks";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { signToken, writeTemporary } from "../support/identity_provider.mjs";
 import { rest, startLoginHub } from "../support/login_support.mjs";
-import { hocuspocus, until, yWebsocket } from "../support/providers.mjs";
+import { hocuspocus, yWebsocket } from "../support/providers.mjs";
 import { holds, run } from "../support/support.mjs";
 import { newSecret } from "../support/webhook_receiver.mjs";
 

@@ -5,9 +5,10 @@ import test from "node:test";
 import { Syncer } from "@syncline/client";
 import { createLocalJWKSet, jwtVerify } from "jose";
 import { WebSocket } from "ws";
+import { until } from "../../support/until.mjs";
 import { makeKey, signToken, startProvider, writeTemporary } from "../support/identity_provider.mjs";
 import { identityOf, openRoom, rest, startLoginHub, statusOf } from "../support/login_support.mjs";
-import { hocuspocus, until, yWebsocket } from "../support/providers.mjs";
+import { hocuspocus, yWebsocket } from "../support/providers.mjs";
 import { as, run } from "../support/support.mjs";
 
 const secret = randomBytes(48).toString("base64");

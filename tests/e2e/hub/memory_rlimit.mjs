@@ -1,8 +1,8 @@
 // A hub at the margin of `ulimit -d`, where the holes in its heap decide. Only `make soak` runs this.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { keepLoaded, starter } from "../support/memory_support.mjs";
-import { until } from "../support/providers.mjs";
 import { noise, succeeds } from "../support/space_support.mjs";
 import { startHub, temporaryDirectory } from "../support/support.mjs";
 import { metricOf, storeTables, unlessShort } from "../support/tables.mjs";

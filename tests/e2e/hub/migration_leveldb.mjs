@@ -9,8 +9,9 @@ import test from "node:test";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { freePort } from "../support/free_ports.mjs";
-import { until, yWebsocket } from "../support/providers.mjs";
+import { yWebsocket } from "../support/providers.mjs";
 import { asking, run, startHub, temporaryDirectory } from "../support/support.mjs";
 
 const ROOMS = [

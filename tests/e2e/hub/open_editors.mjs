@@ -17,7 +17,8 @@ import { TiptapUser } from "../../editors/users/tiptap.mjs";
 import { TldrawUser } from "../../editors/users/tldraw.mjs";
 import { FOOTER } from "../../editors/users/words.mjs";
 import { Chance } from "../../property/support.mjs";
-import { until, yWebsocket } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { yWebsocket } from "../support/providers.mjs";
 import { startHub, temporaryDirectory } from "../support/support.mjs";
 
 const USERS = { Lexical: LexicalUser, Tiptap: TiptapUser, Quill: QuillUser, tldraw: TldrawUser, Jupyter: JupyterUser };

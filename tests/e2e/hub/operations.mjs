@@ -6,9 +6,10 @@ import https from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { makeCertificate, reload, startProvider, writeTemporary } from "../support/identity_provider.mjs";
 import { openRoom, startLoginHub, statusOf } from "../support/login_support.mjs";
-import { tokenIssuer, until } from "../support/providers.mjs";
+import { tokenIssuer } from "../support/providers.mjs";
 import { asking, run, startHub, temporaryDirectory } from "../support/support.mjs";
 import { startReceiver, writeConfig } from "../support/webhook_receiver.mjs";
 

@@ -6,8 +6,9 @@ import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { DEADLINE, until } from "../../support/until.mjs";
 import { launchChromium } from "../support/browser.mjs";
-import { asking, DEADLINE, killChildren, run, startHub, temporaryDirectory } from "../support/support.mjs";
+import { asking, killChildren, run, startHub, temporaryDirectory } from "../support/support.mjs";
 
 const demo = await startHub({ mode: "demo" });
 const browser = await launchChromium();
@@ -45,16 +46,8 @@ const a = await tab();
 const b = await tab();
 const title = (page) => page.getByLabel("Title", { exact: true });
 const notes = (page) => page.locator("#board .cm-content");
-/** Asks at each frame, each time anew: what a locator finds can become another element. */
-async function eventually(page, condition, what) {
-  const deadline = Date.now() + DEADLINE;
-  while (!(await condition())) {
-    assert.ok(Date.now() < deadline, `still not: ${what}`);
-    await page.evaluate(() => new Promise(requestAnimationFrame));
-  }
-}
 const valueIs = (locator, text) =>
-  eventually(locator.page(), async () => (await locator.inputValue()) === text, `"${text}" in the page`);
+  until(async () => (await locator.inputValue()) === text, `"${text}" in the page`);
 
 test.after(async () => {
   await browser.close();
@@ -175,7 +168,7 @@ test("both type in the notes, and see each other's cursor", async () => {
     const [left, right] = await Promise.all([textOf(a), textOf(b)]);
     return left === right && complete(left);
   };
-  await eventually(a, same, "the same notes in both tabs");
+  await until(same, "the same notes in both tabs");
 });
 
 test("the machine's figures change by themselves", async () => {
@@ -321,7 +314,7 @@ test("an empty board takes a title, steps and notes; plain steps are steps, too"
   assert.deepEqual(await json(["get", BOARD, "/steps"]), [sawIt, { text: "buy timber today", done: true }]);
   await notes(page).click();
   await page.keyboard.press("Control+Z");
-  await eventually(page, async () => !(await notes(page).textContent()).includes("of wood"), "the notes undone");
+  await until(async () => !(await notes(page).textContent()).includes("of wood"), "the notes undone");
   await page.close();
   await hub.stop();
 });
@@ -344,7 +337,7 @@ test("what two tabs write while the hub is away stays, also in plain values and 
   for (const page of tabs) {
     // Unless it has done so by itself.
     await page.getByRole("button", { name: "Connect now" }).click({ timeout: 1000 }).catch(() => {});
-    await eventually(page, async () => (await steps(page).count()) === 3, "three steps");
+    await until(async () => (await steps(page).count()) === 3, "three steps");
     await stored(page);
   }
   const board = await asking(hub).json(["get", BOARD]);

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
-import { isDeepStrictEqual } from "node:util";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { fileStorage } from "@syncline/client/file-storage";
+import { becomes, until } from "../../support/until.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { tokenIssuer, until } from "../support/providers.mjs";
+import { tokenIssuer } from "../support/providers.mjs";
 import { as, asking, run, Running, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
 
 const hub = await startHub({ more: ["--threads", "3"] });
@@ -19,7 +19,7 @@ test.after(async () => {
 
 const id = (name) => `hyperty://example.org/${name}`;
 const names = ({ entries }) => entries.map(({ url }) => url.split("/").at(-1)).join();
-const becomes = (read, expected) => until(() => isDeepStrictEqual(read(), expected), JSON.stringify(expected), 10_000).catch(() => assert.deepEqual(read(), expected));
+const LIST_DEADLINE = 10_000;
 
 /** Returns the glob of new objects, and the objects. */
 async function folderOf(values, owner = alice) {
@@ -59,9 +59,9 @@ test("a search follows a live text, and its undo", async () => {
   const list = await bob.watchList(glob, { search: "gutt", count: true });
   const undo = new Y.UndoManager(notes.data.get("body"));
   notes.data.get("body").insert(8, " and its <b>gutter");
-  await becomes(() => [list.total, list.entries[0]?.excerpt], [1, "The roof and its <b>gutter"]);
+  await becomes(() => [list.total, list.entries[0]?.excerpt], [1, "The roof and its <b>gutter"], LIST_DEADLINE);
   undo.undo();
-  await becomes(() => [list.total, list.entries], [0, []]);
+  await becomes(() => [list.total, list.entries], [0, []], LIST_DEADLINE);
   list.close();
 });
 
@@ -85,7 +85,7 @@ test("versions follow edits of any path", async () => {
     page.doc.getText("notes").insert(0, "x");
     await page.flush();
     const response = await fetch(`http://127.0.0.1:${hub.port}/api/v1/objects/${encodeURIComponent(page.url)}?identity=${id("bob")}`);
-    await becomes(() => [list.entries[0].url, `"${list.entries[0].about.version}"`], [page.url, response.headers.get("etag")]);
+    await becomes(() => [list.entries[0].url, `"${list.entries[0].about.version}"`], [page.url, response.headers.get("etag")], LIST_DEADLINE);
     assert.ok(list.entries[0].about.changed_ms > before);
   }
   list.close();
@@ -100,7 +100,7 @@ test("an oversized object is listed last, with its error", async () => {
   assert.deepEqual([names(list), list.entries.map(({ error }) => error?.code)], ["d,c,a,b", [undefined, undefined, 413, 413]]);
   assert.equal(list.entries[3].about.owner, id("alice"));
   a.value.title = "small";
-  await becomes(() => names(list), "a,d,c,b");
+  await becomes(() => names(list), "a,d,c,b", LIST_DEADLINE);
   list.close();
 });
 
@@ -181,7 +181,7 @@ test("a plain list grows by the difference, and keeps its limit on the next conn
   const resized = list.setLimit(3);
   await carol.goOnline();
   await resized;
-  await becomes(() => [names(list), list.error], ["a,b,c", null]);
+  await becomes(() => [names(list), list.error], ["a,b,c", null], LIST_DEADLINE);
 });
 
 test("a storage has the page and the total of a query for an offline start", async (t) => {

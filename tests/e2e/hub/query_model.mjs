@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { Chance } from "../../property/support.mjs";
-import { until } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
 import { resultOf } from "./queries/model.mjs";
 import { startHub, syncer, unique } from "../support/support.mjs";
 

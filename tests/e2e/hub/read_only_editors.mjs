@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import * as Y from "yjs";
-import { until, yWebsocket } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { yWebsocket } from "../support/providers.mjs";
 import { asking, startHub } from "../support/support.mjs";
 
 const hub = await startHub();

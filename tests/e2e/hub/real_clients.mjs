@@ -8,7 +8,8 @@ import { WebSocket } from "ws";
 import { WebsocketProvider as YWebsocket30 } from "y-websocket-3.0";
 import * as Y from "yjs";
 import * as yrs from "ywasm";
-import { hocuspocus, tokenIssuer, until, yWebsocket } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { hocuspocus, tokenIssuer, yWebsocket } from "../support/providers.mjs";
 import { asking, run, startHub } from "../support/support.mjs";
 
 globalThis.WebSocket = WebSocket; // Hocuspocus 2 takes no polyfill beside `url`

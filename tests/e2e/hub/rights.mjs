@@ -5,11 +5,11 @@ import test from "node:test";
 import { indexedDbStorage } from "@syncline/client";
 import "fake-indexeddb/auto";
 import { memoryStorage } from "../../../clients/js/dist/storage/memory.js";
+import { becomes, until } from "../../support/until.mjs";
 import { signToken, writeTemporary } from "../support/identity_provider.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
 import { configWith } from "../support/login_support.mjs";
-import { until } from "../support/providers.mjs";
-import { React, becomes, hooks, mount } from "../support/react_support.mjs";
+import { React, hooks, mount } from "../support/react_support.mjs";
 import { startHub, within } from "../support/support.mjs";
 
 const secret = randomBytes(32).toString("base64");

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { until } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
 import { as, run, startHub, syncer, temporaryDirectory, unique, within } from "../support/support.mjs";
 
 const id = (name) => `hyperty://example.org/${name}`;

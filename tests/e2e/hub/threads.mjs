@@ -8,7 +8,8 @@ import process from "node:process";
 import test from "node:test";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { hocuspocus, until, yWebsocket } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { hocuspocus, yWebsocket } from "../support/providers.mjs";
 import { run, startHub, syncer, temporaryDirectory, within } from "../support/support.mjs";
 
 /** How often each client of the load test writes. */

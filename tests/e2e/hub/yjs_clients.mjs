@@ -8,7 +8,8 @@ import { promisify } from "node:util";
 import { WebsocketProvider as Provider14 } from "@y/websocket";
 import * as Y14 from "@y/y";
 import * as Y from "yjs";
-import { hocuspocus, slowLink, until, yWebsocket } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
+import { hocuspocus, slowLink, yWebsocket } from "../support/providers.mjs";
 import { asking, run, startHub, temporaryDirectory } from "../support/support.mjs";
 
 const PATIENCE = 120_000;

@@ -5,8 +5,8 @@ import { randomBytes } from "node:crypto";
 import test from "node:test";
 import "fake-indexeddb/auto";
 import { indexedDbStorage } from "@syncline/client";
+import { until } from "../../support/until.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { until } from "../support/providers.mjs";
 import { startHub, syncer, unique } from "../support/support.mjs";
 
 const hub = await startHub();

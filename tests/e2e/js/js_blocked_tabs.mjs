@@ -1,8 +1,8 @@
 // IndexedDB in Chromium, while a tab shows a dialog and keeps a transaction or a lock.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { startBrowser } from "../support/client_page.mjs";
-import { until } from "../support/providers.mjs";
 import { holds, startHub, syncer, unique, within } from "../support/support.mjs";
 
 const hub = await startHub();

@@ -2,8 +2,8 @@
 /* global syncline, syncer, object, field, other */
 import assert from "node:assert/strict";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { servePage } from "../support/client_page.mjs";
-import { until } from "../support/providers.mjs";
 import { holds, startHub, syncer as connect } from "../support/support.mjs";
 import { launchFirefox, launchWebKit } from "../support/webdriver.mjs";
 

@@ -5,8 +5,8 @@ import test from "node:test";
 import { editorDocument, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { until } from "../support/providers.mjs";
 import { startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
 
 const hub = await startHub();

@@ -6,8 +6,9 @@ import { resolve } from "node:path";
 import test from "node:test";
 import { build } from "esbuild";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { launchChromium } from "../support/browser.mjs";
-import { tokenIssuer, until } from "../support/providers.mjs";
+import { tokenIssuer } from "../support/providers.mjs";
 import { startHub, syncer, unique } from "../support/support.mjs";
 
 /** The root of each editor in tests/editors/pages. */

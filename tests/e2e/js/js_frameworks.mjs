@@ -10,8 +10,9 @@ import { compile } from "svelte/compiler";
 import { build, preview } from "vite";
 import { compileScript, parse } from "vue/compiler-sfc";
 import { OrderedList, Tree } from "@syncline/client";
+import { DEADLINE, until } from "../../support/until.mjs";
 import { launchChromium } from "../support/browser.mjs";
-import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique, within } from "../support/support.mjs";
+import { holds, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
 
 const root = fileURLToPath(new URL("frameworks", import.meta.url));
 const guide = readFileSync(new URL("../../../docs/guides/javascript.md", import.meta.url), "utf8");
@@ -64,28 +65,20 @@ async function withPage(framework, component, body) {
   }
 }
 
-async function eventually(condition, what) {
-  let waiting = true;
-  const poll = async () => {
-    while (waiting && !(await condition())) await sleep(20);
-  };
-  await within(poll(), what).finally(() => (waiting = false));
-}
-
 for (const framework of ["vue", "svelte"]) {
   test(`${framework}: the guide's input shares its writes and shows those of others`, () =>
     withPage(framework, "Guide", async (page) => {
       await page.locator("input").fill(framework);
       await holds(board, ({ title }) => title === framework, "the page's title");
       board.value.title = "Plan B";
-      await eventually(async () => (await page.locator("input").inputValue()) === "Plan B", "Bob's title");
+      await until(async () => (await page.locator("input").inputValue()) === "Plan B", "Bob's title");
     }));
 
   test(`${framework}: a bound input keeps its caret while another user edits`, () =>
     withPage(framework, "Field", async (page) => {
       const retitle = (title) => {
         board.value.title = title;
-        return eventually(async () => (await page.locator("input").inputValue()) === title, "Bob's title");
+        return until(async () => (await page.locator("input").inputValue()) === title, "Bob's title");
       };
       await retitle("plan");
       await page.locator("input").press("Home");
@@ -128,7 +121,7 @@ for (const framework of ["vue", "svelte"]) {
       for (const [label, text, keys] of [["Only", "/steps", ""], ["URL", url, "steps"], ["Only", "/steps /b", "b,steps"], ["Only", "/a /steps", "a,steps"]]) {
         await page.getByLabel(label).fill(text);
         await page.getByLabel(label).blur();
-        await eventually(async () => (await page.locator("h1").textContent()) === keys, `the members "${keys}"`);
+        await until(async () => (await page.locator("h1").textContent()) === keys, `the members "${keys}"`);
       }
     }));
 
@@ -151,7 +144,7 @@ for (const framework of ["vue", "svelte"]) {
   test(`${framework}: useChildren and useNodeValue follow the tree and the component's parent`, () =>
     withPage(framework, "Steps", async (page) => {
       const { url, value } = await bob.create(unique(), { steps: [] }, { access: "open" });
-      const lists = (text) => eventually(async () => (await page.locator("h2").textContent()) === text, `the children "${text}"`);
+      const lists = (text) => until(async () => (await page.locator("h2").textContent()) === text, `the children "${text}"`);
       await page.getByLabel("URL").fill(url);
       await page.getByLabel("URL").blur();
       await page.getByText("0 done").waitFor();
@@ -168,7 +161,7 @@ for (const framework of ["vue", "svelte"]) {
   test(`${framework}: useList follows the objects, and the component's glob, limit and search`, () =>
     withPage(framework, "Steps", async (page) => {
       const [folder, other] = [unique(), unique()];
-      const lists = (text) => eventually(async () => (await page.locator("nav").textContent()) === text, `the list "${text}"`);
+      const lists = (text) => until(async () => (await page.locator("nav").textContent()) === text, `the list "${text}"`);
       const watch = async (glob) => {
         await page.getByLabel("Glob").fill(glob);
         await page.getByLabel("Glob").blur();
@@ -197,7 +190,7 @@ for (const framework of ["vue", "svelte"]) {
   test(`${framework}: useFileUrl follows the reference and the name, and a click saves the file`, () =>
     withPage(framework, "Steps", async (page) => {
       const object = await bob.create(unique(), { steps: [] }, { access: "open" });
-      const links = (pattern) => eventually(async () => pattern.test(await page.locator("a").getAttribute("href")), `a link like ${pattern}`);
+      const links = (pattern) => until(async () => pattern.test(await page.locator("a").getAttribute("href")), `a link like ${pattern}`);
       await page.getByLabel("URL").fill(object.url);
       await page.getByLabel("URL").blur();
       for (const text of ["<p>first", "<p>second"]) {
@@ -216,7 +209,7 @@ for (const framework of ["vue", "svelte"]) {
     withPage(framework, "Steps", async (page) => {
       const steps = ["plan", "paint", "sand"].map((what) => ({ id: what, what, done: false }));
       const theirs = await bob.create(unique(), { steps }, { access: "open" });
-      const lists = (text) => eventually(async () => (await page.locator("li, output").allTextContents()).join() === text, text);
+      const lists = (text) => until(async () => (await page.locator("li, output").allTextContents()).join() === text, text);
       const names = () => [...theirs.awareness.getStates().values()].map(({ name }) => name).sort().join();
       const click = async (...texts) => {
         for (const text of texts) await page.getByText(text, { exact: true }).click();
@@ -225,7 +218,7 @@ for (const framework of ["vue", "svelte"]) {
       await page.getByLabel("URL").fill(theirs.url);
       await page.getByLabel("Name").fill("Anna");
       await page.getByText("connected, 0 pending, with Bob, 3 steps").waitFor();
-      await eventually(() => names() === "Anna,Bob", "the page's presence");
+      await until(() => names() === "Anna,Bob", "the page's presence");
 
       const [, paint] = theirs.value.steps;
       await click("plan", "Finish");
@@ -242,7 +235,7 @@ for (const framework of ["vue", "svelte"]) {
       await lists("varnish!,sand,1 done");
 
       await page.evaluate(() => window.unmount());
-      await eventually(async () => (await bob.describe(theirs.url)).subscribers === 1 && names() === "Bob", "the page's leaving");
+      await until(async () => (await bob.describe(theirs.url)).subscribers === 1 && names() === "Bob", "the page's leaving");
     }));
 }
 
@@ -252,7 +245,7 @@ test("vue: the guide's vuedraggable moves the cards of an OrderedList, where a p
   const [saw] = ["Saw", "Sand", "Paint"].map((title) => cards.push({ title }));
   const titles = () => cards.values().map(({ title }) => title).join();
   await withPage("vue", "Drag", async (page) => {
-    const shows = (expected) => eventually(async () => (await page.locator("li").allTextContents()).join() === expected && titles() === expected, expected);
+    const shows = (expected) => until(async () => (await page.locator("li").allTextContents()).join() === expected && titles() === expected, expected);
     /** Drops `text` once Sortable has put it in the place of `target`, and `meanwhile` has ended. */
     const drag = async (text, target, meanwhile) => {
       const [dragged, other] = [text, target].map((each) => page.getByText(each, { exact: true }));
@@ -260,7 +253,7 @@ test("vue: the guide's vuedraggable moves the cards of an OrderedList, where a p
       await dragged.hover();
       await page.mouse.down();
       let step = 0;
-      await eventually(async () => {
+      await until(async () => {
         await page.mouse.move(x + 10 + (++step % 5), y + height / 2);
         return (await dragged.boundingBox()).y === y;
       }, "the gap for the dragged element");

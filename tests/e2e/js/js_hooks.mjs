@@ -9,9 +9,10 @@ import { WebSocket } from "ws";
 import { Syncer } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import { useFileUrl, useList, useObject, useSyncStatus, useValue } from "@syncline/client/react";
+import { becomes } from "../../support/until.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
 import { startTokenHub, tokenOf } from "../support/links_support.mjs";
-import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
+import { holds, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
 
 // The client's own React, which the hooks import too.
 const require = createRequire(new URL("../../../clients/js/", import.meta.url));
@@ -29,10 +30,11 @@ async function mount(render) {
   let root;
   await act(async () => (root = create(h(StrictMode, null, h(render)), { unstable_isConcurrent: true })));
   return {
-    async shows(expected) {
-      for (const end = Date.now() + DEADLINE; root.toJSON() !== expected && Date.now() < end; ) await act(() => sleep(5));
-      assert.equal(root.toJSON(), expected);
-    },
+    shows: (expected) =>
+      becomes(async () => {
+        if (root.toJSON() !== expected) await act(() => sleep(5));
+        return root.toJSON();
+      }, expected),
     unmount: () => act(async () => root.unmount()),
   };
 }

@@ -2,10 +2,10 @@
 /* global syncline, Y, syncer, object, field, errors, network, unbind, rebuilds */
 import assert from "node:assert/strict";
 import test from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
+import { becomes, DEADLINE } from "../../support/until.mjs";
 import { startBrowser } from "../support/client_page.mjs";
 import { denying } from "../support/js_support.mjs";
-import { DEADLINE, startHub, syncer as connect, unique } from "../support/support.mjs";
+import { startHub, syncer as connect, unique } from "../support/support.mjs";
 
 const hub = await startHub();
 const owner = connect(hub, "owner");
@@ -54,10 +54,7 @@ async function user(name) {
       await page.evaluate((value) => void ((network.isUp = value) || network.socket.close()), isUp);
       await this.until(() => (network.isUp && syncer.state === "disconnected" ? void syncer.reconnect() : (syncer.state === "connected") === network.isUp));
     },
-    async shows(expected) {
-      for (const end = Date.now() + DEADLINE; (await state()) !== expected && Date.now() < end; ) await sleep(10);
-      assert.equal(await state(), expected);
-    },
+    shows: (expected) => becomes(state, expected),
   };
 }
 const [alice, bob] = [await user("alice"), await user("bob")];

@@ -8,10 +8,10 @@ import process from "node:process";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { isDeepStrictEqual } from "node:util";
+import { becomes, DEADLINE } from "../../support/until.mjs";
 import { launchChromium } from "../support/browser.mjs";
 import { freePort } from "../support/free_ports.mjs";
-import { asking, command, DEADLINE, temporaryDirectory, when, within } from "../support/support.mjs";
+import { asking, command, temporaryDirectory, when, within } from "../support/support.mjs";
 
 // Vite takes 0 for its default port.
 const port = await freePort();
@@ -62,12 +62,6 @@ async function visit(name, device = {}) {
 }
 const [alice, bob] = [await visit("alice"), await visit("bob")];
 const both = (check) => Promise.all([alice, bob].map(check));
-
-async function becomes(read, expected) {
-  let value;
-  for (const end = Date.now() + DEADLINE; !isDeepStrictEqual((value = await read()), expected) && Date.now() < end; ) await sleep(20);
-  assert.deepEqual(value, expected);
-}
 
 const column = (page, title) => page.getByRole("region", { name: title });
 const button = (scope, name) => scope.getByRole("button", { name, exact: true });

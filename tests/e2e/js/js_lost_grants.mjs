@@ -9,10 +9,11 @@ import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { editorDocument, indexedDbStorage, Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
+import { becomes, until } from "../../support/until.mjs";
 import { signToken, writeTemporary } from "../support/identity_provider.mjs";
 import { NoNetwork } from "../support/js_support.mjs";
 import { configWith } from "../support/login_support.mjs";
-import { becomes, hooks, mount, React } from "../support/react_support.mjs";
+import { hooks, mount, React } from "../support/react_support.mjs";
 import { holds, startHub, unique } from "../support/support.mjs";
 import { newSecret } from "../support/webhook_receiver.mjs";
 
@@ -177,7 +178,7 @@ test("the backend's denial ends a copy only without an edition, and the others g
   withdrawn.clear();
   // The hub still has the denial in its cache.
   anns[0].reconnect();
-  for (const { url } of reports) while (!(await older.can(url, "read").catch(() => false))) await sleep(50);
+  for (const { url } of reports) await until(() => older.can(url, "read").catch(() => false), "the right to read");
   await anns[1].subscribe(reports[1].url);
   await copies[2].flush();
   await Promise.all(reports.map(arrives));

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
 import { liveText } from "@syncline/client";
-import { until } from "../support/providers.mjs";
+import { DEADLINE, until } from "../../support/until.mjs";
 import { connect, continues, id, startSite, waits } from "../support/restored_hub.mjs";
-import { DEADLINE, run, temporaryDirectory } from "../support/support.mjs";
+import { run, temporaryDirectory } from "../support/support.mjs";
 
 const URL = "acme/salaries";
 const SCHEMA = { properties: { ann: { type: "number" } } };

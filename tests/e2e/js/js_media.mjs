@@ -6,8 +6,9 @@ import { resolve } from "node:path";
 import test from "node:test";
 import { build } from "esbuild";
 import { compile } from "svelte/compiler";
+import { DEADLINE } from "../../support/until.mjs";
 import { launchChromium } from "../support/browser.mjs";
-import { DEADLINE, startHub, syncer, unique } from "../support/support.mjs";
+import { startHub, syncer, unique } from "../support/support.mjs";
 
 const PLAYERS = `h("div", null, h("video", { src: url }), h("audio", { src: url && url + "#t=1", autoPlay: true }),
   url && h("video", null, h("source", { src: url })))`;

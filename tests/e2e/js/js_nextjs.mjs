@@ -10,8 +10,9 @@ import { pipeline } from "node:stream";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { DEADLINE } from "../../support/until.mjs";
 import { launchChromium } from "../support/browser.mjs";
-import { DEADLINE, startHub, temporaryDirectory, when } from "../support/support.mjs";
+import { startHub, temporaryDirectory, when } from "../support/support.mjs";
 
 const [root, copy] = [fileURLToPath(new URL("../../..", import.meta.url)), temporaryDirectory()];
 const cwd = join(copy, "examples/nextjs");

@@ -7,9 +7,10 @@ import process from "node:process";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocket } from "ws";
+import { until } from "../../support/until.mjs";
 import { chromiumPath, launchChromium } from "../support/browser.mjs";
 import { servePage } from "../support/client_page.mjs";
-import { until, yWebsocket } from "../support/providers.mjs";
+import { yWebsocket } from "../support/providers.mjs";
 import { holds, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
 
 const HIDDEN_SECONDS = Number(process.env.SYNCLINE_HIDDEN_SECONDS ?? 0);

@@ -6,9 +6,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { indexedDbStorage, replace, Tree } from "@syncline/client";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { becomes } from "../../support/until.mjs";
 import { denying } from "../support/js_support.mjs";
 import { startTokenHub, tokenOf } from "../support/links_support.mjs";
-import { becomes, guideComponent, hooks, mount, React, renderToString } from "../support/react_support.mjs";
+import { guideComponent, hooks, mount, React, renderToString } from "../support/react_support.mjs";
 import { holds, startHub, syncer, unique } from "../support/support.mjs";
 
 const { Activity, createElement: h, memo, Suspense, useEffect, useState } = React;

@@ -5,9 +5,9 @@ import { createServer } from "node:http";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { DEADLINE, until } from "../../support/until.mjs";
 import { launchChromium } from "../support/browser.mjs";
-import { until } from "../support/providers.mjs";
-import { DEADLINE, holds, startHub, syncer, unique } from "../support/support.mjs";
+import { holds, startHub, syncer, unique } from "../support/support.mjs";
 
 const hub = await startHub();
 const bob = syncer(hub, "bob");

@@ -1,8 +1,9 @@
 // IndexedDB in Chromium: reloads without save(), and tabs that are offline or die.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { DEADLINE, until } from "../../support/until.mjs";
 import { startBrowser } from "../support/client_page.mjs";
-import { DEADLINE, holds, startHub, syncer, unique } from "../support/support.mjs";
+import { holds, startHub, syncer, unique } from "../support/support.mjs";
 
 const hub = await startHub();
 const owner = syncer(hub, "owner");
@@ -77,7 +78,7 @@ test("a hidden page rewrites a stored object that has grown", async () => {
   });
   assert.ok((await page.evaluate(baseRecords, url)) > 10);
   await page.evaluate(() => Object.defineProperty(document, "hidden", { value: true }).dispatchEvent(new Event("visibilitychange", { bubbles: true })));
-  while ((await page.evaluate(baseRecords, url)) > 1) await page.waitForTimeout(20);
+  await until(async () => (await page.evaluate(baseRecords, url)) <= 1, "the compaction");
   await page.reload();
   await open(page, url, false);
   assert.equal(await page.evaluate(() => globalThis.object.value.note), "9".repeat(500));

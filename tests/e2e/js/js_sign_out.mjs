@@ -6,12 +6,13 @@ import { readFileSync } from "node:fs";
 import test from "node:test";
 import { bindInput, indexedDbStorage, Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
+import { becomes, DEADLINE } from "../../support/until.mjs";
 import { startBrowser } from "../support/client_page.mjs";
 import { keyFile, tokenOf } from "../support/hub_key.mjs";
 import { NoNetwork, offlineSyncer } from "../support/js_support.mjs";
 import { memoryStorage } from "../support/memory_storage.mjs";
-import { becomes, hooks, mount, React } from "../support/react_support.mjs";
-import { DEADLINE, startHub, unique } from "../support/support.mjs";
+import { hooks, mount, React } from "../support/react_support.mjs";
+import { startHub, unique } from "../support/support.mjs";
 
 const browser = await startBrowser();
 const hub = await startHub({ more: ["--auth", keyFile, "--origin", browser.origin] });

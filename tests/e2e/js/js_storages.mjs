@@ -9,7 +9,7 @@ import { indexedDbStorage } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import { sqliteStorage } from "@syncline/client/sqlite-storage";
 import { Chance } from "../../property/support.mjs";
-import { until } from "../support/providers.mjs";
+import { until } from "../../support/until.mjs";
 import { SqliteProcess } from "../support/sqlite_process.mjs";
 import { temporaryDirectory, unique } from "../support/support.mjs";
 

@@ -3,15 +3,15 @@ import "fake-indexeddb/auto";
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { indexedDbStorage } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import { sqliteStorage } from "@syncline/client/sqlite-storage";
+import { until } from "../../support/until.mjs";
 import { startBrowser } from "../support/client_page.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
 import { memoryStorage } from "../support/memory_storage.mjs";
 import { SqliteProcess } from "../support/sqlite_process.mjs";
-import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
+import { holds, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
 
 const ANN = "hyperty://example.org/ann";
 const browser = await startBrowser();
@@ -52,9 +52,7 @@ async function typeOffline(tab, { url }) {
   await tab.unsubscribe(url);
 }
 
-async function closes(tab, { url }) {
-  for (const end = Date.now() + DEADLINE; tab.subscriptions.get(url); await sleep(5)) assert.ok(Date.now() < end, "the copy stays open");
-}
+const closes = (tab, { url }) => until(() => !tab.subscriptions.get(url), "the copy to close");
 
 for (const [kind, newStorage] of Object.entries(STORAGES)) {
   test(`a connection sends the edits of a closed object and of a closed tab, in ${kind}`, async () => {

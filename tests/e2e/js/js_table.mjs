@@ -4,8 +4,9 @@ import process from "node:process";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
 import { build, preview } from "vite";
+import { DEADLINE } from "../../support/until.mjs";
 import { launchChromium } from "../support/browser.mjs";
-import { DEADLINE, startHub, temporaryDirectory } from "../support/support.mjs";
+import { startHub, temporaryDirectory } from "../support/support.mjs";
 
 const data = temporaryDirectory();
 let hub = await startHub({ data });

@@ -5,8 +5,9 @@ import process from "node:process";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
 import { build, preview } from "vite";
+import { DEADLINE } from "../../support/until.mjs";
 import { launchChromium } from "../support/browser.mjs";
-import { asking, DEADLINE, startHub, temporaryDirectory } from "../support/support.mjs";
+import { asking, startHub, temporaryDirectory } from "../support/support.mjs";
 
 // This only finds a port. The page must first run without a hub.
 let hub = await startHub();

@@ -7,8 +7,8 @@ import { indexedDbStorage } from "@syncline/client";
 import FakeTimers from "@sinonjs/fake-timers";
 import { decode } from "../../../clients/js/dist/protocol/codec.js";
 import { Chance } from "../../property/support.mjs";
+import { until } from "../../support/until.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
-import { until } from "../support/providers.mjs";
 import { startHub, syncer, unique } from "../support/support.mjs";
 
 const hub = await startHub();

@@ -7,7 +7,8 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import test from "node:test";
 import { auditSecrecy } from "../../ledger/peers/files.mjs";
-import { becomes, command, content, nativePeer, newBrowser, open, save, sharedBoard, startRelay } from "../support/browser_peer_support.mjs";
+import { becomes } from "../../support/until.mjs";
+import { command, content, nativePeer, newBrowser, open, PEER_DEADLINE, save, sharedBoard, startRelay } from "../support/browser_peer_support.mjs";
 import { makeCertificate } from "../support/identity_provider.mjs";
 import { servePeerPage } from "../support/peer_page.mjs";
 
@@ -22,7 +23,7 @@ test("edits, presence and files cross a relay that cannot read them", async (t) 
   const { relay, board: native, page } = await sharedBoard(t, site);
   await save(page, { note: "plaintext-of-a-file" });
   native.value.title = "Plan B";
-  for (const read of [() => content(page), () => native.toJSON()]) await becomes(read, { title: "Plan B", note: "plaintext-of-a-file" });
+  for (const read of [() => content(page), () => native.toJSON()]) await becomes(read, { title: "Plan B", note: "plaintext-of-a-file" }, PEER_DEADLINE);
 
   // The module reads and writes numbers with other library functions than a native peer does.
   const numbers = [0.1, -1.5e-7, 1e21, 123456789012345680000, 5e-324];
@@ -31,17 +32,17 @@ test("edits, presence and files cross a relay that cannot read them", async (t) 
   assert.ok(JSON.stringify(messages).includes(JSON.stringify(numbers)), JSON.stringify(messages));
 
   await page.evaluate(() => board.awareness.setLocalState({ name: "Bob" }));
-  await becomes(() => [...native.awareness.getStates().values()].filter(({ name }) => name), [{ name: "Bob" }]);
+  await becomes(() => [...native.awareness.getStates().values()].filter(({ name }) => name), [{ name: "Bob" }], PEER_DEADLINE);
 
   const bytes = randomBytes(3 << 20);
   const photo = await native.upload(new Blob([bytes], { type: "image/png" }));
-  await becomes(() => page.evaluate(async () => (await board.files()).length), 1);
+  await becomes(() => page.evaluate(async () => (await board.files()).length), 1, PEER_DEADLINE);
   const { digest, copy } = await page.evaluate(async (photo) => {
     const blob = await board.download(photo);
     return { digest: [...new Uint8Array(await crypto.subtle.digest("SHA-256", await blob.arrayBuffer()))], copy: await board.upload(blob) };
   }, photo);
   assert.deepEqual(Buffer.from(digest), createHash("sha256").update(bytes).digest());
-  await becomes(async () => (await native.files()).length, 2);
+  await becomes(async () => (await native.files()).length, 2, PEER_DEADLINE);
   assert.ok(bytes.equals(Buffer.from(await (await native.download(copy)).arrayBuffer())));
   // No server could answer such a link.
   assert.equal(await codeOf(page, (photo) => board.fileUrl(photo), photo), 400);
@@ -64,7 +65,7 @@ test("a page founds a household, gives roles and kicks, and an empty browser rec
   assert.equal(await bob.evaluate(() => board.mayWrite), "none");
   const [annsIdentity, bobsIdentity] = await Promise.all([identityOf(ann), identityOf(bob)]);
   await command(ann, "invite", { url, identity: bobsIdentity, role: "writer" });
-  await becomes(() => bob.evaluate(() => board.mayWrite), "all");
+  await becomes(() => bob.evaluate(() => board.mayWrite), "all", PEER_DEADLINE);
   await save(bob, { by: "Bob" });
   await command(bob, "wait", { url });
 
@@ -72,8 +73,8 @@ test("a page founds a household, gives roles and kicks, and an empty browser rec
   await save(ann, { secret: true });
   await command(ann, "wait", { url });
   const expected = { title: "Summer", by: "Bob", secret: true };
-  await becomes(() => album.toJSON(), expected);
-  await becomes(() => bob.evaluate(() => Boolean(board.ended)), true);
+  await becomes(() => album.toJSON(), expected, PEER_DEADLINE);
+  await becomes(() => bob.evaluate(() => Boolean(board.ended)), true, PEER_DEADLINE);
   assert.equal((await content(bob)).secret, undefined);
 
   await annsBrowser.close();
@@ -81,7 +82,7 @@ test("a page founds a household, gives roles and kicks, and an empty browser rec
   const roles = await command(fresh, "recover", { url, code, remove: [annsIdentity] });
   assert.deepEqual([roles[await identityOf(fresh)], roles[cat.identity], roles[annsIdentity]], ["owner", "writer", undefined]);
   await open(fresh, album.url);
-  await becomes(() => content(fresh), expected);
+  await becomes(() => content(fresh), expected, PEER_DEADLINE);
 });
 
 test("an https page reaches a relay that has a certificate, and says what another one lacks", async (t) => {
@@ -114,7 +115,7 @@ test("a page dials the issuer of a ticket only if that names no relay", async (t
     const { url } = await ann.command("found", { path: "board" });
     await open(page, await command(page, "join", { ticket: await ann.command("ticket", { url, role: "writer" }) }));
     await save(page, { joined: true });
-    await becomes(async () => (await ann.syncer.subscribe(url)).toJSON(), { joined: true });
+    await becomes(async () => (await ann.syncer.subscribe(url)).toJSON(), { joined: true }, PEER_DEADLINE);
   }
   assert.equal(dials, 0);
   // A ticket's relay stores only that ticket's object.
@@ -132,6 +133,6 @@ test("wrong options are named, and a closed peer ends its syncers", async (t) =>
   const [page, other] = [await browser.tab(), await browser.tab({ name: "other" })];
   assert.notEqual(await identityOf(page), await identityOf(other));
   await page.evaluate(() => peer.close());
-  await becomes(() => page.evaluate(() => syncer.state), "refused");
+  await becomes(() => page.evaluate(() => syncer.state), "refused", PEER_DEADLINE);
   await assert.rejects(command(page, "status"), /the peer was closed/);
 });

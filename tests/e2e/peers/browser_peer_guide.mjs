@@ -7,7 +7,8 @@ import test from "node:test";
 import ts from "typescript";
 import { createServer } from "vite";
 import { readSteps } from "../../docs/steps.mjs";
-import { becomes, nativePeer, newBrowser, startRelay } from "../support/browser_peer_support.mjs";
+import { becomes } from "../../support/until.mjs";
+import { nativePeer, newBrowser, PEER_DEADLINE, startRelay } from "../support/browser_peer_support.mjs";
 import { PACKAGE } from "../support/peer_page.mjs";
 import { temporaryDirectory } from "../support/support.mjs";
 
@@ -70,6 +71,6 @@ test("the guide's code shares, invites, shows a file, signs out and recovers", a
   await run(ann, { url, invitee }, 'await syncer.kick(url, invitee); await command("wait", { url });', "null");
   await cat.goBack();
   await cat.waitForFunction("globalThis.command");
-  await becomes(() => run(cat, {}, "", '(await command("status")).objects[0].rejected_edits'), 1);
+  await becomes(() => run(cat, {}, "", '(await command("status")).objects[0].rejected_edits'), 1, PEER_DEADLINE);
   await assert.rejects(run(cat, {}, signingOut, "null"), /has rejected edits/);
 });

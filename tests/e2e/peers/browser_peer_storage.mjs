@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import process from "node:process";
 import test from "node:test";
 import { Chance } from "../../property/support.mjs";
-import { becomes, command, content, newBrowser, open, save, sharedBoard } from "../support/browser_peer_support.mjs";
+import { becomes } from "../../support/until.mjs";
+import { command, content, newBrowser, open, PEER_DEADLINE, save, sharedBoard } from "../support/browser_peer_support.mjs";
 import { servePeerPage } from "../support/peer_page.mjs";
 
 const site = await servePeerPage();
@@ -107,7 +108,7 @@ test("another tab takes over from one that closes, freezes or fails, and no edit
     items.push(...batches.flat());
     await Promise.all([...pages.map((page, at) => append(page, batches[at])), fault()]);
     await Promise.all(pages.map((page) => page.evaluate(() => board.flush())));
-    await becomes(() => native.toJSON().list.sort(), [...items].sort());
+    await becomes(() => native.toJSON().list.sort(), [...items].sort(), PEER_DEADLINE);
   }
 
   await during("close", [second, third], () => first.close());
@@ -119,11 +120,11 @@ test("another tab takes over from one that closes, freezes or fails, and no edit
     const session = await browser.context.newCDPSession(serving);
     await session.send("Debugger.enable");
     await session.send("Debugger.pause");
-    await becomes(() => other.workers().length, 1);
+    await becomes(() => other.workers().length, 1, PEER_DEADLINE);
     await other.evaluate(async () => ((board.value.awake = true), board.flush()));
     await session.send("Debugger.disable");
   });
-  await becomes(() => serving.workers().length, 0);
+  await becomes(() => serving.workers().length, 0, PEER_DEADLINE);
 
   await during("trap", [serving, other], () => other.workers()[0].evaluate(() => void setTimeout(() => { throw new WebAssembly.RuntimeError("unreachable"); })));
   assert.match(browser.log, /the peer starts again: .*unreachable/);
@@ -136,9 +137,9 @@ test("the presence of a tab ends with it", async (t) => {
   await open(second, url);
   await second.evaluate(() => board.awareness.setLocalState({ name: "second" }));
   const others = () => page.evaluate(() => [...board.awareness.getStates().values()].filter(({ name }) => name).length);
-  await becomes(others, 1);
+  await becomes(others, 1, PEER_DEADLINE);
   await second.close();
-  await becomes(others, 0);
+  await becomes(others, 0, PEER_DEADLINE);
 });
 
 test("a full storage gives a clear error, still opens, and loses nothing", async (t) => {
@@ -157,15 +158,15 @@ test("a full storage gives a clear error, still opens, and loses nothing", async
     board.value.during = true;
     void board.flush().then(() => (globalThis.isSaved = true));
   });
-  for (const one of [tab, second]) await becomes(() => one.evaluate("storageErrors[0]"), "full");
+  for (const one of [tab, second]) await becomes(() => one.evaluate("storageErrors[0]"), "full", PEER_DEADLINE);
   assert.equal(await tab.evaluate("globalThis.isSaved"), undefined);
   assert.equal(native.value.during, undefined);
   native.value.meanwhile = true;
   await native.flush();
 
   await session.send("Storage.overrideQuotaForOrigin", { origin: site.origin });
-  for (const read of [() => native.toJSON(), () => content(tab)]) await becomes(read, { title: "Plan", before: true, during: true, meanwhile: true });
-  await becomes(() => tab.evaluate("globalThis.isSaved"), true);
+  for (const read of [() => native.toJSON(), () => content(tab)]) await becomes(read, { title: "Plan", before: true, during: true, meanwhile: true }, PEER_DEADLINE);
+  await becomes(() => tab.evaluate("globalThis.isSaved"), true, PEER_DEADLINE);
   await hasNoFork(relay, ann);
 });
 
@@ -180,7 +181,7 @@ for (const [how, clear] of Object.entries({
     const identity = await page.evaluate(() => peer.identity);
     await clear(browser, page);
     for (const tab of [page, second]) {
-      await becomes(() => tab.evaluate(() => syncer.state), "refused");
+      await becomes(() => tab.evaluate(() => syncer.state), "refused", PEER_DEADLINE);
       assert.deepEqual(await tab.evaluate("storageErrors"), ["cleared"]);
       await assert.rejects(command(tab, "status"), /the peer's storage was cleared/);
     }

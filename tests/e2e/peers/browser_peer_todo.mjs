@@ -4,7 +4,8 @@ import process from "node:process";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
 import { build, preview } from "vite";
-import { becomes, nativePeer, newBrowser, startRelay } from "../support/browser_peer_support.mjs";
+import { becomes } from "../../support/until.mjs";
+import { nativePeer, newBrowser, PEER_DEADLINE, startRelay } from "../support/browser_peer_support.mjs";
 import { temporaryDirectory } from "../support/support.mjs";
 
 const pathOf = (relative) => fileURLToPath(new URL(`../../../examples/todo/${relative}`, import.meta.url));
@@ -58,15 +59,15 @@ test("a link shares the list with another browser and a native peer, also across
   const cat = await nativePeer(t, []);
   const list = await cat.syncer.subscribe(await cat.command("join", { ticket: new URL(await invite(ann, link)).hash.slice(1) }));
   list.value.todos.push({ id: "c", title: "paint", done: false });
-  for (const page of [ann, bob]) await becomes(() => titles(page), ["nails", "paint", "timber"]);
+  for (const page of [ann, bob]) await becomes(() => titles(page), ["nails", "paint", "timber"], PEER_DEADLINE);
 
   await relay.stop();
   await add(bob, "glue");
   await says(bob, "Offline, changes only in this browser");
   await bob.reload();
-  await becomes(() => titles(bob), ["glue", "nails", "paint", "timber"]);
+  await becomes(() => titles(bob), ["glue", "nails", "paint", "timber"], PEER_DEADLINE);
   await nativePeer(t, ["--relay", "--gossip", /net:(.*)~/.exec(relay.address)[1]], { data: relay.data });
   await says(bob, "Online");
-  await becomes(() => titles(ann), ["glue", "nails", "paint", "timber"]);
-  await becomes(() => list.value.todos.length, 4);
+  await becomes(() => titles(ann), ["glue", "nails", "paint", "timber"], PEER_DEADLINE);
+  await becomes(() => list.value.todos.length, 4, PEER_DEADLINE);
 });

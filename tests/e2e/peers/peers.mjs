@@ -8,8 +8,9 @@ import { isDeepStrictEqual } from "node:util";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { until } from "../../support/until.mjs";
 import { freePort } from "../support/free_ports.mjs";
-import { eventually, reaches, startPeer } from "../support/peer_support.mjs";
+import { reaches, startPeer } from "../support/peer_support.mjs";
 import { asking, holds, run, startHub, syncer, temporaryDirectory, within } from "../support/support.mjs";
 
 const PLAN = ["--data", '{"title":"Plan"}'];
@@ -50,7 +51,7 @@ test("commands share an object, survive kill -9 and a kick, and log no secret", 
   await reaches(again, url, "", { title: "Plan B", offline: true });
 
   await again.ok(["kick", url, bob.identity]);
-  await eventually("the revocation", async () => (await bob.json(["peers", "--json"])).objects[0].role === "revoked");
+  await until(async () => (await bob.json(["peers", "--json"])).objects[0].role === "revoked", "the revocation");
   await bob.fails(["set", url, "/title", '"Mine"'], /was kicked/);
   assert.equal((await again.json(["peers", "--json"])).objects[0].keys, 2);
 
@@ -69,17 +70,17 @@ test("Yjs editors edit together through their peers, and see each other", async 
   const texts = [here, there].map((provider) => provider.doc.getText("text"));
   here.awareness.setLocalState({ name: "Alice" });
   for (let i = 0; i < 30; ++i) texts.forEach((text, n) => text.insert(0, `${n}:${i} `));
-  await eventually("one text", () => `${texts[0]}` === `${texts[1]}` && texts[0].length === 280);
+  await until(() => `${texts[0]}` === `${texts[1]}` && texts[0].length === 280, "one text");
   const names = () => [...there.awareness.getStates().values()].map((state) => state.name);
-  await eventually("Alice's presence", () => names().includes("Alice"));
+  await until(() => names().includes("Alice"), "Alice's presence");
   await alice.stop("SIGKILL");
-  await eventually("the end of Alice's presence", () => !names().includes("Alice"));
+  await until(() => !names().includes("Alice"), "the end of Alice's presence");
 });
 
 test("checkpoints arrive while editors type rich text, and disturb none of them", async (t) => {
   const { alice, bob, url } = await pair(t);
   const editors = [editor(t, alice, url), editor(t, bob, url)];
-  await eventually("the first sync", () => editors.every((provider) => provider.synced));
+  await until(() => editors.every((provider) => provider.synced), "the first sync");
   let closes = 0;
   for (const provider of editors) provider.on("connection-close", () => ++closes);
   for (let step = 0; step < 300; ++step) {
@@ -97,8 +98,8 @@ test("checkpoints arrive while editors type rich text, and disturb none of them"
   }
   // Both make the same edits, so their content can be equal before each has the other's.
   const content = ({ doc }) => [Y.encodeStateVector(doc), doc.getText("text").toDelta(), doc.getMap("map").toJSON()];
-  await eventually("one document", () => isDeepStrictEqual(content(editors[0]), content(editors[1])));
-  await eventually("pruning", async () => (await bob.json(["peers", "--json"])).objects[0].bytes < 5_000_000);
+  await until(() => isDeepStrictEqual(content(editors[0]), content(editors[1])), "one document");
+  await until(async () => (await bob.json(["peers", "--json"])).objects[0].bytes < 5_000_000, "pruning");
   assert.equal(await bob.json(["get", url, "--root", "text"]), editors[0].doc.getText("text").toString());
   assert.equal(closes, 0, alice.stderr + bob.stderr);
 });
@@ -109,10 +110,10 @@ test("a reader's Yjs editor is told to reload when a kick undoes what it showed"
   await alice.ok(["invite", url, carol.identity]);
   await bob.ok(["get", url]);
   const reader = editor(t, carol, url);
-  await eventually("the first sync", () => reader.synced);
+  await until(() => reader.synced, "the first sync");
   await alice.stop();
   await bob.ok(["set", url, "/title", '"Unseen"']);
-  await eventually("Bob's title", () => reader.doc.getMap("data").get("title") === "Unseen");
+  await until(() => reader.doc.getMap("data").get("title") === "Unseen", "Bob's title");
   await bob.stop();
 
   const closed = new Promise((resolve) => reader.on("connection-close", resolve));
@@ -163,10 +164,10 @@ test("a relay carries an object between peers that are never online together", a
   const [alice, bob] = [await startPeer(t, options), await startPeer(t, options)];
   const url = await alice.ok(["create", "peer://self/diary", "--data", '{"text":"for your eyes only"}']);
   await alice.ok(["invite", url, bob.identity]);
-  await eventually("the grant at the relay", async () => {
+  await until(async () => {
     const [object] = (await relay.json(["peers", "--json"])).objects;
     return object?.entries === 1 && bob.identity in object.members;
-  });
+  }, "the grant at the relay");
   await alice.stop();
   assert.equal(await bob.json(["get", url, "/text"]), "for your eyes only");
   await bob.fails(["set", url, "/text", '""'], /may not write/);
@@ -209,7 +210,7 @@ test("commands list tickets, wait for receipts, and keep what a kick undoes", as
   await isolated.ok(["kick", url, bob.identity]);
   await isolated.stop();
   const again = await startPeer(t, { data: alice.data, gossip: alice.gossip });
-  await eventually("the kick", async () => /1 rejected/.test(await bob.ok(["peers"])));
+  await until(async () => /1 rejected/.test(await bob.ok(["peers"])), "the kick");
   assert.equal((await bob.json(["parked", url])).changes[0].new, "a week of work");
   assert.deepEqual(JSON.parse((await run(["export", url], bob.env)).stdout), { title: "Plan", chapter: "a week of work" });
 
@@ -219,7 +220,7 @@ test("commands list tickets, wait for receipts, and keep what a kick undoes", as
   await bob.ok(["peers", "--wait", url]);
   assert.equal(await again.json(["get", url, "/chapter"]), "a week of work");
   await again.ok(["kick", url, bob.identity]);
-  await eventually("the second kick", async () => /revoked/.test(await bob.ok(["peers"])));
+  await until(async () => /revoked/.test(await bob.ok(["peers"])), "the second kick");
   await bob.ok(["delete", url]);
   assert.deepEqual((await bob.json(["peers", "--json"])).objects, []);
   assert.equal((await run(["check", "--data", bob.data])).status, 0);

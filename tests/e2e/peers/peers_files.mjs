@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import test from "node:test";
-import { eventually, startPeer } from "../support/peer_support.mjs";
+import { until } from "../../support/until.mjs";
+import { startPeer } from "../support/peer_support.mjs";
 import { run, syncer, temporaryDirectory } from "../support/support.mjs";
 
 const PHOTO = randomBytes(700_000);
@@ -54,7 +55,7 @@ test("declining an invitation fetches nothing, and accepting one does", async (t
   const isInvited = async (url) => (await status()).invitations.some((one) => one.url === url);
   for (const url of [declined, accepted]) {
     await alice.ok(["invite", url, bob.identity]);
-    await eventually("the invitation", () => isInvited(url));
+    await until(() => isInvited(url), "the invitation");
   }
   await bob.ok(["decline", declined]);
   await bob.ok(["accept", accepted]);

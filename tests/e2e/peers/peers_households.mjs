@@ -1,7 +1,8 @@
 // A household through the command and the JavaScript client, with real peers.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { eventually, reaches, startPeer } from "../support/peer_support.mjs";
+import { until } from "../../support/until.mjs";
+import { reaches, startPeer } from "../support/peer_support.mjs";
 import { run, syncer } from "../support/support.mjs";
 
 const COMMANDS = "peer://local/commands";
@@ -37,17 +38,17 @@ test("a writer's album reaches the household, and one kick covers it", async (t)
   assert.equal((await ann.ok(["peers"])).split(`${bob.identity}  writer`).length, 2, "the members are printed once");
 
   await relay.stop();
-  await eventually("the relay to be gone", async () => (await ann.json(["peers", "--json"])).connections.every(({ kind }) => kind !== "relay"));
+  await until(async () => (await ann.json(["peers", "--json"])).connections.every(({ kind }) => kind !== "relay"), "the relay to be gone");
   const kick = await run(["kick", url, bob.identity], ann.env);
   assert.equal(kick.status, 0);
   assert.match(kick.stderr, /warning: .* is out of reach/);
-  await eventually("the kick", () => album.ended);
+  await until(() => album.ended, "the kick");
 });
 
 test("edition 1 does not recover with a removed key", async (t) => {
   const { ann, bob, url, code } = await household(t);
   assert.equal((await run(["recover", url, "--code", code, "--remove", bob.identity], ann.env)).status, 0);
-  await eventually("the removal", async () => (await bob.json(["peers", "--json"])).objects[0].role === "revoked");
+  await until(async () => (await bob.json(["peers", "--json"])).objects[0].role === "revoked", "the removal");
   await assert.rejects(connect(t, bob, { edition: 1 }).execute(COMMANDS, "recover", { url, code }), { code: 409, reason: "removed_key" });
   assert.match((await run(["recover", url, "--code", code, "--edition", "1"], bob.env)).stderr, /empty data directory/);
   const lenient = await run(["recover", url, "--code", code], bob.env);

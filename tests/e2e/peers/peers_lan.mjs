@@ -5,7 +5,8 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import process from "node:process";
 import test from "node:test";
-import { eventually, reaches, startPeer } from "../support/peer_support.mjs";
+import { until } from "../../support/until.mjs";
+import { reaches, startPeer } from "../support/peer_support.mjs";
 import { enterOwnNamespace, namespaceOf } from "../support/network_namespace.mjs";
 
 enterOwnNamespace();
@@ -22,7 +23,7 @@ test("two peers find each other and share an object", async (t) => {
   // It holds the second namespace until its input ends.
   const far = spawn("unshare", ["--net", "cat"], { stdio: ["pipe", "ignore", "inherit"] });
   t.after(() => far.stdin.end());
-  await eventually("the second namespace", () => namespaceOf(far.pid) !== namespaceOf("self"));
+  await until(() => namespaceOf(far.pid) !== namespaceOf("self"), "the second namespace");
   execFileSync("ip", ["link", "add", "near", "type", "veth", "peer", "name", "far", "netns", `${far.pid}`]);
   for (const [pid, device, host] of [[process.pid, "near", "10.77.0.1"], [far.pid, "far", "10.77.0.2"]])
     runIn(pid, ["ip", "-batch", "-"], `link set lo up\naddress add ${host}/24 dev ${device}\nlink set ${device} up`);

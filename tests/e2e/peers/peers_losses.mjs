@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { OrderedList, Tree } from "@syncline/client";
-import { eventually, reaches, startPeer } from "../support/peer_support.mjs";
+import { until } from "../../support/until.mjs";
+import { reaches, startPeer } from "../support/peer_support.mjs";
 import { syncer } from "../support/support.mjs";
 
 const INITIAL = { cards: [{ id: 1 }, { id: 2, notes: { $type: "text", text: "old" } }], position: [0, 0, 0] };
@@ -66,7 +67,7 @@ test("edits in removed records are listed, with one warning that has no content"
     { root: "data", path: "/cards/0/notes", value: " new" },
   ]);
   assert.deepEqual(await lostAt(ann, url), []);
-  await eventually("the warning", () => bob.stderr.includes(`${url}: edits at "/cards/0" were lost`));
+  await until(() => bob.stderr.includes(`${url}: edits at "/cards/0" were lost`), "the warning");
   assert.equal((ann.stderr + bob.stderr).match(WARNING).length, 1);
   assert.doesNotMatch(bob.stderr, /secret/);
 });

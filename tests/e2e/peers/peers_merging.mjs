@@ -8,7 +8,8 @@ import { Counter, liveText, OrderedList, replace, SharedSet, Syncer, Tree, UndoH
 import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { eventually, reaches, startPeer } from "../support/peer_support.mjs";
+import { until } from "../../support/until.mjs";
+import { reaches, startPeer } from "../support/peer_support.mjs";
 import { holds, run, syncer, temporaryDirectory } from "../support/support.mjs";
 
 const tableOf = (name) => JSON.parse(readFileSync(new URL(`../../conformance/${name}.json`, import.meta.url)));
@@ -212,7 +213,7 @@ test("a peer warns of the options that it ignores", async (t) => {
   const peer = await startPeer(t);
   const url = await peer.ok(["create", "peer://self/board"]);
   (await clientOf(t, peer).subscribe(url, { only: ["/title"] })).handle("subscribe", () => true);
-  await eventually("both warnings", () => /`only` is ignored[^]*join requests is never called/.test(peer.stderr));
+  await until(() => /`only` is ignored[^]*join requests is never called/.test(peer.stderr), "both warnings");
 });
 
 test("a founder whose last port is taken listens on another, and dials its member", async (t) => {

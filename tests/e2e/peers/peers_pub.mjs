@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { describe, test } from "node:test";
 import { NETWORK, startStock } from "../../ssb/stock.mjs";
-import { eventually, reaches, startPeer } from "../support/peer_support.mjs";
+import { until } from "../../support/until.mjs";
+import { reaches, startPeer } from "../support/peer_support.mjs";
 import { run } from "../support/support.mjs";
 
 async function startPub(t, options) {
@@ -45,10 +46,10 @@ describe("with a stock pub", { concurrency: true }, () => {
     const alice = await startMember(t);
     assert.equal(await alice.ok(["join", await pub.createInvite()]), pub.address);
     const id = await alice.ok(["feed", "publish", '{"type":"post","text":"Hello, pub"}']);
-    await eventually("the post at the pub", async () => (await pub.messages(alice.feed)).at(-1)?.key === id);
+    await until(async () => (await pub.messages(alice.feed)).at(-1)?.key === id, "the post at the pub");
 
     const { value } = await pub.publish({ type: "post", text: "Hello, Alice" });
-    await eventually("the pub's post", async () => (await alice.ok(["feed", "read", pub.id])).endsWith(JSON.stringify(value)));
+    await until(async () => (await alice.ok(["feed", "read", pub.id])).endsWith(JSON.stringify(value)), "the pub's post");
     for (const words of [["publish", '{"text":"no type"}'], ["read", "@short"]])
       assert.equal((await run(["feed", ...words], alice.env)).status, 2);
   });

@@ -1,9 +1,8 @@
 // What the tests of the browser's peer share: a relay, native peers and browsers, which all stop with the test.
 import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
-import { isDeepStrictEqual } from "node:util";
+import { DEADLINE } from "../../support/until.mjs";
 import { PeerBrowser } from "./peer_page.mjs";
-import { DEADLINE, startHub, syncer, temporaryDirectory } from "./support.mjs";
+import { startHub, syncer, temporaryDirectory } from "./support.mjs";
 
 /** Resolves to the process, with its `address`, `identity`, `syncer` and `command`. */
 export async function nativePeer(t, more, options = {}) {
@@ -44,11 +43,8 @@ export const save = (page, members) =>
     await globalThis.board.flush();
   }, members);
 
-/** Waits until `read` resolves to `expected`. */
-export async function becomes(read, expected) {
-  for (const end = Date.now() + 2 * DEADLINE; !isDeepStrictEqual(await read(), expected) && Date.now() < end; ) await sleep(25);
-  assert.deepEqual(await read(), expected);
-}
+/** The deadline for waits that involve a browser's peer. */
+export const PEER_DEADLINE = 2 * DEADLINE;
 
 /** A relay, Ann's native peer with a board, and a tab of a browser that has joined it as a writer. */
 export async function sharedBoard(t, site, data = { title: "Plan" }) {

@@ -4,8 +4,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import process from "node:process";
 import test from "node:test";
+import { until } from "../../support/until.mjs";
 import { writeTemporary } from "./identity_provider.mjs";
-import { until } from "./providers.mjs";
 import { command, within } from "./support.mjs";
 
 /** Starts a script whose second test, on line 4, has `body`. Its processes end with the test `t`. */

@@ -1,9 +1,8 @@
 // For the inspector's tests: REST as one caller, and the page in Debian's Chromium.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { DEADLINE, until } from "../../support/until.mjs";
 import { launchChromium } from "./browser.mjs";
-import { until } from "./providers.mjs";
-import { DEADLINE } from "./support.mjs";
 
 export const who = (name) => `hyperty://example.org/${name}`;
 

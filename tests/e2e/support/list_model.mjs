@@ -7,7 +7,8 @@ import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { Chance } from "../../property/support.mjs";
-import { tokenIssuer, until } from "./providers.mjs";
+import { until } from "../../support/until.mjs";
+import { tokenIssuer } from "./providers.mjs";
 import { metric } from "./rest_client.mjs";
 import { temporaryDirectory } from "./support.mjs";
 

@@ -6,8 +6,8 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
+import { until } from "../../support/until.mjs";
 import { freePort } from "./free_ports.mjs";
-import { until } from "./providers.mjs";
 import { Running, temporaryDirectory, within } from "./support.mjs";
 
 const CLIENT_PORT = 14222;

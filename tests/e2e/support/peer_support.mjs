@@ -1,7 +1,7 @@
 // Starts `syncline peer` processes for the end-to-end scripts.
-import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { asking, DEADLINE, run, startHub } from "./support.mjs";
+import { until } from "../../support/until.mjs";
+import { asking, run, startHub } from "./support.mjs";
 
 /** Starts a peer that test `t` stops at its end. `gossip: null` leaves that option out. */
 export async function startPeer(t, { more = [], gossip = "127.0.0.1:0", ...rest } = {}) {
@@ -12,16 +12,10 @@ export async function startPeer(t, { more = [], gossip = "127.0.0.1:0", ...rest 
   return Object.assign(peer, asking(peer));
 }
 
-/** Polls until `condition` holds. */
-export async function eventually(what, condition) {
-  for (const deadline = Date.now() + DEADLINE; Date.now() < deadline; await sleep(100)) if (await condition()) return;
-  throw new Error(`timed out waiting for ${what}`);
-}
-
 /** Waits until `syncline get` prints `expected` at `peer`. */
 export function reaches(peer, url, pointer, expected) {
-  return eventually(`${pointer} of ${url}`, async () => {
+  return until(async () => {
     const { status, stdout } = await run(["get", url, pointer], peer.env);
     return status === 0 && isDeepStrictEqual(JSON.parse(stdout), expected);
-  });
+  }, `${pointer} of ${url}`);
 }

@@ -9,17 +9,11 @@ import { HocuspocusProvider } from "@hocuspocus/provider";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { DEADLINE, temporaryDirectory } from "./support.mjs";
+import { until } from "../../support/until.mjs";
+import { temporaryDirectory } from "./support.mjs";
 
 // Each provider listens for the end of the process.
 process.setMaxListeners(0);
-
-/** Resolves once `condition` holds. */
-export async function until(condition, what, ms = DEADLINE) {
-  for (const end = Date.now() + ms; !(await condition()); await sleep(10)) {
-    if (Date.now() > end) throw new Error(`timed out after ${ms} ms waiting for ${what}`);
-  }
-}
 
 function closeWith(t, provider, doc) {
   t.after(() => {

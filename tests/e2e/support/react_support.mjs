@@ -3,10 +3,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { register } from "node:module";
 import process from "node:process";
-import { setTimeout as sleep } from "node:timers/promises";
 import { JSDOM } from "jsdom";
 import { transformWithEsbuild } from "vite";
-import { DEADLINE } from "./support.mjs";
+import { becomes } from "../../support/until.mjs";
 
 const major = process.env.SYNCLINE_REACT ?? "19";
 register("./react_loader.mjs", import.meta.url, { data: new URL(major === "18" ? "../../../clients/js/package.json" : "../package.json", import.meta.url).href });
@@ -20,12 +19,6 @@ export const { renderToString } = await import("react-dom/server");
 const { flushSync } = await import("react-dom");
 const { createRoot, hydrateRoot } = await import("react-dom/client");
 assert.equal(React.version.split(".")[0], major);
-
-/** Waits until `read` gives `expected`. */
-export async function becomes(read, expected) {
-  for (const end = Date.now() + DEADLINE; read() !== expected && Date.now() < end; ) await sleep(5);
-  assert.equal(read(), expected);
-}
 
 /** Renders `element` until the test `t` ends, or hydrates `html` with it. */
 export function mount(t, element, html = "") {

@@ -1,8 +1,8 @@
 // A hub that restarts at the same address, and users whose tabs share a storage.
 import { join } from "node:path";
 import { fileStorage } from "@syncline/client/file-storage";
+import { until } from "../../support/until.mjs";
 import { offlineSyncer } from "./js_support.mjs";
-import { until } from "./providers.mjs";
 import { startHub, syncer, temporaryDirectory } from "./support.mjs";
 
 export const id = (name) => `hyperty://example.org/${name}`;

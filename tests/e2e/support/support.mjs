@@ -9,11 +9,9 @@ import { join } from "node:path";
 import process from "node:process";
 import { WebSocket } from "ws";
 import { Syncer } from "@syncline/client";
+import { DEADLINE } from "../../support/until.mjs";
 import { freePort } from "./free_ports.mjs";
 import { startWatchdog } from "./watchdog.mjs";
-
-/** Milliseconds; generous, since a test that passes never waits for it. */
-export const DEADLINE = 30_000;
 
 export const command = process.argv[2];
 if (!command) {

@@ -8,9 +8,9 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import { WebSocket } from "ws";
+import { DEADLINE, until } from "../../support/until.mjs";
 import { freePort } from "./free_ports.mjs";
-import { until } from "./providers.mjs";
-import { DEADLINE, temporaryDirectory, within } from "./support.mjs";
+import { temporaryDirectory, within } from "./support.mjs";
 
 const START_MS = 4 * DEADLINE;
 

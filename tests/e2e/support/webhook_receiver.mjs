@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { Webhook } from "standardwebhooks";
-import { until } from "./providers.mjs";
+import { until } from "../../support/until.mjs";
 import { temporaryDirectory } from "./support.mjs";
 
 export const newSecret = () => `whsec_${randomBytes(32).toString("base64")}`;

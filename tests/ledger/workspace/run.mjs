@@ -1,8 +1,9 @@
 // One seed: Bob's device works on cards while Alice deletes them, creates them again and changes his rights.
 import { setTimeout as sleep } from "node:timers/promises";
 import { restClient, objectPath } from "../../e2e/support/rest_client.mjs";
-import { DEADLINE, within } from "../../e2e/support/support.mjs";
+import { within } from "../../e2e/support/support.mjs";
 import { Chance } from "../../property/support.mjs";
+import { until } from "../../support/until.mjs";
 import { Gate } from "../peers/gate.mjs";
 import { Card, contentOf, faultOf } from "./model.mjs";
 
@@ -222,8 +223,8 @@ export class WorkspaceRun {
     await this.goOnline();
     for (const card of this.cards) card.mayHaveSynced();
     await this.attempt("flush");
-    const end = Date.now() + DEADLINE;
-    for (let fault; (fault = await this.check()); await sleep(20)) if (Date.now() > end) throw new Error(fault);
+    let fault;
+    await until(async () => !(fault = await this.check()), () => `the end of this fault: ${fault}`);
     for (const card of this.cards) card.known = (await this.read(card)) ? card.life : null;
   }
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 import { User } from "../../../crossings/guards/user.mjs";
-import { until } from "../../support/providers.mjs";
+import { until } from "../../../support/until.mjs";
 import { identity, tokenOf, urlOf } from "./site.mjs";
 
 const [BOB, SCHEMA] = [identity("bob"), { required: ["title"] }];

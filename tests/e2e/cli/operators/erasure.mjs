@@ -1,6 +1,6 @@
 // Tombstones, `compact --erase-history` and `erase-identity`, judged by the bytes of a new backup.
 import assert from "node:assert/strict";
-import { until } from "../../support/providers.mjs";
+import { until } from "../../../support/until.mjs";
 import { holds, within } from "../../support/support.mjs";
 import { interrupt, withClusterFaults } from "./maintain.mjs";
 import { FOLD_BYTES, identity, jsonLines, noise, tokenOf, urlOf } from "./site.mjs";

@@ -7,9 +7,10 @@ import process from "node:process";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { until } from "../../../support/until.mjs";
 import { digest } from "../../support/files_support.mjs";
 import { NoNetwork } from "../../support/js_support.mjs";
-import { tokenIssuer, until } from "../../support/providers.mjs";
+import { tokenIssuer } from "../../support/providers.mjs";
 import { run, startHub, temporaryDirectory } from "../../support/support.mjs";
 import { startReceiver, writeConfig } from "../../support/webhook_receiver.mjs";
 

@@ -4,10 +4,11 @@ import process from "node:process";
 import { describe, it } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import * as Y from "yjs";
+import { until } from "../../../support/until.mjs";
 import { memoryStorage } from "../../support/memory_storage.mjs";
 import { interrupt } from "../../cli/operators/maintain.mjs";
 import { identity, jsonLines, noise, tokenOf, urlOf } from "../../cli/operators/site.mjs";
-import { hocuspocus, until, yWebsocket } from "../../support/providers.mjs";
+import { hocuspocus, yWebsocket } from "../../support/providers.mjs";
 import { releasedClient, skip } from "../../support/released_client.mjs";
 import { metric } from "../../support/rest_client.mjs";
 import { within } from "../../support/support.mjs";
@@ -37,7 +38,7 @@ function restartWith(site, tenants) {
 const usageOf = async (site) => jsonLines(await site.ok("tenants", "--json"));
 const sumOf = async (site, name) => (await Promise.all(site.hubs.map((hub) => metric(hub, name)))).reduce((a, b) => a + b);
 const haveFull = (site, count) => until(async () => (await sumOf(site, "tenants_full")) === count * site.hubs.length, `${count} full tenants`);
-const eventually = (request, what) => until(() => request().then(() => true, (error) => error.reason !== "tenant_full" && Promise.reject(error)), what);
+const retryWhileFull = (request, what) => until(() => request().then(() => true, (error) => error.reason !== "tenant_full" && Promise.reject(error)), what);
 const holds = (site, room, data) => until(async () => isDeepStrictEqual(await site.ann("GET", at(room, "data")), data), JSON.stringify(data));
 
 /** A cluster takes the object over once it knows its owner to be dead. */
@@ -87,7 +88,7 @@ const TESTS = {
     assert.match(site.hub.stderr, /the tenant acme is full/);
 
     // Shrinking the filler has made space, without a compaction.
-    await eventually(() => site.ann("PUT", at("acme/plan", "data/more"), "text"), "space");
+    await retryWhileFull(() => site.ann("PUT", at("acme/plan", "data/more"), "text"), "space");
     await haveFull(site, 0);
   },
 
@@ -214,7 +215,7 @@ const TESTS = {
     await assert.rejects(site.create("few/c"), { ...FULL, message: /2 objects/ });
     await site.ann("PUT", at("few/a", "data/more"), "text");
     await site.ann("DELETE", at("few/b"));
-    await eventually(() => site.create("few/c"), "the creation");
+    await retryWhileFull(() => site.create("few/c"), "the creation");
   },
 
   async "a tenant's users share its rate, and outsiders cannot use it up"(site) {
