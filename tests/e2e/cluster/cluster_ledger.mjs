@@ -8,6 +8,7 @@ import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as Y from "yjs";
 import { until } from "../../support/until.mjs";
+import { seededChance } from "../support/chance.mjs";
 import { appendUpdate, joinRoom } from "../support/frames.mjs";
 import { addMachine, enterPrivateNetwork, partition } from "../support/namespaces.mjs";
 import { ready, RECOVERY, skipAll, startMember, startNats, urlsOf } from "../support/nats.mjs";
@@ -27,7 +28,8 @@ const PATIENCE = 3000;
 
 const { keyFile, tokenOf } = tokenIssuer();
 const [writerToken, readerToken] = ["writer", "reader"].map((role) => tokenOf(role, role, 86_400));
-const pick = (list) => list[Math.floor(Math.random() * list.length)];
+// The number of reconnections varies, so the faults have a generator of their own.
+const [chance, faultChance] = [seededChance(), seededChance()];
 
 const machines = [];
 while (machines.length < 6) machines.push(await addMachine());
@@ -71,7 +73,7 @@ async function joinAndCheck(hub, room, options) {
 
 /** Runs `session` on one hub after another. It must call `alive` in time to keep its connection. */
 async function keepConnecting(session) {
-  for (let i = pick([0, 1, 2]); running; i = (i + 1) % hubs.length) {
+  for (let i = chance.below(3); running; i = (i + 1) % hubs.length) {
     const abort = new AbortController();
     const timer = setTimeout(() => abort.abort(), PATIENCE);
     try {
@@ -105,7 +107,7 @@ async function write(entry, hub, { signal, alive }) {
 }
 
 async function writeAsReader(hub, { signal }) {
-  const connection = await joinAndCheck(hub, pick(ROOMS), { token: readerToken, signal });
+  const connection = await joinAndCheck(hub, chance.pick(ROOMS), { token: readerToken, signal });
   connection.update(appendUpdate(10_000 + ++forbidden, 0, "forbidden", true));
   await sleep(500);
 }
@@ -149,10 +151,10 @@ const serverFaults = {
 async function runRound(round) {
   const kinds = Object.keys(hubFaults);
   const [hubKind, serverKind] = [kinds[round % 3], kinds[(round + Math.floor(round / 3)) % 3]];
-  const [hub, server] = [await busiestHub(), pick([0, 1, 2])];
+  const [hub, server] = [await busiestHub(), faultChance.below(3)];
   const started = Date.now();
   const cures = [await hubFaults[hubKind](hub)];
-  await sleep(Math.random() * 3000);
+  await sleep(faultChance.below(3000));
   cures.push(await serverFaults[serverKind](server));
   await progress();
   const seconds = Math.round((Date.now() - started) / 1000);
@@ -182,7 +184,7 @@ async function verifyAllHubs() {
 /** Sends what is still unacknowledged, so that the final state is known exactly. */
 async function finishWriter(entry) {
   const onStatus = (stored) => (entry.acknowledged += Number(stored));
-  const connection = await joinAndCheck(pick(hubs), entry.room, { token: writerToken, onStatus });
+  const connection = await joinAndCheck(chance.pick(hubs), entry.room, { token: writerToken, onStatus });
   for (let next = entry.acknowledged; next < entry.sent; ++next)
     connection.update(appendUpdate(entry.client, next, String(entry.client), next));
   await until(() => entry.acknowledged === entry.sent, "the last acknowledgements", RECOVERY);

@@ -22,8 +22,8 @@ async function startCluster(name, options) {
   return hubs;
 }
 
-test("each hub's index equals the scan, also after a hub has left and after a restore", async (t) => {
-  const model = new ListModel(t, { hasTokens: true });
+test("each hub's index equals the scan, also after a hub has left and after a restore", async () => {
+  const model = new ListModel({ hasTokens: true });
   const hubs = await startCluster("first", model.configure());
   await model.run(hubs, 8);
   const [backup, { ok }] = [join(temporaryDirectory(), "backup.db"), asking(hubs[0])];

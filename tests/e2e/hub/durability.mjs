@@ -6,6 +6,7 @@ import process from "node:process";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as Y from "yjs";
+import { seededChance } from "../support/chance.mjs";
 import { appendUpdate, joinRoom } from "../support/frames.mjs";
 import { startHub, temporaryDirectory, within } from "../support/support.mjs";
 
@@ -55,6 +56,7 @@ function verify(room, state) {
 
 test(`${UPDATES} acknowledged updates survive ${KILLS} kills`, async () => {
   const data = temporaryDirectory();
+  const chance = seededChance();
   let acknowledged = 0;
   for (let kills = 0; ; ++kills) {
     const hub = await startHub({ data });
@@ -72,7 +74,7 @@ test(`${UPDATES} acknowledged updates survive ${KILLS} kills`, async () => {
     );
     await within(enough, `${wanted} acknowledgements`, 300_000);
     // Varies the point of the kill within commits, snapshots and checkpoints.
-    await sleep(Math.random() * 20);
+    await sleep(chance.below(20));
     await hub.stop("SIGKILL");
     // Acknowledgements that were still in a socket's buffer count too.
     await within(Promise.all([...readers, ...writers].map(({ closed }) => closed)), "end of the connections");

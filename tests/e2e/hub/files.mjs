@@ -10,6 +10,7 @@ import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileStorage } from "@syncline/client/file-storage";
 import { until } from "../../support/until.mjs";
+import { seededChance } from "../support/chance.mjs";
 import { digest, digestOf, filesOf, filesPath, PART, postFile, Uploader } from "../support/files_support.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
 import { as, asking, command, run, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
@@ -257,12 +258,13 @@ test("no acknowledged file is lost when the hub is killed", async (t) => {
   const url = unique();
   const alice = client(t, hub, "alice");
   const [board, send] = [await alice.create(url), filesOf(hub, url, "alice")];
+  const chance = seededChance();
   const uploader = new Uploader([(bytes) => board.upload(bytes), (bytes) => postFile(send, bytes)]);
   try {
     for (let kill = 0; kill < KILLS; kill++) {
       const before = uploader.stored.size;
       await until(() => uploader.stored.size > before + 3, "further uploads");
-      await sleep(Math.random() * 50);
+      await sleep(chance.below(50));
       await hub.stop("SIGKILL");
       hub = await hubWith(t, {}, { data: hub.data, port: hub.port });
       alice.reconnect();

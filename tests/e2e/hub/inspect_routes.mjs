@@ -100,10 +100,11 @@ test("a tenant's administrator does not see the hub-wide rules that name others"
 test("a check finds the node and its creator, and agrees with the write itself", async () => {
   const own = await bob.ok("POST", "chat", "check", { action: "change", path: "/messages/1" });
   assert.deepEqual([own.node, own.exists, own.creator], ["/messages/*", true, who("bob")]);
+  let count = 0;
   for (const caller of [alice, bob, carol, as("bob", "reader"), as("carol", "owner"), as("carol", "admin")]) {
     for (const path of ["/title", "/new", "/messages/-", "/messages/0/text", "/messages/1/text", "/messages/1/more"]) {
       const { decisions } = await caller.ok("POST", "chat", "check", { action: "write", path });
-      const written = await caller.send("PUT", "chat", `data${path}`, String(Math.random()));
+      const written = await caller.send("PUT", "chat", `data${path}`, String(++count));
       assert.equal(written.status, decisions[0].allow ? 204 : 403, decisions[0].message);
     }
   }

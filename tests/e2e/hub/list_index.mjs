@@ -11,8 +11,8 @@ import { asking, killChildren, startHub, syncer, temporaryDirectory } from "../s
 test.after(killChildren);
 
 for (const hasTokens of [true, false]) {
-  test(`the index equals the scan, also after a kill and a restore, ${hasTokens ? "with" : "without"} tokens`, async (t) => {
-    const model = new ListModel(t, { hasTokens });
+  test(`the index equals the scan, also after a kill and a restore, ${hasTokens ? "with" : "without"} tokens`, async () => {
+    const model = new ListModel({ hasTokens });
     const start = (data) => startHub({ data, more: ["--threads", "3", ...model.configure()] });
     const [backup, restored] = [join(temporaryDirectory(), "backup.db"), temporaryDirectory()];
     let hub = await start();

@@ -7,6 +7,7 @@ import process from "node:process";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../support/until.mjs";
+import { seededChance } from "../support/chance.mjs";
 import { digest } from "../support/files_support.mjs";
 import { tokenIssuer } from "../support/providers.mjs";
 import { noise, request, succeeds } from "../support/space_support.mjs";
@@ -58,6 +59,7 @@ test("the replica of a busy hub has every acknowledged note and file", async () 
   await until(() => replicated(copier), "the replica");
 
   const [notes, files] = [books.map(() => ({})), books.map(() => ({}))];
+  const chance = seededChance();
   let [noteCount, fileCount] = [0, 0];
   async function saveNote() {
     const [key, book, text] = [`note${noteCount}`, noteCount++ % books.length, noise(20_000)];
@@ -65,11 +67,11 @@ test("the replica of a busy hub has every acknowledged note and file", async () 
     notes[book][key] = digest(text);
   }
   async function uploadFile() {
-    const [book, bytes] = [fileCount++ % books.length, randomBytes(1 + Math.floor(Math.random() * 3e6))];
+    const [book, bytes] = [fileCount++ % books.length, randomBytes(chance.from(1, 3e6))];
     files[book][(await succeeds(hub, "POST", `/${books[book]}/files`, bytes)).json.file] = digest(bytes);
   }
   async function repeat(write, longestPauseMs) {
-    for (; noteCount < 4000; await sleep(Math.random() * longestPauseMs)) await write();
+    for (; noteCount < 4000; await sleep(chance.below(longestPauseMs))) await write();
   }
   const start = Date.now();
   await Promise.all([repeat(uploadFile, 2000), ...Array.from({ length: 5 }, () => repeat(saveNote, 160))]);

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { Chance } from "../../property/support.mjs";
 import { becomes } from "../../support/until.mjs";
+import { seededChance } from "../support/chance.mjs";
 import { offlineSyncer } from "../support/js_support.mjs";
 import { yWebsocket } from "../support/providers.mjs";
 import { as, Running, startHub, syncer, temporaryDirectory, unique } from "../support/support.mjs";
@@ -49,10 +49,8 @@ test("a list follows the rights of its caller", async () => {
   list.close();
 });
 
-test("a list equals what list and read give, after any changes", async (t) => {
-  const seed = Number(process.env.SYNCLINE_FIRST_SEED ?? 1);
-  t.diagnostic(`SYNCLINE_FIRST_SEED=${seed}`);
-  const [chance, folder] = [new Chance(seed), unique()];
+test("a list equals what list and read give, after any changes", async () => {
+  const [chance, folder] = [seededChance(), unique()];
   const pages = [{ limit: 1 }, { limit: 3 }, { limit: 3, after: `${folder}/2` }, {}];
   const lists = await Promise.all(pages.map((page) => bob.watchList(`${folder}/*`, { ...TITLE, ...page })));
   const access = () => chance.pick(["owner", "owner", "private", HIDING]);

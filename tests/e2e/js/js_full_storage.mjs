@@ -26,7 +26,8 @@ async function visit({ Syncer, storage, WebSocket }, { hubUrl, url, online, item
   const object = await client.subscribe(url);
   const { list } = object.toJSON();
   if (item) object.value.list.push(item);
-  if (item) object.value.padding = Array.from({ length: 20_000 }, Math.random).join();
+  // The digits differ for each item, and IndexedDB cannot compress them.
+  if (item) object.value.padding = Array.from({ length: 20_000 }, (_, i) => Math.abs(Math.sin(20_000 * list.length + i))).join();
   if (online) await client.flush();
   const saved = await client.save().then(() => "saved", ({ code }) => code);
   if (!staysOpen) await client.close();

@@ -111,7 +111,8 @@ for (const seed of seeds) {
     const mine = await alice.create(url, { tree: {} });
     const theirs = await bob.subscribe(url);
     const watch = new Running(["watch", url], hub.env);
-    const nudge = setInterval(() => (mine.value.round = Math.random()), 50);
+    let nudges = 0;
+    const nudge = setInterval(() => (mine.value.round = --nudges), 50);
     await watch.until(({ lines }) => lines.length > 0, "a first change").finally(() => clearInterval(nudge));
     const [plain, observed, native] = [{}, {}, { tree: {} }];
     Object.observe(theirs.value.tree, (records) => records.forEach((record) => replay(observed, record)), { deep: true });

@@ -1,11 +1,10 @@
 // The browser's peer keeps what it has confirmed: through kills, changes of the serving tab, and a full or cleared storage.
 /* global board, peer, syncer */
 import assert from "node:assert/strict";
-import process from "node:process";
 import test from "node:test";
-import { Chance } from "../../property/support.mjs";
 import { becomes } from "../../support/until.mjs";
 import { command, content, newBrowser, open, PEER_DEADLINE, save, sharedBoard } from "../support/browser_peer_support.mjs";
+import { seededChance } from "../support/chance.mjs";
 import { servePeerPage } from "../support/peer_page.mjs";
 
 const site = await servePeerPage();
@@ -27,7 +26,7 @@ const append = (page, items) =>
   }, items);
 
 test("IndexedDB keeps rows as the model of the storage suite does", async (t) => {
-  const chance = new Chance(Number(process.env.SYNCLINE_FIRST_SEED ?? 1));
+  const chance = seededChance();
   const key = () => Array.from({ length: chance.from(1, 3) }, () => chance.pick([0, 1, 0x7f, 0x80, 0xff]));
   const compare = (a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b));
   const range = () => [key(), key()].sort(compare).map((bound, at) => (at ? [...bound, 0] : bound));

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { seededChance } from "./chance.mjs";
 import { objectPath } from "./rest_client.mjs";
 
 export const PART = 256 * 1024;
@@ -29,8 +30,9 @@ export class Uploader {
   /** Each way takes bytes, and resolves to the file's reference. */
   constructor(ways) {
     this.#loops = ways.map(async (upload) => {
+      const chance = seededChance();
       while (this.#isRunning) {
-        const bytes = randomBytes(Math.floor(Math.random() * 4 * PART));
+        const bytes = randomBytes(chance.below(4 * PART));
         await upload(bytes).then(({ file }) => this.stored.set(file, digest(bytes)), () => sleep(50));
       }
     });

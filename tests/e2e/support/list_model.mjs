@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { Chance } from "../../property/support.mjs";
 import { until } from "../../support/until.mjs";
+import { seededChance } from "./chance.mjs";
 import { tokenIssuer } from "./providers.mjs";
 import { metric } from "./rest_client.mjs";
 import { temporaryDirectory } from "./support.mjs";
@@ -33,13 +33,10 @@ export async function examined(hub, action) {
 export class ListModel {
   #issuer = tokenIssuer();
   #config = join(temporaryDirectory(), "hub.json");
-  #chance;
+  #chance = seededChance();
   #listed = 0;
 
-  constructor(t, { hasTokens }) {
-    const seed = Number(process.env.SYNCLINE_FIRST_SEED ?? 1);
-    t.diagnostic(`SYNCLINE_FIRST_SEED=${seed}`);
-    this.#chance = new Chance(seed);
+  constructor({ hasTokens }) {
     this.hasTokens = hasTokens;
   }
 
