@@ -1,9 +1,13 @@
-# How much each part of a Release build is optimized.
+# The units of the product, and how much a Release build optimizes each.
+#
+# Every build has the same units, so private names cannot clash in one build alone. Other build types keep their own flags.
 #
 # Compile time and code size follow the amount of inlining, so only code that runs for every update gets much of it.
 # After changing this table, compare `make instructions`, `syncline bench hub` and `make build-time`.
-if(MSVC OR NOT CMAKE_BUILD_TYPE STREQUAL "Release")
-  return()
+set(SYNCLINE_OPTIMIZE "$ENV{SYNCLINE_OPTIMIZE}" CACHE STRING "The optimization flag for all of a Release build; empty: by part")
+set(SYNCLINE_LEVELS_APPLY OFF)
+if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT MSVC)
+  set(SYNCLINE_LEVELS_APPLY ON)
 endif()
 
 # engine   the jobs of bench/instructions.json
@@ -18,8 +22,6 @@ set(SYNCLINE_LEVEL_cold -O0)
 if(MINGW)
   set(SYNCLINE_LEVEL_cold -O1)
 endif()
-# One level for all, such as -O0. That is the quickest build, because its units are larger than a Debug build's.
-set(SYNCLINE_OPTIMIZE "$ENV{SYNCLINE_OPTIMIZE}" CACHE STRING "The optimization flag for all of a Release build; empty: by part")
 if(SYNCLINE_OPTIMIZE)
   foreach(level engine hot warm)
     set(SYNCLINE_LEVEL_${level} ${SYNCLINE_OPTIMIZE})
@@ -37,12 +39,9 @@ if(NOT WIN32)
   set(SYNCLINE_SECTIONS -ffunction-sections -fdata-sections)
 endif()
 
-# A precompiled header serves one level.
-if(SYNCLINE_PRECOMPILED)
-  foreach(level hot warm)
-    syncline_precompile(${level})
-    target_compile_options(precompiled_${level} PRIVATE ${SYNCLINE_LEVEL_${level}} ${SYNCLINE_SECTIONS})
-  endforeach()
+# A precompiled header serves one level. A Release build goes without, and so finds a missing #include.
+if(SYNCLINE_PRECOMPILED AND NOT SYNCLINE_LEVELS_APPLY)
+  syncline_precompile(product)
 endif()
 
 # Compiles the given targets at `level`, unless an earlier call chose one. Targets that do not exist are skipped.
@@ -52,13 +51,14 @@ function(syncline_optimize level)
       continue()
     endif()
     get_property(chosen TARGET ${target} PROPERTY SYNCLINE_LEVEL SET)
-    if(NOT chosen)
+    if(chosen)
+      continue()
+    endif()
+    set_target_properties(${target} PROPERTIES SYNCLINE_LEVEL ${level})
+    if(SYNCLINE_LEVELS_APPLY)
       target_compile_options(${target} PRIVATE ${SYNCLINE_LEVEL_${level}} ${SYNCLINE_SECTIONS})
-      # Larger units instantiate the standard library's templates fewer times.
-      set_target_properties(${target} PROPERTIES SYNCLINE_LEVEL ${level} UNITY_BUILD_BATCH_SIZE 18)
-      if(TARGET precompiled_${level})
-        syncline_use_precompiled(${level} ${target})
-      endif()
+    elseif(SYNCLINE_PRECOMPILED)
+      syncline_use_precompiled(product ${target})
     endif()
   endforeach()
 endfunction()
@@ -83,6 +83,7 @@ function(syncline_optimize_sources level target pattern)
     set(unit ${PROJECT_BINARY_DIR}/units/${target}_${level}.cpp)
     file(CONFIGURE OUTPUT ${unit} CONTENT "@includes@" @ONLY)
     target_sources(${target} PRIVATE ${unit})
+    set_property(SOURCE ${unit} TARGET_DIRECTORY ${target} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
     foreach(source IN LISTS sources)
       foreach(property COMPILE_DEFINITIONS COMPILE_OPTIONS)
         get_property(values SOURCE ${source} TARGET_DIRECTORY ${target} PROPERTY ${property})
@@ -91,10 +92,8 @@ function(syncline_optimize_sources level target pattern)
     endforeach()
     set(sources ${unit})
   endif()
-  set_property(SOURCE ${sources} TARGET_DIRECTORY ${target} APPEND PROPERTY COMPILE_OPTIONS ${SYNCLINE_LEVEL_${level}})
-  get_target_property(target_level ${target} SYNCLINE_LEVEL)
-  if(NOT level STREQUAL target_level)
-    set_property(SOURCE ${sources} TARGET_DIRECTORY ${target} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
+  if(SYNCLINE_LEVELS_APPLY)
+    set_property(SOURCE ${sources} TARGET_DIRECTORY ${target} APPEND PROPERTY COMPILE_OPTIONS ${SYNCLINE_LEVEL_${level}})
   endif()
 endfunction()
 
@@ -102,9 +101,10 @@ endfunction()
 syncline_optimize(engine syncline_encoding syncline_crdt syncline_content)
 syncline_optimize(warm syncline_hub syncline_adapters_os syncline_adapters_openssl syncline_adapters_sqlite syncline_syncline
                   syncline_editors syncline_webhook
-                  syncline_ssb syncline_peer syncline_adapters_sodium syncline_command syncline_json_lines)
-syncline_optimize(hot ${SYNCLINE_ARCHIVES} syncline_bench syncline_c)
-syncline_optimize(warm syncline_cluster syncline_adapters_cmark syncline_adapters_curl syncline_adapters_nats syncline_server)
+                  syncline_ssb syncline_peer syncline_adapters_sodium syncline_command syncline_json_lines
+                  syncline_cluster syncline_adapters_cmark syncline_adapters_curl syncline_adapters_nats syncline_server)
+list(TRANSFORM SYNCLINE_LAYERS PREPEND syncline_ OUTPUT_VARIABLE layer_targets)
+syncline_optimize(hot ${layer_targets} syncline_bench syncline_c)
 # Units at -O3 take longest, and smaller ones keep all cores busy.
 set_target_properties(syncline_crdt PROPERTIES UNITY_BUILD_BATCH_SIZE 12)
 
@@ -127,7 +127,7 @@ syncline_optimize_sources(cold syncline_command "arguments.*|command_line")
 syncline_optimize_sources(hot syncline_stored head)
 syncline_optimize_sources(hot syncline_bench bench/yjs_load)
 
-if(SYNCLINE_COMMAND AND LINUX)
+if(SYNCLINE_LEVELS_APPLY AND SYNCLINE_COMMAND AND LINUX)
   # Of several copies of an inline function, the linker keeps the first. So the best optimized come first.
   set(archives "")
   foreach(layer crdt content encoding stored room host sync transport bus)

@@ -7,8 +7,9 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 # Unity builds take less than half the time. A parent project that sets the variable keeps its choice.
 if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 6)
 endif()
+# Each unit instantiates thousands of the standard library's functions again, so units are large.
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 18)
 
 # The flags of our own code; third-party headers come as SYSTEM and are spared.
 add_library(syncline_flags INTERFACE)

@@ -1,10 +1,13 @@
-# Precompiled headers. A unit of the tests spends almost half of its time on headers, and one of the product a tenth.
+# Precompiled headers. An unoptimized unit spends up to half of its time on headers.
 #
-# The presets turn them on. Other builds, such as those of `make ports`, go without, and so find a missing #include.
+# The presets turn them on. Other builds, and the product in a Release build, go without, and so find a missing #include.
 option(SYNCLINE_PRECOMPILED "Share precompiled headers between the targets" OFF)
 
 # A header that was precompiled for a library must suit the programs too.
 function(syncline_compile_as_library target)
+  if(NOT CMAKE_POSITION_INDEPENDENT_CODE)
+    return()
+  endif()
   set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
   target_compile_options(${target} PRIVATE -fPIC)
 endfunction()
@@ -38,8 +41,6 @@ function(syncline_use_precompiled_below directory)
     else()
       syncline_use_precompiled(plain ${target})
     endif()
-    # Each unit instantiates thousands of the standard library's functions again.
-    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 18)
   endforeach()
   get_directory_property(children DIRECTORY ${directory} SUBDIRECTORIES)
   foreach(child IN LISTS children)

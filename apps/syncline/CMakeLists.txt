@@ -37,8 +37,6 @@ find_package(ZLIB REQUIRED)
 add_library(syncline_bench STATIC
   bench/access_jobs.cpp bench/crdt_benchmarks.cpp bench/hub_jobs.cpp bench/hub_load.cpp bench/jobs.cpp bench/measure.cpp
   bench/object_jobs.cpp bench/recorded_jobs.cpp bench/recording.cpp bench/replica.cpp bench/table_jobs.cpp bench/tombstones.cpp bench/yjs_load.cpp)
-# It has names in common with hub_load.cpp.
-set_source_files_properties(bench/yjs_load.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(syncline_bench PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(syncline_bench PRIVATE syncline_flags ZLIB::ZLIB PUBLIC syncline::room syncline_syncline)
 

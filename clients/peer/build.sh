@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # Builds the package @syncline/peer in build/browser-peer, and its tarball in build/packages.
 # `make browser-peer` first installs what this needs.
+#
+# The download is what a user waits for, and -Oz runs about as fast as -Os. SYNCLINE_PEER_OPTIMIZE=-O1 in the
+# environment builds a larger module sooner, for tests.
 set -euo pipefail
 cd -P "$(dirname "$0")/../.."
 deps=$PWD/build/ports/browser/deps tree=build/ports/browser/tree package=build/browser-peer
@@ -8,7 +11,8 @@ deps=$PWD/build/ports/browser/deps tree=build/ports/browser/tree package=build/b
 [ -f "$deps.done" ] || { echo "Emscripten is not installed: run make browser-peer" >&2; exit 77; }
 
 with_emscripten() { PATH=$deps/emscripten/bin:$PATH CONDA_PREFIX=$deps/emscripten EM_BINARYEN_ROOT=$deps/binaryen "$@"; }
-with_emscripten emcmake cmake -S . -B "$tree" -G Ninja -D CMAKE_BUILD_TYPE=MinSizeRel -D SYNCLINE_LIBRARY_SOURCES="$deps" >/dev/null
+with_emscripten emcmake cmake -S . -B "$tree" -G Ninja -D CMAKE_BUILD_TYPE=MinSizeRel -D SYNCLINE_LIBRARY_SOURCES="$deps" \
+  -D SYNCLINE_PRECOMPILED=ON -D SYNCLINE_PEER_OPTIMIZE="${SYNCLINE_PEER_OPTIMIZE:--Oz}" >/dev/null
 with_emscripten cmake --build "$tree" --target core -j "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" -- -k 0
 
 rm -rf "$package"
