@@ -1,12 +1,15 @@
 // Syncline as a subproject: FetchContent from a local git URL, BUILD_SHARED_LIBS, and add_subdirectory.
 // The tests share one build of the library and run in order.
+//
+// That build is a Release build, and copies the objects that the build under test has compiled from equal sources.
+// With SYNCLINE_COMPILE_ALL=1 it has no build type, and compiles everything.
 import assert from "node:assert/strict";
 import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import test from "node:test";
 import { pathToFileURL } from "node:url";
 import { startBrowser } from "../e2e/support/client_page.mjs";
-import { Running, startHub, temporaryDirectory, within } from "../e2e/support/support.mjs";
+import { command, Running, startHub, temporaryDirectory, within } from "../e2e/support/support.mjs";
 import { isPublic, symbols } from "./public_api.mjs";
 import { buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
 
@@ -23,15 +26,28 @@ git("add", "--all");
 git("-c", "user.name=Test", "-c", "user.email=test@example.org", "commit", "--message=Snapshot");
 cpSync(join(repository, "tests/install/parent"), parent, { recursive: true });
 
-// Lets the compiler cache serve a later run, which has another temporary directory.
-const prefixMap = `-ffile-prefix-map=${work}=.`;
-const env = { CMAKE_CXX_COMPILER_LAUNCHER: "ccache", CCACHE_BASEDIR: work, CXXFLAGS: prefixMap };
+const { CI, SYNCLINE_COMPILE_ALL } = process.env;
+const launcher = ["python3", "-B", join(repository, "tools/reuse_object.py"), source, dirname(library), resolve(repository), resolve(dirname(command))];
 
-function buildParent(...options) {
+function configureParent(...options) {
   const missing = ["CLI11", "CURL", "GTest"].map((name) => `-DCMAKE_DISABLE_FIND_PACKAGE_${name}=ON`);
   const hello = `-DHELLO=${origin}/examples/hello/main.cpp`;
-  output("cmake", ["-S", parent, "-B", build, "-G", "Ninja", hello, ...missing, ...options], { env });
-  output("cmake", ["--build", build, "-j", jobs], { env });
+  output("cmake", ["-S", parent, "-B", build, "-G", "Ninja", hello, ...missing, ...options]);
+}
+
+/** Returns the library's objects in the order of the build's commands. */
+const objects = () => output("ninja", ["-C", build, "-t", "commands", "all"]).match(/(?<= -o )_deps\S+\.o\b/g);
+
+/** Checks the parent's configuration without a build type, and builds it. Returns what the build printed. */
+function buildParent(...options) {
+  configureParent("-DCMAKE_BUILD_TYPE=", ...options);
+  checkIsolation();
+  if (!SYNCLINE_COMPILE_ALL) {
+    const units = objects();
+    configureParent("-DCMAKE_BUILD_TYPE=Release", `-DCMAKE_CXX_COMPILER_LAUNCHER=${launcher.join(";")}`);
+    assert.deepEqual(objects(), units, "the build type changes the units");
+  }
+  return output("cmake", ["--build", build, "-j", jobs]);
 }
 
 /** Checks that the parent got the library and nothing else. */
@@ -45,15 +61,16 @@ function checkIsolation() {
   assert.ok(!existsSync(join(build, "compile_commands.json")));
 
   const [compile, link] = commands.split("\n").filter((line) => line.includes("hello.dir/"));
-  const flags = compile.split(/\s+/).filter((word) => /^-(?!M|o$|c$)/.test(word) && word !== prefixMap);
+  const flags = compile.split(/\s+/).filter((word) => /^-(?!M|o$|c$)/.test(word));
   assert.deepEqual(flags, [`-I${source}/include`, "-std=gnu++20"]);
   assert.doesNotMatch(link, /-fuse-ld|--gc-sections|--version-script/);
 }
 
 test("FetchContent builds only the library, and the program runs the demo's flows", () => {
-  buildParent(`-DGIT_URL=${pathToFileURL(origin)}`, "-DBUILD_SHARED_LIBS=ON");
+  const printed = buildParent(`-DGIT_URL=${pathToFileURL(origin)}`, "-DBUILD_SHARED_LIBS=ON");
+  // Elsewhere, the build under test may have other flags.
+  if (CI && !SYNCLINE_COMPILE_ALL) assert.deepEqual(objects().filter((object) => !printed.includes(`reused ${object}`)), []);
   checkHello(join(build, "hello"));
-  checkIsolation();
   const needed = output("readelf", ["--dynamic", join(build, "hello")]);
   assert.equal(needed.match(/Shared library: \[libsyncline/g).length, 1);
 
@@ -111,6 +128,5 @@ test("the installed shared library works with find_package and pkg-config", () =
 test("add_subdirectory links the static library", () => {
   buildParent("-DGIT_URL=", `-DSOURCE=${source}`, "-DBUILD_SHARED_LIBS=OFF");
   checkHello(join(build, "hello"));
-  checkIsolation();
   assert.doesNotMatch(output("readelf", ["--dynamic", join(build, "hello")]), /libsyncline/);
 });

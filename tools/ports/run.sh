@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Builds Syncline for other platforms and compilers in build/ports, and runs what can run here. Needs `make release`.
 #
-#   tools/ports/run.sh [TARGET...]   windows arm64 armhf libc++ gcc macos conan pip container debian12 debian13; all by default
+#   tools/ports/run.sh [TARGET...]   windows arm64 armhf libc++ gcc macos subproject conan pip container debian12 debian13; all by default
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-all=(windows arm64 armhf libc++ gcc macos conan pip container debian12 debian13)
+all=(windows arm64 armhf libc++ gcc macos subproject conan pip container debian12 debian13)
 native=$PWD/build/release/syncline
 jobs=$(nproc)
 
@@ -104,6 +104,9 @@ macos() {
     -D CMAKE_CXX_COMPILER="$work/c++" -D CMAKE_AR="$work/ar" -D CMAKE_RANLIB="$work/ranlib" \
     -D CMAKE_INSTALL_NAME_TOOL=false -D SYNCLINE_CCACHE=OFF
 }
+
+# `make test-all` runs this test with the objects of build/release.
+subproject() { SYNCLINE_COMPILE_ALL=1 node tests/install/git.mjs "$native"; }
 
 conan() {
   export CONAN_HOME=$work/home SYNCLINE_OPTIMIZE=-O0

@@ -87,7 +87,7 @@ browser_toolchain() {
 
 tools/setup.sh "ports-$target"
 # The stamp is a copy of this script, so a change of the script installs the libraries again.
-if cmp -s tools/ports/setup.sh "$deps.done" || [[ $target =~ ^(libc\+\+|pip|container|debian) ]]; then
+if cmp -s tools/ports/setup.sh "$deps.done" || [[ $target =~ ^(libc\+\+|subproject|pip|container|debian) ]]; then
   mkdir -p "${deps%/*}"
   exit 0
 fi
