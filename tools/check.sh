@@ -28,7 +28,7 @@ tools/compile_alone.sh
 echo "check: the code for Windows and macOS"
 tools/ports/check.sh
 
-echo "check: lint of C++"
+echo "check: lint of the changed C++ files"
 tools/lint/cpp.sh
 
 echo "check: lint of JavaScript and TypeScript"
@@ -49,7 +49,7 @@ build/python/bin/mypy --strict --ignore-missing-imports --allow-subclassing-any 
 
 echo "check: types of the TypeScript sources"
 # The examples import the client as users do, so they need its declarations.
-npm run --silent build --workspace clients/js
+make --silent build/client_js.done
 npm run --silent typecheck --workspaces --if-present
 node_modules/.bin/tsc --project bench
 node_modules/.bin/tsc --project clients/peer --noEmit

@@ -1,20 +1,27 @@
 #!/usr/bin/env bash
-# Runs clang-tidy over every C++ file that tools/lint/exempt.txt does not list, except the release checks.
+# Runs clang-tidy over C++ files, except those in tools/lint/exempt.txt and the release checks.
 #
-#   tools/lint/cpp.sh [PATH...]   only the files below these paths
+#   tools/lint/cpp.sh           the files that have changed since the commit in tools/lint/base.txt
+#   tools/lint/cpp.sh PATH...   all files below these paths
 #
 # Most of clang-tidy's time goes into headers. So it reads the unity build's units, which have several sources each,
-# after the exempt sources have been cut out of them, and with precompiled headers. Unlike version 19, version 22 does
+# after the other sources have been cut out of them, and with precompiled headers. Unlike version 19, version 22 does
 # not run its checks on system headers.
 # build/tidy is never compiled, and CMake restores its units. A unit that has passed before is skipped.
 set -euo pipefail
 cd -P "$(dirname "$0")/../.."
 
-cmake --preset tidy -D SYNCLINE_TESTS=ON -D SYNCLINE_FUZZ=ON -D SYNCLINE_WERROR=ON >/dev/null
-
-declare -A pending  # the files to lint that no job covers yet
+chosen=$(tools/lint/changed.sh "$@")
+declare -A pending=()  # the files to lint that no job covers yet
 while read -r file; do pending[$PWD/$file]=1; done \
-  < <(git ls-files -- "$@" ':!tests/release/*/*' | grep -E '\.[ch]pp$' | grep -vxFf tools/lint/exempt.txt)
+  < <(grep -E '\.[ch]pp$' <<<"$chosen" | grep -v '^tests/release/.*/' | grep -vxFf tools/lint/exempt.txt)
+if [ ${#pending[@]} -eq 0 ]; then
+  [ $# -gt 0 ] || exit 0
+  echo "lint: no C++ file to lint in: $*" >&2
+  exit 2
+fi
+
+cmake --preset tidy -D SYNCLINE_TESTS=ON -D SYNCLINE_FUZZ=ON -D SYNCLINE_WERROR=ON >/dev/null
 
 jobs=()    # one line for each run of clang-tidy: its precompiled header or `none`, its file and its flags
 sources=() # the sources that these runs read
@@ -30,7 +37,7 @@ precompile tests -DGTEST_HAS_PTHREAD=1 -include gtest/gtest.h -include random
 wait "$product"
 
 while read -r unit flags; do
-  if [[ $unit == */Unity/* ]]; then
+  if [[ $unit == "$PWD"/build/tidy/*/Unity/* || $unit == "$PWD"/build/tidy/units/* ]]; then
     includes=()
     while read -r source; do
       if [ -n "${pending[$source]:-}" ]; then includes+=("$source"); cover "$source"; fi
@@ -52,7 +59,7 @@ alone() { jobs+=("none ${1#"$PWD/"} -xc++ -std=c++20 -Iinclude -Isrc -Iapps/sync
 # The Python extension, as one unit.
 extension=()
 for file in "${!pending[@]}"; do
-  if [[ $file == "$PWD"/clients/python/*.cpp ]]; then extension+=("$file"); cover "$file"; fi
+  if [[ $file == "$PWD"/clients/python/* ]]; then extension+=("$file"); cover "$file"; fi
 done
 if [ ${#extension[@]} -gt 0 ]; then
   printf '#include "%s"\n' "${extension[@]}" | sort >build/tidy/python.cpp
@@ -94,13 +101,11 @@ for file in "${!pending[@]}"; do
   if [[ $file == *.cpp ]]; then alone "$file"; cover "$file"; else headers+=("$file"); fi
 done
 for header in "${headers[@]}"; do
-  grep -qE "^#include .*[\"</]${header##*/}[\">]" "${sources[@]}" "${headers[@]}" || alone "$header"
+  folder=${header%/*}
+  grep -qE "^#include [\"<](.*${folder##*/}/)?${header##*/}[\">]" "${sources[@]}" "${headers[@]}" || alone "$header"
 done
 
-if [ ${#jobs[@]} -eq 0 ]; then
-  echo "lint: no C++ file to lint in: $*" >&2
-  exit 2
-fi
+[ ${#jobs[@]} -gt 0 ] || exit 0
 exempt_headers=$(grep '\.hpp$' tools/lint/exempt.txt | paste -sd '|')
 clang-tidy-22 --version | grep -v 'Host CPU' >build/tidy/version
 configuration="build/tidy/version tools/lint/cpp.sh $(git ls-files --cached --others --exclude-standard '*.clang-tidy')"
