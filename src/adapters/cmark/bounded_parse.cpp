@@ -21,9 +21,12 @@ namespace {
 
 using std::chrono::nanoseconds;
 
-/// The library's allocations and frees between two looks at the clock, and the bytes fed to it.
+/// The library's allocations and frees between two looks at the clock, and the lines fed to it. In
+/// a deeply nested list, even an empty line is slow.
 constexpr unsigned kCallsPerCheck = 64;
-constexpr std::size_t kFeedBytes = 1024;
+constexpr unsigned kLinesPerCheck = 8;
+/// The length of each blank line that is put before the input.
+constexpr std::size_t kBlankLineBytes = 1024;
 /// How long one parse keeps the others from the library's global tables.
 constexpr std::chrono::milliseconds kTurnTime{5};
 
@@ -84,8 +87,8 @@ class BoundedParse::Run {
     const std::uint64_t copied =
         std::min(reference_bytes_bound(markdown), 2 * memory_max_ / content::kWriteCosts.bytes);
     if (copied > std::max<std::uint64_t>(markdown.size(), 100'000))
-      blank_lines = static_cast<std::size_t>(copied / kFeedBytes + 1);
-    const auto bytes = static_cast<std::int64_t>(markdown.size() + blank_lines * kFeedBytes);
+      blank_lines = static_cast<std::size_t>(copied / kBlankLineBytes + 1);
+    const auto bytes = static_cast<std::int64_t>(markdown.size() + blank_lines * kBlankLineBytes);
     deadline_ = thread_cpu_time() + editors::tuning::kParseTime +
                 editors::tuning::kParseTimePerByte * bytes;
     cmark_node* const document = parse_or_escape(markdown);
@@ -126,14 +129,14 @@ class BoundedParse::Run {
   }
 
   void feed(std::string_view markdown) {
-    static const std::string kBlankLine = std::string(kFeedBytes - 1, ' ') + '\n';
+    static const std::string kBlankLine = std::string(kBlankLineBytes - 1, ' ') + '\n';
     for (std::size_t i = 0; i < blank_lines; ++i)
       cmark_parser_feed(parser_, kBlankLine.data(), kBlankLine.size());
-    while (!markdown.empty()) {
-      const std::string_view part = markdown.substr(0, kFeedBytes);
-      cmark_parser_feed(parser_, part.data(), part.size());
-      markdown.remove_prefix(part.size());
-      check_time();
+    for (unsigned lines = 1; !markdown.empty(); ++lines) {
+      const std::size_t bytes = std::min(markdown.find_first_of("\r\n"), markdown.size() - 1) + 1;
+      cmark_parser_feed(parser_, markdown.data(), bytes);
+      markdown.remove_prefix(bytes);
+      if (lines % kLinesPerCheck == 0) check_time();
     }
   }
 
