@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# bench/build_time.sh [COMMIT]: measures the CPU time of the cold build that `make demo` does, for the working tree and
+# bench/build_time.sh [COMMIT]: measures the CPU time of the cold build that `make build` does, for the working tree and
 # for COMMIT (default: 2d07478, version 0.1.0), and prints the ratio.
 #
 # Each tree is copied to a temporary directory and built without a compiler cache. The two builds run at the same time,

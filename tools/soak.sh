@@ -30,7 +30,7 @@ rm -rf build/soak
 mkdir -p build/soak build/fuzz/corpus
 plan=build/soak/plan
 # The release that the upgrade jobs start from.
-released=d91775e
+released=f2090e4c
 sed -n 's/^syncline_fuzz(\(\w*\).*/fuzz_\1/p' fuzz/CMakeLists.txt | while read -r name; do
   fuzzer=build/fuzz/fuzz/$name
   mkdir -p "build/fuzz/corpus/$name"
@@ -51,6 +51,7 @@ printf 'durability env SYNCLINE_DURABILITY_UPDATES=1000000 SYNCLINE_DURABILITY_K
 printf 'recoveries env SYNCLINE_SEEDS=%d node tests/conformance/random_recoveries.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
 printf 'undo env SYNCLINE_SEEDS=%d node tests/conformance/random_undo.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
 printf 'assignments env SYNCLINE_SEEDS=%d node tests/conformance/assignments.mjs build/release/syncline --driver build/dev/tests/crossings/crossings_driver\n' $(((seeds + 9) / 10)) >>"$plan"
+printf 'resumes env SYNCLINE_SEEDS=%d node tests/conformance/resumes.mjs build/release/syncline\n' $(((seeds + 99) / 100)) >>"$plan"
 printf 'ledger_writes node tests/ledger/ledger.mjs build/release/syncline writes build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_partial node tests/ledger/ledger.mjs build/release/syncline partial build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_recovery node tests/ledger/ledger.mjs build/release/syncline recovery build/dev/tests/ledger/ledger_writer\n' >>"$plan"
@@ -74,6 +75,11 @@ printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/rel
 printf 'crossings_data node tests/crossings/data.mjs build/release/syncline --driver build/dev/tests/crossings/crossings_driver\n' >>"$plan"
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/hub/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
 printf 'cluster_ledger env SYNCLINE_LEDGER_UPDATES=100000 SYNCLINE_LEDGER_FAULTS=30 node tests/e2e/cluster/cluster_ledger.mjs build/release/syncline\n' >>"$plan"
+printf 'heavy_use node tests/e2e/hub/heavy_use.mjs build/release/syncline\n' >>"$plan"
+printf 'large_documents env SYNCLINE_DOCUMENT_MEGABYTES=20 node tests/e2e/hub/large_documents.mjs build/release/syncline\n' >>"$plan"
+printf 'browser_peer tools/run_tests.sh build/release -R browser_peer -E [.]build$ -FA .\n' >>"$plan"
+printf 'browser_peer_size node tests/install/peer_size.mjs\n' >>"$plan"
+printf 'lint tools/lint/cpp.sh .\n' >>"$plan"
 printf 'file_systems node tests/e2e/hub/file_systems.mjs build/release/syncline\n' >>"$plan"
 printf 'litestream node tests/e2e/hub/litestream.mjs build/release/syncline build/litestream/bin/litestream\n' >>"$plan"
 for limit in data as config; do
@@ -89,7 +95,6 @@ printf 'repeated_threads tools/repeat_threaded.sh build/release\n' >>"$plan"
 printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/hub/inspector_scale.mjs build/release/syncline\n' >>"$plan"
 printf 'browsers node tests/e2e/js/js_browsers.mjs build/release/syncline\n' >>"$plan"
 printf 'hidden_tab env SYNCLINE_HIDDEN_SECONDS=150 node tests/e2e/js/js_page_presence.mjs build/release/syncline\n' >>"$plan"
-printf 'release_tests node tests/release/own_tests.mjs build/release/syncline\n' >>"$plan"
 printf 'install_jest node tests/install/client_jest.mjs build/release/syncline\n' >>"$plan"
 printf 'oldest_yjs env SYNCLINE_SEEDS=30 node tests/install/oldest_yjs.mjs build/release/syncline\n' >>"$plan"
 printf 'tinyproxy node tests/e2e/cli/cli_proxy.mjs build/release/syncline tinyproxy\n' >>"$plan"
@@ -121,7 +126,7 @@ if planned build/dev; then
   python3 tools/select_tests.py build/dev --compiled
 fi
 # These jobs have Python clients.
-if planned 'build/dev/selected| tests/(conformance/(random_|assignments)|crossings/|docs/|ledger/|release/)'; then packaging/wheel.sh build/release; fi
+if planned 'build/dev/selected| tests/(conformance/(random_|assignments|resumes)|crossings/|docs/|ledger/)'; then packaging/wheel.sh build/release; fi
 if planned 'build/release/tests|^repeated_threads '; then
   # A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
   cmake --preset test >/dev/null
@@ -138,7 +143,11 @@ if planned build/tsan; then
 fi
 if planned build/releases; then tests/upgrade/build_release.sh "$released"; fi
 if planned '^file_systems '; then tools/setup.sh file-systems; fi
-if planned '^ledger_browser '; then make --no-print-directory browser-peer; fi
+if planned '^(ledger_browser|browser_peer)'; then
+  cmake --preset test >/dev/null
+  SYNCLINE_PEER_OPTIMIZE='' make --no-print-directory browser-peer
+fi
+if planned '^lint '; then tools/setup.sh check; fi
 if planned '^litestream '; then tools/setup.sh litestream; fi
 if planned '^browsers '; then tools/setup.sh browsers; fi
 if planned '^generated_clients '; then tools/setup.sh generators; fi

@@ -4,7 +4,6 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { brotliCompressSync } from "node:zlib";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
 import type * as PeerPage from "../../tests/e2e/support/peer_page.mjs";
@@ -18,10 +17,10 @@ const COMMANDS = "peer://local/commands";
 const RECORDS = 10_000;
 const [OBJECTS, FILE_BYTES] = [100, 1e6];
 
-const given = parseOptions({ rounds: 5, jobs: "join,start,download", syncline: SYNCLINE });
+const given = parseOptions({ rounds: 5, jobs: "join,start", syncline: SYNCLINE });
 execFileSync("make", ["browser-peer"], { stdio: ["ignore", 2, 2] });
 // It needs the built package, and must not be bundled, because it finds files by its own path.
-const { PACKAGE, PeerBrowser, servePeerPage } = (await import(pathToFileURL("tests/e2e/support/peer_page.mjs").href)) as typeof PeerPage;
+const { PeerBrowser, servePeerPage } = (await import(pathToFileURL("tests/e2e/support/peer_page.mjs").href)) as typeof PeerPage;
 const report = targetTable();
 
 /** The global of a `PeerBrowser`'s tab. */
@@ -108,14 +107,7 @@ async function measureStart(origin: string, folder: string): Promise<void> {
   report(`memory of ${what}`, ratioOf(memory, emptyMemory, "MB"), "at most 2×", memory <= 2 * emptyMemory);
 }
 
-function measureDownload(): void {
-  const files = readdirSync(PACKAGE).filter((file) => /\.(js|wasm)$/.test(file));
-  const bytes = files.reduce((sum, file) => sum + brotliCompressSync(readFileSync(join(PACKAGE, file))).length, 0);
-  report("the download, with Brotli", `${(bytes / 1e6).toFixed(3)} MB`, "at most 1.2 MB", bytes <= 1.2e6);
-}
-
 const site = await servePeerPage();
 if (given.jobs.includes("join")) await withFolder((folder) => measureJoin(site.origin, folder));
 if (given.jobs.includes("start")) await withFolder((folder) => measureStart(site.origin, folder));
-if (given.jobs.includes("download")) measureDownload();
 site.close();

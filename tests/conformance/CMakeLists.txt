@@ -7,16 +7,17 @@ set_tests_properties(conformance.differ PROPERTIES LABELS property)
 add_test(NAME conformance.recoveries
   COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/random_recoveries.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(conformance.recoveries PROPERTIES LABELS property FIXTURES_REQUIRED "client_js;client_python"
-                     ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=100")
+                     ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=25")
 
 add_test(NAME conformance.undo
   COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/random_undo.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(conformance.undo PROPERTIES LABELS property FIXTURES_REQUIRED "client_js;client_python"
-                     ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=100")
+                     ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=25")
 
 add_test(NAME conformance.resumes
   COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/resumes.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
-set_tests_properties(conformance.resumes PROPERTIES LABELS property FIXTURES_REQUIRED "client_js;client_python")
+set_tests_properties(conformance.resumes PROPERTIES LABELS property FIXTURES_REQUIRED "client_js;client_python"
+                     ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=8")
 
 add_test(NAME conformance.recovery_table
          COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/recoveries.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
@@ -27,4 +28,4 @@ add_test(NAME conformance.assignments
          COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/assignments.mjs ${SYNCLINE_RELEASE_TREE}/syncline
                  --driver $<TARGET_FILE:crossings_driver>)
 set_tests_properties(conformance.assignments PROPERTIES LABELS e2e TIMEOUT 600
-                     FIXTURES_REQUIRED "client_js;client_python")
+                     FIXTURES_REQUIRED "client_js;client_python" ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=8")

@@ -1,11 +1,8 @@
 # End to end: real programs, real sockets. Scripts of Node, which get the command under test as argument.
 find_program(SYNCLINE_NODE node REQUIRED)
-find_program(SYNCLINE_NPM npm REQUIRED)
 
 # The client as the scripts import it, built once before all of them.
-add_test(NAME client_js.build
-         COMMAND ${SYNCLINE_NPM} run --silent build --workspace clients/js
-         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+add_test(NAME client_js.build COMMAND make --silent build/client_js.done WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 set_tests_properties(client_js.build PROPERTIES LABELS unit TIMEOUT 1800 FIXTURES_SETUP client_js)
 
 # Its own tests need no hub.
@@ -32,6 +29,7 @@ function(syncline_e2e folder)
   endforeach()
 endfunction()
 
+# `make soak` runs the scripts that are not listed here.
 syncline_e2e(support harness)
 
 syncline_e2e(cli
@@ -40,8 +38,8 @@ syncline_e2e(cli
 
 syncline_e2e(cluster
   cluster cluster_applications cluster_conditions cluster_editors cluster_errors cluster_history cluster_inspector
-  cluster_ledger cluster_lists cluster_login cluster_members cluster_moves cluster_operations cluster_operators
-  cluster_schemas cluster_space cluster_tenants cluster_webhooks)
+  cluster_lists cluster_login cluster_members cluster_moves cluster_operations cluster_operators cluster_schemas
+  cluster_space cluster_tenants cluster_webhooks)
 add_test(NAME e2e.cluster_storage
          COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/cluster/cluster_storage.mjs $<TARGET_FILE:unit_adapters_nats>
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
@@ -50,17 +48,15 @@ set_tests_properties(e2e.cluster_storage PROPERTIES LABELS e2e TIMEOUT 400 FIXTU
 
 syncline_e2e(hub
   alerts compression conditions conversions disk_space durability editor_formats editor_prose editor_readmes editors
-  file_links file_rights file_totals file_transfers files first_members full_device groups heavy_use history
-  history_rules hocuspocus hostile http hub_config hub_tls inspect_routes inspector inspector_scale kill9
-  large_documents list_index live_lists login login_keys login_tenants login_tokens members memory migration_leveldb
-  nginx offline old_shape open_editors openapi operations page partial queries query_model query_vectors quotas
-  read_only_editors real_clients rest rights rule_values rules second_version tagged_bytes tenants threads tokens
-  webhooks workers y_sweet y_websocket yjs_clients)
+  file_links file_rights file_totals file_transfers files first_members full_device groups history history_rules
+  hocuspocus hostile http hub_config hub_tls inspect_routes inspector inspector_scale kill9 large_documents list_index
+  live_lists login login_keys login_tenants login_tokens members memory migration_leveldb nginx offline old_shape
+  open_editors openapi operations page partial queries query_model query_vectors quotas read_only_editors real_clients
+  rest rights rule_values rules second_version tagged_bytes tenants threads tokens webhooks workers y_sweet
+  y_websocket yjs_clients)
 add_executable(cpp_editor hub/cpp_editor.cpp)
 target_link_libraries(cpp_editor PRIVATE syncline_flags syncline::syncline)
 syncline_e2e(hub cpp_editors ARGS $<TARGET_FILE:cpp_editor>)
-# Its slow conversion must end within the hub's 60 s for a request, which takes a core of its own.
-set_tests_properties(e2e.conversions PROPERTIES RUN_SERIAL ON)
 set_property(TEST e2e.open_editors APPEND PROPERTY ENVIRONMENT SYNCLINE_FIRST_SEED=1)
 
 syncline_e2e(js

@@ -6,33 +6,24 @@ add_test(NAME ledger.model COMMAND ${SYNCLINE_NODE} --test ${CMAKE_CURRENT_SOURC
 set_tests_properties(ledger.model PROPERTIES LABELS e2e TIMEOUT 120)
 
 # Fixed seeds, so that a rare fault does not fail an unrelated commit. `make soak` draws new ones.
-function(syncline_ledger name scripts)
+function(syncline_ledger name scripts seeds)
   add_test(NAME ledger.${name}
            COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/ledger.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${scripts}
                    $<TARGET_FILE:ledger_writer>
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(ledger.${name} PROPERTIES LABELS e2e TIMEOUT 600 FIXTURES_REQUIRED "client_js;client_python"
-                       ENVIRONMENT SYNCLINE_FIRST_SEED=1)
+                       ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=${seeds}")
 endfunction()
 
-syncline_ledger(writes writes)
-syncline_ledger(partial partial)
-syncline_ledger(recovery recovery)
-syncline_ledger(core core)
-syncline_ledger(editions editions)
-syncline_ledger(defaults defaults)
-syncline_ledger(releases releases)
-syncline_ledger(members members)
-syncline_ledger(restores restores)
-syncline_ledger(sign_outs sign_outs)
-syncline_ledger(lost_objects lost_objects)
-syncline_ledger(stuck stuck)
-syncline_ledger(devices devices)
-syncline_ledger(tenants tenants)
+foreach(profile writes partial recovery core editions defaults releases members restores sign_outs stuck)
+  syncline_ledger(${profile} ${profile} 8)
+endforeach()
 # Their seeds wait real seconds, or restore the hub.
-set_property(TEST ledger.devices ledger.lost_objects ledger.tenants APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=12)
-set_property(TEST ledger.editions APPEND PROPERTY ENVIRONMENT SYNCLINE_SEEDS=20)
-syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
+foreach(profile devices lost_objects tenants)
+  syncline_ledger(${profile} ${profile} 3)
+endforeach()
+# It runs every script in the file.
+syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl 1)
 
 add_executable(ledger_device workspace/device.cpp)
 target_link_libraries(ledger_device PRIVATE syncline_flags syncline::syncline)
@@ -42,14 +33,14 @@ foreach(language javascript python c cpp)
                    $<TARGET_FILE:ledger_device>
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(ledger.workspace_${language} PROPERTIES LABELS e2e TIMEOUT 600
-                       FIXTURES_REQUIRED "client_js;client_python" ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=12")
+                       FIXTURES_REQUIRED "client_js;client_python" ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=3")
 endforeach()
 
 add_test(NAME ledger.peers
          COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/peers.mjs ${SYNCLINE_RELEASE_TREE}/syncline
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 set_tests_properties(ledger.peers PROPERTIES LABELS e2e TIMEOUT 600 FIXTURES_REQUIRED "client_js;client_python"
-                     ENVIRONMENT SYNCLINE_FIRST_SEED=1)
+                     ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=8")
 
 add_test(NAME ledger.peers_browser
          COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/peers.mjs ${SYNCLINE_RELEASE_TREE}/syncline

@@ -80,7 +80,7 @@ function countPieces(provider) {
   return count;
 }
 
-for (const megabytes of [1, 20]) {
+for (const megabytes of new Set([1, Number(process.env.SYNCLINE_DOCUMENT_MEGABYTES ?? 1)])) {
   const room = `report-${megabytes}`;
   const original = documentOf(megabytes * 1_200_000);
 
