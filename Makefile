@@ -11,8 +11,11 @@ PEERS ?=
 PREFIX ?= /usr/local
 
 ## demo: build what is needed and run `syncline demo` (make demo ARGS=--headless: two processes, no browser; ARGS=--peers: no hub; ARGS=--cluster: three hubs)
-demo: setup-build release
-	$(if $(filter --cluster,$(ARGS)),nats=$$(tools/nats_server.sh) && PATH="$${nats%/*}:$$PATH" )build/release/syncline demo $(ARGS)
+# It runs the fast command if that was ever built. Otherwise it builds one without optimization, in under half the time.
+DEMO_BUILD := $(if $(wildcard build/release/syncline),release,quick)
+demo: setup-build $(DEMO_BUILD)
+	@[ $(DEMO_BUILD) = release ] || echo 'This demo is built without optimization. `make build` builds the fast command, build/release/syncline.'
+	$(if $(filter --cluster,$(ARGS)),nats=$$(tools/nats_server.sh) && PATH="$${nats%/*}:$$PATH" )build/$(DEMO_BUILD)/syncline demo $(ARGS)
 
 ## build: the command, at build/release/syncline
 build: setup-build release
@@ -65,10 +68,10 @@ test test-all test-rest sanitize: export SYNCLINE_FIRST_SEED ?= 1
 test test-all test-rest:
 	@cmake --preset test >/dev/null
 ifeq ($(value ARGS),)
-	@$(STAGE) "build product" cmake --build build/release -j $(JOBS) --target syncline_command
-	@$(STAGE) "build tests" cmake --build build/release -j $(JOBS) --target $(PROGRAMS)
+	@cmake --build build/release -j $(JOBS) --target syncline_command
+	@$(STAGE) "$@: build" cmake --build build/release -j $(JOBS) --target $(PROGRAMS)
 	@echo "seeds from $$SYNCLINE_FIRST_SEED"
-	@$(STAGE) "tests" tools/run_tests.sh build/release -j $(TEST_JOBS) $(SELECTION)
+	@$(STAGE) "$@: run" tools/run_tests.sh build/release -j $(TEST_JOBS) $(SELECTION)
 else
 	@$(SELECT) build/release "$$PATTERN"
 	@tools/run_tests.sh build/release/selected -j $(TEST_JOBS)
@@ -78,12 +81,12 @@ endif
 sanitize: setup-sanitize release
 	@cmake --preset dev >/dev/null
 ifeq ($(value ARGS),)
-	@$(STAGE) "build with sanitizers" cmake --build build/dev -j $(JOBS)
+	@$(STAGE) "sanitize: build" cmake --build build/dev -j $(JOBS)
 endif
 	@$(SELECT) build/dev "$${PATTERN:---compiled}"
-	@$(STAGE) "tests with sanitizers" tools/run_tests.sh build/dev/selected -j $(JOBS)
+	@$(STAGE) "sanitize: run" tools/run_tests.sh build/dev/selected -j $(JOBS)
 
-## check: format, layers, lint, types, and compile checks (each changed source alone; Windows and macOS)
+## check: format, layers, lint, types, and compile checks (Windows and macOS; each changed C++ source alone)
 check: setup-check
 	@$(STAGE) "check" tools/check.sh
 
@@ -119,17 +122,22 @@ build-time: setup-build
 clean:
 	rm -rf build
 
-release: build/web/index.html
-	@cmake --preset release >/dev/null
-	@$(STAGE) "build" cmake --build --preset release -j $(JOBS)
+release quick: build/web/index.html
+	@cmake --preset $@ >/dev/null
+	@$(STAGE) "build" cmake --build --preset $@ -j $(JOBS)
 
 dev: build/web/index.html
 	@cmake --preset dev >/dev/null
 	cmake --build --preset dev -j $(JOBS)
 
-WEB_SOURCES := $(shell git ls-files clients/js web 2>/dev/null)
-build/web/index.html: $(WEB_SOURCES) package-lock.json
+sources_in = $(wildcard $(shell git ls-files --cached --others --exclude-standard $(1) 2>/dev/null)) package-lock.json
+# The JavaScript client. The web pages, the type checks and the tests share one build of it.
+build/client_js.done: $(call sources_in,clients/js) clients/js/dist
 	npm run --silent build --workspace clients/js
+	@mkdir -p build && touch $@
+clients/js/dist:
+
+build/web/index.html: $(call sources_in,web) build/client_js.done
 	npm run --silent build --workspace web
 
 setup-build setup-package setup-docs setup-test setup-test-all setup-check setup-sanitize setup-bench:
@@ -142,4 +150,4 @@ help:
 # The set-up must finish before a build starts, also under make -j. The builds run in parallel by themselves.
 .NOTPARALLEL:
 .PHONY: demo build install package browser-peer examples docs test test-all test-rest sanitize check format bench bench-hub instructions soak ports build-time clean \
-        release dev help setup-build setup-package setup-docs setup-test setup-test-all setup-check setup-sanitize setup-bench
+        release quick dev help setup-build setup-package setup-docs setup-test setup-test-all setup-check setup-sanitize setup-bench

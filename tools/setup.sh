@@ -2,6 +2,7 @@
 # Provides what a target of the Makefile needs. It does nothing, and needs no network, if all is there.
 #
 #   tools/setup.sh build|package|docs|test|test-all|check|sanitize|bench
+#   tools/setup.sh ci             the system's and npm's packages for all of .ci/run, so that none changes under a build
 #   tools/setup.sh browsers       Firefox and WebKit, for one job of `make soak`
 #   tools/setup.sh generators     openapi-generator and what its Go and Python clients need, for another
 #   tools/setup.sh file-systems   the programs that format XFS, btrfs and ext4, for a third
@@ -125,6 +126,7 @@ case $1 in
     python_requirements tests/requirements.txt .installed
     scuttlebutt_peers
     npm_packages bench ;;
+  ci) npm_packages bench ;;
   generators)
     python_requirements tests/e2e/hub/generated_clients/requirements.txt .installed-generators
     openapi_generator ;;

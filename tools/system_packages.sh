@@ -112,7 +112,12 @@ target() {
       programs want firefox-esr
       want WebKitWebDriver webkit2gtk-driver program WebKitWebDriver
       want Xvfb xvfb program Xvfb ;;
-    litestream) ;;
+    ci)
+      target test-all
+      target sanitize
+      target check
+      target ports-browser ;;
+    litestream | ports-subproject) ;;
     file-systems)
       want mkfs.xfs xfsprogs program mkfs.xfs
       want mkfs.btrfs btrfs-progs program mkfs.btrfs
