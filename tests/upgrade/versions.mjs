@@ -1,10 +1,11 @@
 // The two versions of an upgrade test. Each has its command and its JavaScript client.
-import { join, resolve } from "node:path";
+import assert from "node:assert/strict";
+import { readFileSync, realpathSync } from "node:fs";
+import { join } from "node:path";
 import process from "node:process";
-import { pathToFileURL } from "node:url";
-import { Syncer } from "@syncline/client";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { WebSocket } from "ws";
-import { command } from "../e2e/support/support.mjs";
+import { asking, command } from "../e2e/support/support.mjs";
 
 const release = process.argv[3];
 if (!release) {
@@ -12,11 +13,31 @@ if (!release) {
   process.exit(2);
 }
 
-const version = (name, executable, Client) => ({
-  name,
-  executable,
-  connect: (hub, identity) => new Client({ url: hub.url, identity, WebSocket }),
-});
+/** The options that the release's manual gives every program. An upgraded program still has them. */
+export const CLIENT_OPTIONS = { edition: 1 };
 
-export const OLD = version("old", resolve(release, "syncline"), (await import(pathToFileURL(join(release, "client/index.js")))).Syncer);
-export const NEW = version("new", command, Syncer);
+async function version(name, executablePath, clientPath) {
+  const [executable, client] = [executablePath, clientPath].map((path) => realpathSync(path));
+  const { Syncer } = await import(pathToFileURL(client));
+  return {
+    name,
+    executable,
+    /** The path of the client's main module. */
+    client,
+    connect: (hub, identity, options) => new Syncer({ url: hub.url, identity, WebSocket, ...CLIENT_OPTIONS, ...options }),
+    /** Starts a hub or peer with `start({ executable })`, and checks that it runs this version's command. */
+    async launch(start) {
+      const server = await start({ executable });
+      assert.equal(server.child.spawnfile, executable);
+      return server;
+    },
+  };
+}
+
+export const OLD = await version("old", join(release, "syncline"), join(release, "client/index.js"));
+export const NEW = await version("new", command, fileURLToPath(import.meta.resolve("@syncline/client")));
+
+for (const part of ["executable", "client"]) assert.notEqual(OLD[part], NEW[part], `the release needs its own ${part}`);
+const { version: number } = JSON.parse(readFileSync(join(release, "client/package.json"), "utf8"));
+assert.equal((await asking(OLD).ok(["--version"])).split(" ").at(-1), number, "the release's command and client differ in version");
+console.log(`upgrading from ${number} in ${release}`);
