@@ -28,6 +28,6 @@ export async function startHub(executable, more = []) {
 
 /** Ends the process, with status 0 if `ok`. */
 export function verdict(ok, expected, got) {
-  if (!ok) console.error(`expected ${expected}; got ${got}`);
+  console.log(`expected ${expected}; got ${got}`);
   process.exit(ok ? 0 : 1);
 }
