@@ -4,7 +4,6 @@ import { readFileSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import process from "node:process";
 import test from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { compile } from "svelte/compiler";
 import { build, preview } from "vite";
@@ -57,6 +56,7 @@ async function withPage(framework, component, body) {
   page.on("pageerror", (error) => complaints.push(error.stack));
   page.on("console", (message) => ["error", "warning"].includes(message.type()) && complaints.push(message.text()));
   try {
+    await page.clock.install();
     await page.goto(`${server.resolvedUrls.local[0]}?${new URLSearchParams({ hub: hub.url, framework, component })}`);
     await body(page);
   } finally {
@@ -227,7 +227,7 @@ for (const framework of ["vue", "svelte"]) {
       await holds(theirs, (content) => content.steps.length === 2, "the removal");
       Object.assign(paint, { what: "varnish", done: true }); // still the same record
       await lists("varnish!,sand,1 done");
-      await sleep(500); // a later edit is an undo step of its own
+      await page.clock.fastForward(500); // a later edit is an undo step of its own
       await click("sand", "Remove");
       await page.getByText("connected, 0 pending, with Bob, 1 steps").waitFor();
       await page.getByText("0 unsent objects").waitFor();

@@ -6,7 +6,6 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 import process from "node:process";
 import test from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { becomes, DEADLINE } from "../../support/until.mjs";
 import { launchChromium } from "../support/browser.mjs";
@@ -40,6 +39,7 @@ const callSyncer = (page, method) => page.evaluate(async (name) => (await import
 /** Opens the address that the command has printed for `name`. `page.setOnline` cuts or restores its way to the hub. */
 async function visit(name, device = {}) {
   const context = await browser.newContext(device);
+  await context.clock.install();
   context.setDefaultTimeout(DEADLINE);
   context.on("weberror", (failure) => complaints.push(failure.error().stack));
   context.on("console", (message) => ["error", "warning"].includes(message.type()) && complaints.push(message.text()));
@@ -294,7 +294,7 @@ test("undo restores a deleted card with all its content", async () => {
   const numbers = await numbersOf(bob);
   const isGone = () => Promise.all([shows(bob, "To do: | Doing: Paint | Done: Dig"), lists(bob, "Fence 1/2 done")]);
   const isBack = () => Promise.all([shows(bob, "To do: Saw | Doing: Paint | Done: Dig"), lists(bob, "Fence 1/3 done")]);
-  await sleep(500); // a later edit is an undo step of its own
+  await alice.clock.fastForward(500); // a later edit is an undo step of its own
   await button(alice, "Delete card").click();
   await isGone();
   await button(alice, "Undo").click();

@@ -30,6 +30,7 @@ test.after(async () => {
 });
 
 const context = await browser.newContext();
+await context.clock.install();
 context.setDefaultTimeout(2 * DEADLINE); // a tab may pause for 15 s before it reconnects
 const complaints = [];
 context.on("weberror", (failure) => complaints.push(failure.error().stack));
@@ -86,7 +87,7 @@ test("todos that two tabs add without a hub survive a reload and reach the hub o
 
   await b.getByLabel("Done: paint").check();
   await says(a, "2 left");
-  await a.waitForTimeout(600); // an edit within 500 ms of adding "paint" would join its undo step
+  await context.clock.fastForward(500); // an edit within 500 ms of adding "paint" would join its undo step
   await a.getByLabel("Remove: nails").click();
   await lists(b, "timber", "paint");
   await a.getByRole("button", { name: "Undo" }).click();
