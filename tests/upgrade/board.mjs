@@ -1,8 +1,11 @@
 // One object of the cluster, and a ledger of what the hubs have acknowledged for it.
 import assert from "node:assert/strict";
+import { seededChance } from "../e2e/support/chance.mjs";
 import { filesOf, Uploader } from "../e2e/support/files_support.mjs";
 import { objectPath } from "../e2e/support/rest_client.mjs";
 import { answered } from "./writers.mjs";
+
+const chance = seededChance();
 
 /** The guests read only a part, so their subscriptions use the messages for partial copies. */
 const ACCESS = {
@@ -45,20 +48,24 @@ export class Board {
 
   /** Deletes a random file. If the outcome is unknown, the file may stay. */
   async deleteFile(hub) {
-    const file = [...this.files.keys()][Math.floor(Math.random() * this.files.size)];
+    const file = chance.pick([...this.files.keys()]);
     this.files.delete(file);
     await answered(filesOf(hub, this.url, "owner")("DELETE", file), 204);
     this.deletedFiles.push(file);
   }
 
-  /** Checks that `hub` has each acknowledged entry once, and no entry twice. Returns the object's data. */
-  async verifyEntries(hub) {
+  acknowledged() {
+    return [...this.entries.keys()].filter((entry) => this.entries.get(entry));
+  }
+
+  /** Checks that `hub` has each of the `required` entries, and no entry twice. Returns the object's data. */
+  async verifyEntries(hub, required = this.acknowledged()) {
     const data = await this.read(hub, "data");
     const stored = [...data.log, ...(await this.read(hub, "data?root=typed:array"))];
     const distinct = new Set(stored);
     assert.equal(distinct.size, stored.length, `${this.url} has an entry twice`);
     assert.deepEqual(stored.filter((entry) => !this.entries.has(entry)), []);
-    const lost = [...this.entries].filter(([entry, acknowledged]) => acknowledged && !distinct.has(entry));
+    const lost = required.filter((entry) => !distinct.has(entry));
     assert.deepEqual(lost, [], `${this.url} has lost acknowledged entries`);
     assert.deepEqual(await this.read(hub, "data?root=forbidden:array"), []);
     return data;

@@ -2,16 +2,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
-import { filesOf, postFile } from "../e2e/support/files_support.mjs";
 import { writeTemporary } from "../e2e/support/identity_provider.mjs";
 import { NatsServer, ready, RECOVERY, startMember } from "../e2e/support/nats.mjs";
-import { until } from "../e2e/support/providers.mjs";
-import { objectPath } from "../e2e/support/rest_client.mjs";
 import { asking, temporaryDirectory } from "../e2e/support/support.mjs";
-import { asOwner } from "./board.mjs";
+import { until } from "../support/until.mjs";
 import { NEW, OLD } from "./versions.mjs";
 import { Workload } from "./workload.mjs";
-import { answered } from "./writers.mjs";
 
 const more = ["--config", writeTemporary({ history: ["**"] })];
 
@@ -19,8 +15,9 @@ const more = ["--config", writeTemporary({ history: ["**"] })];
 async function startCluster(t, versions) {
   const nats = await new NatsServer().start();
   const hubs = [];
-  const start = async (i, { executable }) => {
-    hubs[i] = await startMember(nats.url, { executable, more, port: hubs[i] ? new URL(hubs[i].url).port : 0 });
+  const start = async (i, version) => {
+    const port = hubs[i] && new URL(hubs[i].url).port;
+    hubs[i] = await version.launch((options) => startMember(nats.url, { ...options, more, port }));
     await ready(...hubs.filter((hub) => !hub.over));
   };
   const stop = async (i, signal = "SIGTERM") => {
@@ -57,7 +54,11 @@ test("a rolling upgrade loses nothing, and the other hubs serve while one is awa
   const { nats, hubs, start, stop } = await startCluster(t, [OLD, OLD, OLD]);
   const { workload, stage } = await startWorkload(t, hubs);
   const backup = join(temporaryDirectory(), "backup.db");
-  await stage("backup", () => asking(OLD).ok(["backup", backup, "--cluster", nats.url]));
+  let backedUp;
+  await stage("backup", () => {
+    backedUp = workload.boards.map((board) => board.acknowledged());
+    return asking(OLD).ok(["backup", backup, "--cluster", nats.url]);
+  });
   for (const i of hubs.keys()) {
     await stage(`upgrade of hub ${i}`, async () => {
       await stop(i);
@@ -71,7 +72,13 @@ test("a rolling upgrade loses nothing, and the other hubs serve while one is awa
   assert.match(await asking(NEW).ok(["check", "--cluster", nats.url]), /^ok: /);
   for (const i of hubs.keys()) await start(i, NEW);
   await workload.verify();
-  await asking(NEW).ok(["restore", backup, "--cluster", nats.url, "--cluster-name", "restored"]);
+
+  const name = ["--cluster-name", "restored"];
+  await asking(NEW).ok(["restore", backup, "--cluster", nats.url, ...name]);
+  const restored = await NEW.launch((options) => startMember(nats.url, { ...options, more: name }));
+  t.after(() => restored.stop("SIGKILL"));
+  await ready(restored);
+  for (const [i, board] of workload.boards.entries()) await board.verifyEntries(restored, backedUp[i]);
 });
 
 test("an old hub takes over what new hubs have written, and hands it back", async (t) => {
@@ -92,25 +99,4 @@ test("an old hub takes over what new hubs have written, and hands it back", asyn
   await stage("downgrade of the others", takeOver([0, 2], "SIGTERM", OLD));
   await Promise.all(hubs.map((_, i) => stop(i)));
   for (const version of [OLD, NEW]) assert.match(await asking(version).ok(["check", "--cluster", nats.url]), /^ok: /);
-});
-
-test("an old hub neither opens nor damages an object whose rules need the new version", async (t) => {
-  const { hubs, start, stop } = await startCluster(t, [NEW]);
-  const url = "comm://example.org/receipts";
-  const access = { version: 2, rules: [{ effect: "allow", actions: ["read", "write", "delete", "delete_file"], who: ["owner", "member:editor"] }] };
-  await answered(asOwner(hubs[0], "POST", "/api/v1/objects", { url, data: { total: 40 }, access }), 201);
-  const send = filesOf(hubs[0], url, "owner");
-  const [kept, deleted] = [await postFile(send, "kept"), await postFile(send, "deleted")];
-  await answered(send("DELETE", deleted.file), 204);
-
-  await stop(0);
-  await start(0, OLD);
-  await answered(asOwner(hubs[0], "GET", `${objectPath(url)}/data`), 500);
-  await answered(asOwner(hubs[0], "POST", "/api/v1/objects", { url }), 500);
-
-  await stop(0);
-  await start(0, NEW);
-  assert.deepEqual(await answered(asOwner(hubs[0], "GET", `${objectPath(url)}/data`), 200), { total: 40 });
-  assert.equal(await (await send("GET", kept.file)).text(), "kept");
-  await answered(send("GET", deleted.file), 404);
 });

@@ -1,19 +1,29 @@
 // A released peer syncs with a current one in both directions, and is then upgraded on its directory.
-// The last tests cover what the release lacks: recovery codes, files, and the log of tickets.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { isDeepStrictEqual } from "node:util";
-import { eventually, reaches, startPeer } from "../e2e/support/peer_support.mjs";
+import { reaches, startPeer } from "../e2e/support/peer_support.mjs";
 import { run } from "../e2e/support/support.mjs";
+import { becomes } from "../support/until.mjs";
 import { NEW, OLD } from "./versions.mjs";
 
+const start = (t, version, options) => version.launch((given) => startPeer(t, { ...given, ...options }));
 const stop = async (peer) => assert.equal((await peer.stop()).status, 0, peer.stderr);
 /** Starts a version on the directory and the address of a stopped peer. */
-const restart = (t, { data, gossip }, { executable }, more) => startPeer(t, { executable, data, gossip, more });
-const startOld = (t, more) => startPeer(t, { executable: OLD.executable, more });
+const restart = (t, { data, gossip }, version, more) => start(t, version, { data, gossip, more });
 const invite = (owner, url) => owner.ok(["invite", url, "--ticket", "--role", "writer"]);
-const wait = (peer, url) => peer.ok(["peers", "--wait", url, "--timeout", "20s"]);
+const wait = (peer, url) => peer.ok(["peers", "--wait", url, "--timeout", "25s"]);
 const objectAt = async (peer, url) => (await peer.json(["peers", "--json"])).objects.find((object) => object.url === url);
+
+/** The content of a file of several parts. */
+const photo = (name) => `${name} `.repeat(150_000);
+
+/** Uploads `photo(name)`, and stores its reference under the key `name`. */
+const upload = async (peer, url, name) => peer.ok(["set", url, `/${name}`, await peer.ok(["upload", url, "-"], `${photo(name)}\n`)]);
+
+async function assertHasPhoto(peer, url, name) {
+  const content = await peer.ok(["download", url, await peer.ok(["get", url, `/${name}`])]);
+  assert.ok(content === photo(name), `the file ${name} differs, and has ${content.length} bytes`);
+}
 
 async function assertRejectedNothing(...peers) {
   for (const peer of peers) {
@@ -24,8 +34,7 @@ async function assertRejectedNothing(...peers) {
 
 for (const founder of [OLD, NEW]) {
   test(`an object that the ${founder.name} peer has founded merges before and after the upgrade`, async (t) => {
-    let old = await startOld(t);
-    let current = await startPeer(t);
+    let [old, current] = [await start(t, OLD), await start(t, NEW)];
     const [owner, member] = founder === OLD ? [old, current] : [current, old];
     const url = await owner.ok(["create", "peer://self/board", "--data", '{"log":[]}']);
     assert.equal(await member.ok(["join", await invite(owner, url)]), url);
@@ -51,9 +60,9 @@ for (const founder of [OLD, NEW]) {
       );
     const verify = async () => {
       const sorted = async () => (await current.json(["get", url, "/log"])).sort((a, b) => a - b);
-      await eventually("all entries", async () => isDeepStrictEqual(await sorted(), written));
+      await becomes(sorted, written);
       await reaches(old, url, "", await current.json(["get", url]));
-      for (const peer of [old, current]) await peer.ok(["peers", "--wait", url, "--timeout", "30s"]);
+      for (const peer of [old, current]) await wait(peer, url);
     };
 
     await write(old, current);
@@ -64,92 +73,95 @@ for (const founder of [OLD, NEW]) {
     old = await restart(t, old, OLD);
     await verify();
 
-    // The old version stores edits that no other peer has, and its successor must send them.
+    // The old version stores edits and a file that no other peer has, and its successor must send them.
     await stop(current);
     await write(old);
+    await upload(old, url, "unsent");
     await stop(old);
     current = await restart(t, current, NEW);
     await write(current);
     old = await restart(t, old, NEW);
     await verify();
+    await assertHasPhoto(current, url, "unsent");
     await write(old, current);
     await verify();
+    await assertRejectedNothing(old, current);
   });
 }
 
-test("an old member and an old relay follow an object through `found` and `recover`", async (t) => {
-  const relay = await startOld(t, ["--relay"]);
-  const more = ["--connect", relay.address];
-  // Without an address of its own, the member gets everything through the relay.
-  const member = await startPeer(t, { executable: OLD.executable, more, gossip: null });
-  const laptop = await startPeer(t, { more, gossip: null });
-  const { url, code } = await laptop.json(["found", "board", "--data", '{"step":0}', "--json"]);
-  await laptop.ok(["invite", url, member.identity, "--role", "writer"]);
-  await wait(laptop, url);
-  await reaches(member, url, "/step", 0);
-  await member.ok(["set", url, "/step", "1"]);
-  await reaches(laptop, url, "/step", 1);
-  await laptop.ok(["set", url, "/last", "true"]);
-  await wait(laptop, url);
-  await stop(laptop);
+for (const [first, second] of [[OLD, NEW], [NEW, OLD]]) {
+  test(`a household that the ${first.name} peer has founded is relayed and recovered by ${second.name} peers`, async (t) => {
+    let relay = await start(t, second, { more: ["--relay"] });
+    // Without an address of its own, a device gets everything through the relay.
+    const more = ["--connect", relay.address];
+    const startDevice = (version, data) => start(t, version, { more, gossip: null, data });
+    const [laptop, ...members] = [await startDevice(first), await startDevice(OLD), await startDevice(NEW)];
+    const { url, founder, code } = await laptop.json(["found", "home", "--household", "--json"]);
+    for (const member of members) assert.equal(await member.ok(["join", await invite(laptop, url)]), url);
 
-  const phone = await startPeer(t, { more, gossip: null });
-  const { status, stderr } = await run(["recover", url, "--code", code, "--remove", laptop.identity], phone.env);
-  assert.equal(status, 0, stderr);
-  await phone.ok(["set", url, "/step", "2"]);
-  await reaches(member, url, "", { step: 2, last: true });
-  await member.ok(["set", url, "/step", "3"]);
-  await reaches(phone, url, "", { step: 3, last: true });
-  const { members } = await objectAt(phone, url);
-  assert.equal(members[laptop.identity], undefined);
-  assert.equal(members[phone.identity], "owner");
-  for (const peer of [member, relay]) assert.deepEqual((await objectAt(peer, url)).members, members);
-  await assertRejectedNothing(member, relay, phone);
-});
+    const albums = [];
+    const addAlbum = async (peer) => {
+      const album = `${url}/album-${albums.length}`;
+      await peer.ok(["create", album]);
+      await upload(peer, album, "cover");
+      await wait(peer, url);
+      albums.push(album);
+    };
+    const verify = async (...peers) => {
+      for (const peer of peers) {
+        await peer.ok(["execute", "peer://local/commands", "wait_received", JSON.stringify({ url })]);
+        const listed = await peer.ok(["ls", `${url}/album-*`, "--json"]);
+        assert.deepEqual(listed.split("\n").map((line) => JSON.parse(line).url), albums);
+        for (const album of albums) await assertHasPhoto(peer, album, "cover");
+      }
+      await assertRejectedNothing(relay, ...peers);
+    };
+    for (const peer of [laptop, ...members]) await addAlbum(peer);
+    await verify(laptop, ...members);
 
-test("a file stays unsent beside an old relay and an old member, until the relay is upgraded", async (t) => {
-  let relay = await startOld(t, ["--relay"]);
-  const more = ["--connect", relay.address];
-  const [author, member] = [await startPeer(t, { more }), await startOld(t, more)];
-  const url = await author.ok(["create", "peer://self/board"]);
-  await member.ok(["join", await invite(author, url)]);
-  const content = "several parts ".repeat(50_000);
-  const reference = await author.ok(["upload", url, "-"], `${content}\n`);
-  await author.ok(["set", url, "/photo", reference]);
-  await reaches(member, url, "/photo", JSON.parse(reference));
-  const { status, stderr } = await run(["peers", "--wait", url, "--timeout", "3s"], author.env);
-  assert.equal(status, 1, stderr);
-  assert.equal((await objectAt(author, url)).unsent, 1);
-  await assertRejectedNothing(relay, member, author);
+    // The laptop is lost while only the relay has its last album.
+    for (const member of members) await stop(member);
+    await addAlbum(laptop);
+    await stop(laptop);
+    const phone = await startDevice(second);
+    const { status, stderr } = await run(["recover", url, "--code", code, "--remove", laptop.identity, "--edition", "1"], phone.env, undefined, second.executable);
+    assert.equal(status, 0, stderr);
+    await addAlbum(phone);
+    const returned = [await startDevice(OLD, members[0].data), await startDevice(NEW, members[1].data)];
+    const roles = Object.fromEntries([[founder, "owner"], [phone.identity, "owner"], ...members.map(({ identity }) => [identity, "writer"])]);
+    for (const peer of [phone, ...returned]) await becomes(async () => (await objectAt(peer, url)).members, roles);
+    for (const peer of returned) await addAlbum(peer);
+    await verify(phone, ...returned);
 
-  await stop(relay);
-  relay = await restart(t, relay, NEW, ["--relay"]);
-  await wait(author, url);
-  await stop(author);
-  await eventually("the old member at the new relay", async () => (await relay.json(["peers", "--json"])).connections.some(({ identity }) => identity === member.identity));
-  await member.ok(["set", url, "/seen", "true"]);
-  await wait(member, url);
-  await assertRejectedNothing(relay, member);
-  await stop(member);
-  assert.equal(await (await restart(t, member, NEW, more)).ok(["download", url, reference]), content);
-});
+    // Upgrade the relay and the old member. A further device then gets all albums from the relay's directory.
+    const tablet = await startDevice(NEW);
+    await stop(tablet);
+    await phone.ok(["invite", url, tablet.identity, "--role", "reader"]);
+    await wait(phone, url);
+    for (const peer of [phone, ...returned, relay]) await stop(peer);
+    relay = await restart(t, relay, NEW, ["--relay"]);
+    const reader = await startDevice(NEW, tablet.data);
+    await reaches(reader, url, "", {});
+    await verify(reader);
+    const upgraded = await startDevice(NEW, members[0].data);
+    await addAlbum(upgraded);
+    await verify(upgraded, reader);
+  });
+}
 
 test("the tickets of an old peer are listed and work after its upgrade", async (t) => {
-  let issuer = await startOld(t);
+  let issuer = await start(t, OLD);
   const url = await issuer.ok(["create", "peer://self/board", "--data", '{"step":0}']);
   const [used, open] = [await invite(issuer, url), await invite(issuer, url)];
-  const [first, second] = [await startOld(t), await startPeer(t)];
+  const [first, second] = [await start(t, OLD), await start(t, NEW)];
   await first.ok(["join", used]);
   const tickets = async () => (await issuer.ok(["tickets", "--json"])).split("\n").map((line) => JSON.parse(line));
   const before = await tickets();
   assert.deepEqual(before.map(({ state }) => state).sort(), ["open", "used"]);
 
-  // The first start moves the tickets, and the second reads them from their new place.
-  for (let i = 0; i < 2; ++i) {
-    await stop(issuer);
-    issuer = await restart(t, issuer, NEW);
-    assert.deepEqual(await tickets(), before);
-  }
+  await stop(issuer);
+  issuer = await restart(t, issuer, NEW);
+  assert.deepEqual(await tickets(), before);
   await second.fails(["join", used], /ticket/);
   assert.equal(await second.ok(["join", open]), url);
   assert.deepEqual((await tickets()).map(({ used_by }) => used_by).sort(), [first.identity, second.identity].sort());

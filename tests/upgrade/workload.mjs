@@ -1,11 +1,10 @@
 // An application on a cluster: writers at each hub that edit boards, upload and delete files, and watch a live list.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isDeepStrictEqual } from "node:util";
 import { Uploader } from "../e2e/support/files_support.mjs";
 import { RECOVERY } from "../e2e/support/nats.mjs";
-import { until } from "../e2e/support/providers.mjs";
 import { objectPath } from "../e2e/support/rest_client.mjs";
+import { becomes } from "../support/until.mjs";
 import { asOwner, Board } from "./board.mjs";
 import { NEW, OLD } from "./versions.mjs";
 import { answered, RestWriter, SyncerWriter, Unavailable, YjsWriter } from "./writers.mjs";
@@ -17,13 +16,8 @@ const FILES_KEPT = 6;
 /** Milliseconds between two edits of a writer, and between two uploads to a board. */
 const [EDIT_PAUSE, UPLOAD_PAUSE] = [100, 500];
 
-/** Waits until `read()` returns `expected`, and shows the difference if it never does. */
-async function converges(read, expected, what) {
-  await until(() => isDeepStrictEqual(read(), expected), what, RECOVERY).catch((error) => {
-    console.error(error.message);
-    assert.deepEqual(read(), expected);
-  });
-}
+/** Waits until `read()` returns `expected`. A failure shows `what` beside the difference. */
+const converges = (read, expected, what) => becomes(() => ({ [what]: read() }), { [what]: expected }, RECOVERY);
 
 export class Workload {
   boards = Array.from({ length: BOARDS }, (_, i) => new Board(`${PREFIX}board-${i}`));
@@ -85,7 +79,7 @@ export class Workload {
       const behind = [...this.#progress].filter(([, { edited, uploaded }]) => edited.size < BOARDS || !uploaded);
       return behind.filter(([{ hub }]) => running.has(hub.url)).map(([{ name }]) => name);
     };
-    await converges(stalled, [], "all writers to make progress");
+    await converges(stalled, [], "stalled writers");
   }
 
   /** Checks every hub, every syncer's copies and every list. No writer may be active. */
@@ -122,7 +116,7 @@ export class Workload {
 
   summary() {
     const sum = (count) => this.boards.reduce((total, board) => total + count(board), 0);
-    const edits = sum(({ entries }) => [...entries.values()].filter(Boolean).length);
+    const edits = sum((board) => board.acknowledged().length);
     return `${edits} edits, ${sum(({ files }) => files.size)} files and ${sum(({ deletedFiles }) => deletedFiles.length)} deletions`;
   }
 
