@@ -101,12 +101,9 @@ printf 'tinyproxy node tests/e2e/cli/cli_proxy.mjs build/release/syncline tinypr
 printf 'nextjs node tests/e2e/js/js_nextjs.mjs build/release/syncline\n' >>"$plan"
 printf 'job_queue env SYNCLINE_OUTAGE_SECONDS=40 node tests/docs/job_queue.test.mjs build/release/syncline\n' >>"$plan"
 printf 'generated_clients node tests/e2e/hub/generated_clients.mjs build/release/syncline\n' >>"$plan"
-printf 'upgrade node tests/upgrade/cluster.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
-printf 'upgrade_peers node tests/upgrade/peers.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
-printf 'upgrade_schemas node tests/upgrade/schemas.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
-printf 'upgrade_operators node tests/upgrade/operators.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
-printf 'upgrade_members node tests/upgrade/members.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
-printf 'upgrade_workspace node tests/upgrade/workspace.mjs build/release/syncline build/releases/%s\n' "$released" >>"$plan"
+for test in cluster data peers tab; do
+  printf 'upgrade_%s node tests/upgrade/%s.mjs build/release/syncline build/releases/%s\n' "$test" "$test" "$released"
+done >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
 printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Partial*\n' $((minutes * 500)) >>"$plan"
 printf 'ApplicationsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Applications*\n' $((minutes * 100)) >>"$plan"

@@ -29,8 +29,8 @@ export class Uploader {
 
   /** Each way takes bytes, and resolves to the file's reference. */
   constructor(ways) {
+    const chance = seededChance();
     this.#loops = ways.map(async (upload) => {
-      const chance = seededChance();
       while (this.#isRunning) {
         const bytes = randomBytes(chance.below(4 * PART));
         await upload(bytes).then(({ file }) => this.stored.set(file, digest(bytes)), () => sleep(50));
