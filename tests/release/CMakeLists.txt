@@ -31,3 +31,5 @@ foreach(commit 6f027db f9685c9 d91775e 5254dcf afa57e5 f2090e4c)
   syncline_release_test(${commit}.stored_python client_python ${python} ${here}/${commit}/stored.py ${command})
 endforeach()
 set_tests_properties(release.6f027db.stored release.afa57e5.stored release.f2090e4c.stored PROPERTIES RESOURCE_LOCK port_24627)
+
+syncline_release_test(f2090e4c.stored_sqlite client_js ${SYNCLINE_NODE} ${here}/f2090e4c/stored_sqlite.mjs ${command})
