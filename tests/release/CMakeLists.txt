@@ -33,3 +33,6 @@ endforeach()
 set_tests_properties(release.6f027db.stored release.afa57e5.stored release.f2090e4c.stored PROPERTIES RESOURCE_LOCK port_24627)
 
 syncline_release_test(f2090e4c.stored_sqlite client_js ${SYNCLINE_NODE} ${here}/f2090e4c/stored_sqlite.mjs ${command})
+syncline_release_test(f2090e4c.stored_browser_peer "client_js;browser_peer"
+                      ${SYNCLINE_NODE} ${here}/f2090e4c/stored_browser_peer.mjs ${command})
+set_tests_properties(release.f2090e4c.stored_browser_peer PROPERTIES RESOURCE_LOCK browser)
