@@ -2,7 +2,7 @@
 # tools/check.sh: format, layers and lint. `tools/check.sh fix` reformats instead of complaining.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# The release checks stay byte for byte as they were released.
+# The release checks keep the form in which they were written.
 mapfile -t cpp < <(git ls-files '*.cpp' '*.hpp' '*.c' '*.h' ':!tests/release/*/*')
 mapfile -t client < <(git ls-files 'clients/js/*.'{ts,cts,js,mjs} 'clients/peer/*.ts' | grep -vxFf tools/lint/exempt.txt)
 

@@ -15,7 +15,7 @@ set_tests_properties(conformance.undo PROPERTIES LABELS property FIXTURES_REQUIR
                      ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=25")
 
 add_test(NAME conformance.resumes
-  COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/resumes.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
+  COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/resumes.mjs ${SYNCLINE_RELEASE_TREE}/syncline --sample)
 set_tests_properties(conformance.resumes PROPERTIES LABELS property FIXTURES_REQUIRED "client_js;client_python"
                      ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=8")
 

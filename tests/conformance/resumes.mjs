@@ -1,6 +1,8 @@
 // Runs resume_cases.mjs with the JavaScript client, and with the Python one, which stands for C++.
 //
-//     node tests/conformance/resumes.mjs build/release/syncline
+//     node tests/conformance/resumes.mjs build/release/syncline [--sample]
+//
+// Each case runs with several clients, recoveries and options. With --sample, only a fifth of these combinations do.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
@@ -151,19 +153,25 @@ async function run(t, makeWriter, recovery, { ours, theirs, later = [], then = [
   assert.deepEqual(exactly(object.data), exactly(expected.data));
 }
 
+const stride = process.argv.includes("--sample") ? 5 : 1;
+let count = 0;
+function combination(title, ...args) {
+  if (count++ % stride === 0) test(title, (t) => run(t, ...args));
+}
+
 for (const [name, script] of Object.entries(CASES)) {
   const recoveries = script.recreate ? ["recreation"] : script.kick ? ["kick"] : script.demote ? ["catch-up"] : ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])];
   for (const [language, makeWriter] of Object.entries(WRITERS)) {
     if ((script.only ?? language) !== language || script.except === language) continue;
     for (const recovery of recoveries) {
       const title = `${name}: ${language}, ${recovery}`;
-      if (!script.onlyStrict && !script.onlyEdition) test(title, (t) => run(t, makeWriter, recovery, script));
-      if (script.edition) test(`${title}, edition 1`, (t) => run(t, makeWriter, recovery, { ...script, ...script.edition, hasEdition: true }));
+      if (!script.onlyStrict && !script.onlyEdition) combination(title, makeWriter, recovery, script);
+      if (script.edition) combination(`${title}, edition 1`, makeWriter, recovery, { ...script, ...script.edition, hasEdition: true });
     }
     if (script.strict === false || script.onlyEdition) continue;
     const strictScript = { ...script, ...script.strict, isStrict: true };
     for (const recovery of script.strict ? recoveries : recoveries.slice(-1)) {
-      test(`${name}: ${language}, ${recovery}, strict`, (t) => run(t, makeWriter, recovery, strictScript));
+      combination(`${name}: ${language}, ${recovery}, strict`, makeWriter, recovery, strictScript);
     }
   }
 }

@@ -40,7 +40,7 @@ const objects = () => output("ninja", ["-C", build, "-t", "commands", "all"]).ma
 
 /** Checks the parent's configuration without a build type, and builds it. Returns what the build printed. */
 function buildParent(...options) {
-  configureParent("-DCMAKE_BUILD_TYPE=", ...options);
+  configureParent("-DCMAKE_BUILD_TYPE=", "-DCMAKE_CXX_COMPILER_LAUNCHER=", ...options);
   checkIsolation();
   if (!SYNCLINE_COMPILE_ALL) {
     const units = objects();

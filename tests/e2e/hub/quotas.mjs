@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { HocuspocusProviderWebsocket } from "@hocuspocus/provider";
 import { Syncer } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
@@ -67,8 +68,9 @@ test("clients of all protocols are told the limit's name, and catch up by themse
   await until(() => providers.every(({ synced }) => synced), "the providers");
   for (const { doc } of providers) write(doc, 25);
   let written = 0;
-  await until(() => {
-    object.doc.getMap("data").set(`alice-${written++}`, 1);
+  await until(async () => {
+    // Each turn of the event loop sends a message of its own.
+    for (let i = 0; i < 25 && !throttled; i++, await nextTurn()) object.doc.getMap("data").set(`alice-${written++}`, 1);
     return throttled;
   }, "the notice");
   assert.equal(throttled.reason, "quota_updates");

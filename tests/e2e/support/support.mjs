@@ -99,7 +99,8 @@ export class Running {
     children.set(this.child, this);
     let rest = "";
     this.child.stdout.setEncoding("utf8").on("data", (text) => {
-      const lines = (rest + text).split("\n");
+      const lines = text.split("\n");
+      lines[0] = rest + lines[0];
       rest = lines.pop();
       this.lines.push(...lines);
       this.#tell();
