@@ -52,13 +52,14 @@ docs: setup-docs
 ## test: the unit, property, simulation and conformance tests, and the main job from end to end (ARGS=PATTERN: any tests that match)
 ## test-all: those and all others, which need NATS, nginx, Chromium, Qt, Rust and Valgrind; both end in `N passed, N failed`
 # test-rest is what test-all adds. It runs after `make test`, whose builds of the clients it uses.
+# It leaves out the tests that match EXCEPT.
 BASIC_LABELS := '^(unit|property|sim|main)$$'
 test: setup-test build/web/index.html
 test: PROGRAMS := basic_tests
 test: SELECTION := -L $(BASIC_LABELS)
 test-all test-rest: setup-test-all build/web/index.html
 test-all test-rest: PROGRAMS := all
-test-rest: SELECTION := -LE $(BASIC_LABELS) -FA ^client_
+test-rest: SELECTION := -LE $(BASIC_LABELS) -FA ^client_ $(if $(value EXCEPT),-E '$(value EXCEPT)')
 test test-all sanitize: export PATTERN := $(value ARGS)
 # Every commit meets the same seeds on every machine, however fast it is. `make soak` draws new ones.
 ifeq ($(SYNCLINE_PROPERTY_SECONDS)$(SYNCLINE_SIM_SECONDS),)
@@ -81,10 +82,14 @@ endif
 sanitize: setup-sanitize release
 	@cmake --preset dev >/dev/null
 ifeq ($(value ARGS),)
-	@$(STAGE) "sanitize: build" cmake --build build/dev -j $(JOBS)
+	@$(STAGE) "sanitize: build all" cmake --build build/dev -j $(JOBS)
 endif
-	@$(SELECT) build/dev "$${PATTERN:---compiled}"
+	@CMAKE_BUILD_PARALLEL_LEVEL=$(JOBS) $(STAGE) "sanitize: build" python3 tools/select_tests.py build/dev "$${PATTERN:---compiled}"
 	@$(STAGE) "sanitize: run" tools/run_tests.sh build/dev/selected -j $(JOBS)
+
+## sanitize-main: the part of it that CI runs: the simulations, the fuzzers' corpora, the ledger's kept scripts, the C API
+sanitize-main:
+	@$(MAKE) --no-print-directory sanitize ARGS='^sim_(cluster|convergence|peers)$$|^fuzz\.|^ledger\.regressions$$|^unit_c$$'
 
 ## check: format, layers, lint, types, and compile checks (Windows and macOS; each changed C++ source alone)
 check: setup-check
@@ -149,5 +154,5 @@ help:
 
 # The set-up must finish before a build starts, also under make -j. The builds run in parallel by themselves.
 .NOTPARALLEL:
-.PHONY: demo build install package browser-peer examples docs test test-all test-rest sanitize check format bench bench-hub instructions soak ports build-time clean \
+.PHONY: demo build install package browser-peer examples docs test test-all test-rest sanitize sanitize-main check format bench bench-hub instructions soak ports build-time clean \
         release quick dev help setup-build setup-package setup-docs setup-test setup-test-all setup-check setup-sanitize setup-bench

@@ -27,7 +27,7 @@ foreach(kind property conformance sim e2e ledger crossings ssb react_native inst
 endforeach()
 add_subdirectory(../clients/python/tests python)
 
-foreach(tool cached_compile instructions reuse_object run_tests select_tests skip_passed system_packages)
+foreach(tool cached_compile instructions reuse_object run_tests select_tests skip_passed system_packages unchanged_groups)
   add_test(NAME tools.${tool} COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/support/${tool}.test.mjs)
   set_tests_properties(tools.${tool} PROPERTIES LABELS tools TIMEOUT 600)
 endforeach()

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Compiles C++ sources one by one, without a unity build or a precompiled header, both of which hide a missing #include.
 #
-#   tools/compile_alone.sh           the sources that have changed since the commit in tools/lint/base.txt
+#   tools/compile_alone.sh           the sources that have changed since the commit in .ci/base.txt
 #   tools/compile_alone.sh PATH...   all sources below these paths
 #
 # It only checks the syntax, and skips a source that has passed before.
 set -euo pipefail
 cd -P "$(dirname "$0")/.."
 
-sources=$(tools/lint/changed.sh "$@")
+if [ $# -gt 0 ]; then sources=$(git ls-files -- "$@"); else sources=$(tools/changed_files.sh); fi
 cmake --preset alone >/dev/null
 
 # Prints a line for each source that a unity build may join with others: its path and its flags.

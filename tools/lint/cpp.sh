@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs clang-tidy over C++ files, except those in tools/lint/exempt.txt and the release checks.
 #
-#   tools/lint/cpp.sh           the files that have changed since the commit in tools/lint/base.txt
+#   tools/lint/cpp.sh           the files that have changed since the commit in .ci/base.txt
 #   tools/lint/cpp.sh PATH...   all files below these paths
 #
 # Most of clang-tidy's time goes into headers. So it reads the unity build's units, which have several sources each,
@@ -11,9 +11,9 @@
 set -euo pipefail
 cd -P "$(dirname "$0")/../.."
 
-chosen=$(tools/lint/changed.sh "$@")
+if [ $# -gt 0 ]; then chosen=$(git ls-files -- "$@"); else chosen=$(tools/changed_files.sh); fi
 declare -A pending=()  # the files to lint that no job covers yet
-while read -r file; do pending[$PWD/$file]=1; done \
+while read -r file; do [ ! -e "$file" ] || pending[$PWD/$file]=1; done \
   < <(grep -E '\.[ch]pp$' <<<"$chosen" | grep -v '^tests/release/.*/' | grep -vxFf tools/lint/exempt.txt)
 if [ ${#pending[@]} -eq 0 ]; then
   [ $# -gt 0 ] || exit 0
