@@ -77,7 +77,7 @@ printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/hub/open_editors.mjs b
 printf 'cluster_ledger env SYNCLINE_LEDGER_UPDATES=100000 SYNCLINE_LEDGER_FAULTS=30 node tests/e2e/cluster/cluster_ledger.mjs build/release/syncline\n' >>"$plan"
 printf 'heavy_use node tests/e2e/hub/heavy_use.mjs build/release/syncline\n' >>"$plan"
 printf 'large_documents env SYNCLINE_DOCUMENT_MEGABYTES=20 node tests/e2e/hub/large_documents.mjs build/release/syncline\n' >>"$plan"
-printf 'browser_peer tools/run_tests.sh build/release -R browser_peer -E [.]build$ -FA .\n' >>"$plan"
+printf 'browser_peer tools/run_tests.sh build/release -R ^(e2e|release)[.].*browser_peer -FA .\n' >>"$plan"
 printf 'browser_peer_size node tests/install/peer_size.mjs\n' >>"$plan"
 printf 'lint tools/lint/cpp.sh .\n' >>"$plan"
 printf 'file_systems node tests/e2e/hub/file_systems.mjs build/release/syncline\n' >>"$plan"
