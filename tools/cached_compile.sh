@@ -5,7 +5,7 @@
 set -euo pipefail
 ccache=$1 base=$2
 shift 2
-# Huge pages for glibc's heap save a compiler about a tenth of its time.
+# Huge pages for the heap save a compiler up to a tenth of its time.
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1
 
 command=() output='' previous='' is_strict=false is_header=false
