@@ -11,11 +11,8 @@ PEERS ?=
 PREFIX ?= /usr/local
 
 ## demo: build what is needed and run `syncline demo` (make demo ARGS=--headless: two processes, no browser; ARGS=--peers: no hub; ARGS=--cluster: three hubs)
-# It runs the fast command if that was ever built. Otherwise it builds one without optimization, in under half the time.
-DEMO_BUILD := $(if $(wildcard build/release/syncline),release,quick)
-demo: setup-build $(DEMO_BUILD)
-	@[ $(DEMO_BUILD) = release ] || echo 'This demo is built without optimization. `make build` builds the fast command, build/release/syncline.'
-	$(if $(filter --cluster,$(ARGS)),nats=$$(tools/nats_server.sh) && PATH="$${nats%/*}:$$PATH" )build/$(DEMO_BUILD)/syncline demo $(ARGS)
+demo: setup-build release
+	$(if $(filter --cluster,$(ARGS)),nats=$$(tools/nats_server.sh) && PATH="$${nats%/*}:$$PATH" )build/release/syncline demo $(ARGS)
 
 ## build: the command, at build/release/syncline
 build: setup-build release
@@ -127,9 +124,9 @@ build-time: setup-build
 clean:
 	rm -rf build
 
-release quick: build/web/index.html
-	@cmake --preset $@ >/dev/null
-	@$(STAGE) "build" cmake --build --preset $@ -j $(JOBS)
+release: build/web/index.html
+	@cmake --preset release >/dev/null
+	@$(STAGE) "build" cmake --build --preset release -j $(JOBS)
 
 dev: build/web/index.html
 	@cmake --preset dev >/dev/null
@@ -155,4 +152,4 @@ help:
 # The set-up must finish before a build starts, also under make -j. The builds run in parallel by themselves.
 .NOTPARALLEL:
 .PHONY: demo build install package browser-peer examples docs test test-all test-rest sanitize sanitize-main check format bench bench-hub instructions soak ports build-time clean \
-        release quick dev help setup-build setup-package setup-docs setup-test setup-test-all setup-check setup-sanitize setup-bench
+        release dev help setup-build setup-package setup-docs setup-test setup-test-all setup-check setup-sanitize setup-bench

@@ -35,15 +35,6 @@ test("the release build has no precompiled header, which would hide a missing #i
   assert.doesNotMatch(first, /cmake_pch/);
 });
 
-test("the demo's build has the units of the release build, without optimization", () => {
-  const quick = join(work, "quick");
-  output("cmake", ["--preset", "quick", "-B", quick], { cwd: repository });
-  const commands = output("ninja", ["-C", quick, "-t", "commands", "all"]);
-  const units = (text) => text.match(/(?<= -o )(src|apps)\/\S+\.o\b/g).sort();
-  assert.deepEqual(units(commands), units(first));
-  assert.deepEqual([...new Set(commands.match(/ -O\S+/g))], [" -O0"]);
-});
-
 test("adding the tests changes no command of the product", () => {
   provide("node");
   const withTests = new Set(configure("-DSYNCLINE_TESTS=ON").split("\n"));
