@@ -84,7 +84,7 @@ endif
 	@CMAKE_BUILD_PARALLEL_LEVEL=$(JOBS) $(STAGE) "sanitize: build" python3 tools/select_tests.py build/dev "$${PATTERN:---compiled}"
 	@$(STAGE) "sanitize: run" tools/run_tests.sh build/dev/selected -j $(JOBS)
 
-## sanitize-main: the part of it that CI runs: the simulations, the fuzzers' corpora, the ledger's kept scripts, the C API
+## sanitize-main: the part of it that CI runs: the simulations, the fuzzers' corpora, ledger.regressions, the C API
 sanitize-main:
 	@$(MAKE) --no-print-directory sanitize ARGS='^sim_(cluster|convergence|peers)$$|^fuzz\.|^ledger\.regressions$$|^unit_c$$'
 
