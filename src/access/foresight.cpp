@@ -106,14 +106,6 @@ class Consulted final : public Authors {
 
 }  // namespace
 
-bool tells_change_from_removal(const Value& rules) {
-  const Result<Rules> parsed = Rules::parse(rules);
-  return parsed.ok() && parsed->version() == 1 &&
-         std::ranges::any_of(parsed->rules(), [](const Rule& rule) {
-           return rule.actions.contains(Action::kChange) != rule.actions.contains(Action::kRemove);
-         });
-}
-
 std::optional<Foresight> Foresight::of(const Value& rules, const std::string& identity,
                                        bool owner) {
   std::optional<Foresight> made = with_values(rules, identity, owner);
@@ -123,7 +115,7 @@ std::optional<Foresight> Foresight::of(const Value& rules, const std::string& id
 
 std::optional<Foresight> Foresight::with_values(const Value& rules, const std::string& identity,
                                                 bool owner) {
-  const Result<Rules> parsed = Rules::parse(rules);
+  const Result<Rules> parsed = Rules::parse_printed(rules);
   if (!parsed.ok() || !parsed->needs_paths() || parsed->names_member()) return std::nullopt;
   Subject subject;
   subject.identity = identity;
@@ -227,33 +219,15 @@ Error Foresight::error_of(const PathVerdict::Ruling& ruling, const Place& place,
                                  (path.empty() ? "the root" : path) + " of " + url)};
 }
 
-bool Foresight::may_replace(const Place& place, Action action, const Authors& known) const {
-  if (verdict_.judges_new_members()) return false;
-  PathVerdict::Way above = verdict_.way_into(place.root);
-  for (auto step = place.steps.begin(); step != place.steps.end();) {
-    verdict_.go(above, *step);
-    const bool is_last = std::next(step) == place.steps.end();
-    if (!step++->element || (is_last && action != Action::kChange)) continue;
-    const auto change = refusal(place, above, Action::kChange, known);
-    if (change && verdict_.denies_only_change(*change)) continue;
-    PathVerdict::Way way = above;
-    way.enter(Action::kRemove);
-    for (auto inner = step; inner != place.steps.end(); ++inner) verdict_.go(way, *inner);
-    if (is_last || !refusal(place, way, action, known)) return true;
-  }
-  return false;
-}
-
 Result<void> Foresight::judge(const content::TreeTouch& touch, const Place& place,
                               const Authors& known, const std::string& url) const {
   const Action action = action_of(touch.kind);
   PathVerdict::Way way = verdict_.way_to(place);
-  if (const auto ruling = refusal(place, way, action, known);
-      ruling && !(touch.is_replacement && may_replace(place, action, known)))
+  if (const auto ruling = refusal(place, way, action, known))
     return error_of(*ruling, place, action, url);
   // What stands in a text stays when that changes.
   const bool goes = action == Action::kRemove || (action == Action::kChange && touch.key);
-  if (!goes || touch.is_move || touch.is_replacement || !place.steps.back().item) return {};
+  if (!goes || touch.is_move || !place.steps.back().item) return {};
   if (action == Action::kRemove) way.enter(Action::kRemove);
   Place below = place;
   return judge_parts(below, way, Stored::at(touch.type->doc(), *place.steps.back().item), known,

@@ -52,8 +52,6 @@ class Foresight {
   /// The same for the items in `value`, which goes. `place` and `way` lead to it.
   Result<void> judge_parts(Place& place, const PathVerdict::Way& way, const Stored& value,
                            const Authors& known, const std::string& url) const;
-  /// Whether replacing a list element at or above `place` may do what `action` does there.
-  bool may_replace(const Place& place, Action action, const Authors& known) const;
   Error error_of(const PathVerdict::Ruling& ruling, const Place& place, Action action,
                  const std::string& url) const;
   /// Whether the action can be allowed there; else the last no. `way`: to the place.
@@ -66,9 +64,5 @@ class Foresight {
   /// The tokens of each `at:` pointer.
   std::vector<std::vector<std::string>> pointers_;
 };
-
-/// Whether a rule treats changing a value and removing it differently, so that it may forbid
-/// editing a record that it lets a writer replace, or the reverse. Never for version 2.
-bool tells_change_from_removal(const Value& rules);
 
 }  // namespace syncline::access

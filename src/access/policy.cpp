@@ -54,6 +54,12 @@ Result<Policy> Policy::parse(const Value& value) {
       out.roles_ = std::move(roles);
     } else {
       SYNCLINE_TRY_ASSIGN(rules, Rules::parse(member));
+      // The file may be that of 0.7, where it meant version 1.
+      if (const Rule* const rule = rules.find_version_dependent();
+          rule != nullptr && member.find("version") == nullptr)
+        return malformed_policy(
+            field, "needs a version, because the effect of rule " + std::to_string(rule->number) +
+                       R"( depends on it: add "version": 2, or 1 for its effect up to 0.7)");
       out.rules_ = std::move(rules);
     }
   }

@@ -197,9 +197,10 @@ Result<void> check_new(const Rule& rule, int version, const std::string& rule_na
   return {};
 }
 
-Result<int> read_version(const Value& rules) {
+Result<int> read_version(const Value& rules, int implied) {
   const Value* const version = rules.find("version");
-  if (version == nullptr || *version == Value(1)) return 1;
+  if (version == nullptr) return implied;
+  if (*version == Value(1)) return 1;
   if (*version == Value(2)) return 2;
   return malformed("version", "must be 1 or 2", *version);
 }
@@ -354,7 +355,7 @@ Rules Rules::members() {
   return preset;
 }
 
-Result<Rules> Rules::parse(const Value& value) {
+Result<Rules> Rules::parse(const Value& value, int implied_version) {
   if (value.is_string()) {
     if (value.string() == "owner") return owner();
     if (value.string() == "open") return open();
@@ -368,7 +369,7 @@ Result<Rules> Rules::parse(const Value& value) {
         Code::kMalformed,
         "access must be a preset (owner, open, private, members) or an object with rules, got " +
             encoding::write_json_short(value));
-  SYNCLINE_TRY_ASSIGN(version, read_version(value));
+  SYNCLINE_TRY_ASSIGN(version, read_version(value, implied_version));
   Combine combine = Combine::kDenyOverrides;
   std::vector<Rule> rules;
   for (const auto& [field, member] : value.members()) {
@@ -422,7 +423,7 @@ Value Rules::print() const {
   if (!preset_.empty()) return preset_;
   Value::Array rules(rules_->size());
   for (const Rule& rule : *rules_) rules[rule.number - 1] = print_rule(rule);
-  Value out = version_ > 1 ? Value::object({{"version", version_}}) : Value::object();
+  Value out = Value::object({{"version", version_}});
   out.set("combine", kCombines[static_cast<std::size_t>(combine_)]);
   out.set("rules", std::move(rules));
   return out;
@@ -431,7 +432,8 @@ Value Rules::print() const {
 Value Rules::expand() const {
   std::vector<Rule> named = *rules_;
   for (std::size_t i = 0; i < named.size(); ++i) named[i].name = name_of(i);
-  return Rules("", combine_, std::move(named), version_).print();
+  // Both versions agree on a preset, and its expansion is where users begin their own sets.
+  return Rules("", combine_, std::move(named), preset_.empty() ? version_ : 2).print();
 }
 
 bool Rule::asks(Who::Kind kind) const {
@@ -461,6 +463,15 @@ bool Rules::names_member(std::string_view role) const {
       return who.kind == Who::Kind::kMember && (role.empty() || who.text == role);
     });
   });
+}
+
+const Rule* Rules::find_version_dependent() const {
+  const auto found = std::ranges::find_if(*rules_, [](const Rule& rule) {
+    const ActionSet writes = rule.actions & kWrite;
+    return !writes.empty() &&
+           (writes != kWrite || (rule.effect == Effect::kDeny && !rule.everywhere()));
+  });
+  return found == rules_->end() ? nullptr : &*found;
 }
 
 bool Rules::depends_on_time() const {
@@ -506,6 +517,10 @@ std::string Rules::name_of(std::size_t index) const {
   const Rule& rule = (*rules_)[index];
   if (!rule.name.empty()) return rule.name;
   return (preset_.empty() ? "" : preset_ + ": ") + "rule " + std::to_string(rule.number);
+}
+
+void add_version(Value& access) {
+  if (access.is_object() && access.find("version") == nullptr) access.set("version", 2);
 }
 
 }  // namespace syncline::access

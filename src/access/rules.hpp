@@ -143,7 +143,10 @@ class Rules {
 
   /// A preset's name or the JSON form. kMalformed names the rule, the field and what would do:
   /// unknown fields, actions, subjects and conditions are refused. Bounded by tuning.hpp.
-  static Result<Rules> parse(const Value& value);
+  /// A set without a version has version 2.
+  static Result<Rules> parse(const Value& value) { return parse(value, 2); }
+  /// The same for what print() has returned. Up to 0.7, that left out the version 1.
+  static Result<Rules> parse_printed(const Value& value) { return parse(value, 1); }
 
   /// kMalformed: an object's rules may not ask so much at every verdict. Not looked at by parse,
   /// which reads what was stored, too.
@@ -161,6 +164,9 @@ class Rules {
   bool reads_parts() const;
   /// Whether some rule has the subject "member:ROLE". An empty `role` stands for any.
   bool names_member(std::string_view role = {}) const;
+  /// Returns a rule whose effect can differ between the versions, or null. That is a deny rule for
+  /// writing a part, and a rule that names only some of add, change and remove.
+  const Rule* find_version_dependent() const;
   /// Whether decisions may change with time alone.
   bool depends_on_time() const;
 
@@ -183,6 +189,7 @@ class Rules {
   }
 
  private:
+  static Result<Rules> parse(const Value& value, int implied_version);
   Rules(std::string preset, Combine combine, std::vector<Rule> rules, int version = 1)
       : preset_(std::move(preset)),
         combine_(combine),
@@ -194,5 +201,8 @@ class Rules {
   int version_ = 1;
   std::shared_ptr<const std::vector<Rule>> rules_;
 };
+
+/// Adds `"version": 2` to a submitted rule set that has none. A hub of 0.7 would take it for 1.
+void add_version(Value& access);
 
 }  // namespace syncline::access

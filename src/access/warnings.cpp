@@ -347,13 +347,6 @@ class DataCheck {
   std::size_t visited_ = 0;
 };
 
-/// Whether version 2 would apply `rule` to more: a value above `path` can be added with it inside.
-bool misses_new_members(const Rules& rules, const Rule& rule, const Pattern& path) {
-  return rules.version() < 2 && rule.effect == Effect::kDeny &&
-         rule.actions.contains(Action::kAdd) && path.keys().size() > 1 &&
-         (path.fixed_steps() + 1 != path.keys().size() || path.keys().size() > 2);
-}
-
 /// Only a deny rule for `read` overrides a rule that allows `subscribe`.
 Problem unread_subscriber_problem(const Rules& rules, const Who& who) {
   const auto covers = [&](const Who& reader) {
@@ -370,6 +363,7 @@ Problem unread_subscriber_problem(const Rules& rules, const Who& who) {
 }
 
 void check_rules(const Rules& rules, const Policy* policy, WarningList& out) {
+  out.add("version", 1, version_warning(rules));
   for (const Rule& rule : rules.rules()) {
     const std::string where = "rule " + std::to_string(rule.number) + ", ";
     for (const std::string& method : rule.methods)
@@ -381,10 +375,6 @@ void check_rules(const Rules& rules, const Policy* policy, WarningList& out) {
       for (const Who& who : rule.who)
         out.add(where + "actions", "subscribe", unread_subscriber_problem(rules, who));
     for (const std::string& path : rule.paths) out.add(where + "path", path, path_problem(path));
-    for (std::size_t i = 0; i < rule.paths.size(); ++i)
-      if (misses_new_members(rules, rule, rule.patterns[i]) && !path_problem(rule.paths[i]))
-        out.add(where + "path", rule.paths[i],
-                "is not denied inside a newly added value; add \"version\": 2 to the rule set");
     out.add(where + "root", rule.root, root_problem(rule.root));
     if (rule.when) check_condition(rule, where + "when", out);
     for (const DataPointer& at : rule.pointers())
@@ -401,6 +391,13 @@ void check_members(const Policy::Members& lists, const std::string& field, Warni
 }
 
 }  // namespace
+
+std::optional<std::string> version_warning(const Rules& rules) {
+  const Rule* const rule = rules.version() == 1 ? rules.find_version_dependent() : nullptr;
+  if (rule == nullptr) return std::nullopt;
+  return "may let a write past rule " + std::to_string(rule->number) +
+         R"(; review the rules, and set them with "version": 2)";
+}
 
 Warnings warnings_of(const Rules& rules, const Policy* policy) {
   WarningList out;

@@ -4,6 +4,7 @@
 // stored objects may have them, so they are reported as warnings.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,8 @@ using Warnings = std::vector<std::string>;
 
 /// Checks an object's rules. Groups and roles are looked up in `policy`, unless it is null.
 Warnings warnings_of(const Rules& rules, const Policy* policy);
+/// The one of those that is about a set of version 1. It continues the words "version 1".
+std::optional<std::string> version_warning(const Rules& rules);
 
 /// Checks the values that `at:` finds in `doc` now. The warnings quote them, so they are only for
 /// callers that may read everything. Thread: the document's.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 
 #include "syncline/value.hpp"
 
@@ -16,5 +17,8 @@ const Value* minimum_in(const Value& access);
 const Value* members_in(const Value& access);
 /// Returns the preset or rule set in `access`.
 const Value& rules_in(const Value& access);
+inline Value& rules_in(Value& access) {
+  return const_cast<Value&>(rules_in(std::as_const(access)));
+}
 
 }  // namespace syncline::bus

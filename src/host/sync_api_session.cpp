@@ -8,9 +8,11 @@
 #include <vector>
 
 #include "access/claims.hpp"
+#include "access/rules.hpp"
 #include "bus/address.hpp"
 #include "bus/app_version.hpp"
 #include "bus/codec.hpp"
+#include "bus/creation_access.hpp"
 #include "bus/grants.hpp"
 #include "bus/maintenance.hpp"
 #include "bus/tenants.hpp"
@@ -275,13 +277,14 @@ void SyncApiSession::welcome(bus::RequestId request) {
   if (takes_deadlines_) limits.set("time_ms", ports_.clock.wall_ms());
   if (who_.token != nullptr && who_.token->grants != access::grants_of(who_.proof))
     limits.set("grants", access::write_grants(who_.token->grants));
-  send(bus::Welcome{.request = request,
-                    .identity = who_.identity,
-                    .session = name_,
-                    .limits = std::move(limits),
-                    .features = {std::string(bus::kUploads), std::string(bus::kCompaction),
-                                 std::string(bus::kTentative), std::string(bus::kPartial),
-                                 std::string(bus::kWhole), std::string(bus::kMoves)}});
+  send(bus::Welcome{
+      .request = request,
+      .identity = who_.identity,
+      .session = name_,
+      .limits = std::move(limits),
+      .features = {std::string(bus::kUploads), std::string(bus::kCompaction),
+                   std::string(bus::kTentative), std::string(bus::kPartial),
+                   std::string(bus::kWhole), std::string(bus::kMoves), bus::release_feature()}});
 }
 
 void SyncApiSession::take(bus::Body body, std::size_t bytes) {
@@ -293,8 +296,10 @@ void SyncApiSession::take(bus::Body body, std::size_t bytes) {
           message.takes_partial = takes_partial_;
           ask_object(std::move(body), kind);
         } else if constexpr (std::is_same_v<M, bus::Create>) {
+          access::add_version(bus::rules_in(message.access));
           ask_object(std::move(body), Asked::Kind::kFollow);
         } else if constexpr (bus::ObjectRequest<M>) {
+          if constexpr (std::is_same_v<M, bus::SetAccess>) access::add_version(message.access);
           ask_object(std::move(body), Asked::Kind::kOther);
         } else if constexpr (std::is_same_v<M, bus::List>) {
           ask(std::string(bus::kRooms), Asked::Kind::kOther, std::move(body));

@@ -75,9 +75,6 @@ void RestCall::send_as_subscriber(bus::Body message,
          });
   };
   send(message, precondition, [this, next, subscribe_and_repeat](Result<bus::Body> reply) {
-    // A hub of version 0.2 in the cluster takes events only from subscribers.
-    if (!reply.ok() && reply.error().reason() == "unsubscribed")
-      return subscribe_and_repeat(reply.error());
     if (reply.ok() || reply.error().reason() != "denied") return next(std::move(reply));
     // A reader needs no admission, and its import may have been applied in part.
     send(bus::Describe{.request = RoomClient::kRequest, .url = to_}, nullptr,

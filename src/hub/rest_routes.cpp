@@ -166,6 +166,7 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(version, field<Value>(fields, "min_app_version", Value(0)));
   SYNCLINE_TRY_ASSIGN(minimum, bus::read_min_app_version(version));
   SYNCLINE_TRY_ASSIGN(members, field<Value>(fields, "members", Value()));
+  access::add_version(options.access);
   options.access = bus::creation_access(std::move(options.access), minimum, std::move(members));
   const auto on_created = [&call, &request, url](const Result<bus::Body>& reply) {
     if (reply.ok()) return call.answer(created(request, url));
@@ -306,6 +307,7 @@ Result<void> set_access(RestCall& call, const RestRequest& request) {
   RestWarnings warnings(request.url);
   warnings.check_rules(rules, text_of(request.http.body), {}, call.policy());
   call.warn(std::move(warnings));
+  access::add_version(rules);
   return write(call, request,
                bus::SetAccess{.request = kRequest, .url = request.url, .access = std::move(rules)});
 }

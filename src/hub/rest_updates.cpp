@@ -44,27 +44,18 @@ Error merge_failure(const RestRequest& request, const Error& error) {
   const bool missing = error.code() == Code::kNotFound || error.code() == Code::kGone;
   if (missing && request.precondition && request.precondition->if_match)
     return {Code::kConflict, bus::kPreconditionFailed, "If-Match failed: " + error.message()};
-  if (error.code() == Code::kMalformed &&
-      error.message().find("unknown operation \"import\"") != std::string::npos)
-    return {Code::kUnavailable, storage::kClusterFault,
-            "a hub of an earlier version serves " + request.url + ": retry after its upgrade"};
   return error;
 }
 
 void merge_update(RestCall& call, const RestRequest& request, const SharedBytes& update) {
-  // An earlier hub in the cluster ignores `import`. The operation makes it reject the request.
-  call.send_as_subscriber(bus::Edit{.request = RoomClient::kRequest,
-                                    .url = request.url,
-                                    .ops = {{.op = "import", .pointer = {}, .value = {}}},
-                                    .import = update},
-                          request.precondition, [&call, &request](const Result<bus::Body>& reply) {
-                            if (!reply.ok())
-                              return call.fail(merge_failure(request, reply.error()));
-                            const auto* const trimmed = std::get_if<bus::ValueReply>(&*reply);
-                            if (trimmed != nullptr && trimmed->value == Value(true))
-                              warn_of_trimming(call, request);
-                            call.answer(no_content());
-                          });
+  call.send_as_subscriber(
+      bus::Edit{.request = RoomClient::kRequest, .url = request.url, .ops = {}, .import = update},
+      request.precondition, [&call, &request](const Result<bus::Body>& reply) {
+        if (!reply.ok()) return call.fail(merge_failure(request, reply.error()));
+        const auto* const trimmed = std::get_if<bus::ValueReply>(&*reply);
+        if (trimmed != nullptr && trimmed->value == Value(true)) warn_of_trimming(call, request);
+        call.answer(no_content());
+      });
 }
 
 /// Returns `update` without its pending structs, or `rejection` if it has none.

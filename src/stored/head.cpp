@@ -374,7 +374,7 @@ Result<Head> Head::decode(ByteView bytes) {
   if (reader.failed())
     return Error(Code::kMalformed,
                  "the stored object metadata is damaged: " + reader.error().message());
-  SYNCLINE_TRY_ASSIGN(parsed, access::Rules::parse(rules));
+  SYNCLINE_TRY_ASSIGN(parsed, access::Rules::parse_printed(rules));
   head.rules = std::move(parsed);
   return head;
 }

@@ -178,7 +178,7 @@ class ChangingRulesTest : public OfflineTest {
     const std::string there = at_hub()->to_json();
     std::string waits;
     for (const Machine* writer : writers_)
-      for (const Parked& parked : (*writer)->syncer->parked())
+      for (const RejectedEdit& parked : (*writer)->syncer->rejected())
         for (const Change& change : parked.changes) waits += to_value(change).to_json();
     for (const std::string& name : written_)
       EXPECT_NE(there.find(name) != std::string::npos, waits.find(name) != std::string::npos)

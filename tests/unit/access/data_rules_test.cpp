@@ -52,10 +52,18 @@ TEST(DataRules, MistakesAreErrorsThatNameTheRemedy) {
   }
 }
 
-TEST(DataRules, TheVersionIsPrintedOnlyIfItIsTwo) {
+TEST(DataRules, TheVersionIsAlwaysPrinted) {
   const Rules second = rule_with(R"("who": "at:/mods")").value();
   EXPECT_EQ(Rules::parse(second.print()).value(), second);
-  EXPECT_EQ(rule_with("", 1)->print().find("version"), nullptr);
+  const Rules first = rule_with("", 1).value();
+  EXPECT_EQ(Rules::parse(first.print()).value(), first);
+  EXPECT_EQ(Rules::members().expand()["version"], 2);
+}
+
+TEST(DataRules, AMissingVersionIsTwoUnlessTheSetWasPrinted) {
+  const Value set = Value::parse(R"({"rules": []})");
+  EXPECT_EQ(Rules::parse(set)->version(), 2);
+  EXPECT_EQ(Rules::parse_printed(set)->version(), 1);
 }
 
 TEST(DataRules, ConditionsCompareValuesOfOneType) {

@@ -69,6 +69,23 @@ TEST(Policy, WhoeverIsDeniedToReadCannotSubscribe) {
   EXPECT_TRUE(decide(rules, subject(kBob), Action::kSubscribe).allow);
 }
 
+TEST(Policy, NeedsAVersionIfTheEffectOfARuleDependsOnIt) {
+  for (const char* const dependent :
+       {R"({"effect": "deny", "actions": "write", "who": "*", "path": "/a/*/b"})",
+        R"({"effect": "deny", "actions": "write", "who": "*", "root": "notes"})",
+        R"({"effect": "allow", "actions": ["add", "remove"], "who": "*"})"}) {
+    const Value plain =
+        Value::parse(R"({"effect": "deny", "actions": "write", "who": "anonymous"})");
+    Value set = Value::object({{"rules", Value::array({plain, Value::parse(dependent)})}});
+    const auto parse = [&] { return Policy::parse(Value::object({{"access", set}})); };
+    EXPECT_NE(parse().error().message().find("rule 2 depends"), std::string::npos) << dependent;
+    for (const int version : {1, 2}) {
+      set.set("version", version);
+      EXPECT_EQ(parse()->rules().version(), version);
+    }
+  }
+}
+
 TEST(Policy, ThatIsMisspeltIsMalformed) {
   const auto error = [](const char* json) {
     const Result<Policy> parsed = Policy::parse(Value::parse(json));

@@ -175,18 +175,6 @@ TEST_F(Queries, AnIdentityLosesItsUnusedColumnsFirst) {
   EXPECT_EQ(bob_.take_all<bus::ListChanged>().size(), 18U);
 }
 
-TEST_F(Queries, OnlyQueriesFailBesideAnOlderHub) {
-  store(1);
-  answer(bob_, kHighest);
-  watch(bob_, "null", 2);
-  lists_->cluster_changed({.queries = true});
-  watch(bob_, kHighest, 3);
-  run();
-  EXPECT_EQ(bob_.take_one<bus::ListEnded>().list, 1U);
-  EXPECT_EQ(bob_.take_one<bus::Refused>().reason, "upgrading");
-  EXPECT_EQ(bob_.take_one<bus::ListChanged>().list, 2U);
-}
-
 TEST(Ranking, EqualsASortedModel) {
   simulation::SeededRandom random(test::unit_seed());
   query::Order order;

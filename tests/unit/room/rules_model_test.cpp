@@ -209,11 +209,15 @@ struct RuleModel {
 /// A new room with one rule set.
 class RulesGame final : public RoomTest {
  public:
-  explicit RulesGame(std::uint64_t seed) : dice_(seed) {}
+  /// With a `version`, the set has that one, and no rule whose effect depends on it.
+  explicit RulesGame(std::uint64_t seed, int version = 0) : dice_(seed), version_(version) {}
+
+  /// Whether the room has accepted each edit.
+  std::vector<bool> answers;
 
   void TestBody() override {
     has_members_ = pick(2) == 0;
-    model_.rules = draw_rules();
+    model_.rules = version_ == 0 ? draw_rules() : draw_independent_rules();
     SCOPED_TRACE(model_.rules.to_json());
     create(model_.rules);
     for (int edit = 0; edit < 20; ++edit) ASSERT_NO_FATAL_FAILURE(play_edit());
@@ -271,6 +275,17 @@ class RulesGame final : public RoomTest {
         {{"version", reads_data || pick(3) == 0 ? 2 : 1},
          {"combine", one_of({"deny-overrides", "first-applicable", "allow-overrides"})},
          {"rules", std::move(rules)}});
+  }
+
+  Value draw_independent_rules() {
+    for (;;) {
+      Value set = draw_rules();
+      set.set("version", version_);
+      Value first = set;
+      first.set("version", 1);
+      const Result<access::Rules> parsed = access::Rules::parse(first);
+      if (parsed.ok() && parsed->find_version_dependent() == nullptr) return set;
+    }
   }
 
   Value draw_test_of_new() {
@@ -483,17 +498,8 @@ class RulesGame final : public RoomTest {
                  "\nafter " + model_.after.to_json());
     SCOPED_TRACE("role " + model_.role.value_or("(no member)"));
     ASSERT_EQ(sorted(read(alice_)), real(is_accepted ? model_.after : model_.before, {}));
-    const bool is_allowed = model_.allows(way == Way::kSet ? std::nullopt : whole);
-    // In version 1, "set" replaces what it may not edit.
-    const bool may_replace = way == Way::kSet && model_.rules["version"] == Value(1) && whole &&
-                             !is_inside_plain(at) && model_.allows(whole);
-    ASSERT_EQ(is_accepted, is_allowed || may_replace);
-  }
-
-  bool is_inside_plain(Keys at) const {
-    for (at.pop_back(); !at.empty(); at.pop_back())
-      if (model_.plain.contains(at)) return true;
-    return false;
+    answers.push_back(is_accepted);
+    ASSERT_EQ(is_accepted, model_.allows(way == Way::kSet ? std::nullopt : whole));
   }
 
   static Value sorted(Value value) {
@@ -506,6 +512,7 @@ class RulesGame final : public RoomTest {
   }
 
   std::mt19937_64 dice_;
+  const int version_;
   RuleModel model_;
   bool has_members_ = false;
   int count_ = 0;
@@ -513,6 +520,17 @@ class RulesGame final : public RoomTest {
 
 TEST(RulesModelTest, ARoomJudgesEachWayToWriteByItsEffect) {
   test::for_each_seed(1, [](std::uint64_t seed) { RulesGame(seed).TestBody(); });
+}
+
+TEST(RulesModelTest, BothVersionsAgreeIfNoRuleDependsOnTheVersion) {
+  test::for_each_seed(1, [](std::uint64_t seed) {
+    const auto answers = [seed](int version) {
+      RulesGame game(seed, version);
+      game.TestBody();
+      return game.answers;
+    };
+    EXPECT_EQ(answers(1), answers(2));
+  });
 }
 
 }  // namespace
