@@ -9,7 +9,7 @@
 namespace syncline::cluster {
 
 std::optional<MoveBatch> next_move_batch(const View& view, std::size_t load) {
-  if (!view.all_can_move()) return std::nullopt;
+  if (view.self.empty() || view.loads.size() != view.hubs.size()) return std::nullopt;
   std::size_t total = load;
   const std::pair<const std::string, HubLoad>* least = nullptr;
   for (const auto& other : view.loads) {
@@ -30,7 +30,7 @@ std::optional<MoveBatch> next_move_batch(const View& view, std::size_t load) {
 }
 
 std::optional<Endpoint> other_hub_for(const View& view, const std::string& url) {
-  if (!view.all_can_move()) return std::nullopt;
+  if (view.self.empty()) return std::nullopt;
   // The URL's own hash selects the thread, so it would leave some threads without objects.
   const std::size_t index = std::hash<std::string>{}(url + "#hub") % (view.hubs.size() + 1);
   if (index == view.hubs.size()) return std::nullopt;

@@ -13,8 +13,6 @@ ClusterStorage::ClusterStorage(Streams& streams, Hooks hooks)
                .is_alive = std::move(hooks.is_alive),
                .holds_lease = std::move(hooks.holds_lease)},
       health_(std::move(hooks.health)),
-      all_read_erasures_(std::move(hooks.all_read_erasures)),
-      has_older_hub_(std::move(hooks.has_older_hub)),
       catalog_(streams) {}
 
 ObjectLog& ClusterStorage::log_of(const std::string& url) {
@@ -74,8 +72,7 @@ void ClusterStorage::remove_blank_claims() {
     if (known.log.idle()) known.log.remove_if_blank();
 }
 
-void ClusterStorage::sweep(const std::function<bool(const std::string&)>& in_use,
-                           BlankClaims blank_claims) {
+void ClusterStorage::sweep(const std::function<bool(const std::string&)>& in_use) {
   for (auto at = objects_.begin(); at != objects_.end();) {
     Known& known = at->second;
     const bool keeps = std::exchange(known.used, false) || !known.log.idle() || in_use(at->first) ||
@@ -84,7 +81,7 @@ void ClusterStorage::sweep(const std::function<bool(const std::string&)>& in_use
       ++at;
       continue;
     }
-    if (blank_claims == BlankClaims::kRemove) known.log.remove_if_blank();
+    known.log.remove_if_blank();
     attachment_keys_.erase(at->first);
     at = objects_.erase(at);
   }
@@ -101,10 +98,6 @@ storage::Ticket ClusterStorage::append(std::vector<storage::Record> records,
   SYNCLINE_CHECK(!records.empty(), "an append has records");
   std::map<std::string, std::vector<storage::Record>> by_object;
   for (storage::Record& record : records) {
-    // An older hub would list a purged record for ever. A sweep erases the empty one later.
-    if (record.kind == storage::RecordKind::kErase && storage::is_file_record_key(record.object) &&
-        all_read_erasures_ && !all_read_erasures_())
-      record.kind = storage::RecordKind::kReset;
     std::vector<storage::Record>& its_records = by_object[record.object];
     its_records.push_back(std::move(record));
   }

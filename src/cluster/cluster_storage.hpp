@@ -24,10 +24,6 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
     std::function<bool()> holds_lease = {};
     /// Answers writable(); may be null.
     std::function<Result<void>()> health = {};
-    /// See View; null: they do.
-    std::function<bool()> all_read_erasures = {};
-    /// See View; null: there is none.
-    std::function<bool()> has_older_hub = {};
   };
 
   /// `streams` must outlive it.
@@ -48,11 +44,9 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
   void hand_over(const std::string& url, const std::vector<std::string>& prefixes,
                  Endpoint successor, Done<void> done);
 
-  /// What becomes of the claim of an object that was never written.
-  enum class BlankClaims { kKeep, kRemove };
   /// Frees the state of the objects that are not `in_use` and had no call since the last sweep. The
-  /// hub still owns them, unless it removes their claim.
-  void sweep(const std::function<bool(const std::string& url)>& in_use, BlankClaims blank_claims);
+  /// hub still owns them, apart from those that were never written.
+  void sweep(const std::function<bool(const std::string& url)>& in_use);
   /// REQUIRES: no room is open.
   void remove_blank_claims();
   std::size_t objects_owned() const;
@@ -72,7 +66,6 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
   storage::HeadSource* head_source() override { return this; }
   Result<void> writable() const override { return health_ ? health_() : Result<void>(); }
   bool has_space_for_file(std::uint64_t bytes) const override;
-  bool has_older_readers() const override { return has_older_hub_ && has_older_hub_(); }
 
  private:
   struct Known {
@@ -92,8 +85,6 @@ class ClusterStorage final : public storage::Storage, private storage::HeadSourc
 
   LogContext context_;
   const std::function<Result<void>()> health_;
-  const std::function<bool()> all_read_erasures_;
-  const std::function<bool()> has_older_hub_;
   std::unordered_map<std::string, Known> objects_;
   /// Those keys of `objects_` that are attachments.
   std::set<std::string> attachment_keys_;

@@ -182,7 +182,7 @@ class FieldReader {
   }
   void get(Value& value) { value = reader.any(); }
   void get(access::Rules& rules) {
-    Result<access::Rules> parsed = access::Rules::parse(reader.any());
+    Result<access::Rules> parsed = access::Rules::parse_printed(reader.any());
     if (!parsed.ok()) return reader.fail("invalid access rules");
     rules = *std::move(parsed);
   }
@@ -238,7 +238,7 @@ bus::Body substitute_for(ByteView frame, const bus::Address& to, const Error& er
                       .rule = {}};
 }
 
-// An appendix holds bus-only fields that a hub of an earlier version ignores.
+// An appendix holds further bus-only fields. A hub of 0.7 expects them behind the others.
 
 void write_appendix(FieldWriter& out, const bus::Body& body) {
   if (const auto* edit = std::get_if<bus::Edit>(&body); edit && edit->import) out(*edit->import);

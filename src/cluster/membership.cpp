@@ -3,9 +3,18 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "bus/codec.hpp"
 #include "cluster/tuning.hpp"
 
 namespace syncline::cluster {
+namespace {
+
+constexpr const char* kOutdated = "runs a release before 0.7";
+
+/// REQUIRES: it is a stored record, and no announcement.
+bool is_outdated(const HubRecord& record) { return record.threads > 0 && record.is_short; }
+
+}  // namespace
 
 Membership::Membership(const Clock& clock, Broker& broker, std::string process, std::size_t threads,
                        OnView on_view)
@@ -42,12 +51,30 @@ void Membership::join() {
     broker_.last(restore_marker(),
                  scope_.bind([this](const Result<std::optional<StreamEntry>>& marker) {
                    if (!marker.ok()) return fail_join(marker.error());
-                   if (!*marker) return register_id();
+                   if (!*marker) return check_releases(1);
                    fail_join(
                        fault("a restore of this cluster is not finished: wait for it, or "
                              "repeat the same `syncline restore` to resume it"));
                  }));
   }));
+}
+
+void Membership::check_releases(std::uint64_t from) {
+  broker_.read({kHubsStream, Topic::kAll}, from,
+               scope_.bind([this](const Result<EntryBatch>& batch) {
+                 if (!batch.ok()) return fail_join(batch.error());
+                 for (const StreamEntry& entry : batch->entries)
+                   if (const auto record = decode_hub(entry.bytes);
+                       record && is_outdated(*record) && entry.sequence > outdated_.sequence)
+                     outdated_ = {record->hub, entry.sequence, clock_.now()};
+                 if (batch->more && !batch->entries.empty())
+                   return check_releases(batch->entries.back().sequence + 1);
+                 // A hub that was killed leaves its record, but renews it no more.
+                 if (outdated_.sequence == 0 || clock_.now() >= outdated_.seen_at + kLease)
+                   return register_id();
+                 fail_join(fault("hub " + outdated_.hub + " " + kOutdated +
+                                 ": stop it, or upgrade the cluster to 0.7 first"));
+               }));
 }
 
 void Membership::register_id() {
@@ -71,8 +98,8 @@ void Membership::register_id() {
 }
 
 Bytes Membership::own_record(const std::string& id) const {
-  return encode_hub({id, threads_, HubLoad{load_, clock_.now() < joined_at_ + kNewHubTime}, true,
-                     true, true, true, true});
+  return encode_hub({id, threads_, HubLoad{load_, clock_.now() < joined_at_ + kNewHubTime},
+                     bus::release_feature()});
 }
 
 void Membership::append(const std::string& hub, const Bytes& record,
@@ -152,9 +179,9 @@ void Membership::poll() {
                }));
 }
 
-void Membership::expel(const std::string& hub) {
+void Membership::expel(const std::string& hub, const std::string& fault) {
   if (self_.empty() || gone_.contains(hub) || std::exchange(others_[hub].evicting, true)) return;
-  log::warning("cluster", "hub " + hub + " does not confirm messages: evicting it");
+  log::warning("cluster", "hub " + hub + " " + fault + ": evicting it");
   evict(hub, std::nullopt);
 }
 
@@ -194,17 +221,14 @@ void Membership::apply(const HubRecord& record, std::uint64_t sequence) {
     gone_.emplace(record.hub, clock_.now());
     return publish();
   }
+  if (sequence > 0 && is_outdated(record)) return expel(record.hub, kOutdated);
   const auto [other, added] = others_.try_emplace(record.hub);
   if (!added && sequence <= other->second.sequence) return;
   other->second = {.threads = record.threads,
                    .sequence = sequence,
                    .seen_at = clock_.now(),
                    .load = record.load,
-                   .lacks_live_lists = sequence > 0 && !record.has_live_lists,
-                   .lacks_queries = sequence > 0 && !record.has_queries,
-                   .reads_erasures = record.reads_erasures,
-                   .reads_head_16 = record.reads_head_16,
-                   .reads_head_18 = record.reads_head_18};
+                   .is_of_0_7 = sequence > 0 && record.release.empty()};
   if (!added) return;
   log::info("cluster", "hub " + record.hub + " is a member");
   publish();
@@ -217,12 +241,7 @@ void Membership::publish() {
   for (const auto& [hub, other] : others_) {
     view->hubs.emplace(hub, other.threads);
     if (other.load) view->loads.emplace(hub, *other.load);
-    view->lacks_live_lists |= other.lacks_live_lists;
-    view->lacks_queries |= other.lacks_queries;
-    view->all_read_erasures &= other.reads_erasures;
-    view->has_older_hub |= other.sequence > 0 && !other.reads_erasures;
-    view->lacks_head_16 |= other.sequence > 0 && !other.reads_head_16;
-    view->lacks_head_18 |= other.sequence > 0 && !other.reads_head_18;
+    view->has_hub_of_0_7 |= other.is_of_0_7;
   }
   for (const auto& [hub, since] : gone_) view->gone.insert(hub);
   view->failure = failure_;

@@ -29,25 +29,14 @@ struct View {
   Duration lease_end{0};
   /// The other live hubs, and their numbers of threads.
   std::map<std::string, std::size_t> hubs;
-  /// The loads of those that report one.
+  /// The loads of those whose stored record has been read.
   std::map<std::string, HubLoad> loads;
   /// Hubs that have left or were evicted recently.
   std::set<std::string> gone;
   /// Why this hub is not a member; nullopt while joining may still succeed at once.
   std::optional<Error> failure;
-  /// The stored record of one of `hubs` shows that it lacks live lists, or queries.
-  bool lacks_live_lists = false;
-  bool lacks_queries = false;
-  /// The stored records of all `hubs` show that they read the journal of erased files.
-  bool all_read_erasures = true;
-  /// The stored record of one of `hubs` shows a version before 0.4.
-  bool has_older_hub = false;
-  /// The stored record of one of `hubs` shows that it cannot read that head format.
-  bool lacks_head_16 = false;
-  bool lacks_head_18 = false;
-
-  /// Whether all hubs cope with an object that leaves a live owner. Release 0.2 does not.
-  bool all_can_move() const { return !self.empty() && loads.size() == hubs.size(); }
+  /// The stored record of one of `hubs` is that of release 0.7.
+  bool has_hub_of_0_7 = false;
 };
 
 /// One for each hub. Thread: the executor of its broker.
@@ -66,8 +55,8 @@ class Membership {
   void set_on_full(Streams::OnFull on_full) { on_full_ = std::move(on_full); }
   /// Applies a record that another hub has sent ahead of the next poll.
   void apply(const HubRecord& record) { apply(record, 0); }
-  /// Evicts `hub` even if it renews its lease.
-  void expel(const std::string& hub);
+  /// Evicts `hub` even if it renews its lease. `fault` continues its name in the log.
+  void expel(const std::string& hub, const std::string& fault);
   /// Ends the membership for good, then calls `done`, possibly at once.
   void leave(std::function<void()> done);
 
@@ -79,14 +68,12 @@ class Membership {
     Duration seen_at{0};
     bool evicting = false;
     std::optional<HubLoad> load = {};
-    bool lacks_live_lists = false;
-    bool lacks_queries = false;
-    bool reads_erasures = false;
-    bool reads_head_16 = false;
-    bool reads_head_18 = false;
+    bool is_of_0_7 = false;
   };
 
   void join();
+  /// Goes on with register_id(), unless a hub of a release before 0.7 is alive.
+  void check_releases(std::uint64_t from);
   void register_id();
   Bytes own_record(const std::string& id) const;
   /// Appends to the key of `hub`, and reports a full stream.
@@ -118,6 +105,12 @@ class Membership {
   std::vector<std::string> former_;
   std::optional<Error> failure_;
   bool left_ = false;
+  /// The newest record of a hub before 0.7 that an attempt to join has seen, and since when.
+  struct {
+    std::string hub;
+    std::uint64_t sequence = 0;
+    Duration seen_at{0};
+  } outdated_;
 
   /// A join or a renewal is in flight.
   bool writing_ = false;

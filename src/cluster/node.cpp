@@ -24,10 +24,7 @@ Node::Node(Executor& executor, const Clock& clock, std::unique_ptr<Broker> broke
       storage_(streams_, {.is_alive = [this](const std::string& hub,
                                              Done<bool> done) { is_alive(hub, std::move(done)); },
                           .holds_lease = [this] { return holds_lease(); },
-                          .health = [this] { return health(); },
-                          .all_read_erasures =
-                              [this] { return !view_->self.empty() && view_->all_read_erasures; },
-                          .has_older_hub = [this] { return view_->has_older_hub; }}),
+                          .health = [this] { return health(); }}),
       full_streams_(*broker_),
       reserve_(clock, *broker_, [this](const Result<std::uint64_t>& space) { share_space(space); }),
       stream_watch_(clock, *broker_,
@@ -78,7 +75,8 @@ void Node::tick() {
   router_->tick();
   // Without a connection, a stalled link is this hub's own fault.
   for (const std::string& hub : peers_->tick())
-    if (broker_->status().ok()) post(0, [hub](Node& first) { first.membership_->expel(hub); });
+    if (broker_->status().ok())
+      post(0, [hub](Node& first) { first.membership_->expel(hub, "does not confirm messages"); });
   if (const std::size_t load = host_->rooms().loaded(); std::exchange(reported_load_, load) != load)
     post(0, [load, shard = host_->bus().shard()](Node& first) { first.loads_[shard] = load; });
   if (!membership_) return;
@@ -124,17 +122,14 @@ void Node::balance() {
 
 void Node::publish(const std::shared_ptr<const View>& view) {
   const std::shared_ptr<const View> before = std::exchange(published_, view);
-  const bool hubs_changed = view->self != before->self || view->hubs != before->hubs ||
-                            view->lacks_live_lists != before->lacks_live_lists ||
-                            view->lacks_queries != before->lacks_queries;
+  const bool hubs_changed = view->self != before->self || view->hubs != before->hubs;
   for (std::size_t shard = 0; shard < host_->bus().shards(); ++shard) {
     post(shard, [view, hubs_changed](Node& node) {
       node.view_ = view;
       node.router_->set_view(view);
       if (table::LiveLists* const lists = node.host_->live_lists();
           lists != nullptr && hubs_changed)
-        lists->cluster_changed(
-            {.live_lists = view->lacks_live_lists, .queries = view->lacks_queries});
+        lists->cluster_changed();
     });
   }
   if (view->self.empty()) return;
@@ -202,7 +197,7 @@ host::ClusterCounters Node::counters() const {
 
 void Node::leave(std::function<void()> done) {
   on_left_ = std::move(done);
-  if (view_->all_can_move()) storage_.remove_blank_claims();
+  if (!view_->self.empty()) storage_.remove_blank_claims();
   drain(clock_.now() + kDrainTimeout);
 }
 

@@ -1,5 +1,6 @@
 #include "cluster/records.hpp"
 
+#include <array>
 #include <utility>
 
 #include "cluster/tuning.hpp"
@@ -24,6 +25,9 @@ Result<T> unless_failed(const Reader& reader, T value) {
   if (reader.failed()) return reader.error();
   return value;
 }
+
+/// Without these bytes in a hub's record, a hub of 0.7 takes it for an older one, and stops lists.
+constexpr std::array<std::uint8_t, 5> kCapabilities{1, 1, 1, 1, 1};
 
 }  // namespace
 
@@ -163,11 +167,8 @@ Bytes encode_hub(const HubRecord& record) {
   if (record.load) {
     writer.var_uint(record.load->objects);
     writer.u8(record.load->is_new ? 1 : 0);
-    for (const bool feature : {record.has_live_lists, record.reads_erasures, record.reads_head_16,
-                               record.reads_head_18, record.has_queries}) {
-      if (!feature) break;
-      writer.u8(1);
-    }
+    writer.raw(kCapabilities);
+    if (!record.release.empty()) writer.var_string(record.release);
   }
   return writer.take();
 }
@@ -180,11 +181,9 @@ Result<HubRecord> decode_hub(ByteView bytes) {
   record.threads = reader.var_uint();
   if (!reader.at_end())
     record.load = HubLoad{static_cast<std::size_t>(reader.var_uint()), reader.u8() != 0};
-  if (!reader.at_end()) record.has_live_lists = reader.u8() != 0;
-  if (!reader.at_end()) record.reads_erasures = reader.u8() != 0;
-  if (!reader.at_end()) record.reads_head_16 = reader.u8() != 0;
-  if (!reader.at_end()) record.reads_head_18 = reader.u8() != 0;
-  if (!reader.at_end()) record.has_queries = reader.u8() != 0;
+  for (std::size_t i = 0; i < kCapabilities.size() && !record.is_short; ++i)
+    record.is_short = reader.at_end() || reader.u8() == 0;
+  if (!reader.at_end()) record.release = reader.var_string();
   return unless_failed(reader, std::move(record));
 }
 

@@ -119,18 +119,12 @@ struct HubRecord {
   std::string hub;
   /// 0: the hub has left or was evicted. That is final.
   std::size_t threads = 0;
-  /// Missing in announcements, and in the records of release 0.2.
+  /// Missing in announcements, which have no further field either.
   std::optional<HubLoad> load = {};
-  /// Whether the hub answers WatchTopic. Only a record with a `load` can say so.
-  bool has_live_lists = false;
-  /// Whether the hub reads erasure_journal(). Only a record that `has_live_lists` can say so.
-  bool reads_erasures = false;
-  /// Whether the hub reads head format 16. Only a record that `reads_erasures` can say so.
-  bool reads_head_16 = false;
-  /// The same for format 18. Only a record that `reads_head_16` can say so.
-  bool reads_head_18 = false;
-  /// Whether the hub's rooms answer queries. Only a record that `reads_head_18` can say so.
-  bool has_queries = false;
+  /// Such as "release=0.8.0". A hub of 0.7 names none.
+  std::string release = {};
+  /// Whether it lacks a byte that the stored records of 0.7 have. Set by decode_hub().
+  bool is_short = false;
 };
 
 Bytes encode_hub(const HubRecord& record);

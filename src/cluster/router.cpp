@@ -5,8 +5,7 @@
 #include <utility>
 
 #include "bus/address.hpp"
-#include "bus/creation_access.hpp"
-#include "bus/files.hpp"
+#include "bus/codec.hpp"
 #include "bus/maintenance.hpp"
 #include "cluster/balancer.hpp"
 #include "cluster/envelope.hpp"
@@ -59,38 +58,10 @@ bool comes_in_bulk(const bus::Message& message) {
          std::holds_alternative<bus::Describe>(message.body) || room::asks_for_list_entry(message);
 }
 
-bool names_member(const Value& access) {
-  const Result<access::Rules> rules = access::Rules::parse(access);
-  return rules.ok() && rules->names_member();
-}
-
-/// Whether a hub that cannot read head format 16 would fail at the request, or at its result.
-bool needs_head_16(const bus::Body& body) {
-  if (const auto* const create = std::get_if<bus::Create>(&body))
-    return bus::minimum_in(create->access) != nullptr ||
-           bus::members_in(create->access) != nullptr || names_member(create->access);
-  if (const auto* const change = std::get_if<bus::SetAccess>(&body))
-    return names_member(change->access);
-  return std::holds_alternative<bus::SetSchema>(body) ||
-         std::holds_alternative<bus::SetMember>(body) ||
-         std::holds_alternative<bus::Maintain>(body);
-}
-
-bool needs_head_18(const bus::Body& body) {
-  if (const auto* const create = std::get_if<bus::Create>(&body)) {
-    const Value* const members = bus::members_in(create->access);
-    return members != nullptr && members->is_object() &&
-           std::ranges::any_of(members->members(),
-                               [](const auto& one) { return access::is_group(one.first); });
-  }
-  const auto* const change = std::get_if<bus::SetMember>(&body);
-  return change != nullptr && !change->remove && access::is_group(change->identity);
-}
-
-/// Attached files came in the same version as queries.
-bool is_attach(const bus::Body& body) {
-  const auto* const file = std::get_if<bus::File>(&body);
-  return file != nullptr && file->op == bus::file_op::kAttach;
+/// Whether a hub of 0.7 cannot serve the request.
+bool is_newer_than_0_7(const bus::Body& body) {
+  constexpr std::uint64_t kLastTypeOfRelease = 66;
+  return bus::type_of(body) > kLastTypeOfRelease;
 }
 
 }  // namespace
@@ -131,9 +102,7 @@ bool Router::take(bus::Message& message) {
       return true;
     }
   }
-  if ((view_->lacks_head_16 && needs_head_16(message.body)) ||
-      (view_->lacks_head_18 && needs_head_18(message.body)) ||
-      (view_->lacks_queries && is_attach(message.body))) {
+  if (view_->has_hub_of_0_7 && is_newer_than_0_7(message.body)) {
     ports_.bus.refuse(message,
                       {Code::kUnavailable, bus::kUpgrading,
                        "a hub of this cluster is too old for this request: finish the upgrade"});
@@ -357,10 +326,8 @@ void Router::tick() {
 
 void Router::sweep() {
   sweep_at_ = ports_.clock.now() + kRouteIdle;
-  using BlankClaims = ClusterStorage::BlankClaims;
   storage_.sweep(
-      [this](const std::string& url) { return table_.is_open(url) || waiting_.contains(url); },
-      view_->all_can_move() ? BlankClaims::kRemove : BlankClaims::kKeep);
+      [this](const std::string& url) { return table_.is_open(url) || waiting_.contains(url); });
   for (auto at = routes_.begin(); at != routes_.end();) {
     Route& route = at->second;
     const bool keeps = std::exchange(route.used, false) || peers_.uses(route.owner, at->first);

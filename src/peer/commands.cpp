@@ -131,22 +131,10 @@ Result<void> Commands::status(const Value&, const Done<Value>& done) {
 
 // ---- members ----
 
-Result<void> Commands::check_neighbours_support_owners(const Object& object,
-                                                       const PublicKey* invitee) const {
-  for (const PublicKey& key : peer_.links.neighbours())
-    if (!peer_.links.is_current(key) &&
-        (peer_.links.offers(key, object) || (invitee != nullptr && key == *invitee)))
-      return Error(Code::kConflict, identity_of(key) +
-                                        " runs version 0.2, which cannot follow an object with "
-                                        "co-owners; upgrade that peer first");
-  return {};
-}
-
 Result<void> Commands::invite(const Value& parameters, const Done<Value>& done) {
   SYNCLINE_TRY_ASSIGN(object, owned_object_in(parameters));
   SYNCLINE_TRY_ASSIGN(member, parse_identity(text_parameter(parameters, "identity")));
   SYNCLINE_TRY_ASSIGN(role, role_parameter(parameters));
-  if (role == Role::kOwner) SYNCLINE_TRY(check_neighbours_support_owners(*object, &member));
   // An invitation without a role takes no right away.
   const Role least = std::max(Role::kReader, object->membership().role_of(member));
   SYNCLINE_TRY(peer_.households.set_role(*object, member, role.value_or(least)));
@@ -166,7 +154,6 @@ Result<void> Commands::issue_when_connected(const Value& parameters, Duration st
   const Role role = given.value_or(Role::kReader);
   const PublicKey& self = peer_.context.self();
   SYNCLINE_TRY(check_may_grant(object->url(), object->membership(), self, role));
-  if (role == Role::kOwner) SYNCLINE_TRY(check_neighbours_support_owners(*object, nullptr));
   const auto is_connecting = [&](const ssb::Address& address) {
     return peer_.links.trusts(address.key, *object) &&
            (peer_.dialer.is_first_attempt(address) || peer_.links.awaits_hello(address.key));

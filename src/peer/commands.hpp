@@ -46,9 +46,6 @@ class Commands {
   Result<void> read_feed(const Value& parameters, const Done<Value>& done);
   Result<void> reset_feed(const Value& parameters, const Done<Value>& done);
 
-  /// `invitee` may be null. Error: kConflict.
-  Result<void> check_neighbours_support_owners(const Object& object,
-                                               const PublicKey* invitee) const;
   /// Waits for the relays that are still connecting, so that the ticket names them.
   Result<void> issue_when_connected(const Value& parameters, Duration started,
                                     const Done<Value>& done);

@@ -54,18 +54,6 @@ Result<void> check_supported(const bus::Body& body) {
   return check_update_size(update != nullptr && update->update ? update->update->size() : 0);
 }
 
-/// Names what a request asks for in vain, or returns null. Released programs rely on its success.
-const char* ignored_part(const bus::Body& body) {
-  if (const auto* subscribe = std::get_if<bus::Subscribe>(&body);
-      subscribe != nullptr && subscribe->only.is_array())
-    return "`only` is ignored, because a partial subscription needs a hub";
-  if (const auto* handlers = std::get_if<bus::HandleActions>(&body);
-      handlers != nullptr && std::ranges::count(handlers->actions, std::string("subscribe")) > 0)
-    return "the handler of join requests is never called, because peers join by ticket or "
-           "invitation";
-  return nullptr;
-}
-
 /// Whether a deletion can mean nothing but the local copy.
 bool is_only_a_copy(const Object& object, const PublicKey& self) {
   const Membership& membership = object.membership();
@@ -98,8 +86,11 @@ bool Gateway::intercept(bus::Message& message) {
 
 Result<bool> Gateway::handle(bus::Message& message) {
   SYNCLINE_TRY(check_supported(message.body));
-  if (const char* const ignored = ignored_part(message.body))
-    context_.rejections.warning(message.to + ignored, message.to + ": " + ignored);
+  if (const auto* subscribe = std::get_if<bus::Subscribe>(&message.body);
+      subscribe != nullptr && subscribe->only.is_array())
+    context_.rejections.warning(
+        message.to + "only",
+        message.to + ": `only` is ignored, because a partial subscription needs a hub");
   // The other messages concern a subscription, whose object is here.
   if (bus::request_of(message.body) == 0) return false;
   SYNCLINE_TRY_ASSIGN(owner, owner_of(message.to));

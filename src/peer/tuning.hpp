@@ -141,6 +141,8 @@ inline constexpr std::size_t kForwardedMax = 4096;
 
 /// An unknown peer that had none of this peer's objects is rejected for this long.
 inline constexpr Duration kStrangerPause = std::chrono::minutes(10);
+/// After a hello without a version, the time for a visit to begin. Past it, the peer is outdated.
+inline constexpr Duration kVisitWait = std::chrono::seconds(2);
 /// The keys that are remembered as strangers, or with their instances. Past it, some are forgotten.
 inline constexpr std::size_t kRememberedKeysMax = 4096;
 /// The addresses of other members that are remembered, and that are dialed for one object.

@@ -165,9 +165,6 @@ class Storage {
   /// Whether `bytes` more of files would leave the reserve for edits (file_space.hpp). A cluster
   /// knows that only roughly, and may still fail the append of a part with no_space_for_files().
   virtual bool has_space_for_file(std::uint64_t /*bytes*/) const { return true; }
-
-  /// Whether a running hub of a version before 0.4 may take the objects over.
-  virtual bool has_older_readers() const { return false; }
 };
 
 }  // namespace syncline::storage

@@ -49,6 +49,67 @@ TEST_F(Cluster, AnUpdateCrossesToAnotherHubOnceForAllItsSubscribers) {
   EXPECT_EQ(hub(1).room(kBoard), nullptr);
 }
 
+/// A further member, of which only the record exists.
+class MixedCluster : public Cluster {
+ protected:
+  /// Renews the record for `time`. One of 0.7 has five capability bytes, and an older one has
+  /// fewer.
+  void renew(std::size_t capabilities, Duration time) {
+    Bytes record = cluster::encode_hub({"old", 1, cluster::HubLoad{}});
+    record.resize(record.size() - 5 + capabilities);
+    for (; time > Duration{0}; time -= cluster::kRenewEvery) {
+      broker_->append({cluster::kHubsStream, "old"}, record, {}, [](const auto&) {});
+      world.run_for(cluster::kRenewEvery);
+    }
+  }
+  std::uint64_t members() { return hub(0).parts[0].counters().hubs; }
+
+  const std::unique_ptr<cluster::Broker> broker_ = nats.connect(world.add_node("old"), "old.0");
+};
+
+TEST_F(MixedCluster, OnlyARequestThatAHubOf07LacksWaitsForItsUpgrade) {
+  const auto refusal = [&] {
+    bob_.inbox.clear();
+    bob_.send(kBoard, bus::Unknown{.type = 1000, .request = 7});
+    run();
+    return bob_.has<bus::Refused>() ? bob_.take_one<bus::Refused>().reason : "";
+  };
+  EXPECT_NE(refusal(), bus::kUpgrading);
+  renew(5, 3 * cluster::kRenewEvery);
+  EXPECT_EQ(members(), 4U);
+  EXPECT_EQ(refusal(), bus::kUpgrading);
+  bob_.set("b", 2);
+  run();
+  EXPECT_EQ(alice_.json(), R"({"a":1,"b":2})");
+  world.run_for(kTakeover);
+  EXPECT_NE(refusal(), bus::kUpgrading);
+}
+
+TEST_F(MixedCluster, AHubBefore07IsEvicted) {
+  renew(4, cluster::kRenewEvery);
+  world.run_for(2 * cluster::kRenewEvery);
+  EXPECT_EQ(members(), 3U);
+  std::optional<cluster::HubRecord> last;
+  broker_->last({cluster::kHubsStream, "old"},
+                [&](const auto& entry) { last = *cluster::decode_hub((*entry)->bytes); });
+  run();
+  EXPECT_EQ(last.value().threads, 0U);
+}
+
+TEST_F(MixedCluster, NoHubJoinsUntilOneBefore07HasStopped) {
+  for (simulation::Node* const node : nodes) node->crash();
+  renew(4, cluster::kRenewEvery);
+  nodes[0]->restart();
+  renew(4, 2 * cluster::kLease);
+  EXPECT_NE(hub(0).hosts[0].rooms().writable().error().message().find("before 0.7"),
+            std::string::npos);
+  world.run_for(2 * kTakeover);
+  ASSERT_TRUE(hub(0).ready());
+  BusClient& reader = client(0, kBob);
+  ASSERT_TRUE(subscribe(reader));
+  EXPECT_EQ(reader.json(), R"({"a":1})");
+}
+
 TEST_F(Cluster, LostFramesAreRepeatedWithoutEndingSubscriptions) {
   nats.loss = 0.1;
   for (int i = 1; i <= 50; ++i) {

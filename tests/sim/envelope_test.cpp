@@ -16,12 +16,10 @@ TEST(Envelope, CarriesTheTentativeUnitsOfAnUpdate) {
   EXPECT_EQ(*std::get<bus::Update>(received.body).tentative, units);
 }
 
-TEST(Envelope, CarriesTheAppVersionUnlessAnOlderHubSendsIt) {
+TEST(Envelope, CarriesTheAppVersion) {
   for (const bus::Body& body : {bus::Body(bus::Subscribe{}), bus::Body(bus::Create{})}) {
-    Bytes bytes = encode_envelope({.body = body, .app_version = 7});
+    const Bytes bytes = encode_envelope({.body = body, .app_version = 7});
     EXPECT_EQ(decode_envelope(bytes).value().app_version, 7U);
-    bytes.pop_back();
-    EXPECT_EQ(decode_envelope(bytes).value().app_version, 0U);
   }
 }
 

@@ -32,8 +32,7 @@ FileGossip::FileGossip(Context& context, Objects& objects, Links& links, FileCat
 // ---- this peer's files ----
 
 bool FileGossip::shares(const PublicKey& neighbour, const Object& object) const {
-  return links_.carries_files(neighbour) && links_.offers(neighbour, object) &&
-         !object.membership().deleted();
+  return links_.offers(neighbour, object) && !object.membership().deleted();
 }
 
 bool FileGossip::has_keeper(const Object& object) const {

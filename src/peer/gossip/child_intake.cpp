@@ -133,8 +133,7 @@ void ChildIntake::discover(const Object& household, Duration delay) {
       return discover(household, tuning::kReloadDelay);
     // The answer to an empty list is a Have for each object that the neighbour offers.
     for (const PublicKey& neighbour : links_.neighbours())
-      if (links_.carries_children(neighbour) && links_.may_hold(neighbour, household))
-        links_.send(neighbour, List{});
+      if (links_.may_hold(neighbour, household)) links_.send(neighbour, List{});
   });
 }
 

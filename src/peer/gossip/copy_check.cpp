@@ -23,10 +23,10 @@ void CopyCheck::verify(const Object& object, Done<> done) {
   for (const auto& [id, file] : files_.of(object.id()).all)
     if (file.is_held) check->files.insert(id);
   for (const PublicKey& neighbour : links_.neighbours()) {
-    if (!links_.is_current(neighbour) || !links_.offers(neighbour, object)) continue;
+    if (!links_.offers(neighbour, object)) continue;
     links_.send(neighbour, Claim{all});
     // No list has this digest, so the neighbour sends its own.
-    if (links_.carries_files(neighbour)) links_.send(neighbour, FileDigest{object.id(), {}});
+    links_.send(neighbour, FileDigest{object.id(), {}});
   }
   check->timeout = context_.executor.after(tuning::kFetchTimeout, [this, check] {
     const Error error(Code::kUnavailable, "not_synced",

@@ -35,15 +35,11 @@ Inventory::Inventory(Context& context, Objects& objects, Links& links)
 }
 
 void Inventory::on_open(const PublicKey& neighbour) {
-  if (!links_.is_current(neighbour)) return links_.send(neighbour, summary_for(neighbour));
   if (context_.self() < neighbour) compare(neighbour, nullptr);
 }
 
 void Inventory::on_message(const PublicKey& neighbour, const Message& message) {
-  if (const auto* summary = std::get_if<Summary>(&message)) {
-    if (summary->digest != summary_for(neighbour).digest)
-      links_.send(neighbour, list_for(neighbour));
-  } else if (const auto* list = std::get_if<List>(&message)) {
+  if (const auto* list = std::get_if<List>(&message)) {
     compare(neighbour, *list);
   } else if (const auto* buckets = std::get_if<Buckets>(&message)) {
     // Each round costs a pass over all objects. An honest peer sends at most two for each depth.
@@ -63,11 +59,6 @@ List Inventory::list_for(const PublicKey& neighbour) const {
     if (links_.offers(neighbour, *object) && list.objects.size() < tuning::kItemsMax)
       list.objects.push_back({id, digest_of(*object)});
   return list;
-}
-
-Summary Inventory::summary_for(const PublicKey& neighbour) const {
-  return {
-      ssb::to_array<sizeof(Digest)>(context_.crypto.blake2b(encode_message(list_for(neighbour))))};
 }
 
 void Inventory::compare(const PublicKey& neighbour, const List& theirs) {

@@ -1,8 +1,7 @@
 // Inventory: finds the objects that differ between this peer and a new neighbour, and sends a
 // complete Have for each.
 //
-// The peers compare trees of digests, so the cost grows with the objects that differ. With a
-// neighbour of version 0.2, they compare one digest, and then the whole list.
+// The peers compare trees of digests, so the cost grows with the objects that differ.
 #pragma once
 
 #include <map>
@@ -24,7 +23,6 @@ class Inventory {
   void on_message(const PublicKey& neighbour, const Message& message);
 
   List list_for(const PublicKey& neighbour) const;
-  Summary summary_for(const PublicKey& neighbour) const;
   Digest digest_of(const Object& object) const;
   void compare(const PublicKey& neighbour, const List& theirs);
   /// Opens the comparison if `theirs` is null.

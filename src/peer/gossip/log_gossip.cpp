@@ -70,7 +70,7 @@ ByteView LogGossip::read(const PublicKey& peer, const ssb::LogId& id, Sequence s
   const Entry* const entry =
       found ? found->object->ledger().find(Position{found->log, sequence}) : nullptr;
   if (entry == nullptr) return {};
-  if (entry->size > tuning::kWholeEntryBytesMax && links_.is_current(peer)) {
+  if (entry->size > tuning::kWholeEntryBytesMax) {
     if (std::exchange(offered_[peer][id], sequence) != sequence)
       links_.send(peer, Offer{found->object->url(), entry->hash, entry->size});
     return {};

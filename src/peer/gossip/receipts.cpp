@@ -138,7 +138,7 @@ void Receipts::claim_soon(const ObjectId& id) {
 void Receipts::claim(const Object& object, const std::vector<PublicKey>& neighbours) {
   std::optional<Claim> wanted;
   for (const PublicKey& neighbour : neighbours) {
-    if (!links_.is_current(neighbour) || !links_.offers(neighbour, object)) continue;
+    if (!links_.offers(neighbour, object)) continue;
     if (!wanted) wanted = Claim{unconfirmed(object)};
     if (!wanted->empty()) links_.send(neighbour, *wanted);
   }
@@ -174,8 +174,7 @@ void Receipts::when_sent(Object& object, Duration timeout, Done<> done) {
     waiter->second.timeout = context_.executor.after(timeout, [this, &object, waiter] {
       waiters_.extract(waiter).mapped().done(
           Error(Code::kTimeout, "no other peer has stored all changes of " + object.url() +
-                                    " yet, or confirmed it; one must be in reach, have room, and "
-                                    "be newer than version 0.2, or 0.5 for files"));
+                                    " yet, or confirmed it; one must be in reach, and have room"));
     });
     claim(object, links_.neighbours());
     wake(object);

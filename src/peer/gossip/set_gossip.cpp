@@ -73,13 +73,11 @@ void SetGossip::ask(const ObjectId& object) {
 
 void SetGossip::on_open(const PublicKey& neighbour) {
   std::set<ObjectId>& offered = offered_[neighbour];
-  if (links_.is_current(neighbour)) context_.warnings.clear({"version", identity_of(neighbour)});
   // The cuts in the children come first, or a former member would take all its edits for rejected.
   for (const auto& [id, object] : objects_.all())
     if (object->membership().is_child()) send_revocations(neighbour, *object);
   for (const auto& [id, object] : objects_.all()) {
     if (links_.offers(neighbour, *object)) offered.insert(id);
-    warn_if_outdated(neighbour, *object);
     if (!object->membership().is_child()) send_revocations(neighbour, *object);
     // After an owner's restore, only a former member may have a removal. Without it, the removed
     // member would keep its role but never get the later keys.
@@ -158,7 +156,6 @@ void SetGossip::on_changed(Object& object, const Change& change) {
   const std::vector<Hash> controls = without_inherited(change.controls, object);
   for (auto& [neighbour, offered] : offered_) {
     if (revokes || change.reloaded) send_revocations(neighbour, object);
-    warn_if_outdated(neighbour, object);
     // Announcements during a reload were ignored, and a revocation may have voided a checkpoint.
     const bool may_lack = change.reloaded || (revokes && object.membership().has_co_owners() &&
                                               may_have_pruned(object));
@@ -177,30 +174,12 @@ void SetGossip::on_changed(Object& object, const Change& change) {
 }
 
 void SetGossip::send_revocations(const PublicKey& neighbour, const Object& object) {
-  const Membership& membership = object.membership();
-  if (membership.is_former(neighbour) &&
-      (!membership.is_child() || links_.carries_children(neighbour)))
+  if (object.membership().is_former(neighbour))
     send_unless_empty(neighbour, revocations_of(neighbour, object));
 }
 
 void SetGossip::send_unless_empty(const PublicKey& neighbour, Entries entries) {
   if (!entries.packed.empty()) links_.send(neighbour, std::move(entries));
-}
-
-void SetGossip::warn_if_outdated(const PublicKey& neighbour, const Object& object) {
-  if (object.membership().has_co_owners() && !links_.is_current(neighbour) &&
-      links_.offers(neighbour, object))
-    context_.warnings.raise(
-        {"version", identity_of(neighbour)},
-        identity_of(neighbour) + " runs version 0.2, which cannot follow " + object.url() +
-            " since a co-owner was named, and passes on no kick; upgrade that peer");
-  // The founder's key connects only to introduce a device that recovers.
-  if (object.membership().is_household() && !links_.carries_children(neighbour) &&
-      neighbour != object.membership().founder() && links_.offers(neighbour, object))
-    context_.warnings.raise({"version", identity_of(neighbour)},
-                            identity_of(neighbour) +
-                                " runs version 0.6 or earlier, and gets no object under " +
-                                object.url() + "; upgrade that peer");
 }
 
 void SetGossip::announce_tips_when_quiet(const ObjectId& id) {

@@ -36,7 +36,6 @@ class SetGossip {
   /// A former member is sent nothing else, and learns from these that it is one.
   void send_revocations(const PublicKey& neighbour, const Object& object);
   void send_unless_empty(const PublicKey& neighbour, Entries entries);
-  void warn_if_outdated(const PublicKey& neighbour, const Object& object);
   void announce_tips_when_quiet(const ObjectId& id);
 
   struct Quiet {

@@ -101,7 +101,7 @@ std::optional<std::string> SyncCheck::missing_source(const Object& household) co
   // The members always include the founder and this peer.
   if (household.membership().members().size() <= 2 ||
       std::ranges::any_of(links.neighbours(), [&](const PublicKey& key) {
-        return links.carries_children(key) && links.offers(key, household);
+        return !links.is_visit(key) && links.offers(key, household);
       }))
     return std::nullopt;
   return "no relay or member is in reach";

@@ -99,29 +99,26 @@ Object* WantServer::serve_part(const PublicKey& neighbour, Queue& queue) {
 }
 
 bool WantServer::answer(const PublicKey& neighbour, Object& object, std::vector<Hash>& hashes) {
-  const bool current = links_.is_current(neighbour);
+  const bool takes_parts = !links_.is_visit(neighbour);
   Answer whole(object);
-  // A peer of version 0.2 rejects these, and with them all others in the same message.
-  Answer unsupported(object);
   std::vector<Offer> offers;
-  const auto is_full = [&] { return whole.bytes() + unsupported.bytes() >= tuning::kAnswerBytes; };
+  const auto is_full = [&] { return whole.bytes() >= tuning::kAnswerBytes; };
   std::size_t left = hashes.size();
   for (; left > 0 && !is_full(); --left) {
     const Entry* entry = object.find_sendable(hashes[left - 1]);
     for (std::size_t run = 0; entry != nullptr && run <= tuning::kPredecessorsMax; ++run) {
-      if (current && entry->size > tuning::kWholeEntryBytesMax) {
+      if (takes_parts && entry->size > tuning::kWholeEntryBytesMax) {
         if (run == 0) offers.push_back({object.url(), entry->hash, entry->size});
         break;
       }
       if (!entry->has_payload()) return false;
-      (entry->authority && !current ? unsupported : whole).add(*entry);
+      whole.add(*entry);
       entry = is_full() ? nullptr : unlisted_predecessor(object.ledger(), *entry);
     }
   }
   hashes.resize(left);
-  for (const Answer* part : {&whole, &unsupported})
-    if (!part->entries().empty())
-      links_.send(neighbour, Entries{object.url(), pack_entries(part->entries())});
+  if (!whole.entries().empty())
+    links_.send(neighbour, Entries{object.url(), pack_entries(whole.entries())});
   for (const Offer& offer : offers) links_.send(neighbour, offer);
   return true;
 }

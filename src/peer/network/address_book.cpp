@@ -110,7 +110,7 @@ std::set<PublicKey> AddressBook::common_members(const PublicKey& neighbour) cons
 }
 
 void AddressBook::tell(const PublicKey& neighbour) {
-  if (!links_.is_current(neighbour) || (own_.empty() && settings_.contacts.empty())) return;
+  if (links_.is_visit(neighbour) || (own_.empty() && settings_.contacts.empty())) return;
   const std::set<PublicKey> keys = common_members(neighbour);
   std::set<ssb::Address> addresses;
   // The issuer of a ticket may stop soon after the object has arrived, so it is told before.

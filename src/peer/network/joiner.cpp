@@ -71,7 +71,6 @@ void Joiner::call(Attempts::iterator attempt, ssb::Connection& connection, const
                       [this, attempt, route](const Result<Value>& answer) {
                         if (answer.ok()) return finish(attempt, route);
                         const Error& error = answer.error();
-                        // An issuer of version 0.2 denies on all routes but its own addresses.
                         if (error.reason() == "ticket")
                           return finish(attempt, Error(Code::kDenied, error.message()));
                         fail_route(attempt, error);

@@ -4,11 +4,6 @@
 #include <utility>
 
 namespace syncline::peer {
-namespace {
-
-constexpr int kControlVersion = 4;
-
-}  // namespace
 
 Links::Links(Context& context, Objects& objects, const Settings& settings, ssb::Node& node,
              std::set<PublicKey> trusted)
@@ -22,24 +17,37 @@ Links::Links(Context& context, Objects& objects, const Settings& settings, ssb::
                                [this](ssb::Connection& connection, const Value::Array& arguments,
                                       std::unique_ptr<ssb::Channel> channel) {
                                  if (links_.contains(connection.peer())) return;
-                                 const bool has_version =
-                                     !arguments.empty() && arguments[0].is_number();
-                                 greet(*channel, has_version ? arguments[0].number() : 1);
-                                 attach(connection.peer(), {std::move(channel)});
+                                 const bool is_current = !arguments.empty() &&
+                                                         arguments[0].is_number() &&
+                                                         arguments[0].number() >= kControlVersion;
+                                 if (is_current) greet(*channel);
+                                 const PublicKey& key = connection.peer();
+                                 attach(key, {std::move(channel)});
+                                 if (!is_current) note_outdated(key, links_.at(key));
                                });
   // A stock Scuttlebutt peer rejects the method, which ends the link but not the connection.
   watching_ = node.watch({.on_connected = [this](ssb::Connection& connection) {
     if (!connection.dialed()) return;
-    attach(connection.peer(), {.channel = connection.open(kControlMethod, ssb::StreamType::kDuplex,
-                                                          Value::Array(1, Value(kControlVersion))),
-                               .dialed = true});
+    attach(connection.peer(),
+           {.channel = connection.open(kControlMethod, ssb::StreamType::kDuplex,
+                                       Value::Array(1, Value(int{kControlVersion}))),
+            .dialed = true});
   }});
 }
 
-void Links::greet(ssb::Channel& channel, double version) const {
-  const Hello hello{context_.options.relay, version >= 2 ? std::optional(instance_) : std::nullopt,
-                    version >= 3, version >= 4};
-  channel.send({.bytes = encode_message(hello)});
+void Links::greet(ssb::Channel& channel) const {
+  channel.send(
+      {.bytes = encode_message(Hello{context_.options.relay, instance_, kControlVersion})});
+}
+
+void Links::note_outdated(const PublicKey& neighbour, Link& link) {
+  link.outdated =
+      context_.executor.after(tuning::kVisitWait, [this, name = identity_of(neighbour)] {
+        context_.warnings.raise({"version", name},
+                                name +
+                                    " runs a release before 0.7, so nothing is exchanged with it, "
+                                    "and its changes stay unsent; upgrade that peer");
+      });
 }
 
 void Links::attach(const PublicKey& neighbour, Link link) {
@@ -56,7 +64,7 @@ void Links::attach(const PublicKey& neighbour, Link link) {
 
 void Links::close(const PublicKey& neighbour) {
   const auto link = links_.extract(neighbour);
-  if (link.empty() || !link.mapped().hello) return;
+  if (link.empty() || !link.mapped().is_open) return;
   for (const LinkEvents& watcher : watchers_)
     if (watcher.on_closed) watcher.on_closed(neighbour);
 }
@@ -68,25 +76,37 @@ void Links::receive(const PublicKey& neighbour, ByteView bytes) {
   if (message.ok() && (hello != nullptr) == link.hello.has_value())
     message = Error(Code::kMalformed, "hello must be the first message, and come only once");
   if (!message.ok()) return objects_.report(kControlMethod, neighbour, message.error());
-  if (hello != nullptr) link.hello = *hello;
-  if (hello != nullptr && link.dialed)
-    greet(*link.channel, 1 + (hello->instance ? 1 : 0) + (hello->carries_files ? 1 : 0) +
-                             (hello->carries_children ? 1 : 0));
-  for (const LinkEvents& watcher : watchers_) {
-    if (hello != nullptr && watcher.on_open) watcher.on_open(neighbour);
-    if (hello == nullptr && watcher.on_message) watcher.on_message(neighbour, *message);
+  if (hello != nullptr) {
+    link.hello = *hello;
+    if (hello->version < kControlVersion) return note_outdated(neighbour, link);
+    if (link.dialed) greet(*link.channel);
+    context_.warnings.clear({"version", identity_of(neighbour)});
   }
+  const bool begins_visit = link.dialed ? std::holds_alternative<List>(*message)
+                                        : std::holds_alternative<Entries>(*message);
+  if (!link.is_open && hello == nullptr && !begins_visit) return;
+  link.outdated.reset();
+  if (!std::exchange(link.is_open, true))
+    for (const LinkEvents& watcher : watchers_)
+      if (watcher.on_open) watcher.on_open(neighbour);
+  for (const LinkEvents& watcher : watchers_)
+    if (hello == nullptr && watcher.on_message) watcher.on_message(neighbour, *message);
+}
+
+bool Links::awaits_hello(const PublicKey& key) const {
+  const auto found = links_.find(key);
+  return found != links_.end() && !found->second.is_open && !found->second.outdated;
 }
 
 const Links::Link* Links::find(const PublicKey& neighbour) const {
   const auto found = links_.find(neighbour);
-  return found == links_.end() || !found->second.hello ? nullptr : &found->second;
+  return found == links_.end() || !found->second.is_open ? nullptr : &found->second;
 }
 
 std::vector<PublicKey> Links::neighbours() const {
   std::vector<PublicKey> keys;
   for (const auto& [key, link] : links_)
-    if (link.hello) keys.push_back(key);
+    if (link.is_open) keys.push_back(key);
   return keys;
 }
 
@@ -100,14 +120,9 @@ std::optional<Instance> Links::instance_of(const PublicKey& neighbour) const {
   return link != nullptr ? link->hello->instance : std::nullopt;
 }
 
-bool Links::carries_files(const PublicKey& neighbour) const {
+bool Links::is_visit(const PublicKey& neighbour) const {
   const Link* const link = find(neighbour);
-  return link != nullptr && link->hello->carries_files;
-}
-
-bool Links::carries_children(const PublicKey& neighbour) const {
-  const Link* const link = find(neighbour);
-  return link != nullptr && link->hello->carries_children;
+  return link != nullptr && link->hello->version < kControlVersion;
 }
 
 std::uint64_t Links::bytes_received(const PublicKey& neighbour) const {
@@ -134,7 +149,7 @@ bool Links::trusts(const PublicKey& relay, const Object& object) const {
 bool Links::offers(const PublicKey& neighbour, const Object& object) const {
   if (!is_open(neighbour) || !objects_.replicates(object)) return false;
   const Membership& membership = object.membership();
-  if (membership.is_child() && !carries_children(neighbour)) return false;
+  if (membership.is_child() && is_visit(neighbour)) return false;
   return membership.role_of(neighbour) != Role::kNone ||
          (is_relay(neighbour) && trusts(neighbour, object) && !membership.is_former(neighbour));
 }

@@ -1,4 +1,8 @@
 // Links: the control stream to each connected Syncline peer, and what that peer may be sent.
+//
+// A peer of a release before 0.7 gets no hello, and causes a warning. But a Reception and an
+// Introduction begin with a hello without a version too. Their next message shows that they are
+// *visits*, which exchange only control entries.
 #pragma once
 
 #include <functional>
@@ -38,15 +42,11 @@ class Links {
   /// The neighbours that have said hello.
   std::vector<PublicKey> neighbours() const;
   bool is_open(const PublicKey& neighbour) const { return find(neighbour) != nullptr; }
-  bool awaits_hello(const PublicKey& key) const { return links_.contains(key) && !is_open(key); }
+  bool awaits_hello(const PublicKey& key) const;
   bool is_relay(const PublicKey& neighbour) const;
-  /// The neighbour's instance; empty if it speaks only version 1 of the stream.
+  /// The instance in the neighbour's hello.
   std::optional<Instance> instance_of(const PublicKey& neighbour) const;
-  bool is_current(const PublicKey& neighbour) const { return instance_of(neighbour).has_value(); }
-  /// Whether it speaks version 3.
-  bool carries_files(const PublicKey& neighbour) const;
-  /// Whether it speaks version 4.
-  bool carries_children(const PublicKey& neighbour) const;
+  bool is_visit(const PublicKey& neighbour) const;
   /// The traffic of its current connection.
   std::uint64_t bytes_received(const PublicKey& neighbour) const;
   bool congested(const PublicKey& neighbour) const;
@@ -64,13 +64,17 @@ class Links {
   struct Link {
     std::unique_ptr<ssb::Channel> channel;
     std::optional<Hello> hello = {};
-    /// The dialer learns from the other side's hello which version to use in its own.
+    /// The dialer sends its hello second.
     bool dialed = false;
+    bool is_open = false;
+    /// Set once the neighbour has shown a lower version. It warns, unless a visit begins first.
+    Handle outdated = {};
   };
 
   const Link* find(const PublicKey& neighbour) const;
   void attach(const PublicKey& neighbour, Link link);
-  void greet(ssb::Channel& channel, double version) const;
+  void greet(ssb::Channel& channel) const;
+  void note_outdated(const PublicKey& neighbour, Link& link);
   void receive(const PublicKey& neighbour, ByteView bytes);
   void close(const PublicKey& neighbour);
 

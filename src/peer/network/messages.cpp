@@ -7,16 +7,13 @@ namespace syncline::peer {
 namespace {
 
 /// The last byte of a hello that has one.
-constexpr std::uint8_t kFilesVersion = 3;
-constexpr std::uint8_t kChildrenVersion = 4;
-
 struct MessageWriter {
   encoding::Writer& out;
 
   void operator()(const Hello& hello) const {
     out.u8(hello.relay ? 1 : 0);
     if (hello.instance) out.raw(*hello.instance);
-    if (hello.carries_files) out.u8(hello.carries_children ? kChildrenVersion : kFilesVersion);
+    if (hello.version != 0) out.u8(hello.version);
   }
   void operator()(const Summary& summary) const { out.raw(summary.digest); }
   void operator()(const List& list) const {
@@ -134,13 +131,11 @@ std::string read_url(encoding::Reader& in) {
 Hello read_hello(encoding::Reader& in) {
   Hello hello{in.u8() != 0};
   if (!in.at_end()) hello.instance = read_array<Instance>(in);
-  const std::uint8_t version = in.at_end() ? 0 : in.u8();
-  hello.carries_files = version >= kFilesVersion;
-  hello.carries_children = version >= kChildrenVersion;
+  if (!in.at_end()) hello.version = in.u8();
   return hello;
 }
 
-/// An unknown reason counts as a full quota, as in version 0.6.
+/// An unknown reason counts as a full quota.
 Refusal read_refusal(encoding::Reader& in) {
   const auto refusal = static_cast<Refusal>(in.u8());
   return refusal <= Refusal::kDisk ? refusal : Refusal::kQuota;

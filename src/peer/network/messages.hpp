@@ -22,17 +22,17 @@ using Digest = std::array<std::uint8_t, 16>;
 /// Drawn at each start of a peer.
 using Instance = std::array<std::uint8_t, 8>;
 
-/// The first message in each direction.
+/// The version of the control stream that this peer speaks.
+inline constexpr std::uint8_t kControlVersion = 4;
+
+/// The first message in each direction. That of a visit (links.hpp) has no version.
 struct Hello {
   bool relay = false;
-  /// Set if both sides speak version 2 of the stream.
   std::optional<Instance> instance = {};
-  /// Set if both speak version 3. REQUIRES: an instance.
-  bool carries_files = false;
-  /// Set if both speak version 4. REQUIRES: `carries_files`.
-  bool carries_children = false;
+  /// 0 for none. REQUIRES: an instance.
+  std::uint8_t version = 0;
 };
-/// The digest of the List that the sender would send. If the receiver's differs, it sends its List.
+/// A guest of 0.7 sends it to a Reception, which ignores it.
 struct Summary {
   Digest digest{};
 };
@@ -79,7 +79,7 @@ struct Event {
 
 // The following need version 2.
 
-/// One round of the comparison of all objects. It replaces Summary and List.
+/// One round of the comparison of all objects.
 struct Buckets {
   ssb::Summary summary;
 };

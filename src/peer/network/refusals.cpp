@@ -44,10 +44,6 @@ Refusals::Refusals(Context& context, Objects& objects, Links& links, FileCatalog
 }
 
 void Refusals::tell(const PublicKey& neighbour, const PublicKey& founder, Refusal refusal) {
-  // Version 0.6 takes every refusal for a full quota.
-  if (!(refusal == Refusal::kQuota ? links_.carries_files(neighbour)
-                                   : links_.carries_children(neighbour)))
-    return;
   if (told_.size() >= tuning::kItemsMax) told_.erase(told_.begin());
   Refusal& told = told_[{neighbour, founder}];
   if (told == refusal || told == Refusal::kDisk) return;

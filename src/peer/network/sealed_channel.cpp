@@ -35,8 +35,7 @@ SealedChannel::SealedChannel(Context& context, Objects& objects, Links& links, R
 void SealedChannel::send(const Object& object, const Message& message) {
   std::vector<PublicKey> relays = links_.neighbours();
   std::erase_if(relays, [&](const PublicKey& key) {
-    return !links_.is_relay(key) || !links_.is_current(key) || !links_.offers(key, object) ||
-           links_.congested(key);
+    return !links_.is_relay(key) || !links_.offers(key, object) || links_.congested(key);
   });
   if (relays.empty() || object.role() == Role::kNone) return;
   const std::optional<KeyId> key = object.author().safe_key(object.membership());
@@ -73,8 +72,7 @@ void SealedChannel::forward(const PublicKey& from, const Object& object, const S
   }
   const Message message = sealed;
   for (const PublicKey& to : links_.neighbours())
-    if (to != from && links_.is_current(to) && links_.offers(to, object) && !links_.congested(to))
-      links_.send(to, message);
+    if (to != from && links_.offers(to, object) && !links_.congested(to)) links_.send(to, message);
 }
 
 void SealedChannel::open(const Object& object, const Sealed& sealed) {

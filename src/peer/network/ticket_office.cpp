@@ -12,8 +12,8 @@ namespace syncline::peer {
 
 TicketOffice::TicketOffice(Context& context, Objects& objects, Settings& settings, ssb::Node& node)
     : context_(context), objects_(objects), node_(node), log_(context.storage, settings) {
-  const auto handler = [this](ssb::Connection& connection, const Value::Array& arguments,
-                              const ssb::Reply& reply) { serve(connection, arguments, reply); };
+  const auto handler = [this](ssb::Connection&, const Value::Array& arguments,
+                              const ssb::Reply& reply) { serve(arguments, reply); };
   serving_ = node.serve_call(kJoinMethod, handler);
   serving_guests_ = node.serve_guest_call(kJoinMethod, handler);
   objects.observe([this](Object& object, const Change& change) { look_for_reuse(object, change); });
@@ -90,20 +90,19 @@ void TicketOffice::cancel(const std::string& name, Done<Value> done) {
 
 // ---- requests to join ----
 
-void TicketOffice::serve(const ssb::Connection& connection, const Value::Array& arguments,
-                         const ssb::Reply& reply) {
-  const Result<Request> request = read_request(connection.peer(), arguments);
+void TicketOffice::serve(const Value::Array& arguments, const ssb::Reply& reply) {
+  const Result<Request> request = read_request(arguments);
   if (!request.ok()) return reply(request.error());
   request->issuer == context_.self() ? admit(*request, reply)
                                      : forward(request->issuer, arguments, reply);
 }
 
-Result<TicketOffice::Request> TicketOffice::read_request(const PublicKey& caller,
-                                                         const Value::Array& arguments) const {
+Result<TicketOffice::Request> TicketOffice::read_request(const Value::Array& arguments) const {
   SYNCLINE_TRY_ASSIGN(
       member,
       parse_identity(!arguments.empty() && arguments[0].is_string() ? arguments[0].string() : ""));
-  if (arguments.size() < 2) return Request{member, caller, context_.self(), false};
+  if (arguments.size() < 2)
+    return Error(Code::kDenied, "this peer is too old: upgrade it, and use the ticket again");
   SYNCLINE_TRY_ASSIGN(ticket, parse_identity(text_parameter(arguments[1], "ticket")));
   SYNCLINE_TRY_ASSIGN(issuer, parse_identity(text_parameter(arguments[1], "issuer")));
   const auto signature =
@@ -146,9 +145,6 @@ void TicketOffice::admit(const Request& request, const ssb::Reply& reply) {
                (object->membership().is_former(member) && !admitting_.contains(ticket->key))))
     return deny("the ticket has already been used");
   if (!user && has_expired(*ticket)) return deny("the ticket has expired");
-  if (!request.is_signed && (ticket->role == Role::kOwner || object->membership().has_co_owners()))
-    return reply(Error(Code::kDenied,
-                       "the object has co-owners: upgrade this peer, and use the ticket again"));
   IssuedTicket used = *ticket;
   used.used_by = member;
   admitting_.insert(used.key);

@@ -39,17 +39,14 @@ class TicketOffice {
     PublicKey member{};
     PublicKey ticket{};
     PublicKey issuer{};
-    /// False for a peer of version 0.2.
-    bool is_signed = true;
   };
   struct Forwarded {
     Handle call;
     Handle timeout;
   };
 
-  void serve(const ssb::Connection& connection, const Value::Array& arguments,
-             const ssb::Reply& reply);
-  Result<Request> read_request(const PublicKey& caller, const Value::Array& arguments) const;
+  void serve(const Value::Array& arguments, const ssb::Reply& reply);
+  Result<Request> read_request(const Value::Array& arguments) const;
   void forward(const PublicKey& issuer, const Value::Array& arguments, const ssb::Reply& reply);
   void admit(const Request& request, const ssb::Reply& reply);
   /// A restored peer learns from the object's grants that a ticket was used.

@@ -140,6 +140,7 @@ void Recovery::look_for_second_create(const Object& object) const {
 
 Result<void> Recovery::recover(const std::string& url, const Value& parameters,
                                const Done<Value>& done) {
+  // `strict` has no effect. Clients send it for a peer of 0.7.
   SYNCLINE_TRY(check_parameter_names(
       parameters, {"url", "code", "remove", "owners", "delete", "force", "strict"}));
   SYNCLINE_TRY_ASSIGN(keys,
@@ -154,7 +155,6 @@ Result<void> Recovery::recover(const std::string& url, const Value& parameters,
     if (key == context_.self() || owners.contains(key))
       return Error(Code::kMalformed, "cannot remove " + identity_of(key) + ": it is " +
                                          (owners.contains(key) ? "named an owner" : "this peer"));
-  SYNCLINE_TRY_ASSIGN(is_strict, flag_parameter(parameters, "strict"));
   const Object* const object = objects_.find(url);
   const bool is_here = object != nullptr && object->membership().created();
   const Object* const household =
@@ -162,7 +162,7 @@ Result<void> Recovery::recover(const std::string& url, const Value& parameters,
   if (household != nullptr &&
       (!deletes || !removed.empty() || !owners.empty() || household->role() == Role::kNone))
     return household_error(url, household->url());
-  if (is_here && !owners.contains(context_.self())) SYNCLINE_TRY(check_own_key(*object, is_strict));
+  if (is_here && !owners.contains(context_.self())) SYNCLINE_TRY(check_own_key(*object));
   const auto attempt = attempts_.emplace(attempts_.end());
   attempt->url = url;
   attempt->keys = keys;
@@ -176,21 +176,13 @@ Result<void> Recovery::recover(const std::string& url, const Value& parameters,
   return {};
 }
 
-Result<void> Recovery::check_own_key(const Object& object, bool is_strict) const {
+Result<void> Recovery::check_own_key(const Object& object) const {
   const PublicKey& self = context_.self();
   if (object.role() != Role::kNone || !object.membership().was_removed_by_founder(self)) return {};
-  const std::string fact =
-      "the key " + identity_of(self) + " was removed from " + object.url() + " with the code";
-  if (is_strict)
-    return Error(Code::kConflict, "removed_key",
-                 fact +
-                     ": if it may be stolen, recover on a peer with an empty data directory; "
-                     "otherwise name it among the owners");
-  context_.warnings.raise({"removed_key", object.url()},
-                          fact +
-                              ", and `recover` admits it again; if it may be stolen, remove it "
-                              "from a peer with an empty data directory");
-  return {};
+  return Error(Code::kConflict, "removed_key",
+               "the key " + identity_of(self) + " was removed from " + object.url() +
+                   " with the code: if it may be stolen, recover on a peer with an empty data "
+                   "directory; otherwise name it among the owners");
 }
 
 /// Only a member is sent the object. So this peer first gets a grant, which has no keys yet.

@@ -45,9 +45,8 @@ class Recovery {
   void note_founded(const std::string& url, Done<> done);
   /// A household's URL covers all objects under it. Error: kConflict "household".
   Result<void> check_not_nested(const std::string& url, bool is_household) const;
-  /// Warns if this peer's key is about to return after the founder has removed it. With
-  /// `is_strict`, that is the error kConflict "removed_key".
-  Result<void> check_own_key(const Object& object, bool is_strict) const;
+  /// Fails with kConflict "removed_key" if the founder has removed this peer's key.
+  Result<void> check_own_key(const Object& object) const;
   /// Warns if the object was founded twice.
   void look_for_second_create(const Object& object) const;
 

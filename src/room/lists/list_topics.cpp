@@ -23,8 +23,8 @@ Bytes timed_head(const stored::Head& head) {
   return own.encode();
 }
 
-ListTopics::Topic ListTopics::add(const bus::Address& watcher, std::uint64_t number,
-                                  const std::string& glob, const std::vector<std::string>& only) {
+void ListTopics::add(const bus::Address& watcher, std::uint64_t number, const std::string& glob,
+                     const std::vector<std::string>& only) {
   remove(watcher, number);
   ListTopic topic{watcher, number, glob, nullptr, only.size() == 1 && only[0] == kAfterEachRead};
   if (Result<access::Selection> selection = parse_list_selection(only);
@@ -34,7 +34,6 @@ ListTopics::Topic ListTopics::add(const bus::Address& watcher, std::uint64_t num
   const std::string_view prefix = glob_prefix(added->glob);
   by_prefix_[prefix.size()].emplace(prefix, added);
   topics_.emplace(std::pair(watcher, number), added);
-  return added;
 }
 
 void ListTopics::remove(const bus::Address& watcher, std::uint64_t number) {

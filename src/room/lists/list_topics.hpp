@@ -47,8 +47,8 @@ class ListTopics {
   ListTopics(bus::Bus& bus, MakeNotice make_notice) : bus_(bus), make_notice_(make_notice) {}
 
   /// Replaces a topic with the same number.
-  Topic add(const bus::Address& watcher, std::uint64_t number, const std::string& glob,
-            const std::vector<std::string>& only);
+  void add(const bus::Address& watcher, std::uint64_t number, const std::string& glob,
+           const std::vector<std::string>& only);
   void remove(const bus::Address& watcher, std::uint64_t number);
   void remove_watchers(const std::function<bool(const bus::Address&)>& is_gone);
 

@@ -118,8 +118,6 @@ void RoomLog::record_change(std::vector<storage::Record>& records,
   if (!recording()) return;
   // The update that creates a Yjs room is version 1, whatever it holds.
   if (state_.recent->last() == 0) note.reset();
-  // An older hub would count it, so version numbers and names would shift with each takeover.
-  if (note == stored::HistoryNote::kRejected && ports_.storage.has_older_readers()) note.reset();
   const storage::Record& record = records.front();
   if (note == stored::HistoryNote::kRejected)
     state_.recent->carry(record.seq, record.bytes);

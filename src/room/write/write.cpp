@@ -264,18 +264,12 @@ Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool ma
   const auto is_rejected = [](const Result<Write>& one) {
     return one.ok() && one->is(Judgement::Outcome::kRefused);
   };
-  const auto retry_in = [&](content::Grain grain) {
-    if (!is_rejected(write)) return;
-    if (Result<Write> other = write_in_grain(edit, grain, writer, state, memory_max);
-        !is_rejected(other))
-      write = std::move(other);
-  };
   // The rules may allow replacing a row but not editing it, or the reverse for a point.
-  if (std::ranges::any_of(edit.ops, content::may_have_grid, &bus::EditOp::value))
-    retry_in(content::Grain::kNoGrids);
-  // The rules may allow replacing a value, but not editing its parts.
-  if (state.head.rules.version() == 1 && !bus::is_conditional(edit.ops))
-    retry_in(content::Grain::kWhole);
+  if (is_rejected(write) &&
+      std::ranges::any_of(edit.ops, content::may_have_grid, &bus::EditOp::value)) {
+    Result<Write> other = write_in_grain(edit, content::Grain::kNoGrids, writer, state, memory_max);
+    if (!is_rejected(other)) write = std::move(other);
+  }
   if (may_read || (write.ok() && write->is(Judgement::Outcome::kTaken))) return write;
   // Different answers to different failures would reveal the content.
   return Write::rejected({Code::kDenied, "denied",

@@ -4,7 +4,6 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { until } from "../../support/until.mjs";
-import { appendUpdate } from "../support/frames.mjs";
 import { ready, RECOVERY, startMember, startNats, urlsOf } from "../support/nats.mjs";
 import { objectPath, restClient } from "../support/rest_client.mjs";
 import { asking, startHub, syncer, temporaryDirectory } from "../support/support.mjs";
@@ -77,31 +76,4 @@ test("versions and names survive the death of their hub, a backup and a restore"
   assert.equal((await alice.history(url)).versions.length, 1);
   await second.stop();
   assert.doesNotMatch(second.stderr, /history/);
-});
-
-test("a rejected write is a version only while a 0.3 hub, which would count it, is a member", async (t) => {
-  const hub = await startMember(urlsOf(nats), { more: ["--config", config, "--cluster-name", "mixed"] });
-  t.after(() => hub.stop());
-  await ready(hub);
-  const [alice, bob] = ["alice", "bob"].map((name) => restClient(hub, name));
-  const rules = [
-    { effect: "allow", actions: ["read", "subscribe", "history"], who: "*" },
-    { effect: "allow", actions: "write", who: "*", path: "/n" },
-  ];
-  await alice.send("POST", "/api/v1/objects", JSON.stringify({ url, data: { n: 1 }, access: { rules } }));
-  let client = 0;
-  const lastAfterRejection = async () => {
-    assert.equal((await bob.send("POST", `${objectPath(url)}/update`, appendUpdate(++client, 0, "list", true))).status, 403);
-    return (await (await alice.send("GET", `${objectPath(url)}/history`)).json()).last;
-  };
-  // The record of the hub "old" (docs/internals/formats.md). It has no thread once it is gone.
-  const announce = (threads) => nats[0].request("syncline.mixed.hubs.old", `\x01\x03old${String.fromCharCode(threads)}\x00\x00\x01`);
-  const hasMembers = async (count) => (await hub.metric("cluster_hubs")) === count;
-
-  assert.equal(await lastAfterRejection(), 1);
-  await until(async () => (await announce(1)) && hasMembers(2), "the older hub");
-  assert.equal(await lastAfterRejection(), 2);
-  await announce(0);
-  await until(() => hasMembers(1), "the older hub to leave");
-  assert.equal(await lastAfterRejection(), 2);
 });

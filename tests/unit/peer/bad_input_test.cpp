@@ -14,10 +14,10 @@ class PeerBadInput : public PeersFixture {
     const Handle dialing = node.dial(alice.address());
     world.run_for(1s);
     ssb::Connection& connection = *node.find(alice.keys.public_key);
-    control = connection.open("syncline.control", ssb::StreamType::kDuplex, {});
+    control = connection.open("syncline.control", ssb::StreamType::kDuplex, {Value(4)});
     logs = connection.open(format.traits().method, ssb::StreamType::kDuplex, format.traits().args);
     for (const auto* channel : {&control, &logs}) (*channel)->set_events({});
-    send(peer::Hello{});
+    send(peer::Hello{false, peer::Instance{1}, peer::kControlVersion});
     forger.emplace(*mallory.crypto, mallory.keys, *alice.object(url));
   }
 

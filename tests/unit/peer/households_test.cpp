@@ -267,27 +267,26 @@ TEST_F(Household, AChildIsNotShownBeforeItsContentIsHere) {
   EXPECT_EQ(bob.get(album).value()["text"].string().size(), 2'000'000U);
 }
 
-TEST_F(Household, AMemberOfVersion06IsOfferedNoChild) {
-  SimulatedPeer& older = add("older");
-  alice.create_at(album, Value::object()).or_throw();
-  alice.invite(url, older, "writer").value();
-  simulation::StreamNetwork sockets{network, older.node};
-  ssb::Node node{{older.node, older.node, sockets, *older.crypto},
-                 {.keys = older.keys, .network_key = older.network_key}};
-  const Handle dialing = node.dial(alice.address());
-  world.run_for(1s);
-  const auto control = node.find(alice.keys.public_key)
-                           ->open(peer::kControlMethod, ssb::StreamType::kDuplex, {Value(3)});
-  std::set<std::string> offered;
-  control->set_events({.on_message = [&](const ssb::Body& body) {
-    const peer::Message message = peer::decode_message(body.bytes).value();
-    if (const auto* have = std::get_if<peer::Have>(&message)) offered.insert(have->url);
-  }});
-  control->send({.bytes = peer::encode_message(peer::Hello{false, peer::Instance{1}, true})});
-  control->send({.bytes = peer::encode_message(peer::List{})});
-  world.run_for(1s);
-  EXPECT_EQ(offered, std::set{url});
-  EXPECT_EQ(alice.warnings(), "version");
+TEST_F(Household, AMemberOfAnOlderReleaseGetsNothingAndCausesOneWarning) {
+  for (const int version : {1, 2, 3}) {
+    SimulatedPeer& older = add("older" + std::to_string(version));
+    alice.invite(url, older, "writer").value();
+    simulation::StreamNetwork sockets{network, older.node};
+    ssb::Node node{{older.node, older.node, sockets, *older.crypto},
+                   {.keys = older.keys, .network_key = older.network_key}};
+    const Handle dialing = node.dial(alice.address());
+    world.run_for(1s);
+    const auto control =
+        node.find(alice.keys.public_key)
+            ->open(peer::kControlMethod, ssb::StreamType::kDuplex, {Value(version)});
+    int received = 0;
+    control->set_events({.on_message = [&](const ssb::Body&) { ++received; }});
+    for (const peer::Message& message : {peer::Message(peer::Hello{}), peer::Message(peer::List{})})
+      control->send({.bytes = peer::encode_message(message)});
+    world.run_for(5s);
+    EXPECT_EQ(received, 0);
+    EXPECT_EQ(std::ranges::count(alice.warnings(), 'v'), version);
+  }
 }
 
 TEST_F(Household, AFullRelayTakesANewChildOnceItHasRoom) {
