@@ -25,7 +25,7 @@ takeToken();
 // As whom it connected, it stays: another token is another session.
 window.addEventListener("hashchange", () => takeToken() && location.reload());
 const chart = new Chart(byId("chart"), () => syncer.identity);
-const syncer = new Syncer({ identity: identity(), url: hub, token, edition: 1, trace: (step) => chart.trace(step) });
+const syncer = new Syncer({ identity: identity(), url: hub, token, trace: (step) => chart.trace(step) });
 const status = new Status(syncer);
 new Machine(byId("machine"), syncer);
 new Board(byId("board"), syncer, hub, (count) => status.peers(count));

@@ -29,7 +29,7 @@ export type { CreateOptions, Initial } from "./document/creation.js";
 export type { RevertOptions, RevertResult, Version, VersionId, VersionList, VersionQuery } from "./protocol/versions.js";
 export { Remote } from "./document/remote.js";
 export type { MayWrite } from "./protocol/metadata.js";
-export type { DataObjectEvents, Refusal, Rejection } from "./rejected/events.js";
+export type { DataObjectEvents, Rejection } from "./rejected/events.js";
 export type { RejectedEdit } from "./rejected/rejected.js";
 export type { RecordPath, Write } from "./rejected/writes.js";
 export { indexedDbStorage } from "./storage/indexeddb.js";

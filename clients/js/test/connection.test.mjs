@@ -26,7 +26,7 @@ function connect() {
   const connection = new Connection({ url: "ws://hub", identity: "", token: "", WebSocket }, handlers);
   connection.open();
   hub.open();
-  hub.say({ type: "welcome", request: 1, identity: "", session: "s", limits: {}, features: [] });
+  hub.say({ type: "welcome", request: 1, identity: "", session: "s", limits: {}, features: ["moves"] });
   hub.pong = () => {
     for (const { type, nonce } of hub.heard.splice(0)) if (type === "ping") hub.say({ type: "pong", request: 0, nonce });
   };

@@ -70,6 +70,8 @@ export class FakeHub {
   pieceBytes = Infinity;
   /** Ends every connection right after its welcome. */
   dropWelcomed = false;
+  /** What its welcome names. */
+  features = ["moves"];
 
   get url() {
     return `ws://127.0.0.1:${this.server.address().port}`;
@@ -145,7 +147,7 @@ export class FakeHub {
     session.identity = identity;
     session.pieces = features.includes("pieces");
     const limits = { message_bytes: this.messageBytes };
-    session.send({ type: "welcome", request, identity, session: "s1", limits, features: [] });
+    session.send({ type: "welcome", request, identity, session: "s1", limits, features: this.features });
     if (this.dropWelcomed) session.socket.close(1009);
   }
   create(session, message) {
@@ -178,7 +180,7 @@ export class FakeHub {
       session.send({ type: "presence", channel: room.members.get(session), awareness });
     }
   }
-  update(session, message) {
+  whole_update(session, message) {
     const { channel, sequence, update } = message;
     const room = session.channels.get(channel);
     if (!room) return void (this.astray += 1);
@@ -204,7 +206,7 @@ export class FakeHub {
       else other.send({ type: "updated", channel: number, first: room.seq, seq: room.seq, epoch: 1, parts: [part] });
     }
     const next = room.waiting.findIndex(([, early]) => !room.lacksFor(early.update));
-    if (next >= 0) this.update(...room.waiting.splice(next, 1)[0]);
+    if (next >= 0) this.whole_update(...room.waiting.splice(next, 1)[0]);
   }
   /** An ack tells of all updates before the first that waits. */
   answered(session, room, { channel, sequence }) {
@@ -231,6 +233,9 @@ export class FakeHub {
     this.rooms.delete(message.url);
     for (const [other, channel] of room.members) other.send({ type: "deleted", channel, url: room.url });
     session.send({ type: "done", request: message.request });
+  }
+  id_map(session, { request, url }) {
+    session.send({ type: "value", request, value: { incarnation: this.rooms.get(url).incarnation, map: null } });
   }
   read(session, message) {
     const room = this.rooms.get(message.url);

@@ -43,7 +43,7 @@ under(SEALED, "nothing of a forbidden transaction is made, heard or sent, and th
   bob.transact((data) => data.get("steps").insert(1, [held]));
   await until(alice, () => alice.data.get("steps").length === 2);
   assert.deepEqual(alice.toJSON(), { title: "Plan", notes: "hello", steps: [{ text: "old" }, { n: 1 }] });
-  assert.equal(hub.count("update"), 1);
+  assert.equal(hub.count("whole_update"), 1);
 });
 
 under(SEALED, "an undo that is taken back leaves the earlier ones working", ({ bob }) => {

@@ -68,7 +68,7 @@ pair(
 scenario(
   "strict lists allow a cell to change its row where the rows were replaced before",
   async (_hub, syncer) => {
-    const board = await syncer(ALICE, { edition: 1 }).create(BOARD, {
+    const board = await syncer(ALICE).create(BOARD, {
       rows: [
         ["a", "b", "c"],
         ["d", "e"],
@@ -172,7 +172,7 @@ pair(
 );
 
 scenario("a rollback restores a list whose equal shapes were skipped", async (_hub, syncer) => {
-  const board = await syncer(ALICE, { edition: 1 }).create(BOARD, { shapes: [] });
+  const board = await syncer(ALICE).create(BOARD, { shapes: [] });
   const shapes = shapesOf(40);
   board.value.shapes = shapes;
   const old = board.value.shapes;

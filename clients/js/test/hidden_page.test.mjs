@@ -88,7 +88,7 @@ test("a hidden page keeps a quiet connection, and gives up a dead one", (t) => {
     close() {}
   }
   const syncer = new Syncer({ url: "ws://127.0.0.1", WebSocket });
-  say({ type: "welcome", identity: "", session: "", limits: {}, features: [] });
+  say({ type: "welcome", identity: "", session: "", limits: {}, features: ["moves"] });
   page.pass(600, () => assert.equal(syncer.state, "connected"));
   hub.isDead = true;
   page.pass(120, () => {});

@@ -5,7 +5,7 @@ import { ALICE, BOARD, BOB, scenario } from "./scenario.mjs";
 /** Runs `body` with Alice's and Bob's views of one object. `shared()` waits until each has the other's writes. */
 export function pair(name, initial, body) {
   scenario(name, async (hub, syncer) => {
-    const [alices, bobs] = [syncer(ALICE), syncer(BOB)];
+    const [alices, bobs] = [ALICE, BOB].map((user) => syncer(user, { strictLists: false }));
     const alice = await alices.create(BOARD, initial, { access: "open" });
     const bob = await bobs.subscribe(BOARD);
     const shared = async () => {

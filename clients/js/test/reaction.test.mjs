@@ -10,7 +10,6 @@ const DENIED = {
   reason: "denied",
   correction: rebuild,
   setbacks: 0,
-  wholeUpdates: true,
   mayWrite: true,
 };
 const TABLE = [
@@ -30,10 +29,6 @@ const TABLE = [
   [{ code: 409, reason: "deletion_rejected" }, "rebuild"],
   [{ code: 409, reason: "depends_on_refused", relayed: true, restores: true }, "reject"],
   [{ relayed: true }, "reject in part"],
-  [{ wholeUpdates: false }, "reject in part"],
-  [{ wholeUpdates: false, setbacks: 1 }, "reject"],
-  [{ wholeUpdates: false, code: 422, reason: "schema" }, "divide"],
-  [{ wholeUpdates: false, code: 413, reason: "too_large" }, "divide"],
 ];
 
 for (const [differences, reaction] of TABLE) {

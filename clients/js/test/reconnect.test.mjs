@@ -5,7 +5,7 @@ import FakeTimers from "@sinonjs/fake-timers";
 import { Syncer } from "../dist/index.js";
 import { decode, encode } from "../dist/protocol/codec.js";
 
-const WELCOME = { type: "welcome", identity: "", session: "", limits: {}, features: [] };
+const WELCOME = { type: "welcome", identity: "", session: "", limits: {}, features: ["moves"] };
 
 /** A syncer whose first attempt is under way. Its hub sends only what the test says. */
 function start(t, options = {}) {

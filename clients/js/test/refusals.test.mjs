@@ -14,7 +14,7 @@ scenario("a forbidden write throws beforehand and is refused by the room when fo
   assert.throws(() => bob.transact((data) => data.set("title", "mine")), { code: 403, reason: "denied" });
 
   const before = bob.doc;
-  const refused = bob.once("refused");
+  const refused = bob.once("rejected");
   before.transact(() => before.getMap("data").set("title", "mine"));
   const { error, paths, doc } = await refused;
   assert.ok(error instanceof SynclineError);
@@ -68,11 +68,11 @@ scenario("what builds on a refused change goes with it, the rest stays", async (
   hub.rooms.get(BOARD).access = "open";
   hub.silent = true;
   bob.doc.transact(() => bob.data.set("kept", 1)); // taken, the answer is lost
-  while (hub.count("update") < 1) await new Promise(setImmediate);
+  while (hub.count("whole_update") < 1) await new Promise(setImmediate);
   hub.silent = false;
   hub.rooms.get(BOARD).access = "owner";
   const refusals = [];
-  bob.on("refused", ({ error }) => refusals.push(error.reason));
+  bob.on("rejected", ({ error }) => refusals.push(error.reason));
   bob.doc.transact(() => bob.data.set("title", "mine"));
   bob.doc.transact(() => bob.data.set("title", "mine again"));
   await bob.flush();
@@ -85,7 +85,7 @@ scenario("a change that breaks the schema is refused alone, with what builds on 
   const schema = { properties: { n: { type: "number" } } };
   const alice = await alices.create(BOARD, { n: 1, text: new Y.Text() }, { schema });
   const refusals = [];
-  alice.on("refused", ({ error }) => refusals.push(error.reason));
+  alice.on("rejected", ({ error }) => refusals.push(error.reason));
   for (const where of ["online", "offline"]) {
     if (where === "offline") {
       hub.dropAll();
@@ -111,7 +111,7 @@ scenario("whatever is refused of many changes, the object comes again once", asy
   const alices = syncer(ALICE);
   const schema = { properties: Object.fromEntries([0, 1, 2, 3, 4].map((i) => [`n${i}`, { type: "number" }])) };
   const alice = await alices.create(BOARD, { text: new Y.Text() }, { schema });
-  const heard = { rebuilt: 0, refused: 0 };
+  const heard = { rebuilt: 0, rejected: 0 };
   for (const name of Object.keys(heard)) alice.on(name, () => ++heard[name]);
   hub.dropAll();
   await alices.once("state");
@@ -120,7 +120,7 @@ scenario("whatever is refused of many changes, the object comes again once", asy
     alice.transact((data) => data.get("text").insert(i, `${i}`));
   }
   await alice.flush();
-  assert.deepEqual(heard, { rebuilt: 1, refused: 5 });
+  assert.deepEqual(heard, { rebuilt: 1, rejected: 5 });
   assert.deepEqual(alice.toJSON(), { text: "01234" });
   const room = hub.rooms.get(BOARD).doc;
   assert.deepEqual(room.getMap("data").toJSON(), alice.toJSON());
@@ -134,7 +134,7 @@ scenario("whatever is refused of many changes, the object comes again once", asy
 
 scenario("the object comes again also where the last answer is that a change was taken in part", async (hub, syncer) => {
   const alice = await syncer(ALICE).create(BOARD, { n: 1 });
-  hub.update = (session, { channel, sequence }) => {
+  hub.whole_update = (session, { channel, sequence }) => {
     const facts = { code: 409, reason: "client_id_taken", message: "", rule: "", paths: [], deletes: new Uint8Array([0]), epoch: 1 };
     session.send({ type: "update_refused", channel, sequence, ...facts, correction: sequence === 1 ? 2 : 1 });
   };
@@ -159,7 +159,7 @@ scenario("marks that another Yjs client brought to the hub with a kept document 
   const other = { identity: BOB, channels: new Map([[1, room]]), send() {} };
   const state = Y.encodeStateAsUpdate(kept);
   assert.notEqual(unmarked(state), state);
-  hub.update(other, { channel: 1, sequence: 1, update: state });
+  hub.whole_update(other, { channel: 1, sequence: 1, update: state });
   await until(alice, () => alice.data.get("title") === "mine");
 
   let rebuilt = 0;
@@ -183,7 +183,7 @@ scenario("marks that another Yjs client brought to the hub with a kept document 
   await writes(await bobs.subscribe(BOARD, { doc: again.doc }), "once more");
   assert.equal(rebuilt, 1);
   assert.equal(room.doc.getMap("data").get("offline"), true);
-  for (const { type, update } of hub.received) if (type === "update") assert.equal(unmarked(update), update);
+  for (const { type, update } of hub.received) if (type === "whole_update") assert.equal(unmarked(update), update);
 });
 
 scenario("a document that comes with changes brings them, also those made while it subscribes", async (hub, syncer) => {
@@ -244,7 +244,7 @@ scenario("of a document that comes with changes only what breaks the schema is u
   for (const [key, value] of [["c", 3], ["title", 5], ["d", 4]]) doc.getMap("data").set(key, value);
   const bob = await syncer(BOB).subscribe(BOARD, { doc });
   const refused = [];
-  bob.on("refused", ({ paths }) => refused.push(...paths));
+  bob.on("rejected", ({ paths }) => refused.push(...paths));
   await bob.flush();
   assert.deepEqual(refused.sort(), ["/n", "/title"]);
   assert.deepEqual(bob.toJSON(), { n: 1, title: "Plan", a: 1, b: 2, c: 3, d: 4 });
@@ -277,13 +277,13 @@ scenario("a document that comes with changes nobody may make here is as the room
   const doc = new Y.Doc();
   doc.getMap("data").set("mine", 1);
   const bob = await syncer(BOB).subscribe(BOARD, { doc });
-  const refused = bob.once("refused");
+  const refused = bob.once("rejected");
   await bob.flush();
   const { error } = await refused;
   assert.equal(error.code, 403);
   assert.match(error.message, /bob may not write .*board: its owner is .*alice, and the token or the rules/);
   assert.deepEqual(bob.toJSON(), { title: "Plan" });
-  assert.equal(hub.count("update"), 0);
+  assert.equal(hub.count("whole_update"), 0);
 });
 
 scenario("what was deleted offline comes back where one may only read by now; formats that Yjs tidied do not matter", async (_, syncer) => {
@@ -304,7 +304,7 @@ scenario("what was deleted offline comes back where one may only read by now; fo
   });
   const same = await bobs.subscribe(BOARD, { doc: tidied });
   const refused = [];
-  same.on("refused", ({ error }) => refused.push(error.code));
+  same.on("rejected", ({ error }) => refused.push(error.code));
   await same.flush();
   assert.equal(same.doc, tidied);
   assert.deepEqual(refused, []);
@@ -314,7 +314,7 @@ scenario("what was deleted offline comes back where one may only read by now; fo
   doc.getMap("data").delete("title");
   doc.getMap("data").get("text").delete(0, 2);
   const bob = await bobs.subscribe(BOARD, { doc });
-  bob.on("refused", ({ error }) => refused.push(error.code));
+  bob.on("rejected", ({ error }) => refused.push(error.code));
   await bob.flush();
   assert.deepEqual(bob.toJSON(), { title: "Plan", text: "one two" });
   assert.deepEqual(refused, [403]);
@@ -358,7 +358,7 @@ for (const page of ["this page", "an earlier one"]) {
       }
     };
     const refused = [];
-    const hear = () => alice.on("refused", ({ error }) => refused.push(error.reason));
+    const hear = () => alice.on("rejected", ({ error }) => refused.push(error.reason));
     if (page !== "this page") {
       alices.close();
       write(alice.data);
@@ -389,24 +389,22 @@ scenario("what was taken of a change that is refused in part comes back, too, wh
   const bob = await syncer(BOB).subscribe(BOARD);
   const room = hub.rooms.get(BOARD);
   const backup = Y.encodeStateAsUpdate(room.doc);
-  const { update, subscribe } = hub;
-  hub.update = (session, message) => {
+  const { whole_update: update, subscribe } = hub;
+  hub.whole_update = (session, message) => {
     const { structs, ds } = Y.decodeUpdate(message.update);
     const taken = structs.map((struct) => (struct.parentSub === "locked" ? new Y.GC(struct.id, struct.length) : struct));
     if (structs.every((struct, at) => struct === taken[at])) return update.call(hub, session, message);
     room.add(BOB, updateOf(taken, ds));
     const { channel, sequence } = message;
     const facts = { code: 403, reason: "denied", message: "no", rule: "", paths: ["/locked"], deletes: new Uint8Array([0]), epoch: 1 };
-    session.send({ type: "update_refused", channel, sequence, ...facts, correction: 2 });
+    session.send({ type: "update_refused", channel, sequence, ...facts, correction: 1 });
     hub.answered(session, room, message);
   };
   const refused = [];
-  bob.on("refused", ({ error }) => refused.push(error.reason));
+  bob.on("rejected", ({ error }) => refused.push(error.reason));
   const asked = new Promise((resolve) => (hub.subscribe = resolve)); // for the whole object
-  bob.transact((data) => {
-    data.set("locked", 1);
-    data.get("list").push(["allowed"]);
-  });
+  bob.value.locked = 1;
+  bob.value.list.push("allowed");
   await asked;
   Object.assign(room, { doc: new Y.Doc(), seq: 0, log: [] });
   room.add(ALICE, backup);
@@ -425,14 +423,14 @@ scenario("what was sent between refused changes goes again where only the refusa
   const room = hub.rooms.get(BOARD);
   const backup = Y.encodeStateAsUpdate(room.doc);
   const refused = [];
-  alice.on("refused", ({ error }) => refused.push(error.reason));
+  alice.on("rejected", ({ error }) => refused.push(error.reason));
   hub.answered = () => {};
   for (const word of words) {
     alice.transact((data) => data.get("list").push([word]));
     alice.transact((data) => data.set(word, "wrong"));
   }
   alice.transact((data) => data.get("list").push(["last"]));
-  while (hub.count("update") < 13) await new Promise(setImmediate); // with the ids of what was refused
+  while (hub.count("whole_update") < 13) await new Promise(setImmediate); // with the ids of what was refused
   delete hub.answered;
   Object.assign(room, { doc: new Y.Doc(), seq: 0, log: [] });
   room.add(ALICE, backup);
@@ -464,7 +462,7 @@ scenario("the edits after a rejected list item of a kept document stay", async (
 });
 
 scenario("what only somebody else can bring back is waited for, a while", async (hub, syncer) => {
-  const { update } = hub;
+  const update = hub.whole_update;
   const { setTimeout } = globalThis;
   globalThis.setTimeout = (task, pause, ...more) => setTimeout(task, pause === 1000 ? 0 : pause, ...more);
   try {
@@ -476,7 +474,7 @@ scenario("what only somebody else can bring back is waited for, a while", async 
       const backup = Y.encodeStateAsUpdate(room.doc);
       const bob = await bobs.subscribe(url);
       const refused = [];
-      bob.on("refused", ({ error }) => refused.push(error.reason));
+      bob.on("rejected", ({ error }) => refused.push(error.reason));
       alice.transact((data) => data.get("list").push(["alice"]));
       await until(bob, () => bob.data.get("list").length === 2);
       alices.close();
@@ -489,7 +487,7 @@ scenario("what only somebody else can bring back is waited for, a while", async 
 
       let asked = 0;
       const back = new Promise((resolve) => {
-        hub.update = (session, message) => {
+        hub.whole_update = (session, message) => {
           const has = ([client, end]) => end <= Y.getState(room.doc.store, client);
           const isWhole = [...Y.parseUpdateMeta(message.update).to].every(has);
           if (session.identity !== BOB || !message.relayed || isWhole) return update.call(hub, session, message);
@@ -528,8 +526,8 @@ scenario("whoever built on what nobody brings back is not kept from writing", as
   hub.dropAll();
   Object.assign(room, { doc: new Y.Doc(), seq: 0, log: [] });
   room.add(ALICE, backup);
-  const { update } = hub;
-  hub.update = (session, message) => {
+  const update = hub.whole_update;
+  hub.whole_update = (session, message) => {
     const clients = [...Y.parseUpdateMeta(message.update).from.keys()];
     const isHers = clients.includes(alice.doc.clientID);
     if (!isHers && !room.lacksFor(message.update)) return update.call(hub, session, message);
@@ -576,7 +574,7 @@ scenario("a change that no message can carry is refused here, and nothing else i
   hub.messageBytes = 2000;
   const alices = syncer(ALICE);
   const alice = await alices.create(BOARD, { title: "Plan" });
-  const refused = alice.once("refused");
+  const refused = alice.once("rejected");
   alice.transact((data) => data.set("before", 1));
   alice.transact((data) => data.set("title", "x".repeat(3000)));
   alice.transact((data) => data.set("after", 1));
@@ -588,7 +586,7 @@ scenario("a change that no message can carry is refused here, and nothing else i
 
   hub.dropAll();
   await alices.once("state");
-  const again = alice.once("refused");
+  const again = alice.once("rejected");
   alice.transact((data) => data.set("title", "x".repeat(3000)));
   alice.transact((data) => data.set("offline", 1));
   alices.reconnect();

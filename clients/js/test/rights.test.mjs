@@ -170,13 +170,3 @@ test("the client leaves rules about members to the hub", () => {
   const read = new Rules({ combine: "deny-overrides", rules }, { identity: BOB, owner: false });
   assert.equal(read.forbidding({ root: "data", steps: [{ key: "title" }] }, "change"), null);
 });
-
-scenario("a hub without roles is named as the cause", async (hub, syncer) => {
-  hub.set_member = (session, message) => hub.refuse(session, message, 400, "unknown_message");
-  hub.describe = (session, { request }) => session.send({ type: "value", request, value: {} });
-  const alice = syncer(ALICE);
-  const error = { code: 400, reason: "unknown_message", message: /does not support roles/ };
-  await assert.rejects(alice.setMember(BOARD, BOB, "editor"), error);
-  await assert.rejects(alice.removeMember(BOARD, BOB), error);
-  await assert.rejects(alice.members(BOARD), error);
-});

@@ -1,4 +1,4 @@
-// The option strictLists.
+// Which writes to a plain list count as reordering it, and throw.
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { OrderedList, replace, UndoHistory, writeBack } from "../dist/index.js";
@@ -129,7 +129,7 @@ const OTHER_WRITES = [
 /** Runs `body`, which returns the content that all copies must have, unless that is the initial one. */
 function strictly(name, body) {
   scenario(name.replace(/\s+/g, " "), async (_, syncer) => {
-    const alice = syncer(ALICE, { strictLists: true });
+    const alice = syncer(ALICE);
     const object = await alice.create(BOARD, INITIAL);
     const expected = (await body(object, alice)) ?? INITIAL;
     assert.deepEqual(plain(object.value), expected);

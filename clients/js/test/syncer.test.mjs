@@ -103,7 +103,7 @@ scenario("what others write while the answer to create is lost is there, too", a
   while (!hub.rooms.has(BOARD)) await new Promise(setImmediate);
   const bob = await syncer(BOB).subscribe(BOARD);
   bob.transact((data) => data.set("by", "bob"));
-  while (hub.count("update") < 1) await new Promise(setImmediate);
+  while (hub.count("whole_update") < 1) await new Promise(setImmediate);
   hub.silent = false;
   hub.dropAll();
   const alice = await created;
@@ -139,7 +139,7 @@ scenario("updates without an answer are sent again after a reconnect, and counte
   hub.silent = true;
   alice.transact((data) => data.get("list").push([1]));
   alice.transact((data) => data.get("list").push([2]));
-  while (hub.count("update") < 2) await new Promise(setImmediate);
+  while (hub.count("whole_update") < 2) await new Promise(setImmediate);
   assert.equal(alice.pending, 2);
   hub.silent = false;
   hub.dropAll();
@@ -151,7 +151,7 @@ scenario("updates without an answer are sent again after a reconnect, and counte
   assert.deepEqual(bob.toJSON().list, [1, 2, 3, 4]);
   assert.deepEqual(hub.rooms.get(BOARD).doc.getMap("data").toJSON().list, [1, 2, 3, 4]);
   // The two that were out go as they were, what was typed offline as one.
-  assert.equal(hub.received.filter(({ type }) => type === "update").length, 5);
+  assert.equal(hub.received.filter(({ type }) => type === "whole_update").length, 5);
 });
 
 scenario("what was made offline goes up in messages that the hub takes", async (hub, syncer) => {
@@ -165,7 +165,7 @@ scenario("what was made offline goes up in messages that the hub takes", async (
   await alice.flush();
   assert.equal(hub.tooLong, 0);
   assert.deepEqual(hub.rooms.get(BOARD).doc.getMap("data").toJSON(), alice.toJSON());
-  assert.ok(hub.count("update") < 10, "they are merged all the same");
+  assert.ok(hub.count("whole_update") < 10, "they are merged all the same");
 });
 
 scenario("a hub that ends every connection after its welcome is asked more and more seldom", async (hub, syncer) => {
@@ -226,7 +226,7 @@ scenario("an object that was deleted and created again is not mixed with the old
   for (const session of hub.sessions) hub.rooms.get(BOARD).members.delete(session);
   hub.rooms.delete(BOARD);
   await syncer(ALICE).create(BOARD, { new: true });
-  const refused = bob.once("refused");
+  const refused = bob.once("rejected");
   hub.dropAll();
   assert.equal((await refused).error.reason, "recreated");
   assert.deepEqual(bob.toJSON(), { new: true });
@@ -244,7 +244,7 @@ scenario("a kept copy of a deleted object is not mixed into the new one at its U
     const doc = new Y.Doc();
     if (!late) Y.applyUpdate(doc, kept);
     const bob = await bobs.subscribe(BOARD, { doc });
-    const refused = bob.once("refused");
+    const refused = bob.once("rejected");
     if (late) Y.applyUpdate(doc, kept);
     assert.deepEqual([(await refused).error.code, (await refused).error.reason], [410, "recreated"]);
     bob.transact((data) => data.set("more", late));
@@ -416,7 +416,7 @@ scenario("a reader's copy tidies up formats without asking the room", async (hub
   const again = await syncer(ALICE).subscribe(BOARD);
   const bob = await syncer(BOB).subscribe(BOARD);
   const refused = [];
-  bob.on("refused", ({ error }) => refused.push(error));
+  bob.on("rejected", ({ error }) => refused.push(error));
   for (let i = 0; i < 200; ++i) {
     for (const [n, each] of [alice, again].entries()) {
       each.data.get("t").format((i * 7 + n * 5) % 15, 1 + (i % 9), { [i % 3 ? "bold" : "italic"]: (i + n) % 2 ? true : null });

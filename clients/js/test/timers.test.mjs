@@ -38,7 +38,7 @@ function connect() {
     say: (message) =>
       hub.socket.onmessage({ data: encode({ request: 0, ...message }).slice().buffer }),
     welcome: () =>
-      hub.say({ type: "welcome", identity: "", session: "", limits: {}, features: [] }),
+      hub.say({ type: "welcome", identity: "", session: "", limits: {}, features: ["moves"] }),
     /** Sends pieces of a message for that long, and then replaces the connection. */
     async dropAfter(seconds) {
       for (let i = 0; i < seconds; i++) {

@@ -18,7 +18,7 @@ pair(
     assert.equal(alice.pending, 1);
     await turn();
     await shared();
-    assert.equal(hub.count("update"), 1);
+    assert.equal(hub.count("whole_update"), 1);
     assert.deepEqual(theirs, { title: "Plan", list: [{ tags: ["urgent"] }] });
   },
 );

@@ -31,7 +31,6 @@ export class Hub {
     url: `${this.socketUrl}sync`,
     identity: this.claimed,
     token: token(),
-    edition: 1,
     // The inspector shows any shape, so it passes every object's minimum.
     appVersion: Number.MAX_SAFE_INTEGER,
   });

@@ -1,11 +1,17 @@
 // Typed events. A listener that throws is reported as uncaught and disturbs nobody else.
-import { undisturbed } from "./error.js";
+import { SynclineError, undisturbed } from "./error.js";
 
 export class Emitter<Events extends { [name: string]: unknown }> {
   private readonly listeners = new Map<keyof Events, Set<(event: never) => void>>();
 
-  /** Calls `listener` for each event of that name until the returned function is called. */
+  /** `names`: the events of a class that programs use. */
+  constructor(private readonly names?: Record<keyof Events, 1>) {}
+
+  /** Calls `listener` for each event of that name until the returned function is called. Throws 400 for an unknown name. */
   on<N extends keyof Events>(name: N, listener: (event: Events[N]) => void): () => void {
+    const known = this.names && Object.keys(this.names);
+    if (known && !known.includes(name as string))
+      throw new SynclineError(400, "malformed", `unknown event "${String(name)}": expected one of ${known.join(", ")}`);
     let set = this.listeners.get(name);
     if (!set) this.listeners.set(name, (set = new Set()));
     set.add(listener as (event: never) => void);

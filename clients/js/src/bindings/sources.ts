@@ -55,19 +55,11 @@ export type FrozenRecord<T, in out Plain> = {
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- only any is assignable both to and from false
 type Either = any;
 
-declare global {
-  /** A program may add `readonlyLists: true`. `useValue` then returns a `Snapshot<T>`. */
-  // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- programs extend it
-  interface SynclineTypes {}
-}
-
 /**
  * The result of `useValue`: a Snapshot that a view accepts. Its arrays are frozen, but not typed `readonly`. No list type can
- * both accept a read-only array and pass for a mutable one, so `SynclineTypes` chooses.
+ * both accept a read-only array and pass for a mutable one.
  */
-export type AssignableSnapshot<T> = SynclineTypes extends { readonlyLists: true }
-  ? Snapshot<T>
-  : WithPlainArrays<T> & Frozen<T, Either>;
+export type AssignableSnapshot<T> = WithPlainArrays<T> & Frozen<T, Either>;
 
 type WithPlainArrays<T> = T extends Uint8Array | Pick<AbstractType<unknown>, "_item">
   ? T

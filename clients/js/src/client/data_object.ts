@@ -74,7 +74,6 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   private readonly questions = new Questions(
     () => this.replica.channel.id,
     (message) => this.wire.send(message),
-    () => this.wire.settings.falseDeniesJoin,
   );
 
   /** @internal Use Syncer's open(), create() or subscribe(). */
@@ -87,7 +86,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     owner: AttachmentOwner,
     private readonly work: OfflineWork,
   ) {
-    super();
+    super({ changed: 1, rejected: 1, rebuilt: 1, pending: 1, synced: 1, access: 1, event: 1, waiting: 1, deleted: 1, ended: 1 });
     this.reporting = wire.trace !== null;
     this.valueUpdates = new ValueUpdates(this, wire);
     this.replica = new Replica(
@@ -127,7 +126,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
         mayLackPartOf: (map, key) => this.replica.rights.mayLackPartOf(map, key, this.replica.selection.held),
       }),
       typedForms: this.wire.typedForms,
-      strictLists: this.wire.settings.strictLists,
+      strictLists: this.wire.strictLists,
       hasHub: !isPeerUrl(this.url),
       reporting: () => this.reporting,
       requireWriter: () => this.requireWriter(),
@@ -214,8 +213,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
    * Makes the writes of `body`, through `data` or `value`, as one edit: one message, one `changed`,
    * and accepted or rejected as a whole. Throws 403 if the rules are known to forbid any
    * of them. Then none is made, and the shared types that `body` inserted are empty. The same holds
-   * if the SynclineError of an invalid write ends `body`. Under edition 1 it holds for any exception, also for one
-   * that leaves a nested call; without an edition, other exceptions keep the earlier writes.
+   * if an exception leaves `body`, or a nested call.
    */
   transact<R>(body: (data: Y.Map<any>) => R, options?: TransactOptions): R {
     this.requireWriter();
@@ -226,20 +224,13 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.updates.seal();
     // Inside another transaction or its observers, the hub receives more at once than `body` writes.
     const alone = unfinishedTransactions(this.document).length === 0;
-    const { rollsBack } = this.wire.settings;
     const attempt = (transaction: Y.Transaction): R => {
-      let result: R;
-      try {
-        result = body(this.data);
-      } catch (error) {
-        if (!rollsBack && alone && transaction.local && error instanceof SynclineError) this.takeBack(transaction);
-        throw error;
-      }
+      const result = body(this.data);
       this.tree?.settle();
       if (alone && transaction.local) this.check(transaction);
       return result;
     };
-    return this.document.transact(rollsBack ? (transaction) => this.rollBackIfThrown(transaction, outer !== null, alone, attempt) : attempt, origin);
+    return this.document.transact((transaction) => this.rollBackIfThrown(transaction, outer !== null, alone, attempt), origin);
   }
 
   /**
@@ -337,9 +328,11 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   /**
    * Answers requests for the object while this identity owns it, until the returned function is
    * called. `action` is "execute:METHOD", or "subscribe" for join requests to a private object.
-   * To deny a join request, throw. Under edition 1, returning `false` also does.
+   * To deny a join request, return `false` or throw. Throws 400 for "subscribe" on a `peer://` object.
    */
   handle(action: string, answerer: Answerer): () => void {
+    if (action === "subscribe" && isPeerUrl(this.url))
+      throw new SynclineError(400, "unsupported", `${this.url} gets no join requests: peers join by ticket or invitation`);
     return this.questions.handle(action, answerer);
   }
 
@@ -353,10 +346,9 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     return this.replica.channel.id;
   }
 
-  /** @internal Emits the events for a rejected file. Returns whether they have a listener. */
+  /** @internal Emits the event for a rejected file. Returns whether it has a listener. */
   reportRejection(edit: RejectedEdit): boolean {
-    const event = { error: edit.error, paths: [], edit, doc: this.document };
-    return [this.emit("rejected", event), this.emit("refused", event)].includes(true);
+    return this.emit("rejected", { error: edit.error, paths: [], edit, doc: this.document });
   }
 
   /** @internal Queues the view writes of this turn. */
@@ -424,14 +416,6 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       // Otherwise some of the records may be those of writes that stay.
       if (tree && alone) Observer.retract(start, ({ object }) => nodeOf(object)?.tree === tree);
     });
-  }
-
-  private takeBack(transaction: Y.Transaction): void {
-    this.tree?.settle();
-    const draft = new Draft(transaction);
-    if (!draft.reversible) return;
-    draft.takeBack();
-    this.tree?.takenBack();
   }
 
   private received(message: Message): void {

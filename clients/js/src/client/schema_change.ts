@@ -41,10 +41,9 @@ export async function changeSchema(
   if (typeof dryRun !== "boolean") throw invalidOption("dryRun", "true or false");
   if (!Array.isArray(operations)) throw invalidOption("operations", "an array");
   const ops = operations.map(checked).map(complete);
-  if (wire.settings.strictLists) checkStrictLists(ops);
+  if (wire.strictLists) checkStrictLists(ops);
   // The writes of this turn were made for the old schema.
   object?.seal();
-  const feature = "schema changes";
   const answer = await requests.send(
     {
       type: "set_schema",
@@ -56,7 +55,7 @@ export async function changeSchema(
       dry_run: dryRun,
       once: false,
     },
-    dryRun ? { feature, repeatable: true } : { feature, unknownOutcome: "reason" },
+    dryRun ? { repeatable: true } : { unknownOutcome: "reason" },
   );
   const result = (answer as MessageOf<"value">).value as unknown as SetSchemaResult;
   for (const warning of result.warnings) console.warn(`syncline: ${url}: ${warning}`);

@@ -45,7 +45,8 @@ import type { ConditionalEditResult, EditPromise, EditResult, PlainEditOp } from
 import type { Wire } from "../replica/wire.js";
 import { Creations } from "./creations.js";
 import type { Content, DataObject } from "./data_object.js";
-import { settingsOf } from "./edition.js";
+import { withoutFixedOptions } from "./fixed_options.js";
+import type { FixedOptions } from "./fixed_options.js";
 import { uploadAll } from "./final_upload.js";
 import { CachedCopies } from "./lists/cached_copies.js";
 import type { ListResult, LiveList } from "./lists/live_list.js";
@@ -61,9 +62,7 @@ import type { Session, Shown } from "./subscription.js";
 import { Subscriptions } from "./subscriptions.js";
 import type { SyncStatus } from "./sync_status.js";
 
-export interface SyncerOptions {
-  /** Pass 1 in new programs: `localFirst` and the `strict` options are then on, and an exception undoes its transaction. docs/reference/editions.md has the list. */
-  edition?: number;
+export interface SyncerOptions extends FixedOptions {
   /** This client's identity, `hyperty://DOMAIN/NAME`. It may be left out if the token names it. */
   identity?: string;
   /** The hub: `ws://HOST:PORT`, or the whole URL of its `/sync` endpoint. */
@@ -80,14 +79,8 @@ export interface SyncerOptions {
   timeout?: number;
   /** If false, a written object with the member "$type" is data, and never names a stored kind. */
   typedForms?: boolean;
-  /** If true, reordering a plain list throws 400 "strict_lists". Use an `OrderedList` or a `Tree`. */
+  /** Reordering a plain list throws 400 "strict_lists": use an `OrderedList` or a `Tree`. False allows it, at the risk of the edits that others make meanwhile. */
   strictLists?: boolean;
-  /** If true, a default that arrives second omits and reports its content where the first one's has been deleted. */
-  strictDefaults?: boolean;
-  /** If true, `resume` fails with 409 "ambiguous_key" where it would change another user's list element that only its value or index identifies. */
-  strictResume?: boolean;
-  /** If true, lists open from the storage and show this user's own work, and `delete` works offline. */
-  localFirst?: boolean;
   /** This program's version, 0 by default. An object with a higher `minAppVersion` ends with 403 "upgrade_required". */
   appVersion?: number;
   /** Receives every step of every change, for charts and debugging. */
@@ -139,8 +132,6 @@ export type SyncerEvents = {
   syncStatus: SyncStatus | null;
   /** An edit of any object was undone, also of one that is not open. It follows the object's own event. */
   rejected: SyncerRejection;
-  /** The older name of `rejected`. */
-  refused: SyncerRejection;
 };
 
 // commonjs/format.cts reads this, so that `require` does not load a second client.
@@ -149,7 +140,7 @@ Reflect.set(globalThis, Symbol.for("syncline.Doc"), Y.Doc);
 const NO_WEBSOCKET = 'no global WebSocket: pass the option "WebSocket", for example from the package ws';
 const REPEATABLE: RequestOptions = { repeatable: true };
 /** The requests that may go on as another user. */
-const READS: MessageName[] = ["subscribe", "partial_subscribe", "read", "describe", "list", "watch_list", "watch_query"];
+const READS: MessageName[] = ["subscribe", "partial_subscribe", "read", "describe", "list", "watch_query"];
 /** The most entries that the hub returns in one answer. */
 const LIST_PAGE = 1000;
 /** Milliseconds: a little longer than a hub caches a denial of its authorization backend. */
@@ -194,18 +185,17 @@ export class Syncer extends Emitter<SyncerEvents> {
    * as in server rendering, the state is "refused" and each request fails with 400.
    */
   constructor(options: SyncerOptions) {
-    super();
+    super({ state: 1, invitation: 1, offer: 1, declined: 1, storageError: 1, throttled: 1, syncStatus: 1, rejected: 1 });
     const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, appVersion = 0, ...others } = options ?? {};
-    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], edition = 0, strictLists, strictDefaults, strictResume, localFirst, ...rest } = others;
-    const settings = settingsOf(edition, { strictLists, strictDefaults, strictResume, localFirst });
-    refuseUnknown(rest);
+    const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, formerUrls = [], strictLists = true, ...rest } = others;
+    refuseUnknown(withoutFixedOptions(rest));
     if (!Array.isArray(formerUrls)) throw invalidOption("formerUrls", "an array of hub URLs");
     checkInteger("appVersion", appVersion);
     const formerHubs = formerUrls.map(endpoint);
     const hub = endpoint(url);
     this.identityNow = identity && identityUrl(identity);
     this.link = new Connection(
-      { url: hub, identity: this.identityNow, token, appVersion, wantsLostGrants: settings.outlivesGrants, WebSocket: storage?.unavailable ?? WebSocket ?? NO_WEBSOCKET },
+      { url: hub, identity: this.identityNow, token, appVersion, WebSocket: storage?.unavailable ?? WebSocket ?? NO_WEBSOCKET },
       {
         state: (state, error) => this.stateChanged(state, error),
         welcome: (welcome) => this.welcomed(welcome),
@@ -229,17 +219,17 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.userStorage = storage === undefined || storage?.unavailable ? null : this.partOf(this.watchdog.storage, { hub, formerHubs }, token, session);
     this.store = this.userStorage && new Store(this.userStorage, this.watchdog, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
     const { store } = this;
-    this.wire = this.makeWire(trace, { typedForms, settings });
+    this.wire = this.makeWire(trace, { typedForms, strictLists });
     const localCopies = (this.localCopies = new LocalCopies(() => this.subscriptions, store, this.wire));
     this.work = new OfflineWork(session, this.wire, store, { openCopies: () => this.subscriptions, localCopies, findEntry: (url) => this.lists.find(url) });
     this.subscriptions = new Subscriptions(session, this.wire, store, this.work, (status) => this.emit("syncStatus", status));
     const storedLists = store && new StoredLists(store);
     const cachedCopies = store && new CachedCopies(store, storedLists!, this.subscriptions, localCopies, this.requests);
-    this.lists = new LiveLists(session, (message) => this.link.send(message), { localCopies, storedLists, cachedCopies }, settings.localFirst);
+    this.lists = new LiveLists(session, (message) => this.link.send(message), { localCopies, storedLists, cachedCopies });
     const creations: Creations = new Creations(this.subscriptions, store?.unsent);
     store?.watch((records) => [this.subscriptions, localCopies.notes, cachedCopies!].forEach((each) => each.storageChanged(records)));
     this.resumeStored();
-    if (settings.localFirst) void localCopies.start();
+    void localCopies.start();
     this.link.open();
   }
 
@@ -346,21 +336,21 @@ export class Syncer extends Emitter<SyncerEvents> {
   /**
    * Repeats a rejected edit and drops it. It opens the object if that is closed. It follows moved records by their
    * keys, and puts back those whose removal has overtaken it. Errors: those of `subscribe`; 403; 404 if its place
-   * is gone; 409 `text_changed`, `ambiguous_key`, `moved_meanwhile` or `not_resumable`. An error changes nothing,
-   * except under edition 1: there the independent edits of a report are repeated, and it keeps those that fail.
+   * is gone; 409 `text_changed`, `ambiguous_key`, `moved_meanwhile` or `not_resumable`. The independent edits
+   * of a report are repeated one by one, and the report keeps those that fail.
    * A file or a deletion is queued again.
    */
   async resume(edit: RejectedEdit): Promise<void> {
     const { url, id } = edit;
-    const { rejected, settings } = this.wire;
+    const { rejected } = this.wire;
     const copy = this.subscriptions.get(url);
     const isOpen = copy && !copy.isBorrowed && !copy.closing;
     const needsCopy = isOpen ? !copy.object.replica.lineage.confirmed : rejected.list(url).some((each) => each.id === id);
     if (needsCopy && !rejected.isRequest(edit)) await this.subscriptions.reopen(url);
-    return rejected.resume(edit, (patches) => {
+    return rejected.resume(edit, (patch) => {
       const object = this.subscriptions.get(url)?.object;
       if (!object?.replica.lineage.confirmed && !object?.replica.lineage.creation) throw new SynclineError(404, "not_found", `${url} is not open, so the edit cannot be reapplied`);
-      object.transact(() => patches.forEach((patch) => applyPatch(patch, object.doc, settings)));
+      object.transact(() => applyPatch(patch, object.doc));
     });
   }
 
@@ -380,7 +370,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /**
-   * Deletes the object everywhere. It cancels a `create` that was never sent, also offline. With `localFirst` and a
+   * Deletes the object everywhere. It cancels a `create` that was never sent, also offline. With a
    * storage, it stores the deletion while offline, if the device has the object from the hub. That spares a newer object.
    */
   delete(url: string): Promise<void> {
@@ -389,7 +379,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /**
    * Rewrites the object to the size of its content. Open copies carry on with a new document; see the
-   * event `rebuilt`. Needs `administer`. Errors: 403, 404; 400 `unknown_message` from an older hub.
+   * event `rebuilt`. Needs `administer`. Errors: 403, 404.
    */
   async compact(url: string): Promise<CompactResult> {
     const answer = expect(await this.requests.send({ type: "compact", url, mode: COMPACT.now }), "value");
@@ -414,7 +404,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /**
    * Replaces the schema, or removes it with null, and applies `operations` in the same step. Needs `administer`.
-   * Errors: 422 if the content would not fit; 409 "epoch"; those of `edit`; 400 "unknown_message" from an older hub.
+   * Errors: 422 if the content would not fit; 409 "epoch"; those of `edit`.
    */
   async setSchema(url: string, schema: JsonInput, options: SetSchemaOptions = {}): Promise<SetSchemaResult> {
     return changeSchema(this.requests, this.wire, this.subscriptions.get(objectUrl(url))?.object, url, schema, options);
@@ -427,18 +417,17 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** Invites an identity or "group:NAME" with a role, or changes its role; null is none. It lifts a ban. Needs `administer`. Errors: 400, 403. */
   async setMember(url: string, identity: string, role: string | null): Promise<void> {
-    await this.requests.send({ type: "set_member", url, identity, role, remove: false }, { feature: "roles" });
+    await this.requests.send({ type: "set_member", url, identity, role, remove: false });
   }
 
   /** Withdraws an identity's role and invitation. It neither bans nor lifts a ban. Needs `administer`, unless a member removes itself. */
   async removeMember(url: string, identity: string): Promise<void> {
-    await this.requests.send({ type: "set_member", url, identity, role: null, remove: true }, { feature: "roles" });
+    await this.requests.send({ type: "set_member", url, identity, role: null, remove: true });
   }
 
-  /** The members with their roles, and the kicked identities. Errors: 403, 404; 400 "unknown_message" from an older hub. */
+  /** The members with their roles, and the kicked identities. Errors: 403, 404. */
   async members(url: string): Promise<ObjectMembers> {
-    const { members, kicked = null } = await this.describe(url);
-    if (!members) throw new SynclineError(400, "unknown_message", "the hub does not support roles: upgrade it");
+    const { members, kicked } = await this.describe(url);
     return { members, kicked };
   }
 
@@ -484,8 +473,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   /** Calls a method of the object's owner. Errors: 400 (a cycle), 403, 503 (no handler), 408, and the method's own. */
   async execute(url: string, method: string, parameters: JsonInput = null): Promise<Json> {
     let sent = sendable(parameters, `the parameters of ${method}`);
-    if (this.wire.settings.strictRecover && url === "peer://local/commands" && method === "recover")
-      sent = { strict: true, ...(sent as object) };
+    // Without it, a peer of 0.7 admits a removed key again.
+    if (url === "peer://local/commands" && method === "recover") sent = { ...(sent as object), strict: true };
     return expect(await this.requests.send({ type: "execute", url, method, parameters: sent }), "value").value;
   }
 
@@ -567,8 +556,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   /**
    * As `list`, but the hub keeps the page current, and each entry has the values at the paths `only`.
    * It can also filter, sort, count and search (docs/guides/lists.md).
-   * With a storage and offline, it resolves to the page that this query had last. With `localFirst` or `keep`,
-   * it does so at once, and the list shows this user's own work.
+   * With a storage, it resolves at once to the page that this query had last. The list shows this user's own work.
    * Close the list when it is no longer needed. Errors: 400, 408; 429 for too many lists.
    */
   async watchList<T extends object = Content>(glob = "**", options: WatchListOptions = {}): Promise<LiveList<T>> {
@@ -590,7 +578,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   edit(url: string, ops: PlainEditOp[], options?: ReadOptions): Promise<EditResult & void>;
   edit<Void = unknown>(url: string, ops: EditOp[], options?: ReadOptions): EditPromise<ConditionalEditResult & Void>;
   async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult | ConditionalEditResult> {
-    const check = this.wire.settings.strictLists ? checkStrictLists : undefined;
+    const check = this.wire.strictLists ? checkStrictLists : undefined;
     const { results, warnings, seq } = await sendEdit(this.requests, url, placeOf(options), ops, this.wire.typedForms, check);
     for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);
     if (!isConditional(ops)) return { warnings };
@@ -608,7 +596,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /**
    * Resolves when the hub has acknowledged or rejected every edit of this user so far, including the stored ones of
-   * closed objects and other tabs. Rejects if an open copy ends, or if stored edits cannot be sent. Under edition 1, a
+   * closed objects and other tabs. Rejects if an open copy ends, or if stored edits cannot be sent. A
    * denial or deletion that turns an object's edits into rejected ones is no failure.
    */
   async flush(): Promise<void> {
@@ -739,7 +727,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     });
   }
 
-  private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "settings">): Wire {
+  private makeWire(trace: SyncerOptions["trace"], writes: Pick<Wire, "typedForms" | "strictLists">): Wire {
     const { link, requests } = this;
     const identity = (): string => this.identityNow;
     return {
@@ -747,11 +735,10 @@ export class Syncer extends Emitter<SyncerEvents> {
         return identity();
       },
       link,
-      supports: (feature) => link.features.includes(feature),
       ...writes,
       hub: this,
       channels: new Map(),
-      rejected: new RejectedEdits(this.store, writes.settings.dividesReports, () => this.subscriptions.status.touch(), {
+      rejected: new RejectedEdits(this.store, () => this.subscriptions.status.touch(), {
         // A file goes to the object that has the URL now.
         resumed: (request) => this.work.requests.repeat(request.file ? { ...request, target: null } : request),
         discarded: ({ url, file }) => file && deleteParts(this.work.requests.parts, url, file),
@@ -763,7 +750,7 @@ export class Syncer extends Emitter<SyncerEvents> {
         if (!change) this.subscriptions.status.touch(url);
         this.localCopies.touch(url, change);
       },
-      reportRejection: (event) => [this.emit("rejected", event), this.emit("refused", event)].includes(true),
+      reportRejection: (event) => this.emit("rejected", event),
       send: (message) => link.send(message),
       edit: (url, ops) => this.edit(url, ops),
     };

@@ -3,6 +3,7 @@
 // syncer.ts's.
 import { monotonicNow } from "../base/clock.js";
 import { errorFrom, logError, reportUncaught, SynclineError, undisturbed } from "../base/error.js";
+import { RELEASE } from "../base/release.js";
 import { decode, encode, SUBPROTOCOL, VERSION } from "./codec.js";
 import type { Message, MessageOf, UnknownMessage } from "./codec.js";
 import { ANONYMOUS } from "./rules.js";
@@ -38,8 +39,6 @@ export interface ConnectionOptions {
   identity: string;
   token: string | (() => string | Promise<string>);
   appVersion: number;
-  /** Whether the hub is to end a subscription with "no_grant" when its backend denies it. */
-  wantsLostGrants?: boolean;
   /** The class, or why no connection can be made in this environment. */
   WebSocket: WebSocketConstructor | string;
 }
@@ -108,8 +107,6 @@ export interface ConnectionHandlers {
 }
 
 export class Connection {
-  /** The optional parts of the protocol that the hub has, as it said last. */
-  features: string[] = [];
   /** Set while requests wait for the hub's answer to the token that `reconnect` has asked for. */
   renewal: ReturnType<typeof setTimeout> | undefined;
 
@@ -348,8 +345,7 @@ export class Connection {
     this.greeting = "answer";
     if (this.probe && !this.ready) this.awaitFrame();
     const { session } = this;
-    const features = ["pieces", "partial", "warnings", "read_paths", `app_version=${appVersion}`];
-    if (this.options.wantsLostGrants) features.push("lost_grants");
+    const features = ["pieces", "partial", "warnings", "read_paths", "lost_grants", `app_version=${appVersion}`, `release=${RELEASE}`];
     socket.send(encode({ type: "hello", request: HELLO, version: VERSION, token: word, identity, session, features }));
   }
 
@@ -403,10 +399,11 @@ export class Connection {
 
   /** The hub's answer to hello. */
   private answered(message: Message | UnknownMessage): void {
-    if (message.type === "welcome") {
+    if (message.type === "welcome" && !message.features.includes("moves")) {
+      this.refuse(new SynclineError(400, "version", "the hub is too old for this client: upgrade the hub"));
+    } else if (message.type === "welcome") {
       this.connectedAt = monotonicNow();
       this.session = message.session;
-      this.features = message.features;
       const { message_bytes } = (message.limits ?? {}) as { message_bytes?: unknown };
       if (typeof message_bytes === "number") this.bytesMax = message_bytes;
       this.listen();

@@ -18,22 +18,22 @@ export type Description = {
   durable: boolean;
   /** A JSON Schema, or null. */
   schema: Json;
-  /** The lowest `appVersion` that may subscribe. Missing up to hub 0.5.0. */
-  min_app_version?: number;
+  /** The lowest `appVersion` that may subscribe. */
+  min_app_version: number;
   created_ms: number;
   invited: string[];
-  /** As from `Syncer.members`. Both are missing up to hub 0.5.0. */
-  members?: Member[];
-  kicked?: Kick[] | null;
+  /** As from `Syncer.members`. */
+  members: Member[];
+  kicked: Kick[] | null;
   offered_to: string | null;
   declined: { by: string; what: string; reason: string }[];
   subscribers: number;
   /** The stored size, and the size that a compaction would leave. */
   bytes: number;
   content_bytes: number;
-  /** The number and the size of its files. Null if rules hide a part; missing before hub 0.4.0. */
-  files?: number | null;
-  file_bytes?: number | null;
+  /** The number and the size of its files. Null if rules hide a part. */
+  files: number | null;
+  file_bytes: number | null;
   auto_compact: boolean;
   history: boolean;
   /** The clock of each Yjs client ID. */

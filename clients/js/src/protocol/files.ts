@@ -126,8 +126,6 @@ export class Files {
   readonly calls = new Map<AbortController, FileOwner>();
   private readonly uploads = new Direction(UPLOADS_AT_ONCE);
   private readonly downloads = new Direction(DOWNLOADS_AT_ONCE);
-  /** False once the hub has ignored the content of a `begin`, as those of earlier versions do. */
-  private beginsWithContent = true;
 
   constructor(
     private readonly requests: Requests,
@@ -136,7 +134,6 @@ export class Files {
 
   /** Fails all calls in progress. */
   disconnected(error: SynclineError): void {
-    this.beginsWithContent = true;
     for (const call of [...this.calls.keys()])
       abort(call, error.code === 503 ? offline(error.message) : error);
   }
@@ -151,14 +148,13 @@ export class Files {
     const { size, type: ownType, read } = contentOf(data);
     return this.call(object, signal, (ask, stop, commit) =>
       this.uploads.run(size, async () => {
-        const content =
-          isSmall(size) && size > 0 && this.beginsWithContent ? { bytes: await read(0) } : null;
+        const content = isSmall(size) && size > 0 ? { bytes: await read(0) } : null;
         const begun = valueOf<FileReference>(
           await ask("begin", { size, media_type: String(type ?? ownType), ...content }),
         );
         const { file } = begun;
+        // A hub that holds too much content of other uploads ignores it.
         const isStored = content !== null && begun.size === size;
-        if (content) this.beginsWithContent = isStored;
         try {
           if (isStored) report(stop, onProgress, size, size);
           else
@@ -334,20 +330,17 @@ export class Files {
   private async send(url: string, op: string, fields: Fields = {}): Promise<Message> {
     const { state } = this.hub;
     if (state !== "connected") throw offline(`the syncer is ${state}`);
-    return this.requests.send(
-      {
-        type: "file",
-        url,
-        op,
-        file: "",
-        offset: 0,
-        size: 0,
-        media_type: "",
-        bytes: new Uint8Array(),
-        ...fields,
-      },
-      { feature: op === "link" ? "links to files" : "files" },
-    );
+    return this.requests.send({
+      type: "file",
+      url,
+      op,
+      file: "",
+      offset: 0,
+      size: 0,
+      media_type: "",
+      bytes: new Uint8Array(),
+      ...fields,
+    });
   }
 }
 

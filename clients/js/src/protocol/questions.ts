@@ -18,8 +18,6 @@ export class Questions {
     private readonly channel: () => number,
     /** Throws 413 for what the hub would not take, which is the asker's error then. */
     private readonly send: (message: Message) => boolean,
-    /** Whether the result `false` denies a join request. */
-    private readonly falseDenies: () => boolean,
   ) {}
 
   handle(action: string, answerer: Answerer): () => void {
@@ -44,7 +42,7 @@ export class Questions {
       const answerer = this.answerers.get(action);
       if (!answerer) throw new SynclineError(503, "no_handler", `no handler is registered for "${action}"`);
       const result = (await answerer({ by, value })) ?? null;
-      if (action === "subscribe" && result === false && this.falseDenies())
+      if (action === "subscribe" && result === false)
         throw new SynclineError(403, "refused", "the owner has denied the join request");
       // The result of a join request is passed to no program.
       const sent = action === "subscribe" ? (result as Json) : sendable(result, `the result of ${action}`);

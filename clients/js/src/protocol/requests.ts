@@ -14,7 +14,7 @@ export const RETRY_PAUSE = 1000;
 /** The requests with which a copy gets its channel. It makes them again on each connection. */
 const ATTACHING: MessageName[] = ["create", "subscribe", "partial_subscribe", "id_map"];
 /** The requests whose effect ends with their connection. */
-const PER_CONNECTION: MessageName[] = [...ATTACHING, "unsubscribe", "watch_list", "watch_query"];
+const PER_CONNECTION: MessageName[] = [...ATTACHING, "unsubscribe", "watch_query"];
 
 export type Request = { [N in MessageName]: Omit<MessageOf<N>, "request"> }[MessageName];
 
@@ -41,8 +41,6 @@ export interface RequestOptions {
   patient?: boolean;
   /** How an error says that the hub may have carried it out: in its message, or also by the reason "unknown_outcome". */
   unknownOutcome?: "message" | "reason";
-  /** What an older hub lacks if it does not know the request, for the error's message. */
-  feature?: string;
   /** Called with the answer before any later message is handled. `repeated`: it was sent more than once. */
   answered?(answer: Message, repeated: boolean): void;
 }
@@ -214,8 +212,8 @@ export class Requests {
       if (message.reason === "kicked" && "url" in waiting.message)
         this.handlers.kicked(waiting.message.url);
       const text =
-        message.reason === "unknown_message" && waiting.feature
-          ? `the hub does not support ${waiting.feature}: upgrade it`
+        message.reason === "unknown_message"
+          ? "the hub does not know this request: upgrade the hub"
           : message.message;
       this.settle(id, new SynclineError(message.code, message.reason, text, message.rule));
     }

@@ -50,25 +50,15 @@ interface Rule {
 }
 
 export class Rules {
-  /** Some rule needs the hub's data, and some rule treats a removal better than a change. */
-  readonly mayFavourReplacing: boolean;
   private readonly combine: string;
-  private readonly version: number;
   /** Those about this writer's writes, in the order in which they are asked. */
   private readonly rules: Rule[];
 
   /** `access`: a rule set as a room told it; no preset. */
   constructor(access: Json, writer: Writer) {
-    const { combine, rules, version = 1 } = access as unknown as { combine: string; rules: Written[]; version?: number };
+    const { combine, rules } = access as unknown as { combine: string; rules: Written[] };
     this.combine = combine;
-    this.version = version;
     this.rules = rules.flatMap((rule, i) => read(rule, i + 1, writer) ?? []).sort((a, b) => a.priority - b.priority);
-    const needsHub = ({ when, who }: Written): boolean => !!when || who.some((each) => each === "creator" || is(writer, each) === null);
-    const favours = ({ effect, actions }: Written): boolean => {
-      const [has, lacks] = effect === "allow" ? ["remove", "change"] : ["change", "remove"];
-      return actions.includes(has) && !actions.includes(lacks) && !actions.includes("write");
-    };
-    this.mayFavourReplacing = version === 1 && rules.some(needsHub) && rules.some(favours);
   }
 
   /**
@@ -78,16 +68,6 @@ export class Rules {
   forbidding(place: Place, action: Action, removed = Infinity): string | null {
     const rule = this.deciding(place, action, (depth) => depth >= removed);
     return rule?.allows ? null : (rule?.name ?? "default");
-  }
-
-  /** Whether replacing a list element at or above `place` may do what `action` does there. */
-  mayReplace(place: Place, action: Action): boolean {
-    const mayReplaceAt = (depth: number): boolean => {
-      const change = this.deciding({ root: place.root, steps: place.steps.slice(0, depth) }, "change", () => false);
-      if (change && !change.allows && !change.actions.includes("remove")) return false;
-      return depth === place.steps.length ? action === "change" : !!this.deciding(place, action, (each) => each === depth)?.allows;
-    };
-    return this.version === 1 && place.steps.some(({ key }, at) => key === null && mayReplaceAt(at + 1));
   }
 
   /** Whether the room is sure to ask about what stands in a node that goes: a rule can name something there. */

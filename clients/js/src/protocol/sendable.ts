@@ -1,15 +1,13 @@
 // Checks the values of events and methods, which travel outside the document.
-import { logError, unshareable } from "../base/error.js";
+import { unshareable } from "../base/error.js";
 import type { Json } from "./codec.js";
 
 /**
- * Returns `value` with each Date as its ISO text. Throws 400 for a cycle, or a bigint beyond 64 bits. Logs the first
- * other built-in object, which will arrive as `{}`. Released programs send those, and class instances, in members
- * that no receiver reads. `name` says in messages what the value is.
+ * Returns `value` with each Date as its ISO text. Throws 400 for a cycle, a bigint beyond 64 bits, and any other
+ * built-in object, such as a Map, which would arrive as `{}`. `name` says in messages what the value is.
  */
 export function sendable(value: unknown, name: string): Json {
   const ancestors: unknown[] = [];
-  let isLogged = false;
   const check = (part: unknown, at: string): unknown => {
     const error = (what: string): Error =>
       unshareable(`the ${what}`, at ? `${at} of ${name}` : name, "use JSON");
@@ -20,10 +18,8 @@ export function sendable(value: unknown, name: string): Json {
     if (ancestors.includes(part)) throw error("cycle");
     const members = Object.entries(part);
     const kind = Object.prototype.toString.call(part).slice(8, -1);
-    if (members.length === 0 && kind !== "Object" && kind !== "Array" && !isLogged) {
-      isLogged = true;
-      logError(error(kind === "Map" || kind === "Set" ? "Map or Set" : kind));
-    }
+    if (members.length === 0 && kind !== "Object" && kind !== "Array")
+      throw error(kind === "Map" || kind === "Set" ? "Map or Set" : kind);
     ancestors.push(part);
     const copy = Array.isArray(part)
       ? part.map((item, index) => check(item, `${at}/${index}`))

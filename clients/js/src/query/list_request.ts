@@ -149,12 +149,8 @@ export class ListRequest {
     this.options = Object.fromEntries(given.map(([name, value]) => [name, copyOf(value, name)]));
     const parts = [glob, after, limit, this.page.only, ...(given.length > 0 ? [this.options] : [])];
     this.key = search ? null : exactJson(keep ? [...parts, keep] : parts);
-    this.compare = this.isQuery ? comparisonOf(this.order) : (a, b) => (a.url < b.url ? -1 : 1);
-  }
-
-  /** Whether only a hub with queries can serve it. */
-  get isQuery(): boolean {
-    return this.limit > DEFAULT_LIMIT || Object.keys(this.options).length > 0;
+    const isQuery = this.limit > DEFAULT_LIMIT || given.length > 0;
+    this.compare = isQuery ? comparisonOf(this.order) : (a, b) => (a.url < b.url ? -1 : 1);
   }
 
   get order(): readonly string[] {
@@ -165,11 +161,6 @@ export class ListRequest {
   query(further: object): Omit<MessageOf<"watch_query">, "request"> {
     const { page, limit, options } = this;
     return { type: "watch_query", ...page, limit, options: { ...options, ...further } };
-  }
-
-  /** The same for a hub of version 0.6. */
-  plain(): Omit<MessageOf<"watch_list">, "request"> {
-    return { type: "watch_list", ...this.page, limit: this.limit };
   }
 }
 

@@ -54,8 +54,6 @@ export interface Context {
   made: Made;
   views: Views;
   rules: Pick<Foresight, "judges" | "forbids" | "rejection">;
-  /** Whether a merged creation yields to what its rival has deleted. */
-  strictDefaults: boolean;
   /** The units that all queued edits together have written, deleted and marked, and what has arrived with content since they were made. A backlog has dropped the content of the written units that are not among `values`. */
   queue: {
     written: Deletions;

@@ -32,8 +32,6 @@ export interface Situation {
   /** Whether a later edit has written into what the update inserts, moved it, or removed its container. Deleting that would leave too little to report. */
   hasDependents(): boolean;
   rebuilding: boolean;
-  /** The hub accepts or rejects an update whole. */
-  wholeUpdates: boolean;
   mayWrite: boolean;
 }
 
@@ -79,7 +77,7 @@ export function reactionTo(
   const isPassing = meetsRival(reason) || reason === "depends_on_refused";
   if (isPassing && !update.restores && update.setbacks < SETBACKS_MAX) return "rebuild";
   if (!situation.mayWrite) return "reject";
-  const wasWhole = situation.wholeUpdates && !update.relayed && correction === CORRECTION.rebuild;
+  const wasWhole = !update.relayed && correction === CORRECTION.rebuild;
   if (wasWhole || code === 422 || reason === "too_large") return "divide";
   return code === 403 && update.setbacks === 0 ? "reject in part" : "reject";
 }

@@ -38,9 +38,7 @@ import { keptAgainst } from "./unnoticed.js";
 import { UnseenParts } from "./unseen_parts.js";
 
 /** The hub's state, as the hub has sent it or the storage has kept it. */
-export interface HubState extends Pick<Context, "url" | "rules" | "strictDefaults"> {
-  /** Whether the edits that one rule denies are one report, also if they were not sent together. */
-  dividesReports?: boolean;
+export interface HubState extends Pick<Context, "url" | "rules"> {
   incarnation: string;
   updates: readonly Uint8Array[];
   /** It comes from the storage, so the hub may have more of the queue. */
@@ -152,7 +150,6 @@ export class Rebase {
       made: new Made(),
       views: { before: viewOfDocument(before), now: viewOfDocument(doc) },
       rules: hub.rules,
-      strictDefaults: hub.strictDefaults,
       url: hub.url,
     };
     this.unseen =
@@ -364,7 +361,7 @@ export class Rebase {
       doc,
       state,
       queue,
-      rejected: reportsOf(finished, this.hub.dividesReports),
+      rejected: reportsOf(finished),
       contested: contestedIn(finished, this.updates),
       translate: docs.shownAt,
       succession: () =>

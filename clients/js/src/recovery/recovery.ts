@@ -57,8 +57,6 @@ export interface RebuildOptions {
   isRejection?: boolean;
 }
 
-type Policy = Pick<HubState, "rules" | "strictDefaults" | "dividesReports">;
-
 type Stage =
   /** The rebuild waits for the hub's state. */
   | { phase: "due" }
@@ -99,7 +97,7 @@ export class Recovery {
   /** `post` sends an edit for a queued one. It returns false if it could not. */
   constructor(
     private readonly outbox: Outbox,
-    private readonly policy: Policy,
+    private readonly rules: HubState["rules"],
     private readonly notices: Notices,
     private readonly post: (item: Queued, edit: Edit) => boolean,
   ) {}
@@ -372,7 +370,7 @@ export class Recovery {
   /** Returns null if the hub's updates do not lead to its `clocks`. */
   private attemptOn(
     before: Y.Doc,
-    hub: Omit<HubState, keyof Policy | "url">,
+    hub: Omit<HubState, "rules" | "url">,
     view: string,
     origin: Origin,
     clocks?: Map<number, number>,
@@ -387,7 +385,7 @@ export class Recovery {
       rebuild.awaited = -1;
     const rebase = new Rebase(
       before,
-      { ...hub, ...this.policy, url: this.notices.url },
+      { ...hub, rules: this.rules, url: this.notices.url },
       outbox.items,
       rebuild.outcomes,
       origin,

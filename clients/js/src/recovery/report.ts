@@ -32,29 +32,26 @@ export interface Contested {
 const lostIn = (steps: Step[]): Write[] => steps.flatMap(({ lost }) => lost);
 
 /** `joinsBatches`: the edits that one rule denies are one report with those that depend on them, however they were sent. */
-export function reportsOf(rebase: Finished, joinsBatches = false): Report[] {
+export function reportsOf(rebase: Finished): Report[] {
   const lost = lostPlaces(rebase);
   // Keys that were typed into a rejected paragraph have lost their place, and belong to its run.
   const unplaced = lost[0]?.error === rebase.origin.whyLost ? lost.splice(0, 1) : [];
-  const rejected = withRedoneWrites(rejections(rebase, joinsBatches), rebase);
+  const rejected = withRedoneWrites(rejections(rebase), rebase);
   const last = rejected.at(-1);
-  if (joinsBatches && last?.error.rule && unplaced[0]?.error.reason === "depends_on_refused")
+  if (last?.error.rule && unplaced[0]?.error.reason === "depends_on_refused")
     last.writes = last.writes.concat(unplaced.pop()!.writes);
   return [...joinTypingRuns([...rejected, ...unplaced]), ...lost];
 }
 
-/** The edits of one batch or turn that the same rule denies are one report. */
-function rejections({ steps, outcomes, docs }: Finished, joinsBatches: boolean): Report[] {
+/** Adjacent edits that the same rule denies are one report. */
+function rejections({ steps, outcomes, docs }: Finished): Report[] {
   const groups: { error: SynclineError; steps: Step[]; paths: Set<string> }[] = [];
   for (const step of steps) {
     const outcome = outcomes.get(step.item);
     if (outcome?.kind !== "rejected") continue;
     const { error, paths } = outcome;
     const last = groups.at(-1);
-    const continues =
-      last?.error.rule === error.rule &&
-      error.rule !== "" &&
-      (joinsBatches || last.steps[0]!.item.number === step.item.number);
+    const continues = last?.error.rule === error.rule && error.rule !== "";
     if (!continues) groups.push({ error, steps: [], paths: new Set() });
     groups.at(-1)!.steps.push(step);
     for (const path of paths) groups.at(-1)!.paths.add(path);

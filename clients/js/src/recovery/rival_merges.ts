@@ -127,7 +127,7 @@ export class RivalMerges {
       return Boolean(units);
     };
     // After an earlier creation of this writer, the rival's deleted content may be its own.
-    const mayDrop = context.strictDefaults && !targets.rivals.has(rival);
+    const mayDrop = !targets.rivals.has(rival);
     const merge = { give, wasDeleted, drops: mayDrop ? drops : undefined };
     const merges = !isReplaced && mergeCreation(creation, within, rival, merge);
     const items = pairs.flatMap(([, theirs]) => (theirs ? [itemAt(doc, theirs)!] : []));

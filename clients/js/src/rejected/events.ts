@@ -5,8 +5,8 @@ import type { Json } from "../protocol/codec.js";
 import type { Change } from "../document/changes.js";
 import type { RejectedEdit } from "./rejected.js";
 
-/** A local write that the room refused. The object no longer has it. */
-export interface Refusal {
+/** The value of the event `rejected`: a local write that the hub has rejected. The object no longer has it. */
+export interface Rejection {
   error: SynclineError;
   /** JSON pointers to what was refused, where the room names them. */
   paths: string[];
@@ -15,9 +15,6 @@ export interface Refusal {
   /** The document from now on. */
   doc: Y.Doc;
 }
-
-/** The value of the event `rejected`. */
-export type Rejection = Refusal;
 
 /** The value of a syncer's event `rejected`. */
 export interface SyncerRejection extends Pick<Rejection, "error" | "edit"> {
@@ -29,8 +26,6 @@ export type DataObjectEvents = {
   changed: Change[];
   /** A local write was rejected. After `rebuilt`, where the document had to be replaced. Without a listener, it is logged as a warning. */
   rejected: Rejection;
-  /** The older name of `rejected`. */
-  refused: Refusal;
   /** `doc`, `data` and `awareness` are new ones; those from before are dead. */
   rebuilt: Y.Doc;
   /** The number of local changes not acknowledged yet. */

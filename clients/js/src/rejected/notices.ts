@@ -1,9 +1,9 @@
-// The `refused` events of an object that wait until its document no longer has their edits.
+// The `rejected` events of an object that wait until its document no longer has their edits.
 import type * as Y from "yjs";
 import { SynclineError } from "../base/error.js";
 import { stateOf } from "../document/incarnation.js";
 import { hashOf } from "../document/version.js";
-import type { Refusal } from "./events.js";
+import type { Rejection } from "./events.js";
 import { movedMeanwhile } from "./overtaken.js";
 import type { ContestedRemovals } from "./overtaken_removals.js";
 import type { RejectedEdits } from "./rejected.js";
@@ -13,7 +13,7 @@ import type { History } from "./resume/timeline.js";
 import { writesOf } from "./writes.js";
 import type { TracedWrite } from "./writes.js";
 
-export type Notice = Omit<Refusal, "doc">;
+export type Notice = Omit<Rejection, "doc">;
 
 const LOGGED_PATHS_MAX = 8;
 
@@ -61,7 +61,7 @@ export class Notices {
     rebuilt?: Y.Doc,
   ): void {
     const reports = all.map((report) => ({ ...report, writes: this.admit(report.writes) }));
-    const parts = describe(reports, () => ({ ...this.history(), rebuilt }), this.kept.divides);
+    const parts = describe(reports, () => ({ ...this.history(), rebuilt }));
     reports.forEach(({ error, paths, writes, id }, at) => {
       if (writes.length === 0 && all[at]!.writes.some((write) => write.origin?.source.gone))
         return this.addFromOtherTabs();

@@ -82,10 +82,8 @@ export class RejectedEdits {
   private readonly rounds = new Map<string, Round>();
   private added = 0;
 
-  /** `divides`: each part of an edit is resumed by itself. */
   constructor(
     private readonly store: RecordStore | null,
-    readonly divides = false,
     private readonly changed?: () => void,
     private readonly ofRequests?: RequestHandlers,
   ) {}
@@ -145,7 +143,7 @@ export class RejectedEdits {
   }
 
   /** Has `repeat` make an edit's patches as one transaction, and drops those unless it throws. Only one tab does so. */
-  async resume({ id, url }: RejectedEdit, repeat: (patches: Patch[]) => void): Promise<void> {
+  async resume({ id, url }: RejectedEdit, repeat: (patch: Patch) => void): Promise<void> {
     const round = this.rounds.get(url) ?? this.openRound(url);
     const attempt = round.ready.then(() => {
       const edit = this.edits.get(id);
@@ -163,9 +161,7 @@ export class RejectedEdits {
           "not_resumable",
           "the edit cannot be reapplied: only its JSON was kept; repeat its `writes` yourself",
         );
-      if (this.divides) return this.repeatEach(edit, parts, repeat);
-      repeat(parts.map(({ patch }) => patch));
-      this.discard(edit);
+      this.repeatEach(edit, parts, repeat);
     });
     round.attempts.push(attempt);
     // An attempt that fails may have made some parts.
@@ -174,17 +170,13 @@ export class RejectedEdits {
   }
 
   /** Keeps only the parts that fail, and throws the first of their errors. */
-  private repeatEach(
-    edit: RejectedEdit,
-    parts: PatchPart[],
-    repeat: (patches: Patch[]) => void,
-  ): void {
+  private repeatEach(edit: RejectedEdit, parts: PatchPart[], repeat: (patch: Patch) => void): void {
     const failed: { part: PatchPart; writes: Write[]; error: unknown }[] = [];
     let end = 0;
     for (const part of parts) {
       const writes = edit.writes.slice(end, (end += part.writes));
       try {
-        repeat([part.patch]);
+        repeat(part.patch);
       } catch (error) {
         failed.push({ part, writes, error });
       }

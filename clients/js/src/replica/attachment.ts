@@ -13,7 +13,6 @@ import type { MapAnswer } from "../recovery/compaction.js";
 import { lacksGrant } from "./grant.js";
 import type { Want } from "./plan.js";
 import type { Replica } from "./replica.js";
-import type { Settings } from "./wire.js";
 
 type Phase =
   /** The storage is being read, so it is not known yet what to ask for. */
@@ -63,7 +62,6 @@ export class Attachment extends Emitter<AttachmentEvents> {
   constructor(
     private readonly replica: Replica,
     private readonly owner: AttachmentOwner,
-    private readonly settings: Settings,
   ) {
     super();
   }
@@ -110,10 +108,8 @@ export class Attachment extends Emitter<AttachmentEvents> {
   loseGrant(error: SynclineError): void {
     const { owner, replica } = this;
     if (owner.object.ended) return;
-    const staysOpen = this.settings.outlivesGrants || owner.fallback !== null;
-    replica.grant.lose(error, staysOpen);
-    if (staysOpen) this.turnAway();
-    else owner.fail(error);
+    replica.grant.lose(error);
+    this.turnAway();
   }
 
   private turnAway(): void {

@@ -79,15 +79,14 @@ export class Channel {
     const { wire } = this;
     // The hub also rejects a tentative update that another tab has reapplied meanwhile.
     const tentative =
-      (marks.length > 0 || madeIn || isStored || declared) && wire.supports("tentative")
-        ? encodeMarks(marks, unitsOfView(madeIn), wire.supports("moves") ? declared : undefined)
+      marks.length > 0 || madeIn || isStored || declared
+        ? encodeMarks(marks, unitsOfView(madeIn), declared)
         : null;
     const fits = tentative && update.length + tentative.length <= this.bytesMax;
-    const type = wire.supports("whole") ? "whole_update" : fits ? "tentative_update" : "update";
     return (
       this.isOpen &&
       wire.send({
-        type,
+        type: "whole_update",
         request: 0,
         channel: this.current,
         sequence,

@@ -15,7 +15,7 @@ interface LocalCopy {
   outbox: Outbox;
   base: { readonly updates: Uint8Array[] };
   mayWrite: boolean;
-  /** Whether a schema or rules may reject some edits. Without edition 1, that is no reason for a rebuild. */
+  /** Whether a schema or rules may reject some edits. */
   isGuarded: boolean;
 }
 

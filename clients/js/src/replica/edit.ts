@@ -86,11 +86,10 @@ export async function sendEdit(
     };
   }
   const ops = named(given.map(complete)) as Required<EditOp>[];
-  const feature = "conditional writes";
   return readAnswer(
     await requests.send(
       { type: "conditional_edit", url, ...place, ops },
-      mayWrite(given) ? { feature, unknownOutcome: "reason" } : { feature, repeatable: true },
+      mayWrite(given) ? { unknownOutcome: "reason" } : { repeatable: true },
     ),
   );
 }

@@ -26,8 +26,8 @@ export class Grant {
     private readonly host: Pick<ReplicaHost, "emit">,
   ) {}
 
-  /** Notes such an answer. Unless the copy `staysOpen`, the caller ends it. */
-  lose(error: SynclineError, staysOpen: boolean): void {
+  /** Notes such an answer. */
+  lose(error: SynclineError): void {
     const { channel, journal, lineage, ownerWait, rights } = this.copy;
     if (this.error) return;
     channel.cancelRetry();
@@ -38,7 +38,7 @@ export class Grant {
     journal?.described(rights.metadata, lineage.incarnation);
     journal?.setLost(false);
     this.host.emit("access", null);
-    if (staysOpen) this.host.emit("waiting", error);
+    this.host.emit("waiting", error);
   }
 
   /** Asks the hub again, if the grant is lost. Nothing does so on a timer. */

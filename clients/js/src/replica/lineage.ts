@@ -17,6 +17,7 @@ import { Remote } from "../document/remote.js";
 import { emptied, idsOf } from "../document/updates.js";
 import { creationsIn } from "../writing/tentative/marks.js";
 import { plainEdit } from "../queue/edit.js";
+import type { Json } from "../protocol/codec.js";
 import type { Outbox } from "../queue/outbox.js";
 import type { Compaction } from "../recovery/compaction.js";
 import type { Inbox } from "./inbox.js";
@@ -71,8 +72,10 @@ export class Lineage {
     const mark = emptied([{ client: successorMark(this.url, this.incarnation), from: 0, to: 1 }]);
     // The queued edits follow one by one, so that an invalid one does not fail the creation.
     const state = Y.mergeUpdates([stateOf(this.copy.confirmedDoc), mark]);
+    // A hub of 0.7 has left out the version 1, and a new set without one has version 2.
+    const rules = typeof access === "object" ? { version: 1, ...access } : access;
     // The owner may have removed the invited and the members that `open` names.
-    return { ...wanted, access, schema, durable, invite: [], state };
+    return { ...wanted, access: rules as Json, schema, durable, invite: [], state };
   }
 
   /** Whether the owner has created the hub's object from another copy of this incarnation, so that both have the same IDs. */

@@ -109,7 +109,7 @@ export class Replica {
     owner: AttachmentOwner,
   ) {
     this.channel = new Channel(wire, this);
-    this.attachment = new Attachment(this, owner, wire.settings);
+    this.attachment = new Attachment(this, owner);
     this.trace = tracerFor(wire, url);
     this.ownerWait = new OwnerWait(url, (error) => host.emit("waiting", error));
     this.grant = new Grant(this, host);
@@ -129,9 +129,7 @@ export class Replica {
       () => this.recovery.history(),
       (writes) => reported.admit(writes, this.lineage.incarnation),
     );
-    const { strictDefaults, dividesReports } = wire.settings;
-    const policy = { rules: this.rights.foresight, strictDefaults, dividesReports };
-    this.recovery = new Recovery(this.outbox, policy, this.notices, (item, edit) =>
+    this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) =>
       this.sender.post(item, edit),
     );
     this.inbox = new Inbox(host, this.outbox, this.recovery, this.notices, this.selection, (edit) =>
@@ -278,13 +276,12 @@ export class Replica {
         { ...this.rights.metadata, mayWrite: "none" },
         this.lineage.incarnation,
       );
-    this.reportRefusals(({ edit }) => edit !== null);
+    this.reportRejections(({ edit }) => edit !== null);
   }
 
-  /** Whether `rejectsDeniedEdits` applies to a copy that ends with `error`. An upgraded program continues with its edits. */
+  /** Whether the edits of a copy that ends with `error` become rejected edits. An upgraded program continues with its edits. */
   rejectsEditsAt({ code, reason }: SynclineError): boolean {
-    const isShutOut = code === 410 || (code === 403 && reason !== "upgrade_required");
-    return isShutOut && this.wire.settings.rejectsDeniedEdits;
+    return code === 410 || (code === 403 && reason !== "upgrade_required");
   }
 
   /** Gives up an object that the hub will not create. With `keptAs`, its content becomes a rejected edit. */
@@ -352,7 +349,7 @@ export class Replica {
     const isReplaced = this.lineage.isReplacedBy(to);
     const mapped = from === to ? null : this.compactions.get(from, to);
     if (isReplaced && !this.notices.replacing) {
-      if (!mapped && this.wire.supports("compaction")) {
+      if (!mapped) {
         this.compactions.want(from);
         return this.reopen();
       }
@@ -396,9 +393,8 @@ export class Replica {
     // The catch-up changes what these two depend on.
     const deletes = unqueued.mayHaveDeletions(doc, message);
     const own = this.position === null;
-    const isGuarded = this.wire.settings.dividesReports && this.rights.isGuarded;
     const findings = findingsFor(
-      { url, doc, outbox, base: recovery.base, mayWrite, isGuarded },
+      { url, doc, outbox, base: recovery.base, mayWrite, isGuarded: this.rights.isGuarded },
       message,
       clocks,
     );
@@ -452,7 +448,7 @@ export class Replica {
   private resumed({ channel }: Subscribed): void {
     this.openChannel(channel);
     this.host.emit("access", null);
-    this.reportRefusals();
+    this.reportRejections();
   }
 
   private rebase(message: Subscribed, copy: Pick<Copy, "doc" | "creation" | "compaction">): void {
@@ -555,7 +551,7 @@ export class Replica {
       return this.rebuild({ wait: false });
     } else {
       this.apply(message.parts);
-      this.reportRefusals();
+      this.reportRejections();
     }
     this.advance(message.seq);
     // The position may include a queued edit whose acknowledgement is still to come.
@@ -624,7 +620,6 @@ export class Replica {
       rebuilding,
       mayWrite,
       hasStorage: this.journal !== null,
-      wholeUpdates: this.wire.supports("whole"),
       hasDependents: () => hasDependents(item.update, this.doc, this.outbox.items),
     });
     if (reaction === "retry")
@@ -636,7 +631,7 @@ export class Replica {
     const deletes = new Uint8Array([0, ...message.deletes]); // an update without structs
     for (const update of [item.update, deletes]) this.recovery.confirm(update);
     this.inbox.apply([deletes]);
-    this.reportRefusals();
+    this.reportRejections();
     this.host.emit("pending", this.pending);
     this.sender.answered();
     this.reportSynced();
@@ -725,7 +720,7 @@ export class Replica {
     this.sender.sendQueue();
     this.followSelection();
     host.emit("access", null);
-    this.reportRefusals();
+    this.reportRejections();
     this.reportSynced();
   }
 
@@ -754,13 +749,12 @@ export class Replica {
     this.host.replaceDocument(rebuilt, cause);
   }
 
-  private reportRefusals(filter: (notice: Notice) => boolean = () => true): void {
+  private reportRejections(filter: (notice: Notice) => boolean = () => true): void {
     for (const notice of this.notices.take().filter(filter)) {
       this.trace("object", "hyperty", `refused: ${notice.error.reason}`);
       const event = { ...notice, doc: this.doc };
       const heard = [
         this.host.emit("rejected", event),
-        this.host.emit("refused", event),
         this.wire.reportRejection({ url: this.url, error: notice.error, edit: notice.edit }),
       ];
       if (!heard.includes(true)) this.notices.warn(notice);

@@ -8,33 +8,6 @@ import type { SyncerRejection } from "../rejected/events.js";
 import type { RejectedEdits } from "../rejected/rejected.js";
 import type { ConditionalEditResult } from "./edit.js";
 
-/**
- * The behaviour that the syncer's edition and options select.
- * @shortKeys
- */
-export interface Settings {
-  /** Whether reordering a plain list throws. */
-  readonly strictLists: boolean;
-  readonly strictDefaults: boolean;
-  readonly strictResume: boolean;
-  /** Whether the edits that one rule denies are one report, of which `resume` makes those that it can. */
-  readonly dividesReports: boolean;
-  /** Whether `resume` fails if a new list or text has the name of the edited one. */
-  readonly resumeKeepsSequences: boolean;
-  /** Whether any exception undoes its transaction. */
-  readonly rollsBack: boolean;
-  /** Whether the stored edits of an object that the user may no longer open become rejected edits. */
-  readonly rejectsDeniedEdits: boolean;
-  /** Whether every copy stays open when no grant covers its object any more. */
-  readonly outlivesGrants: boolean;
-  /** Whether lists show the device's copies, and deletions are stored offline. */
-  readonly localFirst: boolean;
-  /** Whether a handler of join requests denies one by returning `false`. */
-  readonly falseDeniesJoin: boolean;
-  /** The default of `strict` in a peer's command `recover`. */
-  readonly strictRecover: boolean;
-}
-
 /** What has happened to a copy: an edit here, one of another client, or its object's end. */
 export type CopyChange = "local" | "remote" | "gone";
 
@@ -42,7 +15,8 @@ export type CopyChange = "local" | "remote" | "gone";
 export interface Wire {
   /** Whether typed forms in assigned values name kinds. */
   readonly typedForms: boolean;
-  readonly settings: Settings;
+  /** Whether reordering a plain list throws. */
+  readonly strictLists: boolean;
   readonly identity: string;
   readonly link: Pick<Connection, "state" | "messageBytesMax" | "privileged">;
   /** The receiver of each channel's messages. Replicas add and remove themselves. */
@@ -52,8 +26,6 @@ export interface Wire {
   readonly hub: RightsQueries;
   /** Null unless the program passed the `trace` option. */
   readonly trace: ((step: Omit<Trace, "at">) => void) | null;
-  /** Whether the hub accepts `tentative_update` or `whole_update`, checks declared moves, or answers `id_map`. */
-  supports(feature: "tentative" | "whole" | "moves" | "compaction"): boolean;
   /** Whether a request to change the object's rules or owner is waiting for its answer. */
   changesRights(url: string): boolean;
   /** Notes that the object's unsent work may have changed, and perhaps its content. */

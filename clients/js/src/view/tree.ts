@@ -184,20 +184,18 @@ export class ViewTree {
   assign<R>(node: ViewNode, assignment: Assignment<R>): void {
     this.literals.pollRecent();
     let removed: RecordsByKey<ViewNode> | null = null;
-    const planFor = (replaces: boolean): [Plan, R] =>
+    const planFor = (): [Plan, R] =>
       this.converted(node, assignment.given, (kinds, at) => {
         if (!assignment.whole)
           kinds.recordFor = (given) =>
             removed?.find(given) ?? (this.log.moves.removedRecord(given) as ViewNode | undefined);
-        const plan = new Plan(kinds, replaces, assignment.whole);
+        const plan = new Plan(kinds, assignment.whole);
         return [plan, assignment.plan(plan, at)];
       });
-    let [plan, planned] = planFor(assignment.whole);
+    let [plan, planned] = planFor();
     // Only the whole plan shows a record that changes its list.
-    if (!assignment.whole && (removed = plan.recordsThatReturn())) [plan, planned] = planFor(false);
+    if (!assignment.whole && (removed = plan.recordsThatReturn())) [plan, planned] = planFor();
     this.strict?.check(plan, this.late, openTransaction(this.doc));
-    if (!assignment.whole && plan.mayBeDenied(this.writer.foresight, node.type!))
-      [plan, planned] = planFor(true);
     this.writer.swaps.check(plan.records);
     const change = (): void =>
       this.following(plan, () => {

@@ -67,21 +67,11 @@ export class Foresight {
     return !!this.rules?.forbidding(this.placeIn(type, key), action);
   }
 
-  /** Whether the rules may let a replacement of a value around it do what they forbid. */
-  mayReplace(type: Y.AbstractType<unknown>, key: string | null, action: Action): boolean {
-    return !!this.rules?.mayReplace(this.placeIn(type, key), action);
-  }
-
   /** As `forbids`, but returns the rejection that the hub would send. */
   rejection(type: Y.AbstractType<unknown>, key: string | null, action: Action, url: string): { error: SynclineError; paths: string[] } | null {
     const place = this.placeIn(type, key);
     const rule = this.rules?.forbidding(place, action);
     return rule ? { error: this.errorFor({ place, action }, rule, url), paths: [print(place)] } : null;
-  }
-
-  /** Whether the hub might allow replacing a value but not changing it, by data that only the hub has. */
-  get mayFavourReplacing(): boolean {
-    return this.rules?.mayFavourReplacing ?? false;
   }
 
   private errorFor(touch: Touch, rule: string, url: string): SynclineError {

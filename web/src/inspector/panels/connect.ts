@@ -43,13 +43,13 @@ function sources(hub: Hub, url: string, root: string, appVersion: number): Recor
     ],
     JavaScript: [
       `import { Syncer } from "@syncline/client";\n`,
-      `const syncer = new Syncer({ url: ${quote(socketUrl)}, ${hasToken ? "token" : `identity: ${quote(identity)}`}${version(", appVersion: ")}, edition: 1 });`,
+      `const syncer = new Syncer({ url: ${quote(socketUrl)}, ${hasToken ? "token" : `identity: ${quote(identity)}`}${version(", appVersion: ")} });`,
       `const object = await syncer.open(${quote(url)});`,
       `object.on("changed", (changes) => console.log(changes));`,
     ],
     "C++": [
       `#include <syncline/syncline.hpp>\n`,
-      `syncline::Syncer syncer{{${hasToken ? `.hub = ${quote(socketUrl)}, .token = token` : `.identity = ${quote(identity)}, .hub = ${quote(socketUrl)}`}${version(", .app_version = ")}, .edition = 1}};`,
+      `syncline::Syncer syncer{{${hasToken ? `.hub = ${quote(socketUrl)}, .token = token` : `.identity = ${quote(identity)}, .hub = ${quote(socketUrl)}`}${version(", .app_version = ")}}};`,
       `auto object = syncer.open(${quote(url)}).get();`,
     ],
     Command: [

@@ -35,7 +35,7 @@ export class ListState {
   private fault: SynclineError | null = null;
   /** When the stored page was current. */
   private storedAt = -1;
-  private readonly overlay: Overlay | null;
+  private readonly overlay: Overlay;
   private readonly keeper: Keeper | null;
   /** The hub's rows, and their entries in the list's order. */
   private order: [Rows, ListEntry<object>[]] = [new Map(), []];
@@ -46,13 +46,12 @@ export class ListState {
     readonly request: ListRequest,
     readonly list: LiveList<object>,
     private readonly sources: ListSources,
-    readonly isLocalFirst: boolean,
   ) {
     const { localCopies, storedLists, cachedCopies } = sources;
     this.id = storedLists && request.key && listId(request.key);
-    this.overlay = isLocalFirst
-      ? new Overlay(request, new Selector(request), this.page, localCopies, () => this.show())
-      : null;
+    this.overlay = new Overlay(request, new Selector(request), this.page, localCopies, () =>
+      this.show(),
+    );
     const progressed = (): void => {
       this.store([], []);
       this.show();
@@ -70,14 +69,13 @@ export class ListState {
     this.hasPage = stored !== null;
     this.storedAt = stored ? stored.time - GRACE : -1;
     if (this.keeper) await cachedCopies!.load();
-    if (!overlay) return;
     this.unobserve = localCopies.on("changed", (urls) => this.copiesChanged(urls));
     await overlay.setSince(Infinity);
   }
 
   /** Shows the device's knowledge until the hub answers. */
   async standIn(): Promise<void> {
-    if (!this.isConfirmed) await this.overlay?.setSince(this.storedAt);
+    if (!this.isConfirmed) await this.overlay.setSince(this.storedAt);
     this.show();
   }
 
@@ -87,7 +85,7 @@ export class ListState {
     // A change builds on an answer that this list has not got.
     if (this.isClosed || (!whole && !this.isConfirmed)) return;
     const [changed, removed] = this.page.apply(message, had);
-    if (!this.isConfirmed) void this.overlay?.setSince(Infinity);
+    if (!this.isConfirmed) void this.overlay.setSince(Infinity);
     this.isConfirmed = this.hasPage = true;
     this.fault = null;
     this.store(changed, removed);
@@ -99,7 +97,7 @@ export class ListState {
 
   fail(error: SynclineError): void {
     if (this.fault?.reason !== error.reason) this.fault = error;
-    if (this.isConfirmed) void this.overlay?.setSince(Date.now() - GRACE);
+    if (this.isConfirmed) void this.overlay.setSince(Date.now() - GRACE);
     this.stopFollowing();
     this.show();
   }
@@ -108,15 +106,14 @@ export class ListState {
     this.stopFollowing();
     this.isClosed = true;
     this.unobserve?.();
-    void this.overlay?.setSince(Infinity);
+    void this.overlay.setSince(Infinity);
   }
 
   /** Emits `changed` if something has changed, or `always`. */
   show(always = false): void {
     const { list, keeper } = this;
     if (this.isClosed) return;
-    const fromHub = this.sorted();
-    const result = this.overlay?.merge(fromHub) ?? fromHub;
+    const result = this.overlay.merge(this.sorted());
     const shown = list.entries;
     let before: Map<string, ListEntry<object>> | undefined;
     const entries = result.entries.map((plain, at) => {
@@ -151,7 +148,7 @@ export class ListState {
   }
 
   private copiesChanged(urls: string[]): void {
-    void this.overlay!.refresh(urls);
+    void this.overlay.refresh(urls);
     const { keeper, page } = this;
     const touched = urls.flatMap((url) => page.rows.get(url)?.listed ?? []);
     if (!keeper || touched.length === 0) return;
@@ -163,7 +160,7 @@ export class ListState {
   }
 
   private stopFollowing(): void {
-    if (this.overlay) this.store([], []);
+    this.store([], []);
     this.isConfirmed = false;
     this.keeper?.pause();
   }

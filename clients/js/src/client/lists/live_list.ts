@@ -56,7 +56,7 @@ export class LiveList<T extends object = Content> extends Emitter<LiveListEvents
 
   /** @internal */
   constructor(private readonly link: ListLink) {
-    super();
+    super({ changed: 1 });
   }
 
   /** In the list's order, or else that of their URLs. A change replaces the array and the changed entries. Offline, these are the last known ones. */

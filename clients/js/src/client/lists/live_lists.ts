@@ -27,7 +27,6 @@ export class LiveLists {
     private readonly session: Session,
     private readonly send: (message: Message) => boolean,
     private readonly sources: ListSources,
-    private readonly isLocalFirst: boolean,
   ) {}
 
   async open(glob: string, options: WatchListOptions): Promise<LiveList<object>> {
@@ -43,10 +42,9 @@ export class LiveLists {
       unwatch: () => this.unwatch(state),
       deleteStored: () => this.deleteStored(state),
     });
-    const state = new ListState(request, list, this.sources, this.isLocalFirst || request.keeps);
+    const state = new ListState(request, list, this.sources);
     try {
-      if (state.id ?? state.isLocalFirst)
-        await state.load(Array.from(this.watched.values(), ({ id }) => id ?? ""));
+      await state.load(Array.from(this.watched.values(), ({ id }) => id ?? ""));
       await this.start(state);
       if (this.session.state() === "closed") throw closedError();
     } catch (error) {
@@ -61,7 +59,7 @@ export class LiveLists {
     const request = new ListRequest(++this.lastNumber, glob, options);
     if (request.keeps) throw new SynclineError(400, "malformed", '"keep" needs watchList()');
     const answer = (await this.session.requests
-      .send(request.query({ once: true }), { feature: "queries", repeatable: true })
+      .send(request.query({ once: true }), { repeatable: true })
       .catch((error: SynclineError) => {
         this.sendUnwatch(request.number);
         throw error;
@@ -105,9 +103,8 @@ export class LiveLists {
   /** Resolves when the list has the hub's page, or what the device knows in its place. */
   private async start(state: ListState): Promise<void> {
     const { session } = this;
-    const canStandIn = state.id !== null && (state.hasPage || state.isLocalFirst);
-    if (!canStandIn) return this.ask(state, { isFirst: true, repeatable: true });
-    const isAtOnce = state.hasPage && state.isLocalFirst;
+    if (state.id === null) return this.ask(state, { isFirst: true, repeatable: true });
+    const isAtOnce = state.hasPage;
     if (!isAtOnce && !this.isConnected) await session.attempted();
     if (!isAtOnce && ["refused", "closed"].includes(session.state()))
       return this.ask(state, { isFirst: true });
@@ -153,16 +150,8 @@ export class LiveLists {
       if (this.watched.has(request.number)) state.apply(answer as Changed, had);
       else this.sendUnwatch(request.number);
     };
-    const options = { feature: request.isQuery ? "queries" : "live lists", repeatable, answered };
-    const have = bucketSums(had);
-    const { requests } = this.session;
-    await requests
-      .send(request.query({ have, ...(resizes && { resize: true }) }), options)
-      .catch((error: SynclineError) => {
-        // A hub without queries opens a plain list again, and sends all of it.
-        if (error.reason !== "unknown_message" || request.isQuery) throw error;
-        return requests.send(request.plain(), options);
-      });
+    const query = request.query({ have: bucketSums(had), ...(resizes && { resize: true }) });
+    await this.session.requests.send(query, { repeatable, answered });
   }
 
   private async resize(number: number, limit: number): Promise<void> {
@@ -170,9 +159,8 @@ export class LiveLists {
     const state = this.watched.get(number);
     if (!state) throw closedList();
     const { request } = state;
-    const before = request.limit;
     request.limit = limit;
-    if (state.isLocalFirst && !state.list.confirmed) state.show();
+    if (!state.list.confirmed) state.show();
     try {
       await this.ask(state, { resizes: true, repeatable: true });
     } catch (error) {
@@ -180,7 +168,6 @@ export class LiveLists {
       const { reason } = error as SynclineError;
       // A new connection has opened the list again, behind this request.
       if (reason === "cancelled") return this.resize(number, request.limit);
-      if (reason === "unknown_message") request.limit = before;
       throw error;
     }
   }

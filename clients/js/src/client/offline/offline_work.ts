@@ -64,14 +64,13 @@ export class OfflineWork {
     const { session, deleting } = this;
     const { localCopies } = this.around;
     const url = objectUrl(name);
-    const { localFirst } = this.wire.settings;
     const store = async (): Promise<boolean> =>
-      localFirst && session.state() !== "closed" && this.storeDeletion(url);
+      session.state() !== "closed" && this.storeDeletion(url);
     deleting.add(url);
     localCopies.leaving.add(url);
     localCopies.touch(url);
     try {
-      if (localFirst && this.store && session.state() !== "connected")
+      if (this.store && session.state() !== "connected")
         if ((await session.attempted()) !== "connected" && (await store())) return;
       try {
         await session.requests.send({ type: "delete", url });
@@ -81,7 +80,7 @@ export class OfflineWork {
       }
       this.cancelFiles(url);
       localCopies.touch(url, "gone");
-      if (localFirst && !this.around.openCopies().get(url)) await this.deleteCopy(url);
+      if (!this.around.openCopies().get(url)) await this.deleteCopy(url);
     } finally {
       deleting.delete(url);
       localCopies.leaving.delete(url);

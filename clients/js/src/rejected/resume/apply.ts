@@ -14,7 +14,6 @@ import { isKeyed } from "./keyed_records.js";
 import type { Bound, MemberEdit, Patch, PatchNode, Splice, StoredId, TextEdit } from "./patch.js";
 import { removalSearch } from "./removed_elements.js";
 import { ambiguous, CANNOT, Target, textChanged, unclear } from "./target.js";
-import type { ResumeRules } from "./target.js";
 
 /** The new IDs of both halves of each move. */
 type Halves = Record<"from" | "to", Map<string, Y.ID>>;
@@ -27,11 +26,11 @@ const outdatedMove = (): SynclineError =>
   );
 
 /** Must run in a transaction that a SynclineError takes back. */
-export function applyPatch(patch: Patch, doc: Y.Doc, rules: ResumeRules): void {
+export function applyPatch(patch: Patch, doc: Y.Doc): void {
   if (patch.isOutdated) throw outdatedMove();
   const halves: Halves = { from: new Map(), to: new Map() };
   const visit = (node: PatchNode, parent?: Target): void => {
-    const target = new Target(doc, node, rules, parent);
+    const target = new Target(doc, node, parent);
     if (node.isWithdrawn && target.isMissing) return;
     for (const edit of node.members ?? []) editMember(edit, target);
     const hashes = new Map<unknown, string>();
@@ -40,7 +39,7 @@ export function applyPatch(patch: Patch, doc: Y.Doc, rules: ResumeRules): void {
     for (const lookup of node.removals ?? []) {
       if (!lookup) throw ambiguous(`an element of ${target.pointer}`);
       const element = target.findElement(lookup);
-      if (element && rules.strictResume && !isKeyed(lookup.identity)) throw unclear(target.pointer);
+      if (element && !isKeyed(lookup.identity)) throw unclear(target.pointer);
       if (element) (element.list as Y.Array<unknown>).delete(new Paths(doc).indexOf(element.id));
     }
     for (const child of node.children) visit(child, target);
@@ -137,7 +136,7 @@ function editList(
     Math.min(index, list.length);
   const sources = removed.some(({ move }) => move) ? CURRENT.elements(list) : [];
   const replaces = removed.length === inserted.length && !isXml;
-  const find = removalSearch(list, splice, target.pointer, hashes, target.rules.strictResume);
+  const find = removalSearch(list, splice, target.pointer, hashes);
   for (const element of removed) {
     const { move } = element;
     const found = find(element, at);

@@ -43,14 +43,12 @@ const sourcesOf = ({ writes }: Report): WriteSource[] =>
 
 /**
  * Returns the rejected edits for each report: one, or one for each overtaken record. A report builds on the earlier ones
- * of its document. `divides`: a rejected edit has a part for each of its independent edits.
+ * of its document. A rejected edit has a part for each of its independent edits.
  */
-export function describe(reports: Report[], history: () => History, divides: boolean): Kept[][] {
+export function describe(reports: Report[], history: () => History): Kept[][] {
   const parts = new Map<Report, Kept[]>();
   for (const related of groupBy(reports, (report) => sourcesOf(report)[0]?.doc))
-    describeInOneDocument(related, history, divides).forEach((each, at) =>
-      parts.set(related[at]!, each),
-    );
+    describeInOneDocument(related, history).forEach((each, at) => parts.set(related[at]!, each));
   return reports.map((report) => parts.get(report)!);
 }
 
@@ -88,11 +86,7 @@ function byPath({ path: a }: TracedWrite, { path: b }: TracedWrite): number {
   return at < 0 ? a.length - b.length : a[at]! < b[at]! ? -1 : 1;
 }
 
-function describeInOneDocument(
-  reports: Report[],
-  history: () => History,
-  divides: boolean,
-): Kept[][] {
+function describeInOneDocument(reports: Report[], history: () => History): Kept[][] {
   const sources = reports.map(sourcesOf);
   const local = sources.flat()[0]?.doc;
   if (!local) return reports.map(({ writes }) => [[{ writes, patch: null }]]);
@@ -109,7 +103,7 @@ function describeInOneDocument(
   let timeline = timelineOf(wholes);
   const gone = sources.map((all) => new Set(all.flatMap((source) => source.gone ?? [])));
   const parts = wholes.map((whole, at) =>
-    divides && whole.writes.length > 1 && gone[at]!.size === 0
+    whole.writes.length > 1 && gone[at]!.size === 0
       ? partsOf(whole, sources[at]!, timeline.doc)
       : [whole],
   );

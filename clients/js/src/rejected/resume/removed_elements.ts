@@ -18,14 +18,13 @@ const NEARBY_MAX = 64;
  * Returns a search for the elements of `splice`. The caller deletes each one that is found before it looks for the next.
  * The search returns an index, or -1 for an element that was changed or removed. Where its ID does not decide, it takes
  * the nearest equal element. The splices of one list share the cache `hashes`.
- * With `isStrict`, it throws 409 if it finds another client's element without a key by anything but its ID.
+ * It throws 409 if it finds another client's element without a key by anything but its ID.
  */
 export function removalSearch(
   list: Y.Array<unknown>,
   { index, size, seen, removed, inserted }: Splice,
   pointer: string,
   hashes: Map<unknown, string>,
-  isStrict: boolean,
 ): (element: Removed, near: number) => number {
   const { length } = list;
   const replaces = removed.length === inserted.length && list instanceof Y.Array;
@@ -41,8 +40,7 @@ export function removalSearch(
   const hashFor = (value: unknown): string =>
     hashes.get(value) ?? hashes.set(value, hashOf(CURRENT.json(value))).get(value)!;
   const guess = (at: number): number => {
-    if (isStrict && at >= 0 && !keyMemberOf(list.get(at), CURRENT) && !isOwn(list, at))
-      throw unclear(pointer);
+    if (at >= 0 && !keyMemberOf(list.get(at), CURRENT) && !isOwn(list, at)) throw unclear(pointer);
     return at;
   };
 

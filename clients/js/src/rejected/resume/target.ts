@@ -13,9 +13,6 @@ import { isKeyed, keyedRecords } from "./keyed_records.js";
 import type { Found } from "./keyed_records.js";
 import type { Lookup, PatchNode } from "./patch.js";
 
-/** As in the syncer's settings. */
-export type ResumeRules = Readonly<Record<"strictResume" | "resumeKeepsSequences", boolean>>;
-
 export const CANNOT = "the edit cannot be reapplied:";
 export const textChanged = (at: string): SynclineError =>
   new SynclineError(409, "text_changed", `${CANNOT} the text at ${at} has changed`);
@@ -59,7 +56,6 @@ export class Target {
   constructor(
     private readonly doc: Y.Doc,
     private readonly node: PatchNode,
-    readonly rules: ResumeRules,
     private readonly parent?: Target,
   ) {
     const { step, kind, id, isGone } = node;
@@ -127,7 +123,7 @@ export class Target {
   /** Whether `value`, which has this node's name, is not the list or text that was edited. */
   private isNamesake(value: unknown): boolean {
     const { memberId, isGone } = this.node;
-    if (!this.rules.resumeKeepsSequences || !memberId || this.isMoved || !value) return false;
+    if (!memberId || this.isMoved || !value) return false;
     const isPutBack = (type: Type): boolean => hasTrait(type, "put back");
     return (
       (isGone || hasDeleted(this.doc, Y.createID(...memberId))) &&
@@ -175,7 +171,7 @@ export class Target {
     const there = list instanceof Y.Array ? list.get(index) : values()[index];
     const alike = isAlike(there) ? [there] : values().filter(isAlike);
     if (alike.length !== 1) return undefined;
-    if (this.rules.strictResume && (alike[0] as Type)._item!.id.client !== this.doc.clientID)
+    if ((alike[0] as Type)._item!.id.client !== this.doc.clientID)
       throw unclear(this.parent!.pointer);
     return alike[0];
   }

@@ -75,9 +75,9 @@ export class ListPlan {
     this.isStrict = !!node.tree.strict && !plan.isExempt && !splice.isExempt && !this.isRedrawn;
     this.paired = new Uint8Array(count);
     for (const from of this.sources) if (from >= 0) this.paired[from] = 1;
-    this.isPermutation = !plan.replaces && count === items.length && !this.sources.includes(-1);
+    this.isPermutation = !plan.explicit && count === items.length && !this.sources.includes(-1);
     this.noteRemoved();
-    const chain = plan.replaces ? unpaired(items.length) : this.chain();
+    const chain = plan.explicit ? unpaired(items.length) : this.chain();
     for (let from = 0, to = 0, end = 0; end <= items.length; ++end) {
       const source = chain[end] ?? count;
       if (source < 0) continue;
@@ -214,7 +214,7 @@ export class ListPlan {
       unrelated && (single || this.isRedrawn || (isScalar(item) && isScalar(node.target[index])));
     const overText =
       replaces &&
-      !this.plan.replaces &&
+      !this.plan.explicit &&
       typeof item === "string" &&
       (isText(node.stored(index)) || isXml(node.stored(index)));
     if (overText) this.change(from, to);

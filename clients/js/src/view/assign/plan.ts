@@ -2,7 +2,6 @@
 // Planning changes nothing, so a value that cannot be stored leaves the document as it was.
 // docs/internals/decisions/0074-one-assignment.md has the rules.
 import * as Y from "yjs";
-import type { Action } from "../../protocol/rules.js";
 import { equal, isScalar, isTuple, sameKey } from "../../document/content.js";
 import type { Members } from "../../document/content.js";
 import { isText, units } from "../../document/difference.js";
@@ -12,7 +11,6 @@ import { RecordsByKey } from "../../document/record_keys.js";
 import { pairInOrder } from "../../document/sequence.js";
 import { hasObservers } from "../../document/transactions.js";
 import { wordEdits } from "../../document/words.js";
-import type { Foresight } from "../../writing/foresight.js";
 import { editList } from "../../writing/list_edits.js";
 import type { MoveLog } from "../../writing/move_log.js";
 import { WriteLog } from "../../writing/write_log.js";
@@ -36,10 +34,6 @@ const KIND_NAMES = ["__type", "cell_type", "output_type"];
 /** @shortKeys */
 interface Step {
   type: Container | Y.Text;
-  /** Null in a list or text. */
-  key: string | null;
-  /** What the access rules are asked. */
-  actions: Action[];
   /** Whether it only overwrites one value. */
   overwrites: boolean;
   run(): void;
@@ -78,10 +72,9 @@ export class Plan {
   private readonly steps: Step[] = [];
   private readonly orders: [Y.Map<unknown>, string[]][] = [];
 
-  /** `replaces`: values are stored as new ones. `explicit`: they also ignore the kinds of the old ones, and are no moves. */
+  /** `explicit`: values are stored as new ones, which ignore the kinds of the old ones, and are no moves. */
   constructor(
     readonly kinds: Kinds,
-    readonly replaces: boolean,
     readonly explicit: boolean,
   ) {
     this.unchanged = new Unchanged(kinds.ancestors, this.token);
@@ -106,7 +99,7 @@ export class Plan {
       );
     else if (sameKey(open(shown), open(given)) === false)
       shared = this.kinds.convert(given, at, [stored]);
-    else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(shown, given)))
+    else if (stored instanceof Y.Array && isOtherTuple(shown, given))
       shared = this.kinds.convertOver(given, at, stored);
     else {
       const steps = this.steps.length;
@@ -129,7 +122,7 @@ export class Plan {
       node.foreign?.delete(key);
       node.tree.log.hot.set(type, key, shared);
     };
-    this.steps.push({ type, key, actions: [had ? "change" : "add"], overwrites: true, run });
+    this.steps.push({ type, overwrites: true, run });
     return shared;
   }
 
@@ -156,18 +149,17 @@ export class Plan {
     if (edits.length === 0) return list;
     for (const shared of this.explicit ? list.shared : [])
       node.tree.log.moves.noteReplacement(shared);
-    const actions: Action[] = [];
-    if (edits.some(({ values }) => values.length > 0)) actions.push("add");
-    if (edits.some(({ removed }) => removed.length > 0)) actions.push("remove");
+    const replaces =
+      edits.some(({ values }) => values.length > 0) &&
+      edits.some(({ removed }) => removed.length > 0);
     const overwrites =
       edits.length === 1 && edits[0]!.removed.length === 1 && edits[0]!.values.length === 1;
     this.addsOneElement = !splice.all && splice.count === 0 && splice.items.length === 1;
     const run = (): void => {
-      if (actions.includes("add") && actions.includes("remove"))
-        WriteLog.of(node.type!.doc!).hasReplacedElements = true;
+      if (replaces) WriteLog.of(node.type!.doc!).hasReplacedElements = true;
       editList(node.type!, edits);
     };
-    this.steps.push({ type: node.type!, key: null, actions, overwrites, run });
+    this.steps.push({ type: node.type!, overwrites, run });
     return list;
   }
 
@@ -194,30 +186,6 @@ export class Plan {
       if (given !== stored.toString()) this.text(stored, given);
     } else if (differs(stored, given)) return this.kinds.convertOver(given, at, stored);
     return stored;
-  }
-
-  /** Whether the access rules might deny these edits, although they allow replacing the value in `top`. */
-  mayBeDenied(foresight: Foresight, top: Container): boolean {
-    if (!foresight.judges || this.steps.every(({ type }) => type === top)) return false;
-    if (
-      foresight.mayFavourReplacing &&
-      this.steps.some(
-        ({ type }) =>
-          type !== top && !(type instanceof Y.Array && type.parent === top && top instanceof Y.Map),
-      )
-    )
-      return true;
-    const denied = this.steps.flatMap(({ type, key, actions }) =>
-      actions
-        .filter((action) => foresight.forbids(type, key, action))
-        .map((action) => ({ type, key, action })),
-    );
-    return (
-      denied.length > 0 &&
-      denied.every(({ type, key, action }) =>
-        foresight.mayReplace(type as Y.AbstractType<unknown>, key, action),
-      )
-    );
   }
 
   /** Whether the steps only overwrite values, and nothing observes the types between them and `top`. */
@@ -302,7 +270,7 @@ export class Plan {
         node.foreign?.delete(key);
         type.delete(key);
       };
-      this.steps.push({ type, key, actions: ["remove"], overwrites: false, run });
+      this.steps.push({ type, overwrites: false, run });
     }
   }
 
@@ -335,8 +303,6 @@ export class Plan {
   private text(text: Y.Text, value: string, then = (): void => {}): void {
     this.steps.push({
       type: text,
-      key: null,
-      actions: ["change"],
       overwrites: false,
       run: () => (editText(text, value), then()),
     });

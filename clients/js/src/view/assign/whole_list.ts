@@ -38,5 +38,5 @@ function mustReplaceRows({ type, target, tree }: ListNode): boolean {
   if (!(row instanceof Y.Array)) return false;
   const isFixed = (list: Y.Array<unknown>): boolean =>
     foresight.forbids(list, null, "add") || foresight.forbids(list, null, "remove");
-  return foresight.mayFavourReplacing || (isFixed(row) && !isFixed(type!));
+  return isFixed(row) && !isFixed(type!);
 }

@@ -1,4 +1,4 @@
-// The option `edition`, and the rollback of a transaction that it turns on.
+// The rollback of a transaction that an exception ends.
 import assert from "node:assert/strict";
 import test, { mock } from "node:test";
 import { setImmediate } from "node:timers/promises";
@@ -43,10 +43,10 @@ function fail(object, write) {
   assert.throws(() => object.transact(body), isFailure);
 }
 
-/** Runs `body` with Alice's copy under edition 1. Afterwards Bob, who has no edition, must have her content. */
+/** Runs `body` with Alice's copy. Afterwards Bob must have her content. */
 function withBoard(name, body) {
   scenario(name, async (hub, syncer) => {
-    const [alices, bobs] = [syncer(ALICE, { edition: 1 }), syncer(BOB)];
+    const [alices, bobs] = [syncer(ALICE), syncer(BOB)];
     const board = await alices.create(BOARD, initial(), { access: "open" });
     const copy = await bobs.subscribe(BOARD);
     await body(board, hub);
@@ -57,42 +57,6 @@ function withBoard(name, body) {
     assert.deepEqual(board.rejected, []);
   });
 }
-
-scenario("an unknown edition throws, and names the highest one", async (hub, syncer) => {
-  for (const edition of [2, 99, "1", 0.5, -1, NaN, null, true])
-    assert.throws(() => syncer(ALICE, { edition }), {
-      code: 400,
-      message: /highest known edition is 1$/,
-    });
-});
-
-scenario("an explicit option wins, and no edition changes nothing", async (hub, syncer) => {
-  const cases = [
-    [{ edition: 1 }, { isStrict: true, paid: 0 }],
-    [
-      { edition: 1, strictLists: undefined },
-      { isStrict: true, paid: 0 },
-    ],
-    [
-      { edition: 1, strictLists: false },
-      { isStrict: false, paid: 0 },
-    ],
-    [{ strictLists: true }, { isStrict: true, paid: 5 }],
-    [{ edition: 0 }, { isStrict: false, paid: 5 }],
-    [{}, { isStrict: false, paid: 5 }],
-  ];
-  for (const [at, [options, expected]] of cases.entries()) {
-    const board = await syncer(ALICE, options).create(`board${at}`, initial());
-    let isStrict = false;
-    try {
-      board.value.cards.reverse();
-    } catch ({ reason }) {
-      isStrict = reason === "strict_lists";
-    }
-    fail(board, () => (board.value.paid = 5));
-    assert.deepEqual({ isStrict, paid: board.value.paid }, expected);
-  }
-});
 
 const WRITES = {
   "a field": ({ value }) => (value.paid += 5),
@@ -147,7 +111,10 @@ for (const [name, write] of Object.entries(WRITES)) {
     assert.deepEqual(Y.encodeStateAsUpdate(doc), state);
     assert.deepEqual(plain(value), content);
     assert.deepEqual(tree.children(), ["a", "b"]);
-    assert.deepEqual([heard.mock.callCount(), hub.count("update"), history.canUndo], [0, 0, false]);
+    assert.deepEqual(
+      [heard.mock.callCount(), hub.count("whole_update"), history.canUndo],
+      [0, 0, false],
+    );
     assert.ok(value.owner === owner && value.cards === cards && cards[0] === first);
 
     first.title = owner.name = "Bea";
@@ -256,23 +223,17 @@ withBoard(
   },
 );
 
-scenario(
-  "`rejected` and `refused` report the same, and either prevents the warning",
-  async (hub, syncer) => {
-    const warn = mock.method(console, "warn", () => {});
-    const schema = { properties: { paid: { type: "number" } } };
-    const board = await syncer(ALICE).create(BOARD, { paid: 0 }, { schema });
-    for (const names of [["rejected"], ["refused"], ["rejected", "refused"]]) {
-      board.value.paid = "much";
-      const events = await Promise.all(names.map((name) => board.once(name)));
-      assert.ok(events.every((event) => event === events[0] && event.error.code === 422));
-    }
-    assert.equal(warn.mock.callCount(), 0);
-    warn.mock.restore();
-  },
-);
+scenario("a listener of `rejected` prevents the warning", async (hub, syncer) => {
+  const warn = mock.method(console, "warn", () => {});
+  const schema = { properties: { paid: { type: "number" } } };
+  const board = await syncer(ALICE).create(BOARD, { paid: 0 }, { schema });
+  board.value.paid = "much";
+  assert.equal((await board.once("rejected")).error.code, 422);
+  assert.equal(warn.mock.callCount(), 0);
+  warn.mock.restore();
+});
 
-test("a provider passes the edition on, and the hooks show no write that was rolled back", async () => {
+test("the hooks show no write that was rolled back", async () => {
   globalThis.IS_REACT_ACT_ENVIRONMENT = true;
   const hooks = {};
   function Paid() {
@@ -282,11 +243,7 @@ test("a provider passes the edition on, and the hooks show no write that was rol
     return String(react.useValue(object?.value.order)?.paid);
   }
   let root;
-  const page = createElement(
-    react.SyncerProvider,
-    offlineOptions({ edition: 1 }),
-    createElement(Paid),
-  );
+  const page = createElement(react.SyncerProvider, offlineOptions(), createElement(Paid));
   await act(async () => void (root = create(page)));
   while (!hooks.object) await act(() => setImmediate());
   const reactive = vue.reactiveView(hooks.object.value);

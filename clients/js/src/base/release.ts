@@ -1,0 +1,2 @@
+/** The version in package.json. */
+export const RELEASE = "0.7.0";
