@@ -101,13 +101,10 @@ SYNCLINE_API int syncline_set_log_sink(const syncline_callback* callback, char**
 ///
 /// Options, as SyncerOptions in syncline/syncer.hpp describes them:
 /// - strings: identity, hub, token, data, listen, proxy;
-/// - booleans: poll, compression, typed_forms, strict_lists, strict_defaults, strict_resume,
-///   merge_when_slow, load_on_demand;
-/// - numbers: edition, app_version, save_interval;
+/// - booleans: poll, compression, typed_forms, strict_lists, merge_when_slow, load_on_demand;
+/// - numbers: app_version, save_interval;
 /// - headers, an object of strings; data_key, 64 hexadecimal digits;
 /// - peer, an object with the members of PeerOptions in syncline/peer.hpp.
-///
-/// New programs set "edition": 1 (docs/reference/editions.md). An explicit option wins over it.
 ///
 /// With the option exact_values, all values that cross this API have bytes as {"$bytes": "BASE64"},
 /// and 64-bit integers as {"$bigint": "DIGITS"}. An object whose only member has such a name gains
@@ -145,7 +142,7 @@ SYNCLINE_API int syncline_rekey_data(const char* path, const char* old_key, cons
 /// - "connection": {"connected", "error"}, once the status is known and at each change;
 /// - "sync_status": {"unsent", "rejected"}, at first and at each change: the numbers of
 ///   objects with work that the hub lacks, and of rejected edits;
-/// - "rejected": {"url", "error"}, when the hub has rejected a local write; "refused" is the same;
+/// - "rejected": {"url", "error"}, when the hub has rejected a local write;
 /// - "throttled": {"code", "reason", "message"}, at most every 10 s, while a quota or a full tenant
 ///   delays this syncer's work;
 /// - "invitation": {"url", "by"};
@@ -200,8 +197,8 @@ SYNCLINE_API int syncline_open(syncline_syncer* syncer, const char* url, const c
 SYNCLINE_API int syncline_subscribe(syncline_syncer* syncer, const char* url, const char* options,
                                     const syncline_callback* done, syncline_object** object,
                                     char** out);
-/// Ends the program's object once the hub has its edits. Under edition 1, the copy stays in the
-/// data file, and without an edition it is deleted. The request "unsubscribe" can choose.
+/// Ends the program's object once the hub has its edits. The copy stays in the data file;
+/// syncline_forget() deletes it.
 SYNCLINE_API int syncline_unsubscribe(syncline_syncer* syncer, const char* url,
                                       const syncline_callback* done, char** out);
 /// Ends the local copy at once, and deletes it from the data file with its unsent and rejected
@@ -263,11 +260,6 @@ SYNCLINE_API int syncline_resume(syncline_syncer* syncer, const char* url, uint6
 /// Discards a rejected edit, or the local edits of an object that stopped syncing.
 SYNCLINE_API int syncline_discard(syncline_syncer* syncer, const char* url, uint64_t id,
                                   const syncline_callback* done, char** out);
-/// The older name of syncline_rejected().
-SYNCLINE_API int syncline_parked(syncline_syncer* syncer, char** out);
-/// The older name of syncline_discard().
-SYNCLINE_API int syncline_drop(syncline_syncer* syncer, const char* url, uint64_t id,
-                               const syncline_callback* done, char** out);
 
 // ---- Messages ----
 

@@ -134,7 +134,7 @@ int import_all(const Import& arguments) {
   int status = kDone;
   ask_hub(arguments.caller,
           [&](Client& hub) { status = BulkImport(hub, *source, access, rejections).run(); },
-          {.on_refused = [&rejections](const std::string& url, const Error& error) {
+          {.on_rejected = [&rejections](const std::string& url, const Error& error) {
             rejections.emplace(url, error);
           }});
   return status;

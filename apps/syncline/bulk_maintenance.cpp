@@ -6,10 +6,6 @@ namespace {
 /// Each request makes the hub read a whole object.
 constexpr std::size_t kLoadsAtOnce = 8;
 
-Error explained(const Error& error) {
-  return error.reason() == "unknown_message" ? sync::unsupported_by_hub("this command") : error;
-}
-
 class UsageSurvey final : public BulkMaintenance {
  public:
   UsageSurvey(Client& client, std::vector<std::string> urls, std::vector<bus::Entry>& entries)
@@ -29,19 +25,11 @@ class UsageSurvey final : public BulkMaintenance {
 
 }  // namespace
 
-Value maintain(Client& hub, bus::Maintain request) {
-  try {
-    return hub.query(std::move(request));
-  } catch (const Error& error) {
-    throw explained(error);
-  }
-}
-
 Value::Array list_stored(Client& hub, const std::string& glob, const std::string& after) {
   const Value page =
-      maintain(hub, {.url = {},
-                     .op = bus::maintenance_op::kListAll,
-                     .arguments = Value::object({{"glob", glob}, {"after", after}})});
+      hub.query(bus::Maintain{.url = {},
+                              .op = bus::maintenance_op::kListAll,
+                              .arguments = Value::object({{"glob", glob}, {"after", after}})});
   return page["objects"].items();
 }
 
@@ -73,7 +61,7 @@ Result<void> BulkMaintenance::finish(std::size_t index, const Result<Value>& rep
   if (reply.ok())
     receive(index, *reply);
   else if (reply.error().code() != Code::kGone && reply.error().code() != Code::kNotFound)
-    return explained(reply.error());
+    return reply.error();
   return {};
 }
 

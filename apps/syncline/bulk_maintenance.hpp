@@ -6,9 +6,6 @@
 
 namespace syncline::command {
 
-/// Returns the reply. Throws its error.
-Value maintain(Client& hub, bus::Maintain request);
-
 /// Returns a page of the stored objects after the URL `after`. Throws unless the caller is an
 /// operator.
 Value::Array list_stored(Client& hub, const std::string& glob, const std::string& after = {});

@@ -5,6 +5,8 @@
 #include "access/claims.hpp"
 #include "adapters/os/system.hpp"
 #include "bus/address.hpp"
+#include "forms.hpp"
+#include "syncline/edition.hpp"
 
 namespace syncline::command {
 namespace {
@@ -56,7 +58,10 @@ void add_caller(CLI::App& app, Caller& caller) {
   app.add_option("--header", caller.headers, "HTTP header for the hub's gateway; repeatable")
       ->type_name("NAME:VALUE")
       ->allow_extra_args(false);
-  app.add_option("--edition", caller.edition, "Edition of the defaults; 1 is the safest [none]")
+  app.add_option("--edition", "Takes only 1, and has no effect")
+      ->each([](const std::string& text) {
+        if (text != "1") must_mean([&] { check_edition(text); });
+      })
       ->type_name("N");
 }
 

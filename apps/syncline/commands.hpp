@@ -34,8 +34,6 @@ struct Caller {
   /// Each is "NAME: VALUE".
   std::vector<std::string> headers = {};
   std::optional<std::string> data_key_file = {};
-  /// The text of --edition.
-  std::optional<std::string> edition = {};
 };
 
 /// What a command that reads or writes in an object is told. `pointer` is a JSON pointer; `root` is
@@ -440,12 +438,12 @@ struct PolicyCheck {
   bool json = false;
 };
 /// Lists what waits for a decision in a data file, or decides it.
-struct ParkedEdits {
+struct Rejected {
   Caller caller;
   std::string object;
   std::optional<std::uint64_t> id;
   bool resume = false;
-  bool drop = false;
+  bool discard = false;
   /// What becomes of an object made offline whose URL was taken: one with the other, or this URL.
   bool merge = false;
   std::string rename;
@@ -534,7 +532,7 @@ int run(const Access& arguments);
 int run(const Execute& arguments);
 int run(const Event& arguments);
 int run(const PolicyCheck& arguments);
-int run(const ParkedEdits& arguments);
+int run(const Rejected& arguments);
 int run(const Engine& arguments);
 int run(const BenchEngine& arguments);
 int run(const BenchHub& arguments);
@@ -549,7 +547,7 @@ using Command =
     std::variant<Finished, Hub, Peer, Peers, Tickets, Join, Found, Recover, Drop, FeedPublish,
                  FeedRead, FeedReset, BenchPeers, Check, Backup, Restore, Token, Demo, DemoPartner,
                  Create, Get, Set, Edit, Delete, Watch, List, Info, Compact, Export, Import, Invite,
-                 Kick, Transfer, Accept, Decline, Access, Execute, Event, PolicyCheck, ParkedEdits,
+                 Kick, Transfer, Accept, Decline, Access, Execute, Event, PolicyCheck, Rejected,
                  Engine, BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory, Upload,
                  Download, Files, SetSchema, SetMember, EraseIdentity, Tenants, DeleteTenant>;
 

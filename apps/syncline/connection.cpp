@@ -1,7 +1,6 @@
 #include "connection.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "access/claims.hpp"
@@ -23,21 +22,11 @@ HubRoute route_of(const Caller& caller) {
   return route;
 }
 
-detail::EditionSettings settings_of(const Caller& caller) {
-  if (!caller.edition) return {};
-  const std::string& text = *caller.edition;
-  int number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool is_number = error == std::errc() && end == text.data() + text.size();
-  return must_mean([&] { return settings_of_edition(is_number ? Value(number) : Value(text)); });
-}
-
 void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
              sync::SyncerHooks hooks) {
   if (caller.data_key_file && caller.data.empty())
     throw Usage{"--data-key-file needs a data file: set $SYNCLINE_DATA, or remove the option"};
   const HubRoute route = route_of(caller);
-  const detail::EditionSettings settings = settings_of(caller);
   const auto client = must_mean([&] {
     // A provider's subject may look like an identity without being one.
     const bool asks = !caller.identity_given && access::has_issuer(caller.token);
@@ -47,8 +36,7 @@ void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
                                                   .hub = caller.hub,
                                                   .token = caller.token,
                                                   .hooks = std::move(hooks),
-                                                  .route = route,
-                                                  .settings = settings});
+                                                  .route = route});
   });
   ask(*client);
 }
@@ -70,11 +58,9 @@ Value ask_peer(const Caller& caller, const std::string& method, const Value& par
 
 void print_peer_warnings(const Caller& caller, const char* kind, const std::string& subject) {
   const Value status = ask_peer(caller, "status", nullptr);
-  // A peer of version 0.2 has none.
-  if (const Value* const warnings = status.find("warnings"))
-    for (const Value& one : warnings->items())
-      if (one["kind"] == Value(kind) && one["message"].string().find(subject) != std::string::npos)
-        note("warning: " + one["message"].string());
+  for (const Value& one : status["warnings"].items())
+    if (one["kind"] == Value(kind) && one["message"].string().find(subject) != std::string::npos)
+      note("warning: " + one["message"].string());
 }
 
 void print_hub_warnings(Client& hub, const std::string& url, const Value& source) {

@@ -11,8 +11,6 @@ namespace syncline::command {
 
 /// Returns --proxy and --header. Throws Usage if they are invalid.
 HubRoute route_of(const Caller& caller);
-/// Returns the settings of --edition. Throws Usage for an unknown one.
-detail::EditionSettings settings_of(const Caller& caller);
 
 /// Asks the caller's hub: `ask` is given the client. Throws Usage for a URL or identity that is
 /// none.

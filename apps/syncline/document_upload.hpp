@@ -17,7 +17,7 @@ struct DocumentUpload {
   /// Of a new object.
   Value access;
   /// Called once, when the hub has stored or rejected the document and the syncer has dropped its
-  /// copy. A rejected merge is reported through the syncer's on_refused hook instead.
+  /// copy. A rejected merge is reported through the syncer's on_rejected hook instead.
   sync::Done<UploadOutcome> done;
 };
 

@@ -35,12 +35,11 @@ constexpr auto kFileLook = milliseconds(50);
 constexpr auto kLinePatience = seconds(2);
 constexpr auto kHubPatience = seconds(15);
 
-std::unique_ptr<Syncer> wait_for_file(const SyncerOptions& options,
-                                      const detail::EditionSettings& settings) {
+std::unique_ptr<Syncer> wait_for_file(const SyncerOptions& options) {
   const auto end = std::chrono::steady_clock::now() + kFilePatience;
   for (;; std::this_thread::sleep_for(kFileLook)) {
     try {
-      return std::make_unique<Syncer>(detail::start_syncer(options, settings));
+      return std::make_unique<Syncer>(options);
     } catch (const Error& error) {
       if (error.reason() != "in_use" || std::chrono::steady_clock::now() > end) throw;
     }
@@ -51,7 +50,6 @@ std::unique_ptr<Syncer> wait_for_file(const SyncerOptions& options,
 std::unique_ptr<Syncer> open_file(const Caller& caller, const ConflictHook& on_conflict,
                                   bool typed_forms) {
   const HubRoute route = route_of(caller);
-  const detail::EditionSettings settings = settings_of(caller);
   SyncerOptions options{.identity = caller.identity_given ? caller.identity : std::string(),
                         .hub = caller.hub,
                         .data = caller.data,
@@ -63,12 +61,12 @@ std::unique_ptr<Syncer> open_file(const Caller& caller, const ConflictHook& on_c
                         .headers = route.headers};
   if (caller.data_key_file) options.data_key = data_key_of(*caller.data_key_file);
   try {
-    return wait_for_file(options, settings);
+    return wait_for_file(options);
   } catch (const Error& error) {
     if (caller.identity_given || error.code() != Code::kMalformed) throw;
   }
   options.identity = caller.identity;
-  return wait_for_file(options, settings);
+  return wait_for_file(options);
 }
 
 /// The caller's data file while a command works on it.
@@ -77,7 +75,7 @@ class DataFile {
   explicit DataFile(const Caller& caller, const ConflictHook& on_conflict = {},
                     bool typed_forms = true)
       : caller_(caller), syncer_(open_file(caller, on_conflict, typed_forms)) {
-    (void)refused();
+    (void)newly_rejected();
   }
 
   Syncer& syncer() { return *syncer_; }
@@ -105,16 +103,16 @@ class DataFile {
 
   /// The object as the hub has it; where that cannot be told, as it is kept.
   DataObject open(const std::string& url) {
-    const auto tell_refused = [this] {
-      for (const Parked& edit : refused()) note(why(edit));
+    const auto note_rejected = [this] {
+      for (const RejectedEdit& edit : newly_rejected()) note(why(edit));
     };
     try {
       apart_ = apart(url);
     } catch (const Error&) {
-      tell_refused();
+      note_rejected();
       throw;
     }
-    tell_refused();
+    note_rejected();
     return syncer_->subscribe(url).get();
   }
 
@@ -125,7 +123,7 @@ class DataFile {
       try {
         if (apart(here) && !syncer_->connected()) return;
       } catch (const Error&) {
-        // It ended: what was written to it is parked.
+        // It ended: what was written to it is a rejected edit.
       }
     }
   }
@@ -142,7 +140,7 @@ class DataFile {
   void finish(const std::string& url) {
     syncer_->save().get();
     apart_ = apart(url);
-    for (const Parked& edit : refused()) {
+    for (const RejectedEdit& edit : newly_rejected()) {
       if (edit.url == url) throw Error(edit.why.code(), why(edit));
       note(why(edit));
     }
@@ -150,22 +148,22 @@ class DataFile {
   }
 
  private:
-  /// Edits that were parked since the last call.
-  std::vector<Parked> refused() {
-    std::vector<Parked> all = syncer_->parked();
-    std::erase_if(all, [this](const Parked& edit) {
+  /// Edits that were rejected since the last call.
+  std::vector<RejectedEdit> newly_rejected() {
+    std::vector<RejectedEdit> all = syncer_->rejected();
+    std::erase_if(all, [this](const RejectedEdit& edit) {
       return edit.id == 0 || !known_.emplace(edit.url, edit.id).second;
     });
     return all;
   }
 
-  /// The command that decides about what is parked of an object.
+  /// The command that decides about the rejected edits of an object.
   std::string deciding(const std::string& url) const {
     return "syncline rejected " + url + " --data " + caller_.data +
            (caller_.data_key_file ? " --data-key-file " + *caller_.data_key_file : "");
   }
 
-  std::string why(const Parked& edit) const {
+  std::string why(const RejectedEdit& edit) const {
     return edit.why.message() + "; the rejected edit is saved, see: " + deciding(edit.url);
   }
 
@@ -173,9 +171,9 @@ class DataFile {
     if (!syncer_->connected())
       return "it will sync when the hub at " + caller_.hub + " is reachable (" + apart.message() +
              ")";
-    const std::vector<Parked> all = syncer_->parked();
+    const std::vector<RejectedEdit> all = syncer_->rejected();
     const bool waits = std::ranges::any_of(
-        all, [&](const Parked& edit) { return edit.url == url && edit.id == 0; });
+        all, [&](const RejectedEdit& edit) { return edit.url == url && edit.id == 0; });
     if (!waits) return "the hub answered: " + apart.message();
     return apart.message() + "; resolve this with " + deciding(url) +
            (apart.reason() == "exists" ? " --rename URL, --merge or --discard" : " --discard");
@@ -245,7 +243,7 @@ namespace {
 
 /// What is said on the command line about an object whose URL was taken; everything else is as
 /// without a hook. `asked`: under the syncer's executor.
-ConflictHook chosen(const ParkedEdits& arguments, const std::string& url,
+ConflictHook chosen(const Rejected& arguments, const std::string& url,
                     const std::shared_ptr<bool>& asked) {
   if (!arguments.merge && arguments.rename.empty()) return {};
   const std::string to = arguments.merge ? std::string() : object_url(arguments.rename);
@@ -258,23 +256,23 @@ ConflictHook chosen(const ParkedEdits& arguments, const std::string& url,
   };
 }
 
-std::string line_of(const Parked& parked) {
+std::string line_of(const RejectedEdit& edit) {
   Value changes = Value::array();
-  for (const Change& change : parked.changes) changes.items().push_back(to_value(change));
-  Value line = Value::object({{"url", parked.url},
-                              {"id", parked.id},
-                              {"reason", parked.why.reason()},
-                              {"message", parked.why.message()},
-                              {"time_ms", parked.time_ms},
+  for (const Change& change : edit.changes) changes.items().push_back(to_value(change));
+  Value line = Value::object({{"url", edit.url},
+                              {"id", edit.id},
+                              {"reason", edit.why.reason()},
+                              {"message", edit.why.message()},
+                              {"time_ms", edit.time_ms},
                               {"changes", std::move(changes)}});
-  if (parked.kind != Parked::Kind::kEdit) line.set("kind", notices::name_of(parked.kind));
-  if (parked.kind == Parked::Kind::kFile) line.set("file", parked.file);
+  if (edit.kind != RejectedEdit::Kind::kEdit) line.set("kind", notices::name_of(edit.kind));
+  if (edit.kind == RejectedEdit::Kind::kFile) line.set("file", edit.file);
   return encoding::write_json(line) + "\n";
 }
 
 }  // namespace
 
-int run(const ParkedEdits& arguments) {
+int run(const Rejected& arguments) {
   if (arguments.caller.data.empty() && arguments.object.starts_with("peer://"))
     return run_for_peer(arguments);
   if (arguments.caller.data.empty())
@@ -300,27 +298,26 @@ int run(const ParkedEdits& arguments) {
   file.look_at(url);
   bool found = false;
   std::optional<Error> failure;
-  for (const Parked& parked : file.syncer().parked()) {
-    if (!url.empty() && parked.url != url) continue;
-    if (arguments.id && parked.id != *arguments.id) continue;
+  for (const RejectedEdit& edit : file.syncer().rejected()) {
+    if (!url.empty() && edit.url != url) continue;
+    if (arguments.id && edit.id != *arguments.id) continue;
     found = true;
-    if (arguments.drop) file.syncer().drop(parked).get();
+    if (arguments.discard) file.syncer().discard(edit).get();
     if (arguments.resume) {
       try {
-        file.syncer().resume(parked).get();
+        file.syncer().resume(edit).get();
       } catch (const Error& error) {
         if (!failure) failure = error;
         // It may have made some of its edits.
-        if (std::ranges::count(file.syncer().objects().get(), parked.url) > 0)
-          file.finish(parked.url);
+        if (std::ranges::count(file.syncer().objects().get(), edit.url) > 0) file.finish(edit.url);
         continue;
       }
-      file.finish(parked.url);
+      file.finish(edit.url);
       // The hub takes it no more than before.
-      if (parked.id == 0)
-        if (const auto apart = file.apart(parked.url)) throw Error(*apart);
+      if (edit.id == 0)
+        if (const auto apart = file.apart(edit.url)) throw Error(*apart);
     }
-    print(line_of(parked));
+    print(line_of(edit));
   }
   if (failure) throw Error(*failure);
   if (!found && arguments.id)

@@ -7,7 +7,6 @@
 #include "adapters/os/terminal.hpp"
 #include "base/log.hpp"
 #include "commands.hpp"
-#include "editors/guessed_names.hpp"
 #include "syncline/error.hpp"
 #include "terminal.hpp"
 
@@ -36,8 +35,6 @@ int main(int count, char** arguments) {
   // Each subcommand reports its own rejections.
   log::install({});
   syncline::editors::install_markdown_parser(syncline::adapters::parse_markdown);
-  if (!adapters::os::trusted_environment(editors::kGuessEditorVariable).value_or("").empty())
-    editors::allow_risky_guesses();
   try {
     return carry_out(command::read_command_line(count, arguments));
   } catch (const command::Usage& usage) {

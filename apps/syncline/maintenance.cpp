@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "access/warnings.hpp"
 #include "adapters/os/path.hpp"
 #include "adapters/sodium/sodium_crypto.hpp"
 #include "cluster.hpp"
@@ -53,6 +54,7 @@ class ObjectDecoder final : private Random {
     return Error(Code::kMalformed, decoded.error().message());
   }
   bool client_file() const { return client_file_; }
+  const std::vector<std::string>& warnings() const { return warnings_; }
 
   /// Adds the missing parts of histories and files to `findings`, and names the objects of damaged
   /// parts.
@@ -85,6 +87,8 @@ class ObjectDecoder final : private Random {
     SYNCLINE_TRY_ASSIGN(head, stored::read_head(url, stored.head));
     histories_.add_object(head);
     files_.add_object(head);
+    if (const auto warning = access::version_warning(head.rules); warning && !head.deleted_ms)
+      warnings_.push_back(url + ": version 1 of its rules " + *warning);
     if (peer::owner_of(head.url).ok()) return outcome(peer::decode_stored(*crypto_, stored));
     return head.deleted_ms ? Result<void>() : outcome(stored::load_state(stored, *this));
   }
@@ -92,6 +96,7 @@ class ObjectDecoder final : private Random {
   std::uint64_t next() override { return 0x5ca1ab1e; }
 
   bool client_file_ = false;
+  std::vector<std::string> warnings_;
   stored::HistoryCheck histories_;
   stored::FileCheck files_;
   const std::shared_ptr<ssb::Crypto> crypto_ = adapters::make_sodium_crypto();
@@ -143,6 +148,7 @@ adapters::Findings check_file(const std::string& file) {
   };
   adapters::Findings findings = adapters::check_database(file, decode).take_or_throw();
   findings.objects -= own_keys;
+  for (const std::string& warning : decoder.warnings()) note("warning: " + printable(warning));
   decoder.finish(findings);
   return findings;
 }
@@ -163,7 +169,7 @@ int report_check(const std::string& name, const adapters::Findings& findings, bo
         ", and the file has damaged pages; restore a backup, or stop the hub and run "
         "`syncline check --repair`";
   else
-    summary += "; delete or replace them (in a client's file: unsubscribe), or restore a backup";
+    summary += "; delete or replace them (in a client's file: forget), or restore a backup";
   complain(summary);
   return kFailed;
 }

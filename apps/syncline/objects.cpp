@@ -66,7 +66,7 @@ std::string people_lines(const Value& people, std::size_t indent) {
 Value describe_with_usage(Client& hub, const std::string& url) {
   Value about = hub.describe(url);
   try {
-    const Value usage = maintain(hub, {.url = url, .op = bus::maintenance_op::kUsage});
+    const Value usage = hub.query(bus::Maintain{.url = url, .op = bus::maintenance_op::kUsage});
     for (const auto& [name, value] : usage.members()) about.set(name, value);
   } catch (const Error&) {
     // Only administrators get it, and only from a hub that supports it.
@@ -264,9 +264,10 @@ int run(const Compact& arguments) {
       return hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
         syncer.set_auto_compact(url, automatic == "on", std::move(done));
       });
-    const Value sizes = arguments.erase_history
-                            ? maintain(hub, {.url = url, .op = bus::maintenance_op::kEraseHistory})
-                            : hub.compact(url);
+    const Value sizes =
+        arguments.erase_history
+            ? hub.query(bus::Maintain{.url = url, .op = bus::maintenance_op::kEraseHistory})
+            : hub.compact(url);
     if (arguments.json) return print(encoding::write_json(sizes) + "\n");
     print("compacted " + url + " from " + cell(sizes.find("bytes_before")) + " to " +
           cell(sizes.find("bytes_after")) +

@@ -235,10 +235,8 @@ class TombstoneSender final : public BulkRun {
   }
 
   Result<void> finish(const Result<Value>& reply) {
-    // An older hub lacks the operation.
-    if (!reply.ok() && reply.error().code() != Code::kMalformed) return reply.error();
-    if (!reply.ok()) ++unsupported_;
-    if (reply.ok() && (*reply)["outcome"] == Value("deleted")) ++stored_;
+    if (!reply.ok()) return reply.error();
+    if ((*reply)["outcome"] == Value("deleted")) ++stored_;
     return {};
   }
 
@@ -250,16 +248,11 @@ class TombstoneSender final : public BulkRun {
   }
   void show_summary(const std::string& line) override {
     if (stored_ > 0) note(line.substr(0, line.size() - 1));
-    if (unsupported_ > 0)
-      note("the hub did not mark " + std::to_string(unsupported_) +
-           " objects as deleted, so clients may create them again: upgrade it, and repeat the "
-           "command");
   }
 
   const std::vector<std::pair<std::string, Bytes>> tombstones_;
   const bool is_dry_run_;
   std::size_t stored_ = 0;
-  std::size_t unsupported_ = 0;
 };
 
 }  // namespace

@@ -22,15 +22,15 @@ bool keeps_deleted_copy(Client& hub, const std::string& url) {
 
 }  // namespace
 
-int run_for_peer(const ParkedEdits& arguments) {
+int run_for_peer(const Rejected& arguments) {
   if (arguments.id || arguments.merge || !arguments.rename.empty())
     throw Usage{"--id, --merge and --rename do not apply to a peer:// object"};
   const std::string url = object_url(arguments.object);
-  const char* const action = arguments.resume ? "resume" : arguments.drop ? "drop" : "";
+  const char* const action = arguments.resume ? "resume" : arguments.discard ? "drop" : "";
   Value changes =
       ask_peer(arguments.caller, "rejected", Value::object({{"url", url}, {"action", action}}));
   if (changes.items().empty()) note(url + " has no rejected edits");
-  if (!changes.items().empty() && (arguments.resume || arguments.drop))
+  if (!changes.items().empty() && (arguments.resume || arguments.discard))
     note(arguments.resume ? "wrote these edits again" : "dropped these edits");
   if (!changes.items().empty())
     print(json_text(

@@ -9,8 +9,8 @@
 
 namespace syncline::command {
 
-/// `syncline parked` for a peer:// object.
-int run_for_peer(const ParkedEdits& arguments);
+/// `syncline rejected` for a peer:// object.
+int run_for_peer(const Rejected& arguments);
 
 /// Returns the local peer's copy as a Yjs update if the peer was removed from the object.
 std::optional<Bytes> copy_after_removal(Client& hub, const std::string& url);

@@ -26,17 +26,15 @@ std::string field_text(const Value& object, std::string_view name) {
   return value.is_string() ? value.string() : encoding::write_json(value);
 }
 
-/// A peer of version 0.2 leaves some fields out.
 std::string count_text(const Value& object, std::string_view name, const char* what) {
-  const Value* const count = object.find(name);
-  if (count == nullptr || count->number() == 0) return "";
+  if (object[name] == Value(0)) return "";
   return ", " + styled(Style::kYellow, field_text(object, name) + " " + what);
 }
 
 std::string files_text(const Value& object) {
-  const Value* const count = object.find("files");
-  if (count == nullptr || count->number() == 0) return "";
-  return ", " + field_text(object, "files") + (count->number() == 1 ? " file" : " files") + " of " +
+  const double count = object["files"].number();
+  if (count == 0) return "";
+  return ", " + field_text(object, "files") + (count == 1 ? " file" : " files") + " of " +
          field_text(object, "file_bytes") + " bytes";
 }
 
@@ -221,16 +219,15 @@ int run(const Found& arguments) {
 
 int run(const Recover& arguments) {
   const std::string url = object_url(arguments.object);
-  Value parameters = Value::object({{"url", url},
-                                    {"code", recovery_code_of(arguments.code)},
-                                    {"remove", arguments.remove},
-                                    {"owners", arguments.owners},
-                                    {"delete", arguments.deletes},
-                                    {"force", arguments.force}});
-  if (settings_of(arguments.caller).strict_recover) parameters.set("strict", true);
+  const Value parameters = Value::object({{"url", url},
+                                          {"code", recovery_code_of(arguments.code)},
+                                          {"remove", arguments.remove},
+                                          {"owners", arguments.owners},
+                                          {"delete", arguments.deletes},
+                                          {"force", arguments.force},
+                                          {"strict", true}});  // For a peer of 0.7.
   const Value members =
       must_mean([&] { return ask_peer(arguments.caller, "recover", parameters); });
-  print_peer_warnings(arguments.caller, "removed_key", url);
   if (arguments.deletes) return kDone;
   const std::string founder = peer::identity_of(peer::owner_of(url).take_or_throw());
   for (const auto& [member, role] : members.members())

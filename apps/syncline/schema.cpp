@@ -19,12 +19,6 @@ Error without_prefix(const Error& error, const std::string& prefix) {
   return {error.code(), std::string(error.reason()), error.message().substr(prefix.size())};
 }
 
-/// Returns 0 if the description lacks the member, as that of an older hub may.
-std::uint64_t number_in(const Value& description, std::string_view name) {
-  const Value* const member = description.is_object() ? description.find(name) : nullptr;
-  return member != nullptr && member->is_number() ? member->as<std::uint64_t>() : 0;
-}
-
 class BulkMigration final : public BulkRun {
  public:
   /// `request` lacks the URL. It and `objects` must outlive the run.
@@ -36,23 +30,28 @@ class BulkMigration final : public BulkRun {
         only_older_(only_older) {}
 
  private:
+  bool has_minimum() const { return request_.min_app_version.is_number(); }
+
   bool start(std::size_t index) override {
     send(index, [&](sync::Syncer& syncer, const Report& report) {
-      only_older_ ? migrate_if_older(syncer, index, report) : migrate(syncer, index, 0, report);
+      has_minimum() ? migrate_unless_newer(syncer, index, report)
+                    : migrate(syncer, index, 0, report);
     });
     return true;
   }
 
   /// Thread: the syncer's executor.
-  void migrate_if_older(sync::Syncer& syncer, std::size_t index, const Report& report) {
+  void migrate_unless_newer(sync::Syncer& syncer, std::size_t index, const Report& report) {
     syncer.describe(
         objects_[index].url, [this, &syncer, index, report](const Result<Value>& about) {
           if (!about.ok())
             return report([this, index, about] { return finish(index, about.error()); });
-          if (number_in(*about, "min_app_version") >= request_.min_app_version.as<std::uint64_t>())
+          const auto own = (*about)["min_app_version"].as<std::uint64_t>();
+          const auto given = request_.min_app_version.as<std::uint64_t>();
+          if (own > given || (only_older_ && own == given))
             return report([this] { return skip(); });
           // The epoch keeps this request from undoing a newer migration that has come in between.
-          migrate(syncer, index, number_in(*about, "epoch"), report);
+          migrate(syncer, index, (*about)["epoch"].as<std::uint64_t>(), report);
         });
   }
 
@@ -88,7 +87,7 @@ class BulkMigration final : public BulkRun {
   std::string successes() const override {
     return std::to_string(migrated_) + (request_.dry_run ? " would be migrated, " : " migrated, ") +
            std::to_string(unchanged_) + " unchanged" +
-           (only_older_ ? ", " + std::to_string(skipped_) + " skipped" : "");
+           (only_older_ || skipped_ > 0 ? ", " + std::to_string(skipped_) + " skipped" : "");
   }
 
   const std::vector<bus::Entry>& objects_;

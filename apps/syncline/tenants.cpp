@@ -12,7 +12,7 @@ namespace syncline::command {
 namespace {
 
 Value ask_directory(Client& hub, const char* op, Value arguments) {
-  return maintain(hub, {.url = {}, .op = op, .arguments = std::move(arguments)});
+  return hub.query(bus::Maintain{.url = {}, .op = op, .arguments = std::move(arguments)});
 }
 
 /// Such as "150 / 200", or "150" without a limit.

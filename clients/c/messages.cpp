@@ -11,7 +11,7 @@ namespace {
 std::optional<Handle> listen_to_syncer(Syncer& syncer, const std::string& name, const auto& send) {
   if (name == "connection") return syncer.on_connection(send);
   if (name == "sync_status") return syncer.on_sync_status(send);
-  if (name == "rejected" || name == "refused") return syncer.on_refused(send);
+  if (name == "rejected") return syncer.on_rejected(send);
   if (name == "throttled") return syncer.on_throttled(send);
   if (name == "invitation") return syncer.on_invitation(send);
   if (name == "offer") return syncer.on_offer(send);

@@ -67,7 +67,7 @@ int syncline_text_splice(syncline_object* object, const char* pointer, size_t in
   return guarded(out, [&] {
     const std::string_view inserted = required(text, "text");
     const Node node = node_at(object, pointer);
-    node.object().live()->transact([&] {
+    node.object().live()->group_writes([&] {
       const LiveText live = node.text();
       if (length > 0) live.erase(index, length);
       if (!inserted.empty()) live.insert(index, inserted);
@@ -79,7 +79,7 @@ int syncline_transact(syncline_object* object, int (*body)(void* context), void*
                       char** out) {
   return guarded(out, [&] {
     required(body, "body");
-    DataObject(held(object)).transact_or_roll_back([&] {
+    DataObject(held(object)).transact([&] {
       if (const int result = body(context))
         throw Error(Code::kConflict, "rolled_back",
                     "the transaction's function returned " + std::to_string(result));

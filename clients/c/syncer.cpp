@@ -28,17 +28,6 @@ PeerOptions peer_options(const Value& members) {
   return options;
 }
 
-detail::EditionSettings edition_settings(Options& given) {
-  Value edition;
-  given.read("edition", edition);
-  detail::EditionSettings settings = settings_of_edition(edition);
-  given.read("strict_lists", settings.strict_lists);
-  given.read("strict_defaults", settings.strict_defaults);
-  given.read("strict_resume", settings.strict_resume);
-  given.read("local_first", settings.local_first);
-  return settings;
-}
-
 SyncerOptions syncer_options(Options given) {
   SyncerOptions options;
   given.read("identity", options.identity);
@@ -50,6 +39,11 @@ SyncerOptions syncer_options(Options given) {
   given.read("poll", options.poll);
   given.read("compression", options.compression);
   given.read("typed_forms", options.typed_forms);
+  given.read("strict_lists", options.strict_lists);
+  given.read("strict_defaults", options.strict_defaults);
+  given.read("strict_resume", options.strict_resume);
+  given.read("local_first", options.local_first);
+  if (Value edition; given.read("edition", edition)) check_edition(edition);
   given.read("merge_when_slow", options.merge_when_slow);
   given.read("app_version", options.app_version);
   given.read("save_interval", options.save_interval);
@@ -107,13 +101,12 @@ int syncline_new(const char* options, const syncline_callback* token, syncline_s
     Options given(options);
     JsonForm form;
     given.read("exact_values", form.is_exact);
-    const detail::EditionSettings settings = edition_settings(given);
     SyncerOptions chosen = syncer_options(std::move(given));
     if (receiver)
       chosen.async_token = [receiver](const TokenRequest& asked) {
         receiver.send(nullptr, new_handle(AnyQuestion(asked)));
       };
-    *syncer = new_handle<syncline_syncer>(detail::start_syncer(std::move(chosen), settings), form);
+    *syncer = new_handle<syncline_syncer>(Syncer(std::move(chosen)), form);
   });
 }
 
@@ -205,7 +198,8 @@ int syncline_save(syncline_syncer* syncer, const syncline_callback* done, char**
 }
 
 int syncline_rejected(syncline_syncer* syncer, char** out) {
-  return guarded(out, [&] { return form_of(syncer).tagged(notices::parked_edits(held(syncer))); });
+  return guarded(out,
+                 [&] { return form_of(syncer).tagged(notices::rejected_edits(held(syncer))); });
 }
 
 int syncline_resume(syncline_syncer* syncer, const char* url, uint64_t id,
@@ -218,11 +212,4 @@ int syncline_discard(syncline_syncer* syncer, const char* url, uint64_t id,
                      const syncline_callback* done, char** out) {
   return request(done, out,
                  [&] { return held(syncer).discard({.url = required(url, "url"), .id = id}); });
-}
-
-int syncline_parked(syncline_syncer* syncer, char** out) { return syncline_rejected(syncer, out); }
-
-int syncline_drop(syncline_syncer* syncer, const char* url, uint64_t id,
-                  const syncline_callback* done, char** out) {
-  return syncline_discard(syncer, url, id, done, out);
 }

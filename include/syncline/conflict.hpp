@@ -13,12 +13,10 @@
 // offline at a URL that is taken.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <variant>
 
@@ -102,7 +100,7 @@ using ConflictHook = std::function<Resolution(const Conflict&)>;
 /// Local edits that wait for a decision; or, where the reason is "lost", what a hub lost when an
 /// old backup was put back, and does not take from here. Whose that was is not known (Change::by is
 /// empty). Others may bring it back: resuming makes anew what is still missing then.
-struct Parked {
+struct RejectedEdit {
   enum class Kind { kEdit, kFile, kDeletion };
 
   std::string url{};
@@ -117,25 +115,6 @@ struct Parked {
   Kind kind = Kind::kEdit;
   /// The reference of an attached file.
   Value file{};
-
-  /// A structured binding has the first five fields.
-  template <std::size_t I>
-  auto& get() {
-    return std::get<I>(std::tie(url, id, why, time_ms, changes));
-  }
-  template <std::size_t I>
-  const auto& get() const {
-    return std::get<I>(std::tie(url, id, why, time_ms, changes));
-  }
 };
-/// An edit that the hub did not accept. `Parked` is the older name.
-using RejectedEdit = Parked;
 
 }  // namespace syncline
-
-template <>
-struct std::tuple_size<syncline::Parked> : std::integral_constant<std::size_t, 5> {};
-template <std::size_t I>
-struct std::tuple_element<I, syncline::Parked>
-    : std::tuple_element<I, std::tuple<std::string, std::uint64_t, syncline::Error, std::int64_t,
-                                       syncline::Changes>> {};

@@ -373,15 +373,10 @@ class DataObject {
   std::optional<CursorLocation> locate(const RelativePosition& cursor) const;
 
   /// Makes the writes of `body` one update, with one call of each observer. They are accepted or
-  /// rejected together: all are undone if kDenied or kTooLarge of a write ends `body`, or if the
-  /// result violates the schema, which throws kSchema. If the object's syncer has edition 1, any
-  /// other exception undoes them too, as in transact_or_roll_back(). Otherwise the earlier writes
-  /// then stay and are sent.
+  /// rejected together. If `body` throws, or the result violates the schema, which throws kSchema,
+  /// none of them stays, is sent or is observed. Going back takes about as long as loading the
+  /// object. An exception that leaves a nested call fails the outer one too.
   void transact(const std::function<void()>& body) const;
-  /// As transact(), but if `body` throws, none of its writes stays, is sent or is observed. Going
-  /// back takes about as long as loading the object. Inside another such call, a failure fails that
-  /// one too. Inside a transact() without an edition, it throws kConflict "inside".
-  void transact_or_roll_back(const std::function<void()>& body) const;
   /// Reads the value at `pointer` from the hub, and stores what `function` makes of it, unless the
   /// value has changed meanwhile. Then it tries again, so `function` may run several times, as a
   /// callback of the syncer. Completes with the stored value, or undefined if there is none, once

@@ -1,11 +1,9 @@
 // The options of a list of objects, and what it shows.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "syncline/error.hpp"
@@ -49,16 +47,6 @@ struct ListEntry {
   std::optional<Error> error{};
   /// The plain text around what a search has found.
   std::string excerpt{};
-
-  /// A structured binding has the first four fields.
-  template <std::size_t I>
-  auto& get() {
-    return std::get<I>(std::tie(url, about, value, error));
-  }
-  template <std::size_t I>
-  const auto& get() const {
-    return std::get<I>(std::tie(url, about, value, error));
-  }
 };
 
 /// One state of a list.
@@ -71,10 +59,3 @@ struct ListResult {
 };
 
 }  // namespace syncline
-
-template <>
-struct std::tuple_size<syncline::ListEntry> : std::integral_constant<std::size_t, 4> {};
-template <std::size_t I>
-struct std::tuple_element<I, syncline::ListEntry>
-    : std::tuple_element<I, std::tuple<std::string, syncline::Value, syncline::Value,
-                                       std::optional<syncline::Error>>> {};

@@ -1,8 +1,7 @@
 // The options that make a Syncer a peer, which shares `peer://` objects without a hub.
 //
 //     syncline::Syncer robot{{.data = "robot-data",
-//                             .peer = syncline::PeerOptions{.lan = true},
-//                             .edition = 1}};
+//                             .peer = syncline::PeerOptions{.lan = true}}};
 //     auto map = robot.create("peer://self/map", {{"obstacles", 0}}).get();
 #pragma once
 

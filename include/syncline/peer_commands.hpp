@@ -71,8 +71,7 @@ struct RecoverOptions {
   /// Goes on although a relay is out of reach. The removed members' edits that only it has are
   /// lost.
   bool force = false;
-  /// Fails with kConflict "removed_key" if the founder has removed this peer's key, unless `owners`
-  /// names it. Otherwise the peer only warns. Empty: true under edition 1.
+  /// Has no effect.
   std::optional<bool> strict{};
 };
 
@@ -172,9 +171,7 @@ class PeerCommands {
   Pending<Value> rejected_edits(const std::string& url) const;
   /// Writes them again. Error: kDenied without the right to write.
   Pending<Unit> resume_rejected(const std::string& url) const;
-  Pending<Unit> discard_rejected(const std::string& url) const { return drop_rejected(url); }
-  /// The older name of discard_rejected().
-  Pending<Unit> drop_rejected(const std::string& url) const;
+  Pending<Unit> discard_rejected(const std::string& url) const;
   /// Returns this peer's copy with its rejected edits as a Yjs update, also after a kick.
   Pending<Value::Binary> export_copy(const std::string& url) const;
 

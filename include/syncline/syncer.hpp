@@ -1,8 +1,7 @@
 // Syncer: creates, shares and subscribes to data objects; sends local changes and applies remote
 // ones.
 //
-//     syncline::Syncer alice{
-//         {.identity = "hyperty://example.org/alice", .hub = "ws://host:4455", .edition = 1}};
+//     syncline::Syncer alice{{.identity = "hyperty://example.org/alice", .hub = "ws://host:4455"}};
 //     auto board = alice.open("comm://example.org/board", {{"title", "Plan"}}).get();
 //     board["title"] = "Plan B";
 #pragma once
@@ -32,14 +31,9 @@
 
 namespace syncline {
 
-class Syncer;
-struct SyncerOptions;
-
 namespace detail {
-struct EditionSettings;
 struct ListState;
 struct TokenRequestState;
-Syncer start_syncer(SyncerOptions options, const EditionSettings& settings);
 }  // namespace detail
 
 /// A syncer's request for a token. Copies refer to the same request. Only the first answer counts,
@@ -95,12 +89,12 @@ struct SyncerOptions {
   bool compression = true;
   /// If false, a written object with the member "$type" is data, and never names a stored kind.
   bool typed_forms = true;
-  /// If true, a write or transaction that reorders a plain list throws kMalformed "strict_lists",
-  /// and changes nothing. Use an OrderedList or a Tree (docs/reference/merging.md#strict-lists).
-  bool strict_lists = false;
-  /// If true, a default that arrives second omits and reports its content where the first one's has
-  /// been deleted (docs/reference/merging.md#late-defaults).
-  bool strict_defaults = false;
+  /// A write or transaction that reorders a plain list throws kMalformed "strict_lists", and
+  /// changes nothing. Use an OrderedList or a Tree (docs/reference/merging.md#strict-lists). False
+  /// allows it, at the risk of the edits that others make meanwhile.
+  bool strict_lists = true;
+  /// Must be true.
+  bool strict_defaults = true;
   /// The version of this program (docs/guides/new-version.md). An object with a higher minimum
   /// ends, or fails to open, with kDenied "upgrade_required". `data` keeps its unsent edits for the
   /// upgraded program.
@@ -129,17 +123,10 @@ struct SyncerOptions {
   /// those with unsent edits. A closed copy takes no memory and gets no updates.
   bool load_on_demand = false;
 
-  /// If true, resume() fails with kConflict "ambiguous_key" where it would change another
-  /// user's list element that only its value or index identifies
-  /// (docs/reference/merging.md#strict-resume).
-  bool strict_resume = false;
-  /// The edition that this program is written for (docs/reference/editions.md); 0 for none. New
-  /// programs set 1. It turns on `local_first` and the strict options, whatever their fields say,
-  /// and changes DataObject::transact() and unsubscribe().
-  int edition = 0;
-  /// If true, lists open from `data` and show this user's own work, and remove() works offline
-  /// (docs/guides/offline.md). Without a hub it has no effect.
-  bool local_first = false;
+  // These three take no other value.
+  bool strict_resume = true;
+  int edition = 1;
+  bool local_first = true;
 };
 
 /// Changes the `data_key` of a closed data file. An empty key means a plain file, so this also
@@ -206,8 +193,7 @@ struct SubscribeOptions {
 
 struct UnsubscribeOptions {
   /// If true, the copy stays in the data file (docs/guides/offline.md); if false, it is deleted.
-  /// An edition changes neither.
-  bool keep = false;
+  bool keep = true;
 };
 
 struct RevertOptions {
@@ -373,20 +359,20 @@ class Syncer {
   Pending<DataObject> subscribe(const std::string& url, const SubscribeOptions& options);
   /// Ends the program's object once the hub has its edits; a subscribe() or open() before then
   /// keeps it. Offline, a syncer without `data` gives up after a while with kTimeout, and the edits
-  /// are lost. One with `data` does not wait then. Under edition 1, the copy stays in that file,
-  /// and its edits go out later. Without an edition, it is deleted, and they become rejected edits.
+  /// are lost. One with `data` does not wait then. The copy stays in that file, and its edits go
+  /// out later; forget() deletes it.
   Pending<Unit> unsubscribe(const std::string& url);
   /// With `keep`, it ends the program's object at once, and completes when that is saved. Its
   /// unsent edits still go out, and subscribe() gives a new object, also offline. Also kMalformed
-  /// with a hub but no `data`; the errors of save(). Without `keep`, it is unsubscribe(url) without
-  /// an edition.
+  /// with a hub but no `data`; the errors of save(). Without `keep`, it waits as unsubscribe(url)
+  /// does, and then deletes the copy. Edits that the hub lacks become rejected edits.
   Pending<Unit> unsubscribe(const std::string& url, const UnsubscribeOptions& options);
   /// Ends the local copy at once, and deletes it from `data` with its unsent and rejected edits and
   /// its files. It also works offline, for a closed or damaged copy, and without one. The hub's
   /// object stays. Errors: kMalformed without a hub; those of save().
   Pending<Unit> forget(const std::string& url);
   /// Deletes the object for all subscribers. Offline, it cancels a create() that was never sent.
-  /// With `local_first` and `data`, it also stores the deletion of an object that the device has
+  /// With `data`, it also stores the deletion of an object that the device has
   /// from the hub. That spares a newer object at the URL. Errors: kNotFound, kDenied, kGone.
   Pending<Unit> remove(const std::string& url);
   /// Lets an identity read a private object, and notifies it.
@@ -429,7 +415,7 @@ class Syncer {
                                       SetSchemaOptions options = SetSchemaOptions());
   /// Rewrites an object to the size of its content. Open copies carry on by themselves; Yjs clients
   /// must reload (docs/guides/high-rate-data.md). Needs the right `administer`. Errors: kDenied,
-  /// kNotFound; kMalformed "unknown_message" from a hub of version 0.1.
+  /// kNotFound.
   Pending<CompactResult> compact(const std::string& url);
   /// Lets the hub compact an object whenever most of it is history. Errors: as compact().
   Pending<Unit> set_auto_compact(const std::string& url, bool enabled);
@@ -438,7 +424,7 @@ class Syncer {
   Pending<Value> execute(const std::string& url, const std::string& method, Value parameters = {});
   /// The same, but the method does not start later than `deadline` after this call. Otherwise the
   /// error is kTimeout "deadline". A method that has started may take longer. The last to check is
-  /// a C++ handler, or the hub for other handlers, or this syncer with a hub of version 0.2.
+  /// a C++ handler, or the hub for other handlers.
   Pending<Value> execute(const std::string& url, const std::string& method, Value parameters,
                          std::chrono::milliseconds deadline);
   /// Serves a method of an object that this identity owns and is subscribed to. Of several handlers
@@ -447,7 +433,8 @@ class Syncer {
   Handle on_execute(const std::string& url, const std::string& method,
                     Callback<void(const Question&)> callback);
   /// Decides about join requests of uninvited identities, for an object that this identity owns and
-  /// is subscribed to. An admitted identity becomes invited.
+  /// is subscribed to. An admitted identity becomes invited. Throws kMalformed "unsupported" for a
+  /// `peer://` object, whose members join by ticket or invitation.
   Handle on_subscribe(const std::string& url, Callback<void(const Question&)> callback);
 
   /// Has the hub apply `operations` in one step, all or none, without a subscription
@@ -502,8 +489,8 @@ class Syncer {
   /// once, while offline; kNotFound if the object is not subscribed or the hub does not know it;
   /// kGone or kDenied if the copy has ended; kConflict if it waits for a decision.
   Pending<Unit> catch_up(const std::string& url);
-  /// Completes when every local change so far is durable in `data`. Errors: kInternal "storage",
-  /// while the syncer keeps retrying.
+  /// Completes when every local change so far is durable in `data`. Errors: kMalformed without
+  /// `data`; kInternal "storage", while the syncer keeps retrying.
   Pending<Unit> save();
   /// Returns the sorted URLs of the subscribed objects, and of all copies in `data`. A hosting
   /// syncer returns all hosted objects that it may read.
@@ -530,25 +517,20 @@ class Syncer {
                             const WatchListOptions& options = WatchListOptions());
 
   /// Local edits that wait for a decision: rejected ones, and objects that stopped syncing.
-  std::vector<RejectedEdit> rejected() const { return parked(); }
+  std::vector<RejectedEdit> rejected() const;
   /// Reapplies a rejected edit to the current state, or lets an object that stopped syncing try
   /// again. After an offline open() with another initial value, that merges the edits into the
   /// hub's object. It subscribes if there is no copy here. Errors: kNotFound if it is no longer
-  /// listed, or if it needs a copy while offline; those of subscribe() and of the edit. Under
-  /// edition 1, an error leaves in the report only the edits that have failed.
-  Pending<Unit> resume(const RejectedEdit& parked);
+  /// listed, or if it needs a copy while offline; those of subscribe() and of the edit. An error
+  /// leaves in the report only the edits that have failed.
+  Pending<Unit> resume(const RejectedEdit& edit);
   /// Returns the bytes of a rejected file, also if its object is gone. resume() uploads them again,
   /// and discard() deletes them. Errors: kNotFound.
   Pending<Value::Binary> rejected_file(const RejectedEdit& edit);
   /// Discards a rejected edit, or the local edits of an object that stopped syncing. An object that
   /// was created offline at a URL in use ends with kConflict "dropped"; subscribe() then returns
   /// the hub's.
-  Pending<Unit> discard(const RejectedEdit& edit) { return drop(edit); }
-
-  /// The older name of rejected().
-  std::vector<Parked> parked() const;
-  /// The older name of discard().
-  Pending<Unit> drop(const Parked& parked);
+  Pending<Unit> discard(const RejectedEdit& edit);
 
   // Notices that arrive before a callback is registered go to the first one. They may be stale.
 
@@ -560,11 +542,7 @@ class Syncer {
   Handle on_declined(Callback<void(const DeclinedNotice&)> callback);
   /// Calls `callback` when the hub has rejected a local write. The object has been rebuilt without
   /// it. With `data`, rejected() lists the edit.
-  Handle on_rejected(Callback<void(const std::string& url, const Error& error)> callback) {
-    return on_refused(std::move(callback));
-  }
-  /// The older name of on_rejected().
-  Handle on_refused(Callback<void(const std::string& url, const Error& error)> callback);
+  Handle on_rejected(Callback<void(const std::string& url, const Error& error)> callback);
 
   /// Calls `callback`, at most every 10 s, while a quota or a full tenant delays this syncer's
   /// work. Nothing is lost: the work is sent when the hub allows it (docs/guides/tenants.md).
@@ -591,15 +569,12 @@ class Syncer {
 
  private:
   friend class PeerCommands;
-  friend Syncer detail::start_syncer(SyncerOptions options,
-                                     const detail::EditionSettings& settings);
   friend Pending<Unit> prepare_sign_out(Syncer& syncer, std::chrono::milliseconds timeout);
   friend Handle follow_list(Syncer& syncer, const std::string& glob,
                             const WatchListOptions& options,
                             std::function<void(const detail::ListState&)> observer);
   friend void trace_messages(Syncer& syncer,
                              std::function<void(bool, std::string_view, const std::string&)> trace);
-  Syncer(const detail::EditionSettings& settings, SyncerOptions&& options);
   Handle handle_action(const std::string& url, const std::string& action,
                        Callback<void(const Question&)> callback);
   class Impl;

@@ -211,34 +211,42 @@ Result<Body> decode_body(std::uint64_t type, Reader& reader, RequestId request) 
   }
 }
 
-}  // namespace
-
-Bytes encode(const Body& body) {
-  Writer writer;
-  Encoder encoder(writer);
-  const auto write_as = [&]<typename Wire>(Wire, const auto& message) {
-    writer.var_uint(Wire::kType);
-    writer.var_uint(request_of(body));
-    Wire::fields(encoder, message);
-  };
-  std::visit(
+/// Returns `use(layout, message)` for the layout in which `body` is sent.
+template <typename Use>
+auto with_layout(const Body& body, const Use& use) {
+  return std::visit(
       [&](const auto& message) {
         using M = std::decay_t<decltype(message)>;
         if constexpr (std::is_same_v<M, Update>) {
-          if (message.whole) return write_as(Layout<WholeUpdate>(), message);
+          if (message.whole) return use(Layout<WholeUpdate>(), message);
         }
         if constexpr (Extensible<M>) {
-          if (is_extended(message)) return write_as(Layout<Extended<M>>(), message);
+          if (is_extended(message)) return use(Layout<Extended<M>>(), message);
         }
-        std::uint64_t type = Layout<M>::kType;
-        if constexpr (std::is_same_v<M, Unknown>) type = message.type;
-        SYNCLINE_CHECK(type != 0, "a bus-only message was sent over a wire");
-        writer.var_uint(type);
-        writer.var_uint(request_of(body));
-        Layout<M>::fields(encoder, message);
+        return use(Layout<M>(), message);
       },
       body);
+}
+
+}  // namespace
+
+std::string release_feature() { return "release=" SYNCLINE_VERSION; }
+
+Bytes encode(const Body& body) {
+  const std::uint64_t type = type_of(body);
+  SYNCLINE_CHECK(type != 0, "a bus-only message was sent over a wire");
+  Writer writer;
+  Encoder encoder(writer);
+  writer.var_uint(type);
+  writer.var_uint(request_of(body));
+  with_layout(body,
+              [&]<typename Wire>(Wire, const auto& message) { Wire::fields(encoder, message); });
   return writer.take();
+}
+
+std::uint64_t type_of(const Body& body) {
+  if (const auto* const unknown = std::get_if<Unknown>(&body)) return unknown->type;
+  return with_layout(body, []<typename Wire>(Wire, const auto&) { return Wire::kType; });
 }
 
 Result<Body> decode(ByteView frame) {

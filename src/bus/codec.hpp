@@ -21,7 +21,12 @@ inline constexpr std::string_view kWhole = "whole";
 /// The feature of a host that checks the moves which a `whole_update` declares.
 inline constexpr std::string_view kMoves = "moves";
 
+/// The feature in `hello` and `welcome` that names the sender's release, such as "release=0.8.0".
+std::string release_feature();
+
 Bytes encode(const Body& body);
+/// The number that begins the frame of `body`; 0 for a bus-only message.
+std::uint64_t type_of(const Body& body);
 
 /// Returns `frame` as encoded Piece messages of `piece_bytes` each, or unchanged if it is no
 /// longer.

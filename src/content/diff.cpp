@@ -116,7 +116,6 @@ Result<bool> Diff::revise(const Element& stored, Wanted wanted, Seen seen, const
   const bool is_map = kind == TypeKind::kMap || kind == TypeKind::kXmlHook;
   const bool is_container =
       (is_map && json.is_object()) || (kind == TypeKind::kArray && json.is_array());
-  if (is_container && grain_ == Grain::kWhole) return shows(stored, json, likeness_);
   if (is_container && is_map && differs_in(kKindMembers, *type, wanted)) return false;
   if (is_container || (kind == TypeKind::kText && json.is_string())) {
     SYNCLINE_TRY(plan_content(*type, wanted, seen));

@@ -5,10 +5,9 @@ namespace syncline::content {
 
 enum class Grain {
   kFine,  ///< only what differs
-  // These three are for access rules that forbid the fine edits.
+  // These two are for access rules that forbid the fine edits.
   kNoGrids,  ///< the same, but without the rules of grid_match.hpp
   kIndexes,  ///< the same, but list elements are paired by index
-  kWhole,    ///< a container that differs is replaced
   kReplace,  ///< every container or text is replaced, and takes the default kinds
 };
 

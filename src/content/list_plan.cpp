@@ -66,8 +66,6 @@ class ListPlanner {
     while (first + last < most &&
            is_equal(all.size() - 1 - last, wanted_.size() - 1 - last, read_.size() - 1 - last))
       ++last;
-    if (given_.grain == Grain::kWhole && first + last < std::max(all.size(), wanted_.size()))
-      first = last = 0;
     others_.reserve(first + last);
     for (const Value& other : wanted_.first(first)) others_.push_back(&other);
     for (const Value& other : wanted_.last(last)) others_.push_back(&other);

@@ -410,17 +410,11 @@ Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOpti
       return assign(slot, value, plainer, equal).ok() ? Result<void>() : allowed;
     }
     // A coarser write has no baseline, and would undo the changes of others.
-    if (options.is_draft) return allowed.error();
-    if (options.coarse() == Grain::kWhole) {
-      for (TreeTouch effect : diff.touches()) {
-        effect.is_replacement = true;
-        SYNCLINE_TRY(ask(effect));
-      }
-    }
+    if (options.is_draft || !is_fine(options.grain) || options.shape->kind == Shape::Kind::kValue)
+      return allowed.error();
     AssignOptions coarser = options;
-    coarser.grain = options.coarse();
-    return is_fine(options.grain) && assign(slot, value, coarser, equal).ok() ? Result<void>()
-                                                                              : allowed;
+    coarser.grain = Grain::kIndexes;
+    return assign(slot, value, coarser, equal).ok() ? Result<void>() : allowed;
   }
   if (slot != nullptr && !slot->old && !options.is_same_record && options.sources.empty() &&
       !diff.touches().empty())

@@ -75,8 +75,8 @@ struct AssignOptions {
   bool is_draft = false;
   /// The value is an edited copy of the list element at this path.
   bool is_same_record = false;
-  /// Grain::kFine falls back to Grain::kNoGrids, and then to `coarse()`, if the gate denies an
-  /// edit.
+  /// Grain::kFine falls back to Grain::kNoGrids, and for a struct or container then to
+  /// Grain::kIndexes, if the gate denies an edit.
   Grain grain = Grain::kFine;
   /// kJson for a value that came as JSON text, which cannot say all that is stored.
   Likeness likeness = Likeness::kExact;
@@ -87,10 +87,6 @@ struct AssignOptions {
   std::span<const SourceAt> sources = {};
   /// The result of comparing the value with what is stored, if the caller has done that.
   const EqualParts* equal = nullptr;
-
-  Grain coarse() const {
-    return shape->kind == Shape::Kind::kValue ? Grain::kWhole : Grain::kIndexes;
-  }
 };
 
 /// A view; cheap to make, passed by reference. Edits outside a transaction open their own.

@@ -25,8 +25,6 @@ struct TreeTouch {
   std::size_t count = 0;
   /// They come back unchanged elsewhere in the list, so nothing in them is removed.
   bool is_move = false;
-  /// Asks instead whether replacing a value around it may have this effect.
-  bool is_replacement = false;
 };
 
 class MoveLog;

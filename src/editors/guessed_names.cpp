@@ -9,8 +9,6 @@
 namespace syncline::editors {
 namespace {
 
-bool risky_guesses_allowed = false;
-
 /// The text of a document, and the ranges of it that an editor may delete.
 class TextAtRisk {
  public:
@@ -68,8 +66,6 @@ class TextAtRisk {
 
 }  // namespace
 
-void allow_risky_guesses() { risky_guesses_allowed = true; }
-
 GuessedNames::GuessedNames(const EditorNode& tree) : text_(TextAtRisk(tree, nullptr).text) {}
 
 bool GuessedNames::is_old_text(std::size_t begin, std::size_t end) const {
@@ -83,8 +79,7 @@ Result<void> GuessedNames::check(const EditorNode& written, const Vocabulary& vo
                                  Warnings& warnings) const {
   const TextAtRisk after(written, &vocabulary);
   if (after.guesses.empty()) return {};
-  std::vector<content::CommonSpan> kept;
-  if (!risky_guesses_allowed) kept = align_texts(text_, after.text);
+  const std::vector<content::CommonSpan> kept = align_texts(text_, after.text);
   const auto end_of = [](const content::CommonSpan& span) { return span.to + span.bytes; };
   for (const TextAtRisk::Range& range : after.ranges) {
     for (auto span = std::ranges::upper_bound(kept, range.begin, {}, end_of);

@@ -11,12 +11,6 @@
 
 namespace syncline::editors {
 
-/// The environment variable for allow_risky_guesses().
-inline constexpr const char* kGuessEditorVariable = "SYNCLINE_GUESS_EDITOR";
-/// Makes GuessedNames::check() in this process only warn, for programs that cannot be changed to
-/// state their editor. REQUIRES: no conversion is running.
-void allow_risky_guesses();
-
 /// Value type.
 class GuessedNames {
  public:

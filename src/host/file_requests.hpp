@@ -1,7 +1,7 @@
 // FileRequests: the part of one session's `file` requests that the session does itself.
 //
 // It turns `link` into `describe`, and a `begin` that brings the whole file into `begin`, `write`
-// and `finish`. So rooms check both like any other request, also on a hub of an earlier version.
+// and `finish`. So rooms check both like any other request.
 #pragma once
 
 #include <functional>

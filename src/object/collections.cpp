@@ -63,7 +63,7 @@ void Counter::add(std::int64_t amount) const {
     return number;
   };
   check(amount);
-  place_.target_.object->transact([&] {
+  place_.target_.object->group_writes([&] {
     if (missing(place_.target_, kCounter)) object::create_collection_map(place_);
     object::LiveObject& live = *place_.target_.object;
     const std::string writer = live.writer();
@@ -88,7 +88,7 @@ std::int64_t Counter::value() const {
 
 void Set::add(const Value& element) const {
   const std::string key = key_of(element);
-  place_.target_.object->transact([&] {
+  place_.target_.object->group_writes([&] {
     if (missing(place_.target_, kSet)) object::create_collection_map(place_);
     const Node member = place_[key];
     if (!member.exists()) member = element;

@@ -162,7 +162,7 @@ void Node::assign_parts(const Value& value) const {
 }
 
 void Node::write_together(const std::function<void()>& writes) const {
-  object().live()->transact(writes);
+  object().live()->group_writes(writes);
 }
 
 void Node::replace(const Value& value) const {
@@ -385,13 +385,7 @@ std::optional<CursorLocation> DataObject::locate(const RelativePosition& cursor)
   return CursorLocation{std::string(top->root_name()), found->type->path(), found->index};
 }
 
-void DataObject::transact(const std::function<void()>& body) const {
-  checked()->transact_for_program(body);
-}
-
-void DataObject::transact_or_roll_back(const std::function<void()>& body) const {
-  checked()->transact_or_roll_back(body);
-}
+void DataObject::transact(const std::function<void()>& body) const { checked()->transact(body); }
 
 void DataObject::read(const std::function<void()>& body) const {
   const Executor::Guard guard = checked()->enter();

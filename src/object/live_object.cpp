@@ -30,16 +30,6 @@ bool is_rejection(const Error& error) {
          error.reason() == content::kStrictLists;
 }
 
-/// Fails if the fine edits of an assignment would reorder a list. It changes nothing.
-Result<void> check_order(crdt::SharedType& root, content::Writer writer, const Path& path,
-                         const Value& value, const content::AssignOptions& options) {
-  const content::Tree::Gate deny = [](const content::TreeTouch&) -> Result<void> {
-    return Error(Code::kDenied, "dry run");
-  };
-  const Result<void> set = content::Tree(root, nullptr, deny, writer).set(path, value, options);
-  return !set.ok() && set.error().reason() == content::kStrictLists ? set : Result<void>();
-}
-
 void add_changed_units(const crdt::Update& update, crdt::IdSet& units) {
   units.add(update.deletes);
   for (const auto& [client, structs] : update.structs)
@@ -190,13 +180,7 @@ Result<void> LiveObject::ask_to_write() const {
           " is read-only because its syncer was destroyed or has unsubscribed: subscribe again");
 }
 
-void LiveObject::transact_for_program(FunctionRef<void()> body) {
-  const Executor::Guard guard = enter();
-  const bool rolls_back = events_ != nullptr && events_->exceptions_roll_back();
-  rolls_back ? transact_or_roll_back(body) : transact(body);
-}
-
-void LiveObject::transact(FunctionRef<void()> body) {
+void LiveObject::group_writes(FunctionRef<void()> body) {
   const Executor::Guard guard = enter();
   if (attempt_ != nullptr && in_transaction()) {
     const std::uint64_t writes = attempt_->writes;
@@ -217,14 +201,12 @@ void LiveObject::transact(FunctionRef<void()> body) {
   });
 }
 
-void LiveObject::transact_or_roll_back(FunctionRef<void()> body) {
+void LiveObject::transact(FunctionRef<void()> body) {
   const Executor::Guard guard = enter();
   if (events_ == nullptr && !url().empty()) return body();
   if (in_transaction()) {
     if (attempt_ == nullptr || !attempt_->is_strict)
-      throw Error(Code::kConflict, "inside",
-                  "transact_or_roll_back() cannot undo a part of a transaction: use it for the "
-                  "outer one too");
+      throw Error(Code::kConflict, "inside", "transact() cannot be called inside another write");
     try {
       return body();
     } catch (...) {
@@ -416,13 +398,6 @@ Result<void> LiveObject::assign(content::Tree& tree, const detail::Target& targe
   if (events_ != nullptr)
     SYNCLINE_TRY(check_value_size(tree, path, value, events_->value_bytes_max(), equal));
   log_.has_path_rules = events_ != nullptr && events_->may_deny_edits();
-  if (options.grain == content::Grain::kFine && !options.is_draft && events_ != nullptr &&
-      events_->forbids_fine_edits()) {
-    if (log_.has_strict_lists)
-      SYNCLINE_TRY(check_order(tree.root(), content::Writer(&log_, events_->typed_forms(), &moves_),
-                               path, value, options));
-    options.grain = options.coarse();
-  }
   if (!options.sources.empty() && holder == nullptr) {
     const crdt::Clock since = crdt::clock_of(*doc_, doc_->client());
     SYNCLINE_TRY(tree.set(path, value, options));

@@ -70,16 +70,11 @@ class LiveObjectEvents {
   }
   /// Whether the rules may deny some edit, here or at the hub.
   virtual bool may_deny_edits() const { return false; }
-  /// Whether the rules may forbid the fine edits of an assignment that they allow as a whole, in a
-  /// way that may_edit cannot tell.
-  virtual bool forbids_fine_edits() const { return false; }
   /// Whether the copy lacks parts of its object, and whether some may be in an existing `member`.
   virtual bool is_partial_copy() const { return false; }
   virtual bool may_lack_part_of(const content::TreeTouch& /*member*/) const { return false; }
   virtual content::TypedForms typed_forms() const { return content::TypedForms::kKinds; }
   virtual bool has_strict_lists() const { return false; }
-  /// Whether any exception undoes a transaction of the program.
-  virtual bool exceptions_roll_back() const { return false; }
   /// The longest string, or bytes, that can be sent: a single value goes in one message.
   virtual std::size_t value_bytes_max() const { return std::numeric_limits<std::size_t>::max(); }
   /// After a local transaction that changed something, before observers hear of it: its v1 update,
@@ -193,13 +188,11 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// Whether a body given to transact is running.
   bool in_transaction() const { return phase_ == Phase::kLocal; }
 
-  /// DataObject::transact: one of the next two, as the syncer's settings say.
-  void transact_for_program(FunctionRef<void()> body);
-  /// Makes the writes of `body` one update. Only a rejected write undoes them.
+  /// DataObject::transact.
   void transact(FunctionRef<void()> body);
-  /// DataObject::transact_or_roll_back.
-  void transact_or_roll_back(FunctionRef<void()> body);
-  /// The two ends of an outermost transact_or_roll_back(), for a language binding whose body is no
+  /// Makes the writes of one library call one update. Only a rejected write undoes them.
+  void group_writes(FunctionRef<void()> body);
+  /// The two ends of an outermost transact(), for a language binding whose body is no
   /// C++ function. With a `failure`, the end rolls back and throws that. REQUIRES: one thread holds
   /// a handle and enter() from the beginning to the end; !in_transaction() at the beginning.
   void begin_attempt();

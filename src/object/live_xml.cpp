@@ -92,7 +92,7 @@ LiveXml LiveXml::insert_element(std::size_t index, std::string_view name,
 LiveText LiveXml::insert_text(std::size_t index, std::string_view text) const {
   std::optional<LiveText> inserted;
   // An observer could insert another child before it is pinned.
-  target_.object->transact([&] {
+  target_.object->group_writes([&] {
     insert(index,
            Value::object({{"$type", "xml-text"}, {"delta", delta_to_value({{.insert = text}})}}));
     inserted = (*this)[index].text();

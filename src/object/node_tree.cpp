@@ -54,14 +54,14 @@ std::string Tree::insert_copy(Parent parent, std::optional<std::size_t> index, c
 }
 
 void Tree::move(std::string_view id, Parent parent, std::size_t index) const {
-  node_.target_.object->transact([&] {
+  node_.target_.object->group_writes([&] {
     PositionedMap tree(node_, node_.target_, false);
     tree.move(tree.require(id), parent_in(tree, parent), index);
   });
 }
 
 void Tree::erase(std::string_view id) const {
-  node_.target_.object->transact([&] {
+  node_.target_.object->group_writes([&] {
     PositionedMap tree(node_, node_.target_, false);
     if (const PositionedMap::Entry* const entry = tree->find(id)) tree.erase(*entry);
   });

@@ -54,7 +54,7 @@ std::string OrderedList::insert_copy(std::optional<std::size_t> index, const Nod
 }
 
 void OrderedList::move(std::string_view id, std::size_t to) const {
-  node_.target_.object->transact([&] {
+  node_.target_.object->group_writes([&] {
     PositionedMap list(node_, node_.target_, true);
     list.move(list.require(id), nullptr, to);
   });
@@ -66,7 +66,7 @@ void OrderedList::move(std::size_t from, std::size_t to) const {
 }
 
 void OrderedList::erase(std::string_view id) const {
-  node_.target_.object->transact([&] {
+  node_.target_.object->group_writes([&] {
     PositionedMap list(node_, node_.target_, true);
     if (const PositionedMap::Entry* const entry = list->find(id)) list.erase(*entry);
   });

@@ -66,7 +66,7 @@ std::string PositionedMap::insert(const Node& node, const Insertion& where, cons
                                   std::vector<content::SourceAt> sources) {
   for (content::SourceAt& source : sources) source.path.insert(source.path.begin(), Step("value"));
   std::string id;
-  node.target_.object->transact(
+  node.target_.object->group_writes(
       [&] { id = PositionedMap(node, node.target_, where.is_list).add(where, value, sources); });
   return id;
 }

@@ -23,7 +23,7 @@ syncline_layer(sync SOURCES
   losses.cpp
   queue/outbox.cpp
   queue/pending_edits.cpp
-  parked_edits.cpp
+  rejected_entries.cpp
   pending_creation.cpp
   recovery/absent_units.cpp
   recovery/document_pair.cpp

@@ -21,9 +21,7 @@ inline bool is_damaged_copy(const Result<std::optional<storage::Stored>>& stored
 
 /// `name` is a URL, or the stored name of an encrypted object.
 inline std::string remedy_for_damage(const std::string& name) {
-  const std::string arguments = "(\"" + name + "\")";
-  return "forget" + arguments + " discards this copy with its unsent edits, as unsubscribe" +
-         arguments + " does without an edition";
+  return "forget(\"" + name + "\") discards this copy with its unsent edits";
 }
 
 /// Replaces all that is stored of `name` with the metadata of an ended copy.

@@ -19,7 +19,7 @@ namespace syncline::sync {
 struct HubPage {
   struct Row {
     ListEntry entry;
-    /// Version 0.6 of the hub sends none.
+    /// A page that was stored from a hub of 0.6 has none.
     std::optional<bus::EntryHash> hash;
   };
   /// By URL.

@@ -165,8 +165,8 @@ void Link::greet(const std::string& token) {
       .session = session_,
       .features = {std::string(bus::kPieces), std::string(bus::kDeadlines),
                    std::string(bus::kPartial), std::string(bus::kWarnings),
-                   std::string(bus::kReadPaths), bus::app_version_feature(options_.app_version)}};
-  if (options_.takes_lost_grants) hello.features.emplace_back(bus::kLostGrants);
+                   std::string(bus::kReadPaths), std::string(bus::kLostGrants),
+                   bus::app_version_feature(options_.app_version), bus::release_feature()}};
   connection_->send(share(bus::encode(std::move(hello))));
 }
 
@@ -220,6 +220,9 @@ void Link::greeted(bus::Body body) {
   }
   const auto* welcome = std::get_if<bus::Welcome>(&body);
   if (!welcome) return;  // Left over from before; the host's answer is still to come.
+  if (std::ranges::count(welcome->features, bus::kMoves) == 0)
+    return down(
+        {Code::kMalformed, "version", "the hub is too old for this client: upgrade the hub"}, true);
   if (!options_.identity.empty() && !welcome->identity.empty() &&
       welcome->identity != options_.identity) {
     down({Code::kUnauthenticated, "other_identity",
@@ -232,13 +235,7 @@ void Link::greeted(bus::Body body) {
   session_ = welcome->session;
   if (welcome->limits.find("grants") != nullptr) grants_ = access::read_grants(welcome->limits);
   bytes_max_ = limit_of(*welcome, "message_bytes", kNoLimit);
-  const auto has = [welcome](std::string_view feature) {
-    return std::ranges::find(welcome->features, feature) != welcome->features.end();
-  };
-  upload_bytes_max_ = has(bus::kUploads) ? limit_of(*welcome, "upload_bytes", 0) : 0;
-  host_features_ = {.takes_tentative = has(bus::kTentative),
-                    .takes_whole = has(bus::kWhole),
-                    .takes_moves = has(bus::kMoves)};
+  upload_bytes_max_ = limit_of(*welcome, "upload_bytes", 0);
   if (const std::size_t time_ms = limit_of(*welcome, "time_ms", 0))
     host_clock_.add_reading(time_ms, clock_asked_, clock_.now());
   backoff_.reset();

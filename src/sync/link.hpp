@@ -13,7 +13,6 @@
 #include "base/executor.hpp"
 #include "bus/message.hpp"
 #include "sync/host_clock.hpp"
-#include "sync/host_features.hpp"
 #include "sync/reconnects.hpp"
 #include "sync/tuning.hpp"
 #include "transport/connection.hpp"
@@ -33,8 +32,6 @@ struct LinkOptions {
   /// there is. Called on the executor.
   TokenSource new_token = {};
   std::uint64_t app_version = 0;
-  /// Whether to ask for bus::kLostGrants.
-  bool takes_lost_grants = false;
 };
 
 /// Hears of a link. A handler may send, but not destroy the link.
@@ -80,8 +77,6 @@ class Link final : public transport::ConnectionEvents {
   bool connecting() const {
     return !up() && state_ != State::kStopped && state_ != State::kWaiting;
   }
-  const HostFeatures& host_features() const { return host_features_; }
-  /// Has no reading if the host knows no deadlines.
   const HostClock& host_clock() const { return host_clock_; }
   /// Whether the first attempt to connect has come to an end, good or bad.
   bool tried() const { return tried_; }
@@ -137,9 +132,8 @@ class Link final : public transport::ConnectionEvents {
   std::string session_;
   /// Of one message to the host.
   std::size_t bytes_max_ = 0;
-  /// Of an update or create that is uploaded in pieces; 0 if the host takes no uploads.
+  /// Of an update or create that is uploaded in pieces.
   std::size_t upload_bytes_max_ = 0;
-  HostFeatures host_features_;
   HostClock host_clock_;
   /// When the first hello of this connection, or its last ping, was sent.
   Duration clock_asked_{0};

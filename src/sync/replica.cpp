@@ -57,10 +57,10 @@ bool may_pass(const Error& error, bool kept) {
          (kept && (error.code() == Code::kUnauthenticated || error.code() == Code::kNotFound));
 }
 
-/// Returns the marks that the host knows, or null.
-SharedBytes encoded(const crdt::Tentative& marks, const HostFeatures& host) {
-  const bool declares = marks.declares_moves() && host.takes_moves;
-  if (!declares && (marks.empty() || !host.takes_tentative)) return nullptr;
+/// Returns null if there are no marks.
+SharedBytes encoded(const crdt::Tentative& marks) {
+  const bool declares = marks.declares_moves();
+  if (!declares && marks.empty()) return nullptr;
   encoding::Writer writer;
   crdt::IdSet units = marks.units;
   if (!units.empty()) units.add(crdt::kReappliesMark.client, crdt::kReappliesMark.clock, 1);
@@ -286,8 +286,7 @@ void Replica::answered(Want asked, Result<Answer> answer) {
     return subscribe(Want::kRebuild);
   }
   if (!answer.ok() && answer.error().reason() == bus::kNoGrant) {
-    const bool waits = edits_.is_durable() || context_->options().outlives_grants;
-    if (waits && !creation_.is_joining()) return lose_grant();
+    if (!creation_.is_joining()) return lose_grant();
     answer = Error(Code::kNotFound, answer.error().message());
   }
   if (!answer.ok()) {
@@ -354,9 +353,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
                             .was_missing = missing_,
                             .rights = rights_,
                             .only = selection_.asked,
-                            .has_hook = resolver_.has_hook(),
-                            .has_strict_defaults = context_->options().has_strict_defaults,
-                            .divides_reports = context_->options().divides_reports};
+                            .has_hook = resolver_.has_hook()};
   using enum Recovery::Step;
   const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_, is_whole);
   if (step != kMerge && step != kRebase) {
@@ -649,8 +646,8 @@ void Replica::pump() {
                                .sequence = entry->sequence,
                                .update = entry->update,
                                .relayed = entry->relayed,
-                               .tentative = encoded(entry->tentative, context_->host_features()),
-                               .whole = !entry->relayed && context_->host_features().takes_whole});
+                               .tentative = encoded(entry->tentative),
+                               .whole = !entry->relayed});
   }
   watch_acks();
 }

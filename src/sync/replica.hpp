@@ -21,12 +21,11 @@
 #include "bus/message.hpp"
 #include "crdt/id_map.hpp"
 #include "object/live_object.hpp"
-#include "sync/host_features.hpp"
-#include "sync/parked_edits.hpp"
 #include "sync/pending_creation.hpp"
 #include "sync/queue/pending_edits.hpp"
 #include "sync/recovery/conflict_resolver.hpp"
 #include "sync/recovery/recovery.hpp"
+#include "sync/rejected_entries.hpp"
 #include "sync/requests.hpp"
 #include "sync/selection.hpp"
 #include "sync/tuning.hpp"
@@ -41,13 +40,6 @@ class Replica;
 struct ReplicaOptions {
   content::TypedForms typed_forms = content::TypedForms::kKinds;
   bool has_strict_lists = false;
-  bool has_strict_defaults = false;
-  bool has_strict_resume = false;
-  bool divides_reports = false;
-  bool resume_keeps_sequences = false;
-  bool exceptions_roll_back = false;
-  /// Whether a copy without a journal stays open when its grant is lost.
-  bool outlives_grants = false;
   bool merges_when_slow = false;
   /// False if journals are only in memory.
   bool has_data_file = false;
@@ -63,7 +55,6 @@ class ReplicaContext {
   virtual Executor& executor() = 0;
   virtual Random& random() = 0;
   virtual const ReplicaOptions& options() const = 0;
-  virtual const HostFeatures& host_features() const = 0;
   virtual const std::string& identity() const = 0;
   /// What its token says it grants on an object; kNone also without one.
   virtual access::Role role_on(const std::string& url) const = 0;
@@ -87,7 +78,7 @@ class ReplicaContext {
   /// A local change was acknowledged, refused or dropped.
   virtual void on_settled(Replica& replica) = 0;
   /// Local changes were refused, and are gone from the object.
-  virtual void on_refused(Replica& replica, const Error& error) = 0;
+  virtual void on_rejected(Replica& replica, const Error& error) = 0;
   /// What others wrote does not keep to the object's schema. It stands.
   virtual void on_violation(Replica& replica, const Error& error) = 0;
   /// The replica follows its room no more.
@@ -106,7 +97,7 @@ class ReplicaContext {
   /// whoever asked for it waited for the answer, and takes the error.
   virtual void on_created(Replica& replica) = 0;
   virtual bool on_not_created(Replica& replica, const Error& error) = 0;
-  virtual ParkedEdits& parked_edits() = 0;
+  virtual RejectedEntries& rejected_entries() = 0;
   /// The replica has another URL from here on.
   virtual void on_renamed(Replica& replica, const std::string& from) = 0;
 };
@@ -199,10 +190,10 @@ class Replica final : public object::LiveObjectEvents,
   /// The same, when the program asks. An open() then merges with whichever object it meets.
   void resume_by_request();
   /// Gives up what is held: the local edits, or the whole object where it was never created.
-  void drop();
+  void discard();
   /// Makes the changes of a report again, and deletes it. After an error, it keeps those parts
   /// that have failed.
-  Result<void> remake(const ParkedEdit& parked);
+  Result<void> remake(const RejectedEntry& entry);
 
   /// The answer to the request that this replica begins with. `lacks`: the room may not have
   /// all of it yet, or others may have written since.
@@ -243,12 +234,10 @@ class Replica final : public object::LiveObjectEvents,
   bool judges_places() const override { return rights_.has_path_rules(); }
   Result<void> may_edit(const content::TreeTouch& touch, crdt::ID since) override;
   bool may_deny_edits() const override { return rights_.may_deny_edits(); }
-  bool forbids_fine_edits() const override { return rights_.forbids_fine_edits(); }
   bool is_partial_copy() const override { return is_partial_; }
   bool may_lack_part_of(const content::TreeTouch& member) const override;
   content::TypedForms typed_forms() const override { return context_->options().typed_forms; }
   bool has_strict_lists() const override { return context_->options().has_strict_lists; }
-  bool exceptions_roll_back() const override { return context_->options().exceptions_roll_back; }
   std::size_t value_bytes_max() const override { return tuning::kUpdateBytesMax; }
   void on_local_update(SharedBytes update) override;
   std::size_t unacknowledged() const override;
@@ -292,7 +281,7 @@ class Replica final : public object::LiveObjectEvents,
   /// Replaces the document by the hub's with the queue rebased on it, and reports what is undone.
   Result<void> rebuild(const bus::Subscribed& subscribed, const Recovery::Copy& copy);
   /// Tells the program that `count` local changes are undone. A data file keeps `edit`.
-  void report(ParkedEdit edit, std::uint64_t count = 0);
+  void report(RejectedEntry edit, std::uint64_t count = 0);
 
   /// What the next run is to resume from: a position that no room knows while this is not done.
   std::uint64_t safe_position() const;

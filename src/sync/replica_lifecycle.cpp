@@ -124,7 +124,7 @@ void Replica::restore(const Kept& kept) {
     recovery_.set_remade(true);
     want_ = Want::kRebuild;
   }
-  if (const auto held = kept.parked.find(0); held != kept.parked.end())
+  if (const auto held = kept.rejected.find(0); held != kept.rejected.end())
     resolver_.restore(held->second.why);
   edits_.restore(kept);
 }
@@ -191,7 +191,7 @@ void Replica::create_answered(Result<Answer> answer, bool lacks) {
   if (why.reason() == bus::kUpgradeRequired) return end(why);
   if (why.reason() == "exists") return meet_existing(why);
   hold(why);
-  context_->on_refused(*this, why);
+  context_->on_rejected(*this, why);
 }
 
 /// Looks at the object that has this URL already, so that whoever decides can see it.
@@ -200,7 +200,7 @@ void Replica::meet_existing(const Error& error) {
   if (creation_.merges() && edits_.empty()) return take_existing();
   if (!resolver_.has_hook() && !creation_.merges()) {
     hold(error);
-    return context_->on_refused(*this, error);
+    return context_->on_rejected(*this, error);
   }
   phase_ = Phase::kSubscribing;
   ++attempt_;
@@ -229,7 +229,7 @@ void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> rem
     if (remote && creation_.takes_any()) return take_existing(true);
     const Error why = remote ? other_initial_value(url_) : error;
     hold(why);
-    return context_->on_refused(*this, why);
+    return context_->on_rejected(*this, why);
   }
   Conflict conflict{.cause = Conflict::Cause::kExists, .url = url_, .error = error};
   conflict.local = value_of(live_->doc());
@@ -293,7 +293,7 @@ void Replica::part_again(const Error& why) {
                      url_ + " exists, and takes nothing of what was made here: " + why.message());
   if (!since.empty()) report({.why = exists, .changes = std::move(since)});
   hold(exists);
-  context_->on_refused(*this, exists);
+  context_->on_rejected(*this, exists);
 }
 
 /// The object that exists takes the place of what was made here.
@@ -325,7 +325,7 @@ Result<void> Replica::rename(const std::string& to) {
 
 void Replica::hold(const Error& why) {
   resolver_.hold(why);
-  edits_.store({ParkedEdit{.id = 0, .why = why}});
+  edits_.store({RejectedEntry{.id = 0, .why = why}});
   phase_ = Phase::kDown;
   retry_.reset();
   leave_channel();
@@ -343,7 +343,7 @@ void Replica::resume_by_request() {
   resume();
 }
 
-void Replica::drop() {
+void Replica::discard() {
   if (creation_.is_open())
     return forget({Code::kConflict, "dropped", url_ + " was never shared, and is dropped"});
   const Journal::Batch batch = edits_.batch();
@@ -426,7 +426,7 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
     recovery_.set_remade(!edits_.empty());
     edits_.hold_until_stored();
   }
-  for (ParkedEdit& loss : outcome.losses) {
+  for (RejectedEntry& loss : outcome.losses) {
     // The reason "lost" promises that the content can be resumed.
     if (loss.lost && !edits_.is_durable()) loss.why = outcome.why;
     report(std::move(loss));
@@ -435,7 +435,7 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
     if (decision.count > 0 || !decision.report.empty())
       report({.why = why, .changes = std::move(decision.report)}, decision.count);
   if (changes_queue)
-    for (ParkedEdit& edit : edits_.take_unplaced(outcome.why)) report(std::move(edit));
+    for (RejectedEntry& edit : edits_.take_unplaced(outcome.why)) report(std::move(edit));
   if (outcome.unplaced && context_ != nullptr) {
     outcome.unplaced->time_ms = context_->wall_ms();
     edits_.add_unplaced(*std::move(outcome.unplaced));
@@ -444,7 +444,7 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
   return {};
 }
 
-void Replica::report(ParkedEdit edit, std::uint64_t count) {
+void Replica::report(RejectedEntry edit, std::uint64_t count) {
   if (context_ == nullptr) return;
   forget_overtaken_removals(edit.changes, live_->doc());
   edit.time_ms = context_->wall_ms();
@@ -455,29 +455,25 @@ void Replica::report(ParkedEdit edit, std::uint64_t count) {
     message += " (" + changes_text(count) + (is_saved ? " saved as rejected edits" : " undone") +
                list_paths(edit.changes) + ")";
   const Error why(edit.why.code(), std::string(edit.why.reason()), message);
-  if (is_saved) context_->parked_edits().add(url_, std::move(edit));
-  context_->on_refused(*this, why);
+  if (is_saved) context_->rejected_entries().add(url_, std::move(edit));
+  context_->on_rejected(*this, why);
 }
 
-Result<void> Replica::remake(const ParkedEdit& parked) {
+Result<void> Replica::remake(const RejectedEntry& entry) {
   SYNCLINE_TRY(may_write());
   const Journal::Batch batch = edits_.batch();
-  // After a crash it would be parked still, and could be made again.
+  // After a crash it would still be listed, and could be made again.
   edits_.hold_until_stored();
-  const ReplicaOptions& options = context_->options();
-  ParkedEdits& reports = context_->parked_edits();
-  const Changes changes = parked.lost ? still_lost(parked, live_->doc()) : parked.changes;
-  auto [left, error] = object::resume_report(*live_, changes,
-                                             {.is_partial = lacks_parts(live_->doc()),
-                                              .is_strict = options.has_strict_resume,
-                                              .keeps_sequences = options.resume_keeps_sequences,
-                                              .divides = options.divides_reports});
+  RejectedEntries& reports = context_->rejected_entries();
+  const Changes changes = entry.lost ? still_lost(entry, live_->doc()) : entry.changes;
+  auto [left, error] =
+      object::resume_report(*live_, changes, {.is_partial = lacks_parts(live_->doc())});
   const std::size_t made = changes.size() - left.size();
   if (error && made == 0) return *error;
-  edits_.store({Released{parked.id}});
-  reports.remove(url_, parked.id);
+  edits_.store({Released{entry.id}});
+  reports.remove(url_, entry.id);
   if (error) {
-    ParkedEdit rest = parked;
+    RejectedEntry rest = entry;
     rest.changes = std::move(left);
     edits_.store({rest});
     reports.add(url_, std::move(rest));
@@ -524,7 +520,8 @@ void Replica::erase() {
   forget(why);
 }
 
-/// Nothing of the copy stays, but for what was written here and is in no room: that is parked.
+/// Nothing of the copy stays, but for what was written here and is in no room: that is listed as
+/// rejected.
 void Replica::end(const Error& why) {
   if (phase_ == Phase::kEnded) return;
   const auto self = shared_from_this();
@@ -543,20 +540,19 @@ void Replica::end(const Error& why) {
   if (creation_.is_open()) unsent.push_front({.update = creation_.first()});
   const EditSelection all(unsent, [](const Outbox::Entry&) { return true; });
   Changes changes;
-  const bool divides = context_ != nullptr && context_->options().divides_reports;
   if (!unsent.empty())
-    changes = describe_rejected(edits_.confirmed(), all, {.divides = divides}).changes;
+    changes = describe_rejected(edits_.confirmed(), all, {.divides = true}).changes;
   const std::uint64_t dropped = edits_.clear();
   creation_ = {};
   // On disk, the rejected edits replace the queue in one step.
   const Journal::Batch batch = edits_.batch();
   edits_.reset({});
   if (edits_.is_durable()) {
-    for (ParkedEdit& edit : edits_.take_unplaced(why)) report(std::move(edit));
+    for (RejectedEntry& edit : edits_.take_unplaced(why)) report(std::move(edit));
   } else if (dropped > 0) {
-    context_->on_refused(*this, Error(why.code(), std::string(why.reason()),
-                                      why.message() + " (" + changes_text(dropped) + " lost)" +
-                                          list_paths(std::exchange(changes, {}))));
+    context_->on_rejected(*this, Error(why.code(), std::string(why.reason()),
+                                       why.message() + " (" + changes_text(dropped) + " lost)" +
+                                           list_paths(std::exchange(changes, {}))));
   }
   settle();
   if (context_) context_->on_ended(*this);

@@ -14,9 +14,12 @@ namespace {
 
 /// The answer as a result: Refused becomes the error that it is.
 Result<Answer> result_of(bus::Body body, bool repeated) {
-  if (auto* refused = std::get_if<bus::Refused>(&body))
-    return Error(refused->code, refused->reason, refused->message);
-  return Answer{.body = std::move(body), .repeated = repeated};
+  const auto* const refused = std::get_if<bus::Refused>(&body);
+  if (refused == nullptr) return Answer{.body = std::move(body), .repeated = repeated};
+  return Error(refused->code, refused->reason,
+               refused->reason == "unknown_message"
+                   ? "the hub does not know this request: upgrade the hub"
+                   : refused->message);
 }
 
 /// Replicas make these requests again on the next connection, and events are not reliable.

@@ -38,12 +38,6 @@ Result<M> expect(Result<Answer> answer) {
   return bus::unexpected(answer->body);
 }
 
-/// The error for a request that the host does not know. `feature` is a plural.
-inline Error unsupported_by_hub(const std::string& feature) {
-  return {Code::kMalformed, "unknown_message",
-          "the hub does not support " + feature + ": upgrade it"};
-}
-
 /// Thread: its executor.
 class Requests {
  public:

@@ -8,7 +8,7 @@ namespace syncline::sync {
 
 SyncStatus StatusWatch::current() const {
   const std::set<std::string> requested = requests_.unsent_urls();
-  SyncStatus status{requested.size(), parked_.size() + requests_.rejected().size()};
+  SyncStatus status{requested.size(), rejected_.size() + requests_.rejected().size()};
   for (const auto& [url, replica] : replicas_) {
     // A held copy and its files wait for a decision, and not for the hub.
     if (replica->resolver().held())

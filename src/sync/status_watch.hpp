@@ -8,7 +8,7 @@
 
 #include "base/callback_scope.hpp"
 #include "sync/local/stored_requests.hpp"
-#include "sync/parked_edits.hpp"
+#include "sync/rejected_entries.hpp"
 #include "sync/replica.hpp"
 #include "syncline/sync_status.hpp"
 
@@ -21,9 +21,9 @@ class StatusWatch {
   using Replicas = std::map<std::string, std::shared_ptr<Replica>>;
 
   /// All must outlive it.
-  StatusWatch(Executor& executor, const Replicas& replicas, const ParkedEdits& parked,
+  StatusWatch(Executor& executor, const Replicas& replicas, const RejectedEntries& rejected,
               const StoredRequests& requests)
-      : executor_(executor), replicas_(replicas), parked_(parked), requests_(requests) {}
+      : executor_(executor), replicas_(replicas), rejected_(rejected), requests_(requests) {}
 
   SyncStatus current() const;
   /// Calls `listener` in a later turn, and then whenever the status may have changed. It replaces
@@ -40,7 +40,7 @@ class StatusWatch {
 
   Executor& executor_;
   const Replicas& replicas_;
-  const ParkedEdits& parked_;
+  const RejectedEntries& rejected_;
   const StoredRequests& requests_;
   std::function<void(const SyncStatus&)> listener_;
   SyncStatus reported_;

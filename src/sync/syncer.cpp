@@ -88,12 +88,6 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
       replica_options_{
           .typed_forms = static_cast<content::TypedForms>(options_.typed_forms),
           .has_strict_lists = options_.strict_lists,
-          .has_strict_defaults = options_.strict_defaults,
-          .has_strict_resume = options_.strict_resume,
-          .divides_reports = options_.divides_reports,
-          .resume_keeps_sequences = options_.resume_keeps_sequences,
-          .exceptions_roll_back = options_.exceptions_roll_back,
-          .outlives_grants = options_.link.takes_lost_grants,
           .merges_when_slow = options_.merge_when_slow,
           .has_data_file = options_.storage != nullptr && !options_.is_storage_volatile,
           .app_version = options_.link.app_version,
@@ -501,9 +495,9 @@ void Syncer::on_settled(Replica& replica) {
   if (closed_) closed_->unload_later();
 }
 
-void Syncer::on_refused(Replica& replica, const Error& error) {
+void Syncer::on_rejected(Replica& replica, const Error& error) {
   status_.touch();
-  if (options_.hooks.on_refused) options_.hooks.on_refused(replica.url(), error);
+  if (options_.hooks.on_rejected) options_.hooks.on_rejected(replica.url(), error);
 }
 
 void Syncer::on_violation(Replica& replica, const Error& error) {

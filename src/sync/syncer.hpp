@@ -22,7 +22,7 @@
 #include "sync/link.hpp"
 #include "sync/local/local_work.hpp"
 #include "sync/losses.hpp"
-#include "sync/parked_edits.hpp"
+#include "sync/rejected_entries.hpp"
 #include "sync/replica.hpp"
 #include "sync/replica_store.hpp"
 #include "sync/requests.hpp"
@@ -66,7 +66,7 @@ struct SyncerHooks {
   /// heard() is called.
   std::function<void(const bus::Declined&)> on_declined;
   /// A local write was refused; the object was rebuilt without it.
-  std::function<void(const std::string& url, const Error& error)> on_refused;
+  std::function<void(const std::string& url, const Error& error)> on_rejected;
   /// What others wrote does not keep to the object's schema. It stands: the room decides.
   std::function<void(const std::string& url, const Error& error)> on_violation;
   /// An object is followed no more: deleted, or access was taken away.
@@ -96,10 +96,10 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     /// wait for a connection as long as for an answer.
     bool wait_for_host = true;
     SyncerHooks hooks;
-    /// Where objects, queues and parked edits are kept; null: in memory only. Must outlive the
+    /// Where objects, queues and rejected edits are kept; null: in memory only. Must outlive the
     /// syncer.
     storage::Storage* storage = nullptr;
-    /// Asked before edits are merged, parked or renamed; null: never. REQUIRES: storage.
+    /// Asked before edits are merged, rejected or renamed; null: never. REQUIRES: storage.
     ConflictHook on_conflict;
     /// Runs long work that touches nothing shared, while other threads may use the syncer but not
     /// destroy it. Null: such work is done in place.
@@ -107,19 +107,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     /// Whether typed forms in written values name kinds.
     bool typed_forms = true;
     /// Whether a write that reorders a plain list fails.
-    bool strict_lists = false;
-    /// Whether a merged creation yields to what its rival has deleted.
-    bool strict_defaults = false;
-    /// Whether resume() fails instead of taking an equal list element for its own.
-    bool strict_resume = false;
-    /// Whether resume() makes the parts of a report that it can, if others fail.
-    bool divides_reports = false;
-    /// Whether resume() fails if a new list or text has the name of the edited one.
-    bool resume_keeps_sequences = false;
-    /// Whether any exception undoes a transaction of the program.
-    bool exceptions_roll_back = false;
-    /// Whether remove() fails rather than leave an object that the hub may have.
-    bool removes_at_hub = false;
+    bool strict_lists = true;
     /// Whether `storage` is lost when the program ends.
     bool is_storage_volatile = false;
     /// Whether updates wait behind one that is unacknowledged for tuning::kSlowAck, and are merged.
@@ -127,8 +115,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     /// Whether the settled copies in `storage` start closed.
     bool load_on_demand = false;
     StorageHooks storage_hooks = {};
-    /// Whether lists show the device's copies, and remove() stores a deletion while offline.
-    bool local_first = false;
+    /// Whether the host is in this process. Lists then show only its state.
+    bool has_own_host = false;
     /// Null: files cannot be attached.
     bus::Sha256 sha256 = nullptr;
   };
@@ -180,12 +168,13 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// where that has another cause, or nothing is there.
   void subscribe_existing(const std::string& url, const Error& why, Done<Object> done);
   /// Waits for what was written, then ends the copy here. With a storage it does not wait while no
-  /// host can be reached: what was written and not acknowledged is parked. Answered once that is
-  /// stored.
+  /// host can be reached: what was written and not acknowledged is listed as rejected. Answered
+  /// once that is stored.
   void unsubscribe(const std::string& url, Done<void> done) {
     unsubscribe(url, StoredCopy::kDelete, std::move(done));
   }
-  /// With kKeep and a data file, the wait ends in close() instead, so nothing is parked.
+  /// With kKeep and a data file, the wait ends in close() instead, so nothing is listed as
+  /// rejected.
   enum class StoredCopy { kDelete, kKeep };
   void unsubscribe(const std::string& url, StoredCopy stored, Done<void> done);
   /// Ends the copy at once, if there is one, and deletes all that the storage has of the object.
@@ -194,9 +183,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Ends the program's object, and leaves its copy in the storage. Its edits are still sent.
   /// Answered once they are stored. Errors: kNotFound; kMalformed without a data file.
   void close(const std::string& url, Done<void> done);
-  /// Deletes the object everywhere, or cancels a create() that was never sent. Any other object
-  /// that no hub has confirmed is only forgotten while that cannot happen, with a warning, unless
-  /// `removes_at_hub` is set. See also LocalWork::remove().
+  /// Deletes the object everywhere, or cancels a create() that was never sent. See also
+  /// LocalWork::remove().
   void remove(const std::string& url, Done<void> done);
 
   // Whom it is about, and who answers for it (syncer_talks.cpp).
@@ -255,8 +243,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void list(const std::string& glob, const std::string& after, std::uint64_t limit,
             Done<std::vector<bus::Entry>> done);
   /// A conditional edit that writes is answered once the local copy, if any, has it.
-  /// Errors: the hub's; bus::unknown_outcome(); kMalformed "unknown_message" if the hub lacks
-  /// conditional edits.
+  /// Errors: the hub's; bus::unknown_outcome().
   void edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
             Done<bus::Edited> done);
   /// The whole object as update v1.
@@ -267,7 +254,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   Result<void> import(const std::string& url, Bytes update);
 
   /// Waits until every local change made so far is settled: acknowledged (durable, where the object
-  /// is), refused, which on_refused told, or waiting for a decision (parked()). Errors: why the
+  /// is), refused, which on_rejected told, or waiting for a decision (rejected()). Errors: why the
   /// host does not want this syncer; kNotFound, once all else is settled, where it does not know an
   /// object that was written here.
   void flush(Done<void> done);
@@ -290,13 +277,13 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// The objects that have a copy here, sorted.
   std::vector<std::string> urls() const;
 
-  /// Local edits that wait for a decision. Parked ones can be made anew on the object as it is now
-  /// (REQUIRES for success: it is followed here) or dropped; what stopped syncing (id 0) goes on,
-  /// asking again, or gives its local edits up. Errors: kNotFound, and what keeps an edit from
-  /// being made.
-  std::vector<Parked> parked() const;
+  /// Local edits that wait for a decision. RejectedEdit ones can be made anew on the object as it
+  /// is now (REQUIRES for success: it is followed here) or dropped; what stopped syncing (id 0)
+  /// goes on, asking again, or gives its local edits up. Errors: kNotFound, and what keeps an edit
+  /// from being made.
+  std::vector<RejectedEdit> rejected() const;
   void resume(const std::string& url, std::uint64_t id, Done<void> done);
-  void drop(const std::string& url, std::uint64_t id, Done<void> done);
+  void discard(const std::string& url, std::uint64_t id, Done<void> done);
   /// Returns what would be lost if the storage were deleted now.
   Losses take_losses();
   /// Connects, and waits until the edits are sent and the hub has answered for each copy. It gives
@@ -324,7 +311,6 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   bool may_send(Replica& replica) override;
   Duration now() const override { return clock_.now(); }
   const ReplicaOptions& options() const override { return replica_options_; }
-  const HostFeatures& host_features() const override { return link_.host_features(); }
   void send(const bus::Body& body) override;
   void request(bus::Body body, Repeat repeat, Requests::Done done) override;
   void give_up_connection(const std::string& why) override;
@@ -332,7 +318,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void on_close(bus::Channel channel) override;
   void on_queued(Replica& replica) override;
   void on_settled(Replica& replica) override;
-  void on_refused(Replica& replica, const Error& error) override;
+  void on_rejected(Replica& replica, const Error& error) override;
   void on_violation(Replica& replica, const Error& error) override;
   void on_ended(Replica& replica) override;
   std::int64_t wall_ms() const override { return clock_.wall_ms(); }
@@ -344,7 +330,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::shared_ptr<Journal> journal(const std::string& url) override;
   void on_created(Replica& replica) override;
   bool on_not_created(Replica& replica, const Error& error) override;
-  ParkedEdits& parked_edits() override { return parked_; }
+  RejectedEntries& rejected_entries() override { return rejected_; }
   void on_renamed(Replica& replica, const std::string& from) override;
 
   // What is kept (syncer_kept.cpp).
@@ -451,7 +437,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::optional<Result<void>> ready_;
   std::vector<Done<void>> waiting_;
   std::map<std::string, Creating> creating_;
-  ParkedEdits parked_;
+  RejectedEntries rejected_;
   Requests requests_;
   Link link_;
   /// Why there will be no connection any more.
@@ -486,7 +472,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// The calls of after_attempt(), and the timer that ends their wait.
   std::vector<std::function<void()>> attempt_waits_;
   Handle attempt_timer_;
-  StatusWatch status_{executor_, replicas_, parked_, local_.requests()};
+  StatusWatch status_{executor_, replicas_, rejected_, local_.requests()};
   /// Repeats the questions of reconnect() about lost grants once.
   Handle grant_timer_;
   /// Whether the last prepare_sign_out() has left no copy behind, until take_losses().

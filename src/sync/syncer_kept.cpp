@@ -1,5 +1,5 @@
-// The part of a syncer that deals with its data file: opening it, objects that begin there, parked
-// edits.
+// The part of a syncer that deals with its data file: opening it, objects that begin there,
+// rejected edits.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -28,7 +28,7 @@ bool is_behind(const Replica& replica, bool has_hub) {
 
 void Syncer::open_store() {
   const auto visit = [this](const std::string& url, const Kept& kept) {
-    parked_.restore(url, kept);
+    rejected_.restore(url, kept);
     const bool may_rest = options_.load_on_demand || local_.copies().note(url).is_cache;
     if (kept.facts.followed && !(may_rest && kept.is_settled()) &&
         !local_.requests().has_deletion(url))
@@ -41,11 +41,11 @@ void Syncer::open_store() {
 void Syncer::opened(const Result<void>& read) {
   ready_ = read;
   if (read.ok()) {
-    if (options_.local_first) local_.copies().start();
+    if (!options_.has_own_host) local_.copies().start();
     link_.start();
   } else {
     replicas_.clear();
-    parked_ = {};
+    rejected_ = {};
     final_ = read.error();
   }
   for (const Done<void>& waiting : std::exchange(waiting_, {})) waiting(*ready_);
@@ -144,7 +144,7 @@ void Syncer::forget_now(const std::string& name, const Done<void>& done) {
     // On disk, the copy and its rejected edits go in one step.
     const std::shared_ptr<Journal> stored = store_ ? journal(url) : nullptr;
     const Journal::Batch batch(stored);
-    if (auto released = parked_.remove_all(url); !released.empty())
+    if (auto released = rejected_.remove_all(url); !released.empty())
       stored->write(std::move(released));
     if (const auto known = replica(url)) {
       if (known->channel() != 0)
@@ -206,7 +206,7 @@ void Syncer::create_offline(const std::string& url) {
     const auto known = weak.lock();
     if (known) object = known->live();
     if (known && !saved.ok() && !known->confirmed()) {
-      // Whoever subscribed meanwhile may have written: that is parked.
+      // Whoever subscribed meanwhile may have written: that is listed as rejected.
       known->edits().made() > 0 ? known->end(saved.error()) : known->forget(saved.error());
       object = saved.error();
     }
@@ -255,12 +255,12 @@ std::shared_ptr<Journal> Syncer::journal(const std::string& url) { return store_
 
 // ---- what waits for a decision ------------------------------------------------------------------
 
-std::vector<Parked> Syncer::parked() const {
-  std::vector<Parked> all;
+std::vector<RejectedEdit> Syncer::rejected() const {
+  std::vector<RejectedEdit> all;
   for (const auto& [url, replica] : replicas_)
     if (replica->resolver().undecided())
       all.push_back({.url = url, .id = 0, .why = *replica->resolver().undecided()});
-  std::ranges::move(parked_.list(identity_), std::back_inserter(all));
+  std::ranges::move(rejected_.list(identity_), std::back_inserter(all));
   std::ranges::move(local_.requests().rejected(), std::back_inserter(all));
   return all;
 }
@@ -280,7 +280,7 @@ Losses Syncer::take_losses() {
   if (awaits_hub && losses.unsent.empty())
     for (std::string& url : closed_copies_in_use()) losses.unsent.insert(std::move(url));
   if (down_) losses.cause = down_->message();
-  for (const Parked& edit : parked()) {
+  for (const RejectedEdit& edit : rejected()) {
     losses.rejected.insert(edit.url);
     // Waiting does not help a copy that needs a decision.
     if (edit.id == 0 && !down_) losses.cause = edit.why.message();
@@ -342,16 +342,16 @@ void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {
 void Syncer::resume_now(const std::string& url, std::uint64_t id, const Done<void>& done) {
   status_.touch();
   const auto known = replica(url);
-  if (!known && parked_.find(url, id) == nullptr) return done(no_rejected_edit(url, id));
+  if (!known && rejected_.find(url, id) == nullptr) return done(no_rejected_edit(url, id));
   if (!known) return resume_closed(url, id, clock_.now() + tuning::kCreateOnline, done);
   if (id == 0) {
     known->resume_by_request();
     return done({});
   }
-  const ParkedEdit* const edit = parked_.find(url, id);
+  const RejectedEntry* const edit = rejected_.find(url, id);
   if (edit == nullptr) return done(no_rejected_edit(url, id));
   // Observers run during the call, so it gets a copy.
-  done(known->remake(ParkedEdit(*edit)));
+  done(known->remake(RejectedEntry(*edit)));
 }
 
 void Syncer::resume_closed(const std::string& url, std::uint64_t id, Duration deadline,
@@ -372,7 +372,7 @@ void Syncer::resume_closed(const std::string& url, std::uint64_t id, Duration de
       .release();
 }
 
-void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {
+void Syncer::discard(const std::string& url, std::uint64_t id, Done<void> done) {
   later([this, url, id, done = std::move(done)] {
     const Result<std::string> canonical = own_url(url, identity_);
     if (!canonical.ok()) return done(canonical.error());
@@ -382,10 +382,10 @@ void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {
       const auto known = replica(*canonical);
       if (!known || !known->resolver().undecided())
         return done(Error(Code::kNotFound, url + " has no conflict to resolve"));
-      known->drop();
+      known->discard();
       return done({});
     }
-    if (!parked_.remove(*canonical, id)) return done(no_rejected_edit(url, id));
+    if (!rejected_.remove(*canonical, id)) return done(no_rejected_edit(url, id));
     store_->journal(*canonical)->write({Released{id}});
     done({});
   });

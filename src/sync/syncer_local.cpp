@@ -15,7 +15,7 @@ LocalPorts Syncer::local_ports() {
     closed_->shelve(*known, why);
   };
   const auto on_rejected = [this](const std::string& url, const Error& why) {
-    if (options_.hooks.on_refused) options_.hooks.on_refused(url, why);
+    if (options_.hooks.on_rejected) options_.hooks.on_rejected(url, why);
   };
   return {
       .context = context(),
@@ -23,7 +23,7 @@ LocalPorts Syncer::local_ports() {
       .closed = closed_.get(),
       .storage = {executor_, clock_, store_ ? *options_.storage : memory_, options_.storage_hooks},
       .sha256 = options_.sha256,
-      .is_local_first = options_.local_first,
+      .has_own_host = options_.has_own_host,
       .after_attempt = std::bind_front(&Syncer::after_attempt, this),
       .sync_copy = std::bind_front(&Syncer::sync_copy, this),
       .shelve = shelve,

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "access/sight.hpp"
-#include "base/last_resort.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/pending_structs.hpp"
 #include "encoding/base64.hpp"
@@ -256,14 +255,14 @@ void Syncer::unsubscribe(const std::string& url, StoredCopy stored, Done<void> d
     if (!alive.expired() && !known->ended() && !leaving_.contains(known.get())) return done({});
     if (keeps && alive.expired()) return done(Error(Code::kUnavailable, "the syncer ended"));
     if (keeps && !known->ended()) return close(known->url(), done);
-    // With a data file, what is not acknowledged is parked, and not lost.
+    // With a data file, what is not acknowledged is listed as rejected, and not lost.
     unsubscribe_now(known, [done, lost = store_ ? Result<void>() : flushed](
                                const Result<void>& saved) { done(lost.ok() ? saved : lost); });
   };
-  // What no host can be told now is parked.
+  // What no host can be told now is listed as rejected.
   if (store_ && down_) return later([leave] { leave({}); });
-  // Also for what is written until then: what is on its way when the copy ends would be parked,
-  // too.
+  // Also for what is written until then: what is on its way when the copy ends would be listed as
+  // rejected, too.
   constexpr std::uint64_t kAll = std::numeric_limits<std::uint64_t>::max();
   flushes_.add_with_timeout(
       {.targets = {{known, kAll}}, .done = leave, .leaves = store_ != nullptr});
@@ -272,7 +271,7 @@ void Syncer::unsubscribe(const std::string& url, StoredCopy stored, Done<void> d
 void Syncer::unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void> done) {
   const bus::Channel channel = replica->channel();
   replica->end(unsubscribed_error(replica->url()));
-  // The next run is to find it ended, and parked what the host lacks.
+  // The next run is to find it ended, with what the host lacks listed as rejected.
   const auto store = [this, alive = scope_.watch(), done](const Result<void>&) {
     if (alive.expired()) return done(Error(Code::kUnavailable, "the syncer ended"));
     save(done);
@@ -297,11 +296,7 @@ void Syncer::remove_at_hub(const std::string& url, Done<void> done) {
     // An object that has taken the URL of a create() is not the one that the program means.
     const bool is_only_here = !known->creation().merges() &&
                               (known->creation().is_cancellable() || known->resolver().held());
-    if (is_only_here || !options_.removes_at_hub) {
-      if (!is_only_here)
-        log::warn_anyway("sync", "remove() has discarded only the local copy of " + known->url() +
-                                     ", and the hub may still have the object; with edition 1, "
-                                     "it deletes that or fails");
+    if (is_only_here) {
       known->forget({Code::kGone, url + " was deleted"});
       return save(std::move(done));
     }
@@ -376,8 +371,6 @@ void Syncer::set_schema(bus::SetSchema request, Done<SetSchemaResult> done) {
     return later([done, valid] { done(valid.error()); });
   const std::string url = request.url;
   const auto on_answer = [this, url, done](const Result<Value>& answer) {
-    if (!answer.ok() && answer.error().reason() == "unknown_message")
-      return done(unsupported_by_hub("schema changes"));
     if (!answer.ok()) return done(answer.error());
     const Result<SetSchemaResult> result = bus::read_schema_reply(*answer);
     // The change is stored even if there is no copy, or it cannot catch up.
@@ -400,8 +393,6 @@ void Syncer::edit(const std::string& url, bus::Place place, std::vector<bus::Edi
                                                                    : Repeat::kYes;
   auto on_answer = [this, url, repeat, count = ops.size(),
                     done = std::move(done)](Result<Answer> answer) {
-    if (!answer.ok() && answer.error().reason() == "unknown_message")
-      return done(unsupported_by_hub("conditional writes"));
     if (!answer.ok()) return done(answer.error());
     Result<bus::Edited> edited = bus::read_edit_reply(std::move(answer->body), count);
     const Result<std::string> canonical = own_url(url, identity_);

@@ -14,11 +14,7 @@ void Syncer::invite(const std::string& url, const std::string& identity, Done<vo
 
 void Syncer::set_member(bus::SetMember request, Done<void> done) {
   // A repetition could undo a later change by another administrator.
-  request_of_shared(
-      std::move(request), Repeat::kNo, [done = std::move(done)](const Result<void>& set) {
-        done(!set.ok() && set.error().reason() == "unknown_message" ? unsupported_by_hub("roles")
-                                                                    : set);
-      });
+  request_of_shared(std::move(request), Repeat::kNo, std::move(done));
 }
 
 void Syncer::query(bus::Body request, Done<Value> done) {

@@ -10,13 +10,6 @@ namespace {
 
 namespace file_op = bus::file_op;
 
-template <typename Reply>
-Result<Reply> file_reply(Result<Answer> answer) {
-  if (!answer.ok() && answer.error().reason() == "unknown_message")
-    return Error(Code::kMalformed, "unknown_message", "the hub does not support files: upgrade it");
-  return expect<Reply>(std::move(answer));
-}
-
 constexpr TransferWindow::Limits kPartWindow = {
     .narrow = bus::kFilePartBytes, .wide = tuning::kFilePartsAtOnce * bus::kFilePartBytes};
 
@@ -76,7 +69,7 @@ void Transfers::ask(Id id, bus::File request, Next next) {
            scope_.bind([this, id, next = std::move(next)](Result<Answer> answer) {
              Running* const running = find(id);
              if (running == nullptr) return;
-             Result<Reply> reply = file_reply<Reply>(std::move(answer));
+             Result<Reply> reply = expect<Reply>(std::move(answer));
              reply.ok() ? next(*running, *std::move(reply)) : end(id, reply.error());
            }));
 }
@@ -100,7 +93,6 @@ bool Transfers::cancel(Id id) {
 }
 
 void Transfers::fail_all(const Error& why) {
-  begins_with_content_ = true;
   for (const auto& [id, running] : std::exchange(transfers_, {})) running->transfer.done(why);
 }
 
@@ -144,7 +136,7 @@ void Transfers::begin_upload(Id id, const SharedBytes& content) {
   const Transfer& transfer = find(id)->transfer;
   const auto on_answer = [this, id, content, url = transfer.url,
                           turn = find(id)->turn](Result<Answer> answer) {
-    const Result<bus::ValueReply> begun = file_reply<bus::ValueReply>(std::move(answer));
+    const Result<bus::ValueReply> begun = expect<bus::ValueReply>(std::move(answer));
     const Result<std::string> file = begun.ok() ? file_id(begun->value) : begun.error();
     const bool is_stored = file.ok() && content && file_size(begun->value).value_or(0) > 0;
     Running* const upload = find(id);
@@ -153,7 +145,7 @@ void Transfers::begin_upload(Id id, const SharedBytes& content) {
     if (!file.ok()) return end(id, file.error());
     upload->transfer.file = *file;
     if (!content) return continue_upload(id);
-    begins_with_content_ = is_stored;
+    // A hub that holds too much content of other uploads ignores it.
     if (!is_stored) return send_part(id, content, turn);
     upload->is_stored = turn->is_answered = true;
     upload->finished = content->size();
@@ -164,7 +156,7 @@ void Transfers::begin_upload(Id id, const SharedBytes& content) {
             .op = file_op::kBegin,
             .size = transfer.size,
             .type = transfer.type,
-            .bytes = begins_with_content_ ? content : nullptr},
+            .bytes = content},
            scope_.bind(on_answer));
 }
 
@@ -254,7 +246,7 @@ void Transfers::request_part(Id id, const Slot& slot) {
            scope_.bind([this, id, offset, slot](Result<Answer> answer) {
              Running* const download = find(id);
              if (download == nullptr) return;
-             const Result<bus::FilePart> part = file_reply<bus::FilePart>(std::move(answer));
+             const Result<bus::FilePart> part = expect<bus::FilePart>(std::move(answer));
              slot->is_answered = part.ok();
              download->early.emplace(offset,
                                      part.ok() ? Result<SharedBytes>(part->bytes) : part.error());
@@ -289,9 +281,6 @@ void Transfers::link(const std::string& url, const std::string& file, const File
             .file = file,
             .bytes = share(Bytes(options.name.begin(), options.name.end()))},
            [done = std::move(done)](Result<Answer> answer) {
-             if (!answer.ok() && answer.error().reason() == "unknown_message")
-               return done(Error(Code::kMalformed, "unknown_message",
-                                 "the hub does not support links to files: upgrade it"));
              const Result<bus::ValueReply> reply = expect<bus::ValueReply>(std::move(answer));
              if (!reply.ok()) return done(reply.error());
              const Value* const path = reply->value.find("url");
@@ -304,7 +293,7 @@ void Transfers::remove(const std::string& url, const std::string& file,
                        std::function<void(Result<void>)> done) {
   request_({.url = url, .op = file_op::kDelete, .file = file},
            [done = std::move(done)](Result<Answer> answer) {
-             const Result<bus::Done> removed = file_reply<bus::Done>(std::move(answer));
+             const Result<bus::Done> removed = expect<bus::Done>(std::move(answer));
              done(removed.ok() ? Result<void>() : removed.error());
            });
 }
@@ -316,7 +305,7 @@ void Transfers::list(const std::string& url, std::vector<Value> found,
   request_(
       {.url = url, .op = file_op::kList, .file = *after},
       [this, url, found = std::move(found), done = std::move(done)](Result<Answer> answer) mutable {
-        Result<bus::ValueReply> page = file_reply<bus::ValueReply>(std::move(answer));
+        Result<bus::ValueReply> page = expect<bus::ValueReply>(std::move(answer));
         if (!page.ok()) return done(page.error());
         if (!page->value.is_array() || page->value.items().empty()) return done(std::move(found));
         for (Value& file : page->value.items()) found.push_back(std::move(file));

@@ -116,8 +116,6 @@ class Transfers {
   const Request request_;
   Direction uploads_;
   Direction downloads_;
-  /// False once the host has ignored the content of a `begin`, as those of earlier versions do.
-  bool begins_with_content_ = true;
   std::map<Id, std::shared_ptr<Running>> transfers_;
   Id last_id_ = 0;
   CallbackScope scope_;

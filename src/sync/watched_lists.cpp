@@ -18,15 +18,6 @@ Result<void> check_list_limit(std::uint64_t limit) {
                                      " entries");
 }
 
-bool is_unknown_request(const Result<Answer>& answer) {
-  return !answer.ok() && answer.error().reason() == "unknown_message";
-}
-
-Result<bus::ListChanged> page_in(Result<Answer> answer, bool is_query) {
-  if (is_unknown_request(answer)) return unsupported_by_hub(is_query ? "queries" : "live lists");
-  return expect<bus::ListChanged>(std::move(answer));
-}
-
 /// Keeps what an ending list shows.
 void detach(WatchedList& list) {
   if (list.local != nullptr) list.shown();
@@ -58,7 +49,7 @@ Result<std::shared_ptr<WatchedList>> WatchedLists::add(const std::string& glob,
     return Error(Code::kMalformed, "keep needs a hub and a data file, and no search");
   const std::uint64_t number = ++last_list_;
   Open open{glob, options, list};
-  if (ports.is_local_first || options.keep) {
+  if (!ports.has_own_host) {
     SYNCLINE_TRY_ASSIGN(selector, ListSelector::parse(glob, options));
     open.local = std::make_unique<LocalList>(work_, glob, given, std::move(selector), list->page,
                                              [this, number] { show(number); });
@@ -103,7 +94,7 @@ void WatchedLists::read(const std::string& glob, const WatchListOptions& options
   const auto number = ++last_list_;
   link_.request(watch_request(number, glob, options, {{"once", true}}), Repeat::kYes,
                 [this, number, list = *list, done = std::move(done)](Result<Answer> answer) {
-                  const Result<bus::ListChanged> page = page_in(std::move(answer), true);
+                  const Result<bus::ListChanged> page = expect<bus::ListChanged>(std::move(answer));
                   if (!page.ok()) {
                     // After a timeout, the host may still open it.
                     if (!scope_.is_closed()) link_.send(bus::UnwatchList{number});
@@ -189,10 +180,8 @@ void WatchedLists::ask_page(std::uint64_t number, Repeat repeat, bool resizes, R
       std::make_shared<const HubPage::Rows>(resizes ? HubPage::Rows() : find(number)->page->rows);
   Value further = Value::object({{bus::kHaveOption, HubPage::sums_of(*had).bytes}});
   if (resizes) further.set(bus::kResizeOption, true);
-  const bool needs_queries = is_query(open.options);
-  const auto answered = [this, number, had, needs_queries,
-                         done = std::move(done)](Result<Answer> answer) {
-    const Result<bus::ListChanged> page = page_in(std::move(answer), needs_queries);
+  const auto answered = [this, number, had, done = std::move(done)](Result<Answer> answer) {
+    const Result<bus::ListChanged> page = expect<bus::ListChanged>(std::move(answer));
     const bool is_open = find_open(number) != nullptr;
     if (!is_open && !scope_.is_closed()) link_.send(bus::UnwatchList{number});
     if (!is_open) return done(closed_list_error());
@@ -200,28 +189,21 @@ void WatchedLists::ask_page(std::uint64_t number, Repeat repeat, bool resizes, R
     apply(number, *page, *had);
     done({});
   };
-  const bus::WatchList request = watch_request(number, open.glob, open.options, further);
-  link_.request(request, repeat, [=, this, plain = request](Result<Answer> answer) mutable {
-    if (needs_queries || !is_unknown_request(answer)) return answered(std::move(answer));
-    // A host without queries opens a plain list again, and sends all of it.
-    plain.options = {};
-    link_.request(plain, repeat, answered);
-  });
+  link_.request(watch_request(number, open.glob, open.options, further), repeat, answered);
 }
 
 void WatchedLists::set_limit(std::uint64_t number, std::uint64_t limit, const Resized& done) {
   if (const Result<void> valid = check_list_limit(limit); !valid.ok())
     return executor_.post([done, valid] { done(valid); });
-  const std::uint64_t before = std::exchange(open_.at(number).options.limit, limit);
+  open_.at(number).options.limit = limit;
   if (const auto list = find(number); list->local != nullptr && !list->is_confirmed)
     executor_.post(scope_.bind([this, number] { show(number); }));
-  ask_page(number, Repeat::kYes, true, [this, number, before, done](const Result<void>& resized) {
+  ask_page(number, Repeat::kYes, true, [this, number, done](const Result<void>& resized) {
     Open* const still = resized.ok() ? nullptr : find_open(number);
     if (still == nullptr) return done(resized);
     // A new connection has opened the list again, behind this request.
     if (resized.error().reason() == "cancelled")
       return set_limit(number, still->options.limit, done);
-    if (resized.error().reason() == "unknown_message") still->options.limit = before;
     done(resized);
   });
 }

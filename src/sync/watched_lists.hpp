@@ -54,7 +54,7 @@ class WatchedLists {
     std::string glob;
     WatchListOptions options;
     std::weak_ptr<WatchedList> list = {};
-    /// Null unless it is local first.
+    /// Null if the host is in this process.
     std::unique_ptr<LocalList> local = {};
     /// Whether it is asked for again after a failure, and on each connection.
     bool is_started = false;

@@ -47,7 +47,7 @@ void WriteRights::learn(const Value& access, const std::string& may_write, const
   is_read_only_ = may_write == "none";
   was_read_only_ = false;
   foresight_.reset();
-  forbids_fine_edits_ = may_deny_edits_ = false;
+  may_deny_edits_ = false;
   access_ = access;
   // As Head::subject has it: without tokens, what nobody owns is everybody's.
   owns_ = identity_ == owner || role == access::Role::kOwner ||
@@ -55,8 +55,7 @@ void WriteRights::learn(const Value& access, const std::string& may_write, const
   is_judged_by_path_ = may_write == "paths" && role != access::Role::kAdmin;
   if (!is_judged_by_path_) return;
   foresight_ = access::Foresight::of(access, identity_, owns_);
-  forbids_fine_edits_ = !foresight_ && access::tells_change_from_removal(access);
-  const Result<access::Rules> rules = access::Rules::parse(access);
+  const Result<access::Rules> rules = access::Rules::parse_printed(access);
   may_deny_edits_ = !rules.ok() || rules->needs_paths();
 }
 
@@ -97,7 +96,7 @@ void WriteRights::foresee_denials(Queue& queue, const crdt::Doc& hub,
 
 std::function<bool(const crdt::Doc&, const crdt::UnitView&)> WriteRights::shown_in(
     access::ViewMark view, const Value& only) const {
-  const Result<access::Rules> rules = access::Rules::parse(access_);
+  const Result<access::Rules> rules = access::Rules::parse_printed(access_);
   const Result<access::Selection> selection = access::parse_selection(only);
   access::Subject subject;
   subject.identity = identity_;

@@ -35,7 +35,6 @@ class WriteRights {
   bool is_read_only() const { return is_read_only_; }
   bool was_read_only() const { return was_read_only_; }
   bool has_path_rules() const { return foresight_.has_value(); }
-  bool forbids_fine_edits() const { return forbids_fine_edits_; }
   /// Whether path rules apply to this writer, also those that only the hub can evaluate.
   bool may_deny_edits() const { return may_deny_edits_; }
   /// As Foresight::judge(). `own` is the replica's document.
@@ -58,7 +57,6 @@ class WriteRights {
   bool is_judged_by_path_ = false;
   bool is_read_only_ = false;
   bool was_read_only_ = false;
-  bool forbids_fine_edits_ = false;
   bool may_deny_edits_ = false;
   std::optional<access::Foresight> foresight_;
   access::Authorship authors_;

@@ -3,7 +3,6 @@ syncline_layer(syncline SOURCES
   client.cpp carried_steps.cpp collection_maps.cpp shared_records.cpp
   conditional_writes.cpp
   data_cipher.cpp
-  edition.cpp
   encrypted_storage.cpp
   file_user.cpp
   hub_route.cpp

@@ -43,13 +43,9 @@ Client::Client(ClientOptions options)
                                         .token = options.token,
                                         .app_version = bus::kHighestAppVersion},
                                .wait_for_host = false,
-                               .hooks = std::move(options.hooks),
-                               .strict_lists = options.settings.strict_lists,
-                               .strict_defaults = options.settings.strict_defaults,
-                               .strict_resume = options.settings.strict_resume,
-                               .exceptions_roll_back = options.settings.exceptions_roll_back};
-  syncer.hooks.on_refused = [refused = refused_, also = std::move(syncer.hooks.on_refused)](
-                                const std::string& url, const Error& error) {
+                               .hooks = std::move(options.hooks)};
+  syncer.hooks.on_rejected = [refused = refused_, also = std::move(syncer.hooks.on_rejected)](
+                                 const std::string& url, const Error& error) {
     *refused = std::make_unique<Error>(error);
     if (also) also(url, error);
   };

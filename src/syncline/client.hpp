@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "sync/syncer.hpp"
-#include "syncline/edition.hpp"
 #include "syncline/hub_route.hpp"
 #include "syncline/runtime.hpp"
 #include "syncline/syncer.hpp"
@@ -24,7 +23,6 @@ struct ClientOptions {
   std::string token = {};
   sync::SyncerHooks hooks = {};
   HubRoute route = {};
-  detail::EditionSettings settings = {};
 };
 
 /// Whether applying the update `state` would leave `doc` as it is. Error: kMalformed.

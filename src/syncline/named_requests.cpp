@@ -142,19 +142,15 @@ SelectedPaths paths_of(const Arguments& given) {
   return given.has("only") ? SelectedPaths(given.texts("only")) : SelectedPaths();
 }
 
-Parked parked_of(const Arguments& given) { return {.url = given.url(), .id = given.count("id")}; }
+RejectedEdit rejected_edit_of(const Arguments& given) {
+  return {.url = given.url(), .id = given.count("id")};
+}
 
 // ---- requests ----------------------------------------------------------------------------------
 
 Running unsubscribe(const Call& c) {
   if (!c.given.has("keep")) return run(c.syncer.unsubscribe(c.given.url()));
   return run(c.syncer.unsubscribe(c.given.url(), {c.given.flag("keep")}));
-}
-
-Running discard(const Call& c) { return run(c.syncer.discard(parked_of(c.given))); }
-
-Running discard_rejected(const Call& c) {
-  return run(PeerCommands(c.syncer).discard_rejected(c.given.url()));
 }
 
 Running execute(const Call& c) {
@@ -251,11 +247,11 @@ constexpr Request kRequests[] = {
     {"catch_up", kUrlOnly, [](C c) { return run(c.syncer.catch_up(c.given.url())); }},
     {"save", "{}", [](C c) { return run(c.syncer.save()); }},
     {"resume", R"({"url": null, "id": null})",
-     [](C c) { return run(c.syncer.resume(parked_of(c.given))); }},
-    {"discard", R"({"url": null, "id": null})", discard},
-    {"drop", R"({"url": null, "id": null})", discard},
+     [](C c) { return run(c.syncer.resume(rejected_edit_of(c.given))); }},
+    {"discard", R"({"url": null, "id": null})",
+     [](C c) { return run(c.syncer.discard(rejected_edit_of(c.given))); }},
     {"rejected_file", R"({"url": null, "id": null})",
-     [](C c) { return run(c.syncer.rejected_file(parked_of(c.given))); }},
+     [](C c) { return run(c.syncer.rejected_file(rejected_edit_of(c.given))); }},
     {"compact", kUrlOnly, [](C c) { return run(c.syncer.compact(c.given.url())); }},
     {"set_auto_compact", R"({"url": null, "enabled": null})",
      [](C c) { return run(c.syncer.set_auto_compact(c.given.url(), c.given.flag("enabled"))); }},
@@ -368,14 +364,11 @@ constexpr Request kRequests[] = {
      R"({"url": null, "code": null, "remove": [], "owners": [], "delete": false, "force": false,
          "strict": null})",
      [](C c) {
-       const auto strict =
-           c.given.has("strict") ? std::optional(c.given.flag("strict")) : std::nullopt;
        return run(PeerCommands(c.syncer).recover(c.given.url(), c.given.text("code"),
                                                  {.remove = c.given.texts("remove"),
                                                   .owners = c.given.texts("owners"),
                                                   .delete_object = c.given.flag("delete"),
-                                                  .force = c.given.flag("force"),
-                                                  .strict = strict}));
+                                                  .force = c.given.flag("force")}));
      }},
     {"shared_url", kUrlOnly,
      [](C c) { return run(PeerCommands(c.syncer).shared_url(c.given.url())); }},
@@ -406,8 +399,8 @@ constexpr Request kRequests[] = {
      [](C c) { return run(PeerCommands(c.syncer).rejected_edits(c.given.url())); }},
     {"resume_rejected", kUrlOnly,
      [](C c) { return run(PeerCommands(c.syncer).resume_rejected(c.given.url())); }},
-    {"discard_rejected", kUrlOnly, discard_rejected},
-    {"drop_rejected", kUrlOnly, discard_rejected},
+    {"discard_rejected", kUrlOnly,
+     [](C c) { return run(PeerCommands(c.syncer).discard_rejected(c.given.url())); }},
     {"export_copy", kUrlOnly,
      [](C c) { return run(PeerCommands(c.syncer).export_copy(c.given.url())); }},
 };

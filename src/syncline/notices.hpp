@@ -55,21 +55,21 @@ inline Value notice_of(const Question& question) {
   return {{"url", question.url()}, {"by", question.by()}, {"value", question.value()}};
 }
 
-inline const char* name_of(Parked::Kind kind) {
-  if (kind == Parked::Kind::kEdit) return "edit";
-  return kind == Parked::Kind::kFile ? "file" : "deletion";
+inline const char* name_of(RejectedEdit::Kind kind) {
+  if (kind == RejectedEdit::Kind::kEdit) return "edit";
+  return kind == RejectedEdit::Kind::kFile ? "file" : "deletion";
 }
 
-inline Value parked_edits(const Syncer& syncer) {
+inline Value rejected_edits(const Syncer& syncer) {
   Value::Array all;
-  for (const Parked& parked : syncer.parked())
-    all.push_back({{"url", parked.url},
-                   {"id", parked.id},
-                   {"why", to_value(parked.why)},
-                   {"time_ms", parked.time_ms},
-                   {"changes", to_value(parked.changes)},
-                   {"kind", name_of(parked.kind)},
-                   {"file", parked.file}});
+  for (const RejectedEdit& edit : syncer.rejected())
+    all.push_back({{"url", edit.url},
+                   {"id", edit.id},
+                   {"why", to_value(edit.why)},
+                   {"time_ms", edit.time_ms},
+                   {"changes", to_value(edit.changes)},
+                   {"kind", name_of(edit.kind)},
+                   {"file", edit.file}});
   return all;
 }
 

@@ -18,7 +18,7 @@ PeerRole peer_role_from(const Value& name) {
   return PeerRole::kNone;
 }
 
-/// A peer of version 0.2 leaves some fields out.
+/// For a field that may be missing or null.
 template <typename T>
 T field_or_default(const Value& object, std::string_view name) {
   const Value* const value = object.find(name);
@@ -39,18 +39,17 @@ PeerStatus peer_status_from(const Value& about) {
     status.connections.push_back(
         {one["identity"].string(), one["endpoint"].string(), one["kind"].string()});
   for (const Value& one : about["objects"].items()) {
-    PeerStatus::Object object{
-        .url = one["url"].string(),
-        .role = peer_role_from(one["role"]),
-        .members = peer_members_from(one["members"]),
-        .unsent = field_or_default<std::uint64_t>(one, "unsent"),
-        .rejected_edits = field_or_default<std::uint64_t>(one, "rejected_edits")};
+    PeerStatus::Object object{.url = one["url"].string(),
+                              .role = peer_role_from(one["role"]),
+                              .members = peer_members_from(one["members"]),
+                              .unsent = one["unsent"].as<std::uint64_t>(),
+                              .rejected_edits = one["rejected_edits"].as<std::uint64_t>()};
     status.objects.push_back(std::move(object));
   }
-  for (const Value& one : field_or_default<std::vector<Value>>(about, "downloads"))
+  for (const Value& one : about["downloads"].items())
     status.downloads.push_back(
         {one["url"].string(), one["bytes"].as<std::uint64_t>(), one["size"].as<std::uint64_t>()});
-  for (const Value& one : field_or_default<std::vector<Value>>(about, "warnings"))
+  for (const Value& one : about["warnings"].items())
     status.warnings.push_back(one["message"].string());
   return status;
 }
@@ -127,11 +126,11 @@ Pending<Unit> PeerCommands::set_role(const std::string& url, const std::string& 
 
 Pending<FoundedObject> PeerCommands::found(const std::string& path, Value initial,
                                            FoundOptions options) const {
-  Value parameters =
-      Value::object({{"path", path}, {"data", std::move(initial)}, {"owners", options.owners}});
+  Value parameters = Value::object({{"path", path},
+                                    {"data", std::move(initial)},
+                                    {"owners", options.owners},
+                                    {"household", options.household}});
   if (!options.code.empty()) parameters.set("code", std::move(options.code));
-  // A peer of version 0.6 rejects the parameter.
-  if (options.household) parameters.set("household", true);
   return call<FoundedObject>("found", std::move(parameters), [](const Value& answer) {
     return FoundedObject{answer["url"].string(), answer["code"].string(),
                          answer["founder"].string()};
@@ -146,9 +145,8 @@ Pending<std::map<std::string, PeerRole>> PeerCommands::recover(const std::string
                                     {"remove", std::move(options.remove)},
                                     {"owners", std::move(options.owners)},
                                     {"delete", options.delete_object},
-                                    {"force", options.force}});
-  if (options.strict.value_or(syncer_->impl_->settings.strict_recover))
-    parameters.set("strict", true);
+                                    {"force", options.force},
+                                    {"strict", true}});  // For a peer of 0.7.
   return call<std::map<std::string, PeerRole>>("recover", std::move(parameters), peer_members_from);
 }
 
@@ -202,7 +200,7 @@ Pending<Unit> PeerCommands::resume_rejected(const std::string& url) const {
   return call<Unit>("rejected", Value::object({{"url", url}, {"action", "resume"}}), ignore_answer);
 }
 
-Pending<Unit> PeerCommands::drop_rejected(const std::string& url) const {
+Pending<Unit> PeerCommands::discard_rejected(const std::string& url) const {
   return call<Unit>("rejected", Value::object({{"url", url}, {"action", "drop"}}), ignore_answer);
 }
 

@@ -19,6 +19,7 @@
 #include "sync/token_subject.hpp"
 #include "syncline/ask_identity.hpp"
 #include "syncline/create_request.hpp"
+#include "syncline/edition.hpp"
 #include "syncline/encrypted_storage.hpp"
 #include "syncline/late_shutdown.hpp"
 #include "syncline/sign_out.hpp"
@@ -39,6 +40,12 @@ constexpr std::chrono::hours kSaveIntervalMax{24};
 HubRoute route_of(const SyncerOptions& options) { return {options.proxy, options.headers}; }
 
 void check(const SyncerOptions& options) {
+  check_edition(options.edition);
+  for (const auto& [is_on, name] : {std::pair(options.strict_defaults, "strict_defaults"),
+                                    std::pair(options.strict_resume, "strict_resume"),
+                                    std::pair(options.local_first, "local_first")})
+    if (!is_on)
+      throw Error(Code::kMalformed, std::string(name) + " is always on: remove the option");
   if (options.peer && !(options.hub.empty() && options.identity.empty()))
     throw Error(Code::kMalformed,
                 "peer cannot be set with hub or identity: a peer's identity is its key");
@@ -93,9 +100,8 @@ sync::StoreOwner user_of(const SyncerOptions& options) {
 
 }  // namespace
 
-Syncer::Impl::Impl(SyncerOptions options, const detail::EditionSettings& its_settings)
-    : settings(its_settings),
-      identity(options.peer || (options.identity.empty() && !options.data.empty())
+Syncer::Impl::Impl(SyncerOptions options)
+    : identity(options.peer || (options.identity.empty() && !options.data.empty())
                    ? std::string()
                    : checked_identity(user_of(options).identity)),
       runtime(std::make_shared<Runtime>(options.poll)),
@@ -200,11 +206,11 @@ void Syncer::Impl::open(const SyncerOptions& options) {
     declines.call(
         {.url = declined.url, .what = declined.what, .by = declined.by, .reason = declined.reason});
   };
-  hooks.on_refused = [this](const std::string& object, const Error& error) {
-    if (refusals.empty())
+  hooks.on_rejected = [this](const std::string& object, const Error& error) {
+    if (rejections.empty())
       log::warn_anyway("sync", "a write to " + object + " was rejected (" +
                                    std::string(error.reason()) + "): " + error.message());
-    refusals.call(object, error);
+    rejections.call(object, error);
   };
   hooks.on_throttled = [this](const Error& why) {
     log::warning("sync", why.message());
@@ -226,26 +232,19 @@ void Syncer::Impl::open(const SyncerOptions& options) {
                    .identity = identity,
                    .token = options.token,
                    .new_token = token_source(*runtime, options, token_wait),
-                   .app_version = options.app_version,
-                   .takes_lost_grants = settings.outlives_grants},
+                   .app_version = options.app_version},
           .wait_for_host = true,
           .hooks = std::move(hooks),
           .storage = host ? nullptr : storage.get(),
           .on_conflict = guarded(*runtime, options.on_conflict),
           .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
           .typed_forms = options.typed_forms,
-          .strict_lists = settings.strict_lists,
-          .strict_defaults = settings.strict_defaults,
-          .strict_resume = settings.strict_resume,
-          .divides_reports = settings.divides_reports,
-          .resume_keeps_sequences = settings.resume_keeps_sequences,
-          .exceptions_roll_back = settings.exceptions_roll_back,
-          .removes_at_hub = settings.removes_at_hub,
+          .strict_lists = options.strict_lists,
           .is_storage_volatile = options.data.empty(),
           .merge_when_slow = options.merge_when_slow,
           .load_on_demand = options.load_on_demand,
           .storage_hooks = storage_hooks_,
-          .local_first = settings.local_first && !host,
+          .has_own_host = host != nullptr,
           .sha256 = adapters::sha256});
   updater = std::make_shared<object::Updater>(runtime, *syncer);
   updater->has_hub = !host;
@@ -284,11 +283,6 @@ void Syncer::Impl::warn_of_dropped_writes() const {
     log::warn_anyway("syncline", url + ": the syncer was destroyed before the hub acknowledged " +
                                      sync::changes_text(count) +
                                      ", which may be lost; wait for flush(), or set a data file");
-}
-
-void Syncer::Impl::warn_of_idle_save() {
-  if (data_file_.empty() && !std::exchange(has_warned_of_save_, true))
-    log::warn_anyway("syncline", "save() stores nothing, because the option \"data\" is not set");
 }
 
 void Syncer::Impl::flush_until(Duration deadline) {
@@ -405,16 +399,10 @@ void Syncer::Impl::tear_down() {
   runtime->stop();
 }
 
-Syncer::Syncer(SyncerOptions options) : Syncer(settings_of(options), std::move(options)) {}
-
-Syncer::Syncer(const detail::EditionSettings& settings, SyncerOptions&& options) {
+Syncer::Syncer(SyncerOptions options) {
   check(options);
   if (!options.data.empty() || !options.listen.empty() || options.peer) wait_for_late_shutdowns();
-  impl_ = std::shared_ptr<Impl>(new Impl(std::move(options), settings), &Impl::destroy);
-}
-
-Syncer detail::start_syncer(SyncerOptions options, const EditionSettings& settings) {
-  return {settings, std::move(options)};
+  impl_ = std::shared_ptr<Impl>(new Impl(std::move(options)), &Impl::destroy);
 }
 
 Syncer::~Syncer() = default;
@@ -456,10 +444,9 @@ Pending<DataObject> Syncer::subscribe(const std::string& url, const SubscribeOpt
 }
 
 Pending<Unit> Syncer::unsubscribe(const std::string& url) {
-  using StoredCopy = sync::Syncer::StoredCopy;
-  const auto stored = impl_->settings.unsubscribe_keeps ? StoredCopy::kKeep : StoredCopy::kDelete;
-  return impl_->ask<Unit>(
-      [&](auto done) { impl_->syncer->unsubscribe(url, stored, unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) {
+    impl_->syncer->unsubscribe(url, sync::Syncer::StoredCopy::kKeep, unit(std::move(done)));
+  });
 }
 
 Pending<Unit> Syncer::unsubscribe(const std::string& url, const UnsubscribeOptions& options) {
@@ -520,7 +507,9 @@ Pending<Unit> Syncer::catch_up(const std::string& url) {
 
 Pending<Unit> Syncer::save() {
   return impl_->ask<Unit>([&](auto done) {
-    impl_->warn_of_idle_save();
+    if (!impl_->has_data())
+      return done(
+          Error(Code::kMalformed, "save() needs the option \"data\"; flush() waits for the hub"));
     if (impl_->host) return impl_->syncer->save_at_host(unit(std::move(done)));
     impl_->syncer->save(unit(std::move(done)));
   });
@@ -560,26 +549,26 @@ void Syncer::sign_out(std::chrono::milliseconds timeout) {
   impl->sign_out(timeout);
 }
 
-std::vector<Parked> Syncer::parked() const {
+std::vector<RejectedEdit> Syncer::rejected() const {
   const Executor::Guard guard = impl_->runtime->enter();
-  return impl_->syncer->parked();
+  return impl_->syncer->rejected();
 }
 
-Pending<Unit> Syncer::resume(const Parked& parked) {
+Pending<Unit> Syncer::resume(const RejectedEdit& edit) {
   return impl_->ask<Unit>(
-      [&](auto done) { impl_->syncer->resume(parked.url, parked.id, unit(std::move(done))); });
+      [&](auto done) { impl_->syncer->resume(edit.url, edit.id, unit(std::move(done))); });
 }
 
-Pending<Unit> Syncer::drop(const Parked& parked) {
+Pending<Unit> Syncer::discard(const RejectedEdit& edit) {
   return impl_->ask<Unit>([&](auto done) {
     impl_->has_deleted = true;
-    impl_->syncer->drop(parked.url, parked.id, unit(std::move(done)));
+    impl_->syncer->discard(edit.url, edit.id, unit(std::move(done)));
   });
 }
 
-Handle Syncer::on_refused(Callback<void(const std::string& url, const Error&)> callback) {
+Handle Syncer::on_rejected(Callback<void(const std::string& url, const Error&)> callback) {
   const Executor::Guard guard = impl_->runtime->enter();
-  return impl_->refusals.add(impl_->runtime, std::move(callback));
+  return impl_->rejections.add(impl_->runtime, std::move(callback));
 }
 
 Handle Syncer::on_throttled(Callback<void(const Error&)> callback) {

@@ -17,7 +17,6 @@
 #include "storage/storage.hpp"
 #include "sync/syncer.hpp"
 #include "syncline/conditional_writes.hpp"
-#include "syncline/edition.hpp"
 #include "syncline/file_user.hpp"
 #include "syncline/local_peer.hpp"
 #include "syncline/message_trace.hpp"
@@ -95,7 +94,7 @@ class Notices {
 
 class Syncer::Impl {
  public:
-  Impl(SyncerOptions options, const detail::EditionSettings& its_settings);
+  explicit Impl(SyncerOptions options);
   ~Impl() {
     if (!is_wiped_) stop();
   }
@@ -125,13 +124,12 @@ class Syncer::Impl {
         });
   }
 
-  const detail::EditionSettings settings;
   std::string identity;
   const std::shared_ptr<Runtime> runtime;
   Notices<InvitationNotice> invitations;
   Notices<OfferNotice> offers;
   Notices<DeclinedNotice> declines;
-  Callbacks<const std::string&, const Error&> refusals;
+  Callbacks<const std::string&, const Error&> rejections;
   Callbacks<const std::string&, const Error&> violations;
   Callbacks<const Error&> throttles;
   Callbacks<const ConnectionStatus&> connection_changes;
@@ -140,7 +138,7 @@ class Syncer::Impl {
   std::optional<ConnectionStatus> connection;
   /// Set before `syncer` is destroyed, so that the callbacks which that runs cannot reach it.
   std::atomic<bool> closed = false;
-  /// Whether a copy has ended or a parked edit was dropped. Under the executor.
+  /// Whether a copy has ended or a rejected edit was discarded. Under the executor.
   bool has_deleted = false;
   std::unique_ptr<storage::Storage> storage;
   std::unique_ptr<detail::LocalPeer> peer;
@@ -163,8 +161,7 @@ class Syncer::Impl {
   /// Goes on behind the last of `urls` until there are no more.
   void list_hosted(std::vector<std::string> urls,
                    std::function<void(Result<std::vector<std::string>>)> done);
-  /// Logs once if there is no data file. Released programs rely on the success of save() there.
-  void warn_of_idle_save();
+  bool has_data() const { return !data_file_.empty(); }
 
  private:
   void open_data(SyncerOptions& options);
@@ -185,7 +182,6 @@ class Syncer::Impl {
   sync::StorageHooks storage_hooks_;
   FileUser file_user_;
   std::atomic<bool> is_wiped_ = false;
-  bool has_warned_of_save_ = false;
 };
 
 }  // namespace syncline

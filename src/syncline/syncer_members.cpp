@@ -43,8 +43,6 @@ Pending<Unit> Syncer::remove_member(const std::string& url, const std::string& i
 Pending<ObjectMembers> Syncer::members(const std::string& url) {
   return impl_->ask<ObjectMembers>([&](auto done) {
     impl_->syncer->query(bus::Describe{.url = url}, [done](Result<Value> about) {
-      if (about.ok() && about->find("members") == nullptr)
-        return done(sync::unsupported_by_hub("roles"));
       done(converted(std::move(about), members_from));
     });
   });

@@ -87,6 +87,9 @@ Handle Syncer::on_execute(const std::string& url, const std::string& method,
 }
 
 Handle Syncer::on_subscribe(const std::string& url, Callback<void(const Question&)> callback) {
+  if (url.starts_with("peer://"))
+    throw Error(Code::kMalformed, "unsupported",
+                url + " gets no join requests: peers join by ticket or invitation");
   return handle_action(url, "subscribe", std::move(callback));
 }
 

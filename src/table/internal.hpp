@@ -62,7 +62,7 @@ struct TopicChanged {
   std::string url;
   /// Its rights may change again with the time of day alone.
   bool depends_on_time = false;
-  /// If so, its encoded head, which shows whose rights. Hubs of an earlier version send none.
+  /// If so, its encoded head, which shows whose rights.
   Bytes head = {};
 };
 

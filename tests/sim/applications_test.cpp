@@ -44,7 +44,7 @@ class Studio : SimulatedHubs {
       EXPECT_FALSE(users_[i].list->error);
       const Value live = shown(*users_[i].list);
       // A new query must not agree only because it shares a stale cache.
-      hub(i % kHubs).hosts[0].live_lists()->cluster_changed({});
+      hub(i % kHubs).hosts[0].live_lists()->cluster_changed();
       EXPECT_EQ(live, shown(*watch(i))) << "user " << i;
     }
     check_files();
@@ -100,11 +100,6 @@ class Studio : SimulatedHubs {
     world.run_for(2 * table::kIdleBeforeUnload);
     EXPECT_EQ(hub(0).room(url), nullptr);
 
-    // So it is while the cluster has a hub of an earlier version.
-    hub(0).hosts[0].live_lists()->cluster_changed({.live_lists = true});
-    world.run_for(std::chrono::seconds(3));
-    EXPECT_EQ(list->error.value().reason(), "upgrading");
-    hub(0).hosts[0].live_lists()->cluster_changed({});
     syncer(0).edit(url, {}, {{.op = "set", .pointer = "/title", .value = "Awake"}},
                    [](const auto&) {});
     world.run_for(std::chrono::seconds(3));
@@ -114,7 +109,7 @@ class Studio : SimulatedHubs {
 
   /// After each own edit, a list shows its user's copy, which is ahead of the hub's entry.
   void count_between_own_edits() {
-    start(0, true);
+    start(0);
     start(1);
     const std::string url = "comm://sim/boards/counter";
     const auto own = await<sync::Syncer::Object>(
@@ -138,12 +133,10 @@ class Studio : SimulatedHubs {
 
  private:
   struct Process {
-    Process(simulation::Node& node, simulation::Network& network, const std::string& hub,
-            bool local_first)
+    Process(simulation::Node& node, simulation::Network& network, const std::string& hub)
         : connector(network.connector(node)),
           syncer(node, node, node.random(), *connector,
-                 {.link = {.url = hub, .identity = "hyperty://sim/" + node.name(), .token = {}},
-                  .local_first = local_first}) {}
+                 {.link = {.url = hub, .identity = "hyperty://sim/" + node.name(), .token = {}}}) {}
     std::unique_ptr<transport::Connector> connector;
     sync::Syncer syncer;
   };
@@ -155,12 +148,12 @@ class Studio : SimulatedHubs {
 
   sync::Syncer& syncer(std::size_t user) { return users_[user].process.lock()->syncer; }
 
-  void start(std::size_t index, bool local_first = false) {
+  void start(std::size_t index) {
     User& user = users_[index];
     user.node = &world.add_node("user" + std::to_string(index));
-    user.node->start([this, &user, index, local_first](simulation::Node& node) {
+    user.node->start([this, &user, index](simulation::Node& node) {
       const auto process = std::make_shared<Process>(
-          node, network, "ws://hub" + std::to_string(index % kHubs) + ":1/sync", local_first);
+          node, network, "ws://hub" + std::to_string(index % kHubs) + ":1/sync");
       user.process = process;
       return process;
     });

@@ -93,8 +93,8 @@ TEST_F(CatchUpTest, AnObjectThatExistsIsSaidAndHoldsUpNoOther) {
   EXPECT_EQ(catch_up(*alice_, kOther), "");
   EXPECT_TRUE(flushed(*alice_));
   EXPECT_EQ(at_hub(kOther), Value::object({{"n", 1}}));
-  ASSERT_EQ((*alice_)->syncer->parked().size(), 1u);
-  EXPECT_EQ((*alice_)->syncer->parked()[0].url, kBoard);
+  ASSERT_EQ((*alice_)->syncer->rejected().size(), 1u);
+  EXPECT_EQ((*alice_)->syncer->rejected()[0].url, kBoard);
 }
 
 TEST_F(CatchUpTest, AnObjectLargerThanAMessageIsUploadedBesideOthers) {
@@ -106,7 +106,7 @@ TEST_F(CatchUpTest, AnObjectLargerThanAMessageIsUploadedBesideOthers) {
   EXPECT_EQ(catch_up(*alice_), "");
   EXPECT_EQ(at_hub(kOther), Value::object({{"n", 1}}));
   EXPECT_TRUE(at_hub() == Value::object({{"much", too_much()}}));
-  EXPECT_TRUE((*alice_)->syncer->parked().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
 }
 
 TEST_F(CatchUpTest, AValueThatNoHubTakesThrowsWhereItIsWrittenAndAllElseGoesUp) {
@@ -131,7 +131,7 @@ TEST_F(CatchUpTest, AValueThatNoHubTakesThrowsWhereItIsWrittenAndAllElseGoesUp) 
   EXPECT_EQ(catch_up(*alice_), "");
   EXPECT_EQ(at_hub(), board.get());
   EXPECT_EQ(board["text"].get(), too_much());
-  EXPECT_TRUE((*alice_)->syncer->parked().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
 }
 
 TEST_F(CatchUpTest, WhatWasMadeAfterARefusedEditIsUpToo) {
@@ -151,7 +151,7 @@ TEST_F(CatchUpTest, WhatWasMadeAfterARefusedEditIsUpToo) {
   ASSERT_TRUE(until([&] { return (*alice_)->syncer->connected(); }));
   EXPECT_EQ(catch_up(*alice_), "");
   EXPECT_EQ(at_hub(), Value::object({{"a", 2}, {"c", 1}}));
-  EXPECT_EQ(parked_paths(*alice_), std::set<Path>{{"b"}});
+  EXPECT_EQ(rejected_paths(*alice_), std::set<Path>{{"b"}});
 }
 
 TEST_F(CatchUpTest, TwoThatBecomeOneGoUpInPartsThatTheHubTakes) {

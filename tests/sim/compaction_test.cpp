@@ -77,7 +77,7 @@ TEST_F(CompactionSim, OfflineEditsMergeWithOthersAcrossCompactionsAndACrash) {
   }
   expect_everywhere(
       Value::parse(R"({"list": ["a", {"tags": ["one", "two"]}, "c", 0, 1], "x": 20, "y": 20})"));
-  EXPECT_TRUE(alice->syncer->parked().empty());
+  EXPECT_TRUE(alice->syncer->rejected().empty());
 }
 
 TEST_F(CompactionSim, AWriteIntoADeletedValueIsParkedAndTheOthersStay) {
@@ -88,7 +88,7 @@ TEST_F(CompactionSim, AWriteIntoADeletedValueIsParkedAndTheOthersStay) {
   (*bob->board)["gone"].remove();
   compact(bob);
   expect_everywhere(Value::object({{"later", 1}}));
-  EXPECT_EQ(parked_paths(alice), (std::set<Path>{{"gone", "note"}}));
+  EXPECT_EQ(rejected_paths(alice), (std::set<Path>{{"gone", "note"}}));
   EXPECT_EQ(alice->refused, std::vector<std::string>{"compacted"});
 }
 
@@ -99,7 +99,7 @@ TEST_F(CompactionSim, AReappliedEditThatTheHubRejectsIsParked) {
   bob->syncer->set_access(kBoard, "owner", 0, [](const Result<void>&) {});
   compact(bob);
   expect_everywhere(Value::object({{"a", 1}}));
-  EXPECT_EQ(parked_paths(alice), (std::set<Path>{{"a"}}));
+  EXPECT_EQ(rejected_paths(alice), (std::set<Path>{{"a"}}));
 }
 
 TEST_F(CompactionSim, EditsAreParkedIfTheHubHasDroppedTheirIdMap) {
@@ -110,7 +110,7 @@ TEST_F(CompactionSim, EditsAreParkedIfTheHubHasDroppedTheirIdMap) {
     bob->syncer->compact(kBoard, [](const Result<Value>&) {});
   world_.run_for(seconds(30));
   expect_everywhere(Value::object({{"a", 1}}));
-  EXPECT_EQ(parked_paths(alice), (std::set<Path>{{"offline"}}));
+  EXPECT_EQ(rejected_paths(alice), (std::set<Path>{{"offline"}}));
 }
 
 TEST_F(CompactionSim, TheConflictHookIsStillAsked) {
@@ -144,7 +144,7 @@ TEST_F(CompactionSim, ARestoredDataFileDoesNotRepeatAnEdit) {
     expect_everywhere(content);
     compact(bob);
   }
-  EXPECT_TRUE(alice->syncer->parked().empty());
+  EXPECT_TRUE(alice->syncer->rejected().empty());
 }
 
 TEST_F(CompactionSim, ContentIsParkedIfTheHubIsRestoredToBeforeItsCompaction) {
@@ -156,7 +156,7 @@ TEST_F(CompactionSim, ContentIsParkedIfTheHubIsRestoredToBeforeItsCompaction) {
   hub_disk_.restore(backup);
   hub_.restart();
   expect_everywhere(Value::object({{"kept", 1}}));
-  EXPECT_EQ(parked_paths(bob), (std::set<Path>{{"lost"}}));
+  EXPECT_EQ(rejected_paths(bob), (std::set<Path>{{"lost"}}));
 }
 
 TEST_F(CompactionSim, ADataFileStaysFlatOnlineAndOffline) {
@@ -207,7 +207,7 @@ class CompactionStorm : public CompactionSim {
     }
     EXPECT_EQ(next, written_);
     for (const Machine& machine : machines_)
-      for (const Path& path : parked_paths(machine))
+      for (const Path& path : rejected_paths(machine))
         EXPECT_NE(path.front(), Step("log")) << machine.identity;
   }
 

@@ -80,7 +80,7 @@ TEST_F(ConflictTest, NotDecidedKeepsLocalEditsAndStops) {
   meet([&](const Conflict&) { return decided ? Resolution::keep() : Resolution::undecided(); },
        [](const DataObject& board) { board["title"] = "ours"; },
        [](const DataObject& board) { board["title"] = "theirs"; });
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->parked().size() == 1; }));
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected().size() == 1; }));
   world_.run_for(seconds(5));
   EXPECT_EQ((*alice_)->board->get().find("title")->string(), "ours");
   EXPECT_EQ((*bob_)->board->get().find("title")->string(), "theirs");
@@ -91,16 +91,16 @@ TEST_F(ConflictTest, NotDecidedKeepsLocalEditsAndStops) {
   ASSERT_TRUE(until([&] { return in_step(); }));
   EXPECT_EQ((*bob_)->board->get(),
             Value::object({{"title", "ours"}, {"price", 5}, {"list", Value::array({1})}}));
-  EXPECT_TRUE((*alice_)->syncer->parked().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
 }
 
 TEST_F(ConflictTest, WhatStoppedCanBeGivenUp) {
   meet([](const Conflict&) { return Resolution::undecided(); },
        [](const DataObject& board) { board["title"] = "ours"; },
        [](const DataObject& board) { board["title"] = "theirs"; });
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->parked().size() == 1; }));
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected().size() == 1; }));
   std::optional<Result<void>> dropped;
-  (*alice_)->syncer->drop(kBoard, 0, [&](Result<void> result) { dropped = result; });
+  (*alice_)->syncer->discard(kBoard, 0, [&](Result<void> result) { dropped = result; });
   ASSERT_TRUE(until([&] { return in_step(); }));
   EXPECT_TRUE(dropped && dropped->ok());
   EXPECT_EQ((*alice_)->board->get().find("title")->string(), "theirs");
@@ -110,8 +110,8 @@ TEST_F(ConflictTest, AHookThatThrowsHasNotDecided) {
   meet([](const Conflict&) -> Resolution { throw std::runtime_error("no"); },
        [](const DataObject& board) { board["title"] = "ours"; },
        [](const DataObject& board) { board["title"] = "theirs"; });
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->parked().size() == 1; }));
-  EXPECT_EQ((*alice_)->syncer->parked()[0].id, 0u);
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected().size() == 1; }));
+  EXPECT_EQ((*alice_)->syncer->rejected()[0].id, 0u);
 }
 
 TEST_F(ConflictTest, TheHookCannotWriteWhatItDecidesAbout) {
@@ -155,15 +155,15 @@ class ExistsTest : public OfflineTest {
 
 TEST_F(ExistsTest, StaysHereUntilSomebodyDecides) {
   meet(nullptr);
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->parked().size() == 1; }));
-  EXPECT_EQ((*alice_)->syncer->parked()[0].why.reason(), "exists");
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected().size() == 1; }));
+  EXPECT_EQ((*alice_)->syncer->rejected()[0].why.reason(), "exists");
   EXPECT_EQ((*alice_)->board->get(), Value::object({{"mine", 1}, {"both", "alice"}, {"later", 2}}));
   EXPECT_EQ((*bob_)->board->get(), Value::object({{"theirs", 3}, {"both", "bob"}}));
 }
 
 TEST_F(ExistsTest, IsListedByTheNextRunBeforeThatFindsAHub) {
   meet(nullptr);
-  ASSERT_TRUE(until([&] { return (*alice_)->syncer->parked().size() == 1; }));
+  ASSERT_TRUE(until([&] { return (*alice_)->syncer->rejected().size() == 1; }));
   const auto run_again = [&] {
     save(*alice_);
     network_.part({alice_->node}, simulation::Partition::kBreak);
@@ -172,15 +172,15 @@ TEST_F(ExistsTest, IsListedByTheNextRunBeforeThatFindsAHub) {
     ASSERT_TRUE(until([&] { return (*alice_)->board || (*alice_)->failed; }));
   };
   run_again();
-  ASSERT_EQ((*alice_)->syncer->parked().size(), 1u);
-  EXPECT_EQ((*alice_)->syncer->parked()[0].id, 0u);
-  EXPECT_EQ((*alice_)->syncer->parked()[0].why.reason(), "exists");
+  ASSERT_EQ((*alice_)->syncer->rejected().size(), 1u);
+  EXPECT_EQ((*alice_)->syncer->rejected()[0].id, 0u);
+  EXPECT_EQ((*alice_)->syncer->rejected()[0].why.reason(), "exists");
   std::optional<Result<void>> dropped;
-  (*alice_)->syncer->drop(kBoard, 0, [&](Result<void> result) { dropped = result; });
+  (*alice_)->syncer->discard(kBoard, 0, [&](Result<void> result) { dropped = result; });
   ASSERT_TRUE(until([&] { return dropped.has_value(); }));
   EXPECT_TRUE(dropped->ok());
   run_again();
-  EXPECT_TRUE((*alice_)->syncer->parked().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
 }
 
 TEST_F(ExistsTest, CanBeRenamed) {
@@ -215,7 +215,7 @@ TEST_F(ExistsTest, CanBecomeOneAlsoWhereItIsLargerThanAMessage) {
        {{"a", large}, {"b", large}, {"c", large}});
   ASSERT_TRUE(until([&] { return settled(*alice_); }));
   EXPECT_EQ(at_hub()->members().size(), 6u);
-  EXPECT_TRUE((*alice_)->syncer->parked().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
 }
 
 TEST_F(ExistsTest, CanGiveWay) {

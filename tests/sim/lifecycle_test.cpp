@@ -39,7 +39,7 @@ TEST_F(LifecycleTest, WhatIsWrittenWhileANewIncarnationIsFetchedIsParked) {
   (*alice->board)["late"] = 1;
   wait();
   EXPECT_EQ(alice->board->get(), bob->board->get());
-  EXPECT_EQ(parked_paths(alice), std::set<Path>{Path{"late"}});
+  EXPECT_EQ(rejected_paths(alice), std::set<Path>{Path{"late"}});
 }
 
 TEST_F(LifecycleTest, WhatWasWrittenToAnObjectThatCouldNotBeginIsParked) {
@@ -53,7 +53,7 @@ TEST_F(LifecycleTest, WhatWasWrittenToAnObjectThatCouldNotBeginIsParked) {
   (*alice->board)["early"] = 1;
   wait();
   EXPECT_TRUE(alice->failed);
-  EXPECT_EQ(parked_paths(alice), std::set<Path>{Path{"early"}});
+  EXPECT_EQ(rejected_paths(alice), std::set<Path>{Path{"early"}});
 }
 
 TEST_F(LifecycleTest, ACreateIsAnsweredThoughItsObjectIsDeletedAndAnotherBegins) {

@@ -31,9 +31,10 @@ struct ClientProcess {
       : node(on), storage(std::move(disk)), connector(network.connector(on)) {
     sync::Syncer::Options options{
         .link = {.url = std::string("ws://") + kHub + "/sync", .identity = identity, .token = {}}};
+    options.strict_lists = false;
     options.storage = storage.get();
     options.on_conflict = std::move(hook);
-    options.hooks.on_refused = [this](const std::string&, const Error& error) {
+    options.hooks.on_rejected = [this](const std::string&, const Error& error) {
       refused.push_back(std::string(error.reason()));
       messages += error.message() + "\n";
     };
@@ -142,9 +143,9 @@ class OfflineTest : public ::testing::Test {
     machine->syncer->save([&](const Result<void>& result) { saved = result.ok(); });
     ASSERT_TRUE(until([&] { return saved; }));
   }
-  static std::set<Path> parked_paths(const Machine& machine) {
+  static std::set<Path> rejected_paths(const Machine& machine) {
     std::set<Path> paths;
-    for (const Parked& parked : machine->syncer->parked())
+    for (const RejectedEdit& parked : machine->syncer->rejected())
       for (const Change& change : parked.changes) paths.insert(change.path);
     return paths;
   }

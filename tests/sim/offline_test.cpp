@@ -54,7 +54,7 @@ TEST_F(OfflineTest, AHubInReachAnswersForItself) {
   alice->create({{"title", "mine"}});
   ASSERT_TRUE(until([&] { return alice->failed.has_value(); }));
   EXPECT_EQ(alice->failed->reason(), "exists");
-  EXPECT_TRUE(alice->syncer->parked().empty());
+  EXPECT_TRUE(alice->syncer->rejected().empty());
 }
 
 TEST_F(OfflineTest, WhatWasSeenIsReadableWithoutAHub) {
@@ -145,8 +145,8 @@ TEST_P(OldRightsTest, WhatAHubWithAnOldBackupDoesNotTakeBackIsParked) {
   const std::uint64_t before = network_.messages_delivered();
   ASSERT_TRUE(until([&] { return network_.messages_delivered() >= before + GetParam(); }));
   network_.break_connections(hub_, *alice.node);
-  ASSERT_TRUE(until([&] { return !alice->syncer->parked().empty() && settled(alice); }));
-  EXPECT_EQ(parked_paths(alice), std::set<Path>{{"a"}});
+  ASSERT_TRUE(until([&] { return !alice->syncer->rejected().empty() && settled(alice); }));
+  EXPECT_EQ(rejected_paths(alice), std::set<Path>{{"a"}});
   EXPECT_EQ(board.get(), Value::object());
 }
 INSTANTIATE_TEST_SUITE_P(AfterMessages, OldRightsTest, ::testing::Range<std::uint64_t>(0, 16));
@@ -178,7 +178,7 @@ TEST_F(StolenIdTest, WhatIsWrittenUnderItIsMadeAnew) {
   const Value all = Value::object({{"bob", 1}, {"first", 1}, {"second", 2}});
   EXPECT_TRUE(until([&] { return settled(alice) && at_hub() == all; }));
   EXPECT_EQ(alice->board->get(), all);
-  EXPECT_TRUE(alice->syncer->parked().empty());
+  EXPECT_TRUE(alice->syncer->rejected().empty());
 }
 
 TEST_F(StolenIdTest, UnsubscribingWaitsForWhatIsMadeAnewToo) {
@@ -201,7 +201,7 @@ TEST_F(StolenIdTest, UnsubscribingWaitsForWhatIsMadeAnewToo) {
   ASSERT_TRUE(until([&] { return done; }));
   world_.run_for(seconds(1));
   EXPECT_EQ(at_hub(), Value::object({{"bob", 1}, {"a", 1}}));
-  EXPECT_TRUE(alice->syncer->parked().empty());
+  EXPECT_TRUE(alice->syncer->rejected().empty());
 }
 
 TEST_F(StolenIdTest, WhatIsMadeAnewGoesUpOnceAlsoWhereTheDiskIsFull) {
@@ -268,7 +268,7 @@ TEST_F(OfflineTest, UnsubscribingWithoutAHubParksWhatItLacksAtOnce) {
   alice->syncer->unsubscribe(kBoard, [&](const Result<void>& result) { done = result.ok(); });
   EXPECT_TRUE(until([&] { return done; }, seconds(1)));  // Once it is stored.
   EXPECT_TRUE(alice->syncer->urls().empty());
-  EXPECT_TRUE(until([&] { return parked_paths(alice) == std::set<Path>{{"b"}}; }));
+  EXPECT_TRUE(until([&] { return rejected_paths(alice) == std::set<Path>{{"b"}}; }));
 }
 
 /// Something is written so many hundredths of a second after unsubscribing began.
@@ -290,7 +290,7 @@ TEST_P(LeavingTest, WhatIsWrittenMeanwhileGoesUpAndIsNotParkedToo) {
   ASSERT_TRUE(until([&] { return done; }));
   world_.run_for(seconds(1));
   EXPECT_EQ(at_hub(), Value::object({{"a", 1}, {"b", 2}}));
-  EXPECT_TRUE(alice->syncer->parked().empty());
+  EXPECT_TRUE(alice->syncer->rejected().empty());
 }
 
 TEST_P(LeavingTest, EndsThoughNothingIsAcknowledged) {
@@ -354,8 +354,8 @@ TEST_P(LargeObjectTest, WhatTheHubLacksIsParkedWhereTheNextProcessLeavesWithoutA
   (*alice_)->subscribe();
   ASSERT_TRUE(until([&] { return (*alice_)->board.has_value(); }));
   (*alice_)->syncer->unsubscribe(kBoard, take());
-  ASSERT_TRUE(until([&] { return done_ && !(*alice_)->syncer->parked().empty(); }));
-  const std::set<Path> parked = parked_paths(*alice_);
+  ASSERT_TRUE(until([&] { return done_ && !(*alice_)->syncer->rejected().empty(); }));
+  const std::set<Path> parked = rejected_paths(*alice_);
   const Value there = at_hub().value_or(Value::object());
   EXPECT_GE(parked.size() + there.members().size(), 30u);
   for (int i = 0; i < 30; ++i)
@@ -392,7 +392,7 @@ TEST_F(OfflineTest, WhatADeletedObjectLacksIsParkedAlsoWhereAnotherBeginsAtOnce)
   ASSERT_TRUE(until([&] { return alice->board && alice->board->get().find("late") == nullptr; }));
   EXPECT_TRUE(until([&] { return at_hub() == Value::object({{"title", "Plan B"}}); }));
   world_.run_for(seconds(1));
-  EXPECT_EQ(parked_paths(alice), std::set<Path>{{"late"}});
+  EXPECT_EQ(rejected_paths(alice), std::set<Path>{{"late"}});
 }
 
 TEST_F(OfflineTest, WhatWasParkedAndIsMadeAgainIsMadeOnceAlsoWhereTheDiskIsFull) {
@@ -404,7 +404,7 @@ TEST_F(OfflineTest, WhatWasParkedAndIsMadeAgainIsMadeOnceAlsoWhereTheDiskIsFull)
   ASSERT_TRUE(until([&] { return !alice->syncer->connected(); }));
   (*alice->board)["list"].push_back("once");
   alice->syncer->unsubscribe(kBoard, [](const Result<void>&) {});
-  ASSERT_TRUE(until([&] { return alice->syncer->parked().size() == 1; }));
+  ASSERT_TRUE(until([&] { return alice->syncer->rejected().size() == 1; }));
   alice->board.reset();
   hub_.restart();
   alice->subscribe();
@@ -412,14 +412,14 @@ TEST_F(OfflineTest, WhatWasParkedAndIsMadeAgainIsMadeOnceAlsoWhereTheDiskIsFull)
   save(alice);
   // That it is parked no more is not in her file when she crashes.
   alice.disk->set_full(true);
-  alice->syncer->resume(kBoard, alice->syncer->parked()[0].id, [](const Result<void>&) {});
+  alice->syncer->resume(kBoard, alice->syncer->rejected()[0].id, [](const Result<void>&) {});
   world_.run_for(seconds(3));
   crash(alice);
   alice.disk->set_full(false);
   alice->subscribe();
   ASSERT_TRUE(until([&] { return settled(alice); }));
   EXPECT_EQ(at_hub(), Value::object({{"list", Value::array()}}));
-  EXPECT_EQ(alice->syncer->parked().size(), 1u);
+  EXPECT_EQ(alice->syncer->rejected().size(), 1u);
 }
 
 // ---- every moment to end at ---------------------------------------------------------------------
@@ -560,11 +560,11 @@ TEST_F(OfflineTest, EditsOfAnObjectThatWasDeletedAreParkedAndOutliveTheProcess) 
   bob->syncer->remove(kBoard, [&](const Result<void>& result) { deleted = result.ok(); });
   ASSERT_TRUE(until([&] { return deleted; }));
   network_.heal();
-  ASSERT_TRUE(until([&] { return alice->syncer->parked().size() == 1; }));
+  ASSERT_TRUE(until([&] { return alice->syncer->rejected().size() == 1; }));
   save(alice);
   crash(alice);
-  ASSERT_TRUE(until([&] { return alice->syncer->parked().size() == 1; }));
-  const Parked parked = alice->syncer->parked()[0];
+  ASSERT_TRUE(until([&] { return alice->syncer->rejected().size() == 1; }));
+  const RejectedEdit parked = alice->syncer->rejected()[0];
   EXPECT_EQ(parked.why.code(), Code::kGone);
   ASSERT_EQ(parked.changes.size(), 1u);
   EXPECT_EQ(parked.changes[0].path, Path{"b"});
@@ -580,12 +580,12 @@ TEST_F(OfflineTest, EditsOfAnObjectThatWasDeletedAreParkedAndOutliveTheProcess) 
   ASSERT_TRUE(until([&] { return resumed && settled(alice); }));
   EXPECT_TRUE(resumed->ok());
   EXPECT_EQ(alice->board->get(), Value::object({{"a", 9}, {"b", 2}}));
-  EXPECT_TRUE(alice->syncer->parked().empty());
+  EXPECT_TRUE(alice->syncer->rejected().empty());
   save(alice);
   crash(alice);
   alice->subscribe();
   ASSERT_TRUE(until([&] { return settled(alice); }));
-  EXPECT_TRUE(alice->syncer->parked().empty());
+  EXPECT_TRUE(alice->syncer->rejected().empty());
 }
 
 TEST_F(OfflineTest, EditsOfAnObjectThatWasMadeAnewMeanwhileAreParkedAsTheyWereMade) {
@@ -604,12 +604,12 @@ TEST_F(OfflineTest, EditsOfAnObjectThatWasMadeAnewMeanwhileAreParkedAsTheyWereMa
   bob->create(first);
   ASSERT_TRUE(until([&] { return settled(bob); }));
   network_.heal();
-  ASSERT_TRUE(until([&] { return settled(alice) && !alice->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return settled(alice) && !alice->syncer->rejected().empty(); }));
   EXPECT_EQ(alice->board->get(), first);
-  for (const Parked& parked : alice->syncer->parked())
+  for (const RejectedEdit& parked : alice->syncer->rejected())
     alice->syncer->resume(kBoard, parked.id,
                           [](const Result<void>& done) { EXPECT_TRUE(done.ok()); });
-  ASSERT_TRUE(until([&] { return settled(alice) && alice->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return settled(alice) && alice->syncer->rejected().empty(); }));
   EXPECT_EQ(alice->board->get(), Value::object({{"steps", Value::array({"BUY", "saw"})}}));
 }
 
@@ -628,7 +628,7 @@ TEST_F(OfflineTest, LeavingEndsWithTheConnection) {
   network_.heal();
   ASSERT_TRUE(until([&] { return !alice->syncer->connected(); }));
   EXPECT_TRUE(until([&] { return done; }, seconds(1)));
-  EXPECT_EQ(parked_paths(alice), std::set<Path>{{"a"}});
+  EXPECT_EQ(rejected_paths(alice), std::set<Path>{{"a"}});
 }
 
 TEST_F(OfflineTest, ACreateThatIsRepeatedDoesNotReviveWhatWasDeleted) {
@@ -645,7 +645,7 @@ TEST_F(OfflineTest, ACreateThatIsRepeatedDoesNotReviveWhatWasDeleted) {
   alice.node->crash();
   alice.disk->restore(backup);
   alice.node->restart();
-  ASSERT_TRUE(until([&] { return !alice->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return !alice->syncer->rejected().empty(); }));
   world_.run_for(seconds(5));
   EXPECT_FALSE(at_hub().has_value());
 }

@@ -156,6 +156,7 @@ class PartialStorm : SimulatedHubs {
           .link = {.url = "ws://hub" + std::to_string(index % kHubs) + ":1/sync",
                    .identity = seat_identity(index),
                    .token = {}}};
+      options.strict_lists = false;
       options.storage = process->storage.get();
       process->syncer = std::make_unique<sync::Syncer>(node, node, node.random(),
                                                        *process->connector, std::move(options));
@@ -308,7 +309,7 @@ class PartialStorm : SimulatedHubs {
       EXPECT_EQ(journal_of(seat), has_journal ? journal : Value::object());
       // An edit is parked only if its place has left the copy, and a compaction or a crash follows.
       std::string reported;
-      for (const Parked& parked : seat->syncer->parked()) {
+      for (const RejectedEdit& parked : seat->syncer->rejected()) {
         EXPECT_TRUE(parked.why.reason() == "compacted" || parked.why.reason() == "view_changed")
             << parked.why.message();
         for (const Change& change : parked.changes) reported += to_value(change).to_json();

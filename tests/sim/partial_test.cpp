@@ -94,7 +94,7 @@ TEST_F(PartialSim, CreatingAKeyThatIsHiddenDoesNotReplaceItsValue) {
   share(R"({"secret": ["kept"]})", hiding("/secret"));
   board()["secret"] = Value::array({"mine"});
   expect(R"({"secret": ["kept"]})", "{}");
-  EXPECT_EQ(parked_paths(alice_), (std::set<Path>{{"secret"}}));
+  EXPECT_EQ(rejected_paths(alice_), (std::set<Path>{{"secret"}}));
 }
 
 TEST_F(PartialSim, AWriteOnlyValueReachesTheHubAndLeavesTheCopy) {
@@ -224,7 +224,7 @@ TEST_F(PartialSim, ADeletionInANewlyHiddenPathIsReportedAfterACompaction) {
   bob_->syncer->compact(kBoard, [](const auto&) {});
   world_.run_for(seconds(5));
   expect(R"({"a": {"n": 0}})", "{}");
-  EXPECT_EQ(parked_paths(alice_), (std::set<Path>{{"a", "n"}}));
+  EXPECT_EQ(rejected_paths(alice_), (std::set<Path>{{"a", "n"}}));
 }
 
 TEST_F(PartialSim, ARejectedEditOfANewlyHiddenPathIsParkedWithItsContent) {
@@ -233,8 +233,8 @@ TEST_F(PartialSim, ARejectedEditOfANewlyHiddenPathIsParkedWithItsContent) {
   board()["a"]["log"].push_back("mine");
   set_access(hiding("/a", R"("read", "write")"));
   expect(R"({"a": {"log": []}, "b": 0})", R"({"b": 0})");
-  ASSERT_EQ(parked_paths(alice_), (std::set<Path>{{"a", "log"}}));
-  EXPECT_EQ(alice_->syncer->parked().at(0).changes.at(0).inserted, Value::array({"mine"}));
+  ASSERT_EQ(rejected_paths(alice_), (std::set<Path>{{"a", "log"}}));
+  EXPECT_EQ(alice_->syncer->rejected().at(0).changes.at(0).inserted, Value::array({"mine"}));
 }
 
 TEST_F(PartialSim, AGrantWhileOfflineKeepsUnsentEditsAndDeletesNothing) {
@@ -247,7 +247,7 @@ TEST_F(PartialSim, AGrantWhileOfflineKeepsUnsentEditsAndDeletesNothing) {
   select({});
   const char* const all = R"({"open": ["offline"], "secret": {"a": 1}})";
   expect(all, all);
-  EXPECT_TRUE(alice_->syncer->parked().empty());
+  EXPECT_TRUE(alice_->syncer->rejected().empty());
 }
 
 TEST_F(PartialSim, ANodeOutlivesAChangeOfView) {
@@ -276,7 +276,7 @@ TEST_F(PartialSim, EditsOfAPathArriveAfterTheSelectionHasLeftIt) {
   save(alice_);
   crash(alice_);
   world_.run_for(seconds(5));
-  EXPECT_TRUE(alice_->syncer->parked().empty());
+  EXPECT_TRUE(alice_->syncer->rejected().empty());
 }
 
 TEST_F(PartialSim, WhatIsNotSelectedCannotBeRemovedOrOverwritten) {

@@ -35,6 +35,7 @@ Participant::Participant(simulation::Node& node, Shared& shared, std::size_t ind
   sync::Syncer::Options options{
       .link = {.url = "ws://" + shared.hub + "/sync", .identity = identity_of(index), .token = {}}};
   options.hooks = hooks();
+  options.strict_lists = false;
   options.storage = storage_.get();
   if (storage_ && shared.plan.deciders.contains(index))
     options.on_conflict = [this](const Conflict& conflict) { return decide(conflict); };
@@ -56,9 +57,9 @@ Participant::Participant(simulation::Node& node, Shared& shared, std::size_t ind
 
 sync::SyncerHooks Participant::hooks() {
   sync::SyncerHooks hooks;
-  hooks.on_refused = [this](const std::string& url, const Error& error) {
+  hooks.on_rejected = [this](const std::string& url, const Error& error) {
     node_.world().trace([&] { return node_.name() + ": " + url + ": " + error.message(); });
-    if (Visitor* const one = visitor(url)) return one->on_refused();
+    if (Visitor* const one = visitor(url)) return one->on_rejected();
     ++shared_.refusals;
     refused_.insert(url);
     // What was acknowledged before was settled when it was; all else is gone.
@@ -90,9 +91,9 @@ std::optional<DataObject> Participant::settled(const std::string& url) const {
   return object;
 }
 
-std::string Participant::parked() const {
+std::string Participant::rejected() const {
   std::string text;
-  for (const Parked& parked : syncer_->parked())
+  for (const RejectedEdit& parked : syncer_->rejected())
     for (const Change& change : parked.changes) text += to_value(change).to_json() + "\n";
   return text;
 }
@@ -126,10 +127,10 @@ void Participant::leave() {
     calls_.make<void>("leave " + url, {}, [&](auto done) { syncer_->unsubscribe(url, done); });
 }
 
-void Participant::drop_parked() {
-  for (const auto& [url, one] : visitors_) one.check_written(parked());
-  for (const Parked& one : syncer_->parked())
-    calls_.make<void>("drop", {}, [&](auto done) { syncer_->drop(one.url, one.id, done); });
+void Participant::discard_rejected() {
+  for (const auto& [url, one] : visitors_) one.check_written(rejected());
+  for (const RejectedEdit& one : syncer_->rejected())
+    calls_.make<void>("drop", {}, [&](auto done) { syncer_->discard(one.url, one.id, done); });
   // A copy that has ended is freed when the next one ends, and so is the last change that a hub
   // sent: let the last be small ones.
   const std::string last = "comm://sim/last-of-" + node_.name();
@@ -202,7 +203,7 @@ void Participant::tick() {
 }
 
 void Participant::settle_held() {
-  for (const Parked& parked : syncer_->parked()) {
+  for (const RejectedEdit& parked : syncer_->rejected()) {
     if (parked.id != 0 || visitors_.contains(parked.url)) continue;
     // From a backup of a time when it was not shared yet. What was written to it since is parked.
     if (parked.why.reason() == "exists" && !shared_.plan.deciders.contains(index_)) {

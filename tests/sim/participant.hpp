@@ -75,7 +75,7 @@ class Participant {
   /// Whether the room said that this one may not read it.
   bool shut_out(const std::string& url) const;
   /// Its parked edits, as text.
-  std::string parked() const;
+  std::string rejected() const;
   /// Whether it was told since forget_refusals() that changes of the object are undone.
   bool heard_refusal(const std::string& url) const { return refused_.contains(url); }
   void forget_refusals() { refused_.clear(); }
@@ -88,7 +88,7 @@ class Participant {
   /// Does nothing any more, and unsubscribes from everything.
   void leave();
   /// Checks that its visitors lost nothing, then drops what is parked.
-  void drop_parked();
+  void discard_rejected();
   /// Ends the syncer: how many bytes that held.
   std::int64_t weigh_syncer();
 

@@ -143,7 +143,7 @@ TEST_F(OfflineTest, AWriteToAnObjectThatIsBeingDroppedIsRejected) {
   (*alice->board)["late"] = 1;
   ASSERT_TRUE(until([&] { return settled(alice); }));
   EXPECT_EQ(at_hub(), Value::object({{"theirs", 1}}));
-  EXPECT_EQ(parked_paths(alice), std::set<Path>{{"late"}});
+  EXPECT_EQ(rejected_paths(alice), std::set<Path>{{"late"}});
 }
 
 }  // namespace

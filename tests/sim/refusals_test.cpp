@@ -60,13 +60,13 @@ class RefusedPlaceTest : public OfflineTest {
 TEST_F(RefusedPlaceTest, OnlyWhatWasRefusedIsParkedAndTheRestGoesUp) {
   meet();
   edit();
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
   EXPECT_EQ((*bob_)->board->get(), rest_);
   EXPECT_EQ((*alice_)->refused, std::vector<std::string>(2, "denied"));
   // The second took the place of the first.
-  const std::vector<Parked> parked = (*alice_)->syncer->parked();
+  const std::vector<RejectedEdit> parked = (*alice_)->syncer->rejected();
   ASSERT_EQ(parked.size(), 1u);
-  ASSERT_EQ(parked_paths(*alice_), (std::set<Path>{{"c"}, {"locked"}}));
+  ASSERT_EQ(rejected_paths(*alice_), (std::set<Path>{{"c"}, {"locked"}}));
   const auto locked = std::ranges::find(parked[0].changes, Path{"locked"}, &Change::path);
   EXPECT_EQ(locked->old_value, Value(0));
   EXPECT_EQ(locked->new_value, Value(5));
@@ -84,15 +84,15 @@ TEST_F(RefusedPlaceTest, AlsoWhatWasWrittenOfflineByAProcessThatEnded) {
   crash(*alice_);
   network_.heal();
   (*alice_)->subscribe();
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
   EXPECT_EQ((*bob_)->board->get(), rest_);
   save(*alice_);
   crash(*alice_);
-  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->rejected().empty(); }));
   std::size_t changes = 0;
-  for (const Parked& parked : (*alice_)->syncer->parked()) changes += parked.changes.size();
+  for (const RejectedEdit& parked : (*alice_)->syncer->rejected()) changes += parked.changes.size();
   EXPECT_EQ(changes, 2u);
-  EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"c"}, {"locked"}}));
+  EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"c"}, {"locked"}}));
 }
 
 TEST_F(RefusedPlaceTest, TakingTheRemoteValueDoublesNothingThatARejectedEditRemoved) {
@@ -140,10 +140,10 @@ TEST_F(RefusedPlaceTest, WhatIsRefusedTwiceBringsNothingElseBackAndRepeatsNothin
   network_.part({alice_->node}, simulation::Partition::kBreak);
   ASSERT_TRUE(until([&] { return !(*alice_)->syncer->connected(); }));
   network_.heal();
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
   EXPECT_EQ((*bob_)->board->get(),
             Value::object({{"locked", 0}, {"list", Value::array({"once"})}}));
-  EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"locked"}}));
+  EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"locked"}}));
 }
 
 /// Alice writes offline where she may not, and bob at the same place. Seeds differ in their client
@@ -167,8 +167,8 @@ class RefusedMergeTest : public RefusedPlaceTest,
     ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->refused.empty(); }));
   }
   /// The one change that is parked.
-  Change parked() {
-    const std::vector<Parked> parked = (*alice_)->syncer->parked();
+  Change rejected() {
+    const std::vector<RejectedEdit> parked = (*alice_)->syncer->rejected();
     EXPECT_EQ(parked.size(), 1u);
     EXPECT_EQ(parked.at(0).changes.size(), 1u);
     return parked.at(0).changes.at(0);
@@ -177,8 +177,8 @@ class RefusedMergeTest : public RefusedPlaceTest,
 
 TEST_P(RefusedMergeTest, AValueIsParkedWhoeverWouldHaveWon) {
   meet_at([](const auto& place) { place = 1; }, [](const auto& place) { place = 2; });
-  EXPECT_EQ(parked().path, Path{"locked"});
-  EXPECT_EQ(parked().new_value, Value(1));
+  EXPECT_EQ(rejected().path, Path{"locked"});
+  EXPECT_EQ(rejected().new_value, Value(1));
 }
 
 TEST_P(RefusedMergeTest, AnObjectIsParkedAsItWasLeft) {
@@ -194,8 +194,8 @@ TEST_P(RefusedMergeTest, AnObjectIsParkedAsItWasLeft) {
         place["x"] = 2;
         place["y"] = 2;
       });
-  EXPECT_EQ(parked().path, (Path{"locked", "x"}));
-  EXPECT_EQ(parked().new_value, Value::object({{"a", 1}, {"c", Value::array({1})}}));
+  EXPECT_EQ(rejected().path, (Path{"locked", "x"}));
+  EXPECT_EQ(rejected().new_value, Value::object({{"a", 1}, {"c", Value::array({1})}}));
 }
 
 TEST_P(RefusedMergeTest, SoIsWhatWasWrittenIntoSomethingThatIsGone) {
@@ -206,8 +206,8 @@ TEST_P(RefusedMergeTest, SoIsWhatWasWrittenIntoSomethingThatIsGone) {
             // Of a place that is gone nobody can say that it is locked.
             (*bob_)->syncer->set_access(kBoard, "owner", 0, [](const Result<void>&) {});
           });
-  EXPECT_EQ(parked().path, (Path{"locked", "x"}));
-  EXPECT_EQ(parked().new_value, Value(1));
+  EXPECT_EQ(rejected().path, (Path{"locked", "x"}));
+  EXPECT_EQ(rejected().new_value, Value(1));
 }
 
 TEST_P(RefusedMergeTest, AlsoWhereSoMuchCameMeanwhileThatTheJournalWasFolded) {
@@ -217,8 +217,8 @@ TEST_P(RefusedMergeTest, AlsoWhereSoMuchCameMeanwhileThatTheJournalWasFolded) {
             (*(*bob_)->board)["much"] = std::string(2 * sync::tuning::kJournalFoldBytes, 'm');
             (*bob_)->syncer->set_access(kBoard, "owner", 0, [](const Result<void>&) {});
           });
-  EXPECT_EQ(parked().path, (Path{"locked", "x"}));
-  EXPECT_EQ(parked().new_value, Value(1));
+  EXPECT_EQ(rejected().path, (Path{"locked", "x"}));
+  EXPECT_EQ(rejected().new_value, Value(1));
 }
 
 TEST_P(RefusedMergeTest, TheHookSeesWhatWasWritten) {
@@ -244,7 +244,7 @@ TEST_P(RefusedMergeTest, WhatIsRemovedBeforeTheRefusalIsHeardStaysRemoved) {
   world_.run_for(milliseconds(150));
   board["locked"].remove();  // Whoever's it is by now.
   ASSERT_TRUE(until([&] { return in_step(); }));
-  for (const Parked& parked : (*alice_)->syncer->parked())
+  for (const RejectedEdit& parked : (*alice_)->syncer->rejected())
     for (const Change& change : parked.changes) EXPECT_EQ(change.type, Change::Type::kDelete);
 }
 INSTANTIATE_TEST_SUITE_P(Seeds, RefusedMergeTest, ::testing::Range<std::uint64_t>(1, 9));
@@ -279,7 +279,7 @@ TEST_P(RefusedInTurnsTest, WhatIsParkedEndsWithHerLastWord) {
   }
   ASSERT_TRUE(until([&] { return in_step(); }));
   std::optional<Value> resumed;
-  for (const Parked& parked : (*alice_)->syncer->parked())
+  for (const RejectedEdit& parked : (*alice_)->syncer->rejected())
     for (const Change& change : parked.changes) resumed = change.new_value;
   // Her later edits are sent again, except for a value that has lost its race with one of bob's.
   if (resumed || !is_outrun) {
@@ -304,10 +304,10 @@ TEST_P(RefusedAgainTest, WhatStandsOnWhatWasRefusedIsParkedAsItWasWritten) {
     board["locked"].remove();
     board["locked"] = "bc";
   });
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
   world_.run_for(seconds(1));
   std::size_t written = 0;
-  for (const Parked& parked : (*alice_)->syncer->parked())
+  for (const RejectedEdit& parked : (*alice_)->syncer->rejected())
     for (const Change& change : parked.changes) {
       EXPECT_EQ(change.type, Change::Type::kUpdate);
       EXPECT_EQ(change.old_value, Value(0));
@@ -344,8 +344,8 @@ TEST_P(RefusedImportTest, WhatTookThePlaceOfSomebodyElsesValueIsParked) {
   import("b", 4721);
   world_.run_for(milliseconds(10 * GetParam()));
   import("c", 4731);
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->parked().empty(); }));
-  EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"a"}, {"b"}, {"c"}}));
+  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
+  EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"a"}, {"b"}, {"c"}}));
 }
 INSTANTIATE_TEST_SUITE_P(Times, RefusedImportTest, ::testing::Range<std::uint64_t>(0, 45));
 
@@ -359,7 +359,7 @@ TEST_F(RefusedPlaceTest, ALargeImportCountsOnceInTheNextRunToo) {
   crdt::Map data(**large.root("data", crdt::TypeKind::kMap));
   for (const char* key : {"a", "b"}) data.set(key, Value(std::string(5 << 20, 'x')));
   ASSERT_TRUE((*alice_)->syncer->import(kBoard, large.encode_state_as_update_v1()).ok());
-  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->rejected().empty(); }));
   EXPECT_EQ((*alice_)->board->unacknowledged(), 1u);
   save(*alice_);
   crash(*alice_);
@@ -385,7 +385,7 @@ TEST_P(LostRefusalTest, WhatWasWrittenAfterItIsNotLostWithIt) {
   board["a"] = 1;
   board["locked"] = 2;
   // The hub has accepted what stood between the two.
-  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->rejected().empty(); }));
   ASSERT_EQ(at_hub(), Value::object({{"locked", 0}, {"a", 1}}));
   network_.part({alice_->node, bob_->node}, simulation::Partition::kBreak);
   ASSERT_TRUE(until([&] { return !(*alice_)->syncer->connected(); }));
@@ -400,7 +400,7 @@ TEST_P(LostRefusalTest, WhatWasWrittenAfterItIsNotLostWithIt) {
   network_.part({bob_->node}, simulation::Partition::kBreak);  // He could bring it back.
   ASSERT_TRUE(until([&] { return settled(*alice_); }));
   EXPECT_EQ((*alice_)->board->get(), Value::object({{"locked", 0}}));
-  EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"a"}, {"b"}, {"locked"}}));
+  EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"a"}, {"b"}, {"locked"}}));
 }
 INSTANTIATE_TEST_SUITE_P(Edits, LostRefusalTest, ::testing::Values(1, sync::tuning::kMergeUpdates));
 
@@ -414,7 +414,7 @@ TEST_F(RefusedPlaceTest, TheHookIsAskedAboutWhatWasRefused) {
   edit();
   ASSERT_TRUE(until([&] { return asked > 0 && in_step(); }));
   EXPECT_EQ((*bob_)->board->get(), rest_);
-  EXPECT_TRUE((*alice_)->syncer->parked().empty());
+  EXPECT_TRUE((*alice_)->syncer->rejected().empty());
 }
 
 /// The hook's write used up ids that the next one got too, which then never reached the hub.
@@ -458,9 +458,9 @@ TEST_F(RefusedPlaceTest, OfWhatIsRefusedAsAWholeAllIsParkedWhateverPlaceIsNamed)
       board["a"].push_back(i);
     }
   });
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
   EXPECT_EQ((*bob_)->board->get(), Value::object({{"locked", Value::array()}}));
-  EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"a"}, {"locked"}}));
+  EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"a"}, {"locked"}}));
 }
 
 /// A board that takes one vote: alice gives hers while she is away, and bob his meanwhile.
@@ -482,7 +482,7 @@ class OneVoteTest : public OfflineTest {
     (*bob->board)["votes"]["bob"] = 1;
     ASSERT_TRUE(until([&] { return settled(bob); }));
     network_.heal();
-    ASSERT_TRUE(until([&] { return settled(*alice_) && !(*alice_)->syncer->parked().empty(); }));
+    ASSERT_TRUE(until([&] { return settled(*alice_) && !(*alice_)->syncer->rejected().empty(); }));
     EXPECT_TRUE(until([&] { return (*alice_)->board->get() == bob->board->get(); }));
   }
 
@@ -497,7 +497,7 @@ TEST_F(OneVoteTest, OfWhatBreaksTheSchemaWithOthersChangesAllIsParked) {
       board["votes"]["alice"] = 1;
     });
   });
-  EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"old"}, {"title"}, {"votes", "alice"}}));
+  EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"old"}, {"title"}, {"votes", "alice"}}));
 }
 
 TEST_F(OneVoteTest, WhatBreaksTheSchemaWhenTriedAgainHoldsBackNothingElse) {
@@ -512,7 +512,7 @@ TEST_F(OneVoteTest, WhatBreaksTheSchemaWhenTriedAgainHoldsBackNothingElse) {
       [](const Conflict&) { return Resolution::merge(); });
   const Value votes = Value::object({{"bob", 1}});
   EXPECT_EQ(at_hub(), Value::object({{"title", "Plan B"}, {"old", 1}, {"votes", votes}}));
-  EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"old"}, {"votes", "alice"}}));
+  EXPECT_EQ(rejected_paths(*alice_), (std::set<Path>{{"old"}, {"votes", "alice"}}));
 }
 
 /// Others write so many hundredths of a second after something that the hub refuses.
@@ -538,10 +538,10 @@ TEST_P(MeanwhileTest, WhatIsWrittenIntoOthersChangesDuringARebuildIsNotLost) {
   (*bob->board)["list"] = Value::array();
   ASSERT_TRUE(until([&] { return board["list"].exists(); }));
   board["list"].push_back("once");
-  ASSERT_TRUE(until([&] { return settled(alice) && !alice->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return settled(alice) && !alice->syncer->rejected().empty(); }));
   EXPECT_EQ(at_hub()->to_json(), board.get().to_json());
   EXPECT_EQ(board["list"].size(), 1u);
-  EXPECT_EQ(parked_paths(alice), (std::set<Path>{{"votes", "alice"}}));
+  EXPECT_EQ(rejected_paths(alice), (std::set<Path>{{"votes", "alice"}}));
 }
 INSTANTIATE_TEST_SUITE_P(Times, MeanwhileTest, ::testing::Range<std::uint64_t>(5, 15));
 
@@ -560,9 +560,9 @@ TEST_P(DyingHubTest, WritingGoesOnAfterARefusal) {
   ASSERT_TRUE(until([&] { return !(*alice_)->syncer->connected(); }));
   EXPECT_NO_THROW(board["offline"] = 1);
   hub_.restart();
-  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->parked().empty(); }));
+  ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->rejected().empty(); }));
   EXPECT_EQ(board.get(), Value::object({{"locked", 0}, {"online", 1}, {"offline", 1}}));
-  EXPECT_EQ(parked_paths(*alice_), std::set<Path>{{"locked"}});
+  EXPECT_EQ(rejected_paths(*alice_), std::set<Path>{{"locked"}});
 }
 
 TEST_P(DyingHubTest, WhoeverLeavesThenFindsAllOfItParked) {
@@ -577,7 +577,7 @@ TEST_P(DyingHubTest, WhoeverLeavesThenFindsAllOfItParked) {
   (*alice_)->syncer->unsubscribe(kBoard, [](const Result<void>&) {});
   world_.run_for(seconds(1));
   std::set<std::string> parked;
-  for (const Parked& one : (*alice_)->syncer->parked())
+  for (const RejectedEdit& one : (*alice_)->syncer->rejected())
     for (const Change& change : one.changes)
       parked.insert(to_pointer(change.path) + "=" +
                     (change.new_value ? change.new_value->to_json() : ""));

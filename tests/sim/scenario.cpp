@@ -380,7 +380,7 @@ void Scenario::check_disk() {
   const Oracle::Marks there = Oracle::marks_in(documents);
   for (std::size_t i = 0; i < participants_.size(); ++i)
     if (const auto participant = participants_[i].lock())
-      oracle_.check_kept(i, there, participant->parked());
+      oracle_.check_kept(i, there, participant->rejected());
   for (const Held& held : held_)
     if (nodes_[held.participant]->incarnation() == held.incarnation)
       check_brought_back(held, there);
@@ -410,7 +410,7 @@ void Scenario::check_rest() {
   for (const auto& participant : participants_) participant.lock()->leave();
   // Until dead connections are found, and then idle rooms unloaded.
   world_.run_for(seconds(130));
-  for (const auto& participant : participants_) participant.lock()->drop_parked();
+  for (const auto& participant : participants_) participant.lock()->discard_rejected();
   world_.run_for(seconds(1));
   EXPECT_EQ(hub_process_.lock()->sessions(), participants_.size());
   EXPECT_EQ(hub_process_.lock()->objects_loaded(), 0U);
@@ -426,7 +426,7 @@ void Scenario::check_rest() {
 void Scenario::check_brought_back(const Held& held, const Oracle::Marks& there) const {
   const auto participant = participants_[held.participant].lock();
   if (plan_.keepers.contains(held.participant)) {
-    const std::string parked = participant->parked();
+    const std::string parked = participant->rejected();
     for (const std::string& mark : held.marks)
       EXPECT_TRUE(there.at(held.url).contains(mark) ||
                   parked.find('"' + mark + '"') != std::string::npos)

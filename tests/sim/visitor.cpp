@@ -155,10 +155,10 @@ void Visitor::on_ended(const Error& why) {
 }
 
 void Visitor::drop_held() {
-  for (const Parked& parked : syncer_.parked()) {
+  for (const RejectedEdit& parked : syncer_.rejected()) {
     if (parked.url != url_ || parked.id != 0) continue;
     calls_.make<void>(
-        "drop " + url_, {Code::kNotFound}, [&](auto done) { syncer_.drop(url_, 0, done); },
+        "drop " + url_, {Code::kNotFound}, [&](auto done) { syncer_.discard(url_, 0, done); },
         [this](const Result<void>&) { written_.clear(); });
   }
 }
@@ -186,7 +186,7 @@ void Visitor::write() {
   }
 }
 
-void Visitor::on_refused() {
+void Visitor::on_rejected() {
   if (!options_.keeps) written_.clear();
 }
 

@@ -36,7 +36,7 @@ class Visitor {
   // The syncer's hooks, as far as they are about this URL.
   void on_invitation();
   void on_declined(const bus::Declined& declined);
-  void on_refused();
+  void on_rejected();
   void on_ended(const Error& why);
   Resolution decide(const Conflict& conflict);
 

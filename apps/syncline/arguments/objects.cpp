@@ -221,9 +221,10 @@ void add_schema(CommandLine& line) {
   sub.add_option("--operations", to.operations,
                  "Edit each object that does not have the schema yet")
       ->type_name("FILE");
-  sub.add_option("--min-app-version", to.min_app_version, "Turn away programs of a lower version")
+  sub.add_option("--min-app-version", to.min_app_version,
+                 "Turn away programs of a lower version; skip newer objects")
       ->type_name("N");
-  sub.add_flag("--only-older", to.only_older, "Skip objects whose minimum version is N or higher")
+  sub.add_flag("--only-older", to.only_older, "Also skip objects whose minimum version is N")
       ->needs("--min-app-version");
   sub.add_flag("--dry-run", to.dry_run, "Name the objects that would fail, and change nothing");
   add_caller(sub, to.caller);
@@ -315,31 +316,29 @@ void add_import(CommandLine& line) {
   add_caller(sub, to.caller);
 }
 
-void add_rejected(CommandLine& line, const char* name, const char* what) {
-  const std::string command = std::string("  syncline ") + name;
-  auto [sub, to] = line.add<ParkedEdits>(
-      name, what,
-      command + " peer://KEY/board --resume\n" + command + " --data board.db\n" + command +
-          " comm://local/board --id 1 --resume --data board.db\n" + command +
-          " comm://local/board --rename comm://local/board-2 --data board.db");
+void add_rejected(CommandLine& line) {
+  auto [sub, to] = line.add<Rejected>(
+      "rejected", "List, resume or discard the rejected edits in a data file or a peer",
+      "  syncline rejected peer://KEY/board --resume\n"
+      "  syncline rejected --data board.db\n"
+      "  syncline rejected comm://local/board --id 1 --resume --data board.db\n"
+      "  syncline rejected comm://local/board --rename comm://local/board-2 --data board.db");
   sub.add_option("URL", to.object, "Select the edits of this object [all]")->type_name("");
   sub.add_option("--id", to.id, "Select one edit; 0 selects an object that stopped syncing")
       ->type_name("N");
   CLI::Option* resume =
       sub.add_flag("--resume", to.resume, "Reapply the selected edits and send them again");
-  CLI::Option* drop =
-      sub.add_flag("--discard", to.drop, "Discard the selected edits")->excludes(resume);
-  CLI::Option* older =
-      sub.add_flag("--drop", to.drop, "The older name of --discard")->excludes(resume);
+  CLI::Option* discard =
+      sub.add_flag("--discard", to.discard, "Discard the selected edits")->excludes(resume);
   CLI::Option* merge = sub.add_flag("--merge", to.merge,
                                     "If the URL is taken: merge the local object into the hub's")
                            ->excludes(resume)
-                           ->excludes(drop, older);
+                           ->excludes(discard);
   sub.add_option("--rename", to.rename,
                  "If the URL is taken: share the local object under this URL")
       ->type_name("URL")
       ->excludes(resume)
-      ->excludes(drop, older)
+      ->excludes(discard)
       ->excludes(merge);
   add_caller(sub, to.caller);
   add_data(sub, to.caller);
@@ -363,9 +362,7 @@ void add_object_commands(CommandLine& line) {
   add_name(line);
   add_export(line);
   add_import(line);
-  add_rejected(line, "rejected",
-               "List, resume or discard the rejected edits in a data file or a peer");
-  add_rejected(line, "parked", "The older name of rejected");
+  add_rejected(line);
 }
 
 }  // namespace syncline::command

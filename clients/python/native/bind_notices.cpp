@@ -30,7 +30,7 @@ Registration listen(const std::shared_ptr<Session>& session, const std::string& 
   if (name == "invitation") return {session, syncer.on_invitation(post)};
   if (name == "offer") return {session, syncer.on_offer(post)};
   if (name == "declined") return {session, syncer.on_declined(post)};
-  if (name == "refused") return {session, syncer.on_refused(post)};
+  if (name == "rejected") return {session, syncer.on_rejected(post)};
   if (name == "throttled") return {session, syncer.on_throttled(post)};
   if (name == "violation") return {session, syncer.on_violation(post)};
   const std::string url = given.url();

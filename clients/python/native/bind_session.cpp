@@ -1,6 +1,7 @@
 // Binds Session: starting a syncer with its hooks, polling it, and delivering its events.
 #include "arguments.hpp"
 #include "bindings.hpp"
+#include "syncline/edition.hpp"
 #include "syncline/file_user.hpp"
 
 namespace syncline::python {
@@ -83,29 +84,26 @@ void request_token(Session& session, const TokenRequest& request) {
   }
 }
 
-detail::EditionSettings edition_settings(const Arguments& given) {
-  detail::EditionSettings settings = settings_of_edition(given.value("edition"));
-  if (given.has("strict_lists")) settings.strict_lists = given.flag("strict_lists");
-  if (given.has("strict_defaults")) settings.strict_defaults = given.flag("strict_defaults");
-  if (given.has("local_first")) settings.local_first = given.flag("local_first");
-  if (given.has("strict_resume")) settings.strict_resume = given.flag("strict_resume");
-  return settings;
-}
-
 void start(Session& session, const nb::kwargs& keywords) {
   const Arguments given(keywords);
+  check_edition(given.value("edition"));
+  const auto is_on = [&](const char* name) { return !given.has(name) || given.flag(name); };
   SyncerOptions options{.identity = given.optional_text("identity"),
                         .hub = given.optional_text("hub"),
                         .listen = given.optional_text("listen"),
                         .token = given.optional_text("token"),
                         .compression = given.flag("compression"),
                         .typed_forms = given.flag("typed_forms"),
+                        .strict_lists = is_on("strict_lists"),
+                        .strict_defaults = is_on("strict_defaults"),
                         .app_version = given.count("app_version"),
                         .proxy = given.optional_text("proxy"),
                         .data_key = data_key(given, "data_key"),
                         .merge_when_slow = given.flag("merge_when_slow"),
                         .save_interval = given.duration("save_interval"),
-                        .load_on_demand = given.flag("load_on_demand")};
+                        .load_on_demand = given.flag("load_on_demand"),
+                        .strict_resume = is_on("strict_resume"),
+                        .local_first = is_on("local_first")};
   if (given.has("data")) options.data = data_path(given);
   const std::vector<std::string> headers = given.texts("headers");
   for (std::size_t at = 0; at + 1 < headers.size(); at += 2)
@@ -125,7 +123,7 @@ void start(Session& session, const nb::kwargs& keywords) {
     options.on_conflict = [&session](const Conflict& conflict) {
       return resolve(session, conflict);
     };
-  session.start(std::move(options), edition_settings(given));
+  session.start(std::move(options));
 }
 
 void deliver(const std::shared_ptr<Session>& session, nb::handle run) {
@@ -179,7 +177,7 @@ void bind_session(nb::module_& module) {
       .def("connected", reading_syncer([](Syncer& syncer) { return syncer.connected(); }))
       .def("sync_status",
            reading_syncer([](Syncer& syncer) { return notice_of(syncer.sync_status()); }))
-      .def("parked", reading_syncer(parked_edits));
+      .def("rejected", reading_syncer(rejected_edits));
 
   nb::class_<TokenRequest>(module, "TokenRequest")
       .def("answer", &TokenRequest::answer)

@@ -17,7 +17,7 @@
 namespace syncline::python {
 
 using notices::notice_of;
-using notices::parked_edits;
+using notices::rejected_edits;
 using notices::to_value;
 
 void bind_session(nb::module_& module);

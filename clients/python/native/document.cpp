@@ -31,9 +31,9 @@ void Document::settle(FunctionRef<void()> finish) {
 }
 
 void Document::batch(FunctionRef<void()> body) {
-  if (depth_ > 0) return live().transact(body);
+  if (depth_ > 0) return live().group_writes(body);
   depth_ = 1;
-  settle([&] { live().transact_or_roll_back(body); });
+  settle([&] { live().transact(body); });
 }
 
 void Document::begin() {

@@ -1,10 +1,8 @@
 // The module `syncline._native`: its process-wide functions, and what its parts share.
 #include "adapters/cmark/markdown_parser.hpp"
 #include "adapters/openssl/tls.hpp"
-#include "adapters/os/system.hpp"
 #include "bindings.hpp"
 #include "classes.hpp"
-#include "editors/guessed_names.hpp"
 #include "log_queue.hpp"
 
 namespace syncline::python {
@@ -41,8 +39,6 @@ void bind_module(nb::module_& module) {
   nb::set_leak_warnings(false);
   nb::register_exception_translator(raise_in_python);
   editors::install_markdown_parser(adapters::parse_markdown);
-  if (!adapters::os::trusted_environment(editors::kGuessEditorVariable).value_or("").empty())
-    editors::allow_risky_guesses();
   collect_log_records();
 
   module.attr("VERSION") = SYNCLINE_PYTHON_VERSION;

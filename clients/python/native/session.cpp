@@ -31,12 +31,12 @@ Session::~Session() {
   syncer_.reset();
 }
 
-void Session::start(SyncerOptions options, const detail::EditionSettings& settings) {
+void Session::start(SyncerOptions options) {
   const Entry entry(*this);
   options.poll = true;
   has_syncer_ = true;
   without_gil([&] {
-    syncer_ = std::make_unique<Syncer>(detail::start_syncer(std::move(options), settings));
+    syncer_ = std::make_unique<Syncer>(std::move(options));
     wakeups_ = syncer_->on_wakeup([this] { signal(); });
   });
 }

@@ -16,7 +16,6 @@
 #include "event_queue.hpp"
 #include "gil.hpp"
 #include "lock.hpp"
-#include "syncline/edition.hpp"
 #include "syncline/syncer.hpp"
 
 namespace syncline::python {
@@ -45,7 +44,7 @@ class Session {
   ~Session();
 
   /// Starts the syncer. Throws as its constructor does.
-  void start(SyncerOptions options, const detail::EditionSettings& settings);
+  void start(SyncerOptions options);
   /// Destroys the syncer, if there is one. Throws kConflict "inside" under the lock.
   void close();
   /// Wipes the syncer and closes the session. Throws as close(), syncer() and Syncer::wipe() do.

@@ -157,7 +157,7 @@ def test_a_closed_syncer_rejects_calls_and_its_objects_stay_readable(ann, url):
     ann.close()
     assert (ann.closed, ann.connected, board) == (True, False, {"steps": [1]})
     assert isinstance(board.ended, syncline.UnavailableError)
-    for call in (ann.flush, ann.parked, lambda: ann.open(url), lambda: ann.on_refused(print)):
+    for call in (ann.flush, ann.rejected, lambda: ann.open(url), lambda: ann.on_rejected(print)):
         with raises(syncline.UnavailableError, "closed"):
             call()
     with pytest.raises(syncline.UnavailableError), board.transaction():

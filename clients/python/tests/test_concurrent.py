@@ -124,7 +124,7 @@ def test_a_late_list_stays_if_the_first_one_was_emptied(bob, connect, url, tmp_p
     with connect("ann", data=data) as ann:
         ann.subscribe(url)
         ann.flush()
-        assert ann.parked() == []
+        assert ann.rejected() == []
     bob.catch_up(url)
     assert his == {"q": ["c", "d"]}
 

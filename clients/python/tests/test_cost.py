@@ -121,15 +121,15 @@ def offline(connect, ann, url, tmp_path):
             work(bob.subscribe(own)["rows"])
         with connect("bob", data=data, poll=True, **options) as bob:
             errors, rebuilds = [], []
-            bob.on_refused(lambda _, why: errors.append((why.reason, str(why).replace(own, ""))))
+            bob.on_rejected(lambda _, why: errors.append((why.reason, str(why).replace(own, ""))))
             his = bob.subscribe(own)
             his.observe(rebuilds.append)
             bob.flush()
             ann.catch_up(own)
             assert his == hers
             reports = [
-                [(it.type, it.path, it.old, it.new) for it in parked.changes]
-                for parked in bob.parked()
+                [(it.type, it.path, it.old, it.new) for it in edit.changes]
+                for edit in bob.rejected()
             ]
         return (hers.to_py(), errors, reports), len(rebuilds)
 

@@ -124,26 +124,21 @@ def damage_last_object(file, part):
 @pytest.mark.parametrize("part", ["head", "content"])
 @pytest.mark.parametrize("key", [None, KEY], ids=["plain", "encrypted"])
 @pytest.mark.parametrize("then", ["subscribe", "rekey"])
-@pytest.mark.parametrize("edition", [None, 1])
-def test_unsubscribing_or_forgetting_discards_a_damaged_copy(
-    connect, offline, file, url, key, part, then, edition, caplog
-):
+def test_forgetting_discards_a_damaged_copy(connect, offline, file, url, key, part, then, caplog):
     with connect("ann", data=file, data_key=key) as ann:
         ann.create(url + "-intact", {"n": 1})
         ann.create(url, {"n": 2})
         ann.flush()
     damage_last_object(file, part)
-    with pytest.raises(syncline.Error, match="unsubscribe") as failure:
+    with pytest.raises(syncline.Error, match="forget") as failure:
         syncline.rekey_data(file, key, OTHER_KEY)
-    name = re.search(r'unsubscribe\("(.*)"\)', failure.value.message)[1]
+    name = re.search(r'forget\("(.*)"\)', failure.value.message)[1]
     assert name == url or (key and part == "head")
-    with connect("ann", data=file, data_key=key, save_interval=3600, edition=edition) as ann:
-        with raises(syncline.Error, "storage", "unsubscribe"):
-            ann.subscribe(url)
-        if edition:
+    with connect("ann", data=file, data_key=key, save_interval=3600) as ann:
+        for call in (ann.subscribe, ann.unsubscribe):
             with raises(syncline.Error, "storage", "forget"):
-                ann.unsubscribe(url)
-        (ann.forget if edition else ann.unsubscribe)(name if then == "rekey" else url)
+                call(url)
+        ann.forget(name if then == "rekey" else url)
         if then == "subscribe":
             assert ann.subscribe(url) == {"n": 2}
     caplog.clear()

@@ -41,7 +41,7 @@ class Site:
                 user.subscribe(URL)
                 user.catch_up(URL)
                 user.flush()
-                assert user.parked() == []
+                assert user.rejected() == []
 
     def expect(self, hub, *notes):
         """Checks the hub's content, and that it has the first rights."""
@@ -122,4 +122,4 @@ def test_a_lost_object_waits_until_its_owner_publishes_it(site):
         site.expect(hub, "ann")
         with site.start("bob", hub.url) as bob:
             bob.catch_up(URL)
-            assert "bob" in str([parked.changes for parked in bob.parked()])
+            assert "bob" in str([each.changes for each in bob.rejected()])

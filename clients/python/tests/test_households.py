@@ -32,7 +32,7 @@ def test_one_ticket_covers_all_albums(relay):
 
 
 def test_open_does_not_create_a_child_that_may_exist(relay):
-    with start(relay) as other, start(edition=1) as ann:
+    with start(relay) as other, start() as ann:
         home = ann.peer.found("home", owners=[other.identity], household=True).url
         with raises(syncline.UnavailableError, "not_synced", "may exist"):
             ann.open(home + "/summer", {"title": "Untitled"})
@@ -49,16 +49,14 @@ def test_a_timeout_has_the_reason_for_the_wait(relay):
             ann.peer.wait_until_received(url, timeout=0.2)
 
 
-@pytest.mark.parametrize("options", [{"edition": 1}, {}])
-def test_a_strict_recovery_refuses_a_removed_key(relay, options):
-    with start(relay) as ann, start(relay, **options) as stolen:
+def test_a_recovery_refuses_a_removed_key(relay):
+    with start(relay) as ann, start(relay) as stolen:
         notes = ann.peer.found("notes", owners=[stolen.identity])
         stolen.subscribe(notes.url)
         ann.peer.recover(notes.url, notes.code, remove=[stolen.identity])
         ann.peer.wait_until_sent(notes.url)
         with raises(syncline.DeniedError, "denied", "not a member"):
             stolen.peer.wait_until_received(notes.url)
-        with raises(syncline.ConflictError, "removed_key", "stolen"):
-            stolen.peer.recover(notes.url, notes.code, strict=None if options else True)
-        stolen.peer.recover(notes.url, notes.code, strict=False if options else None)
-        assert "admits it again" in stolen.peer.status().warnings[0]
+        for strict in (None, False):
+            with raises(syncline.ConflictError, "removed_key", "stolen"):
+                stolen.peer.recover(notes.url, notes.code, strict=strict)

@@ -270,10 +270,10 @@ def test_a_denied_edit_is_resumed_without_an_outdated_move(connect, ann, url, tm
     lock = {"effect": "deny", "actions": "write", "who": "*", "path": "/title"}
     ann.set_access(url, {"rules": [allow, lock]})
     with connect("bob", data=tmp_path / "bob", poll=True) as bob:
-        bob.on_refused(lambda *_: None)
+        bob.on_rejected(lambda *_: None)
         his = bob.subscribe(url)
         bob.flush()
-        denied, moved = bob.parked()
+        denied, moved = bob.rejected()
         assert (denied.why.reason, moved.why.reason) == ("denied", "moved_meanwhile")
         ann.set_access(url, "open")
         bob.catch_up(url)

@@ -102,7 +102,7 @@ def test_a_demoted_writer_can_resume_after_a_promotion(owner, guest, url, tmp_pa
     with guest(data=data) as bob:
         copy = bob.subscribe(url)
         bob.flush()
-        [rejected] = bob.parked()
+        [rejected] = bob.rejected()
         assert (rejected.why.reason, copy["title"]) == ("denied", "Plan")
         owner.set_member(url, BOB, "editor")
         bob.catch_up(url)

@@ -24,7 +24,7 @@ def ids(cards):
 
 def refusals_of(syncer):
     errors = []
-    syncer.on_refused(lambda _, error: errors.append(error))
+    syncer.on_rejected(lambda _, error: errors.append(error))
     return errors
 
 
@@ -137,7 +137,7 @@ def test_offline_edits_of_moved_cards_are_kept_as_rejected(connect, ann, url, tm
         bob.catch_up(url)
         assert (ids(his["todo"]), ids(his["done"])) == ([2, 3], [1])
         assert (his["todo"][0]["tags"], his["todo"][1]["title"]) == (["b"], "stays")
-        changes = [change for parked in bob.parked() for change in parked.changes]
+        changes = [change for each in bob.rejected() for change in each.changes]
         assert "his" in [change.new for change in changes]
 
 
@@ -156,7 +156,7 @@ def test_a_view_that_a_resumed_move_took_along_stands_for_no_other_card(
         ann.set_access(url, "open")
         bob.catch_up(url)
         card = his["todo"][0]
-        bob.resume(bob.parked()[0])
+        bob.resume(bob.rejected()[0])
         bob.flush()
         ann.compact(url)
         bob.catch_up(url)
@@ -175,7 +175,7 @@ def test_a_move_is_not_resumed_over_another_users_edit(connect, ann, url, tmp_pa
             his["done"].append(his["todo"].pop(0))
         bob.flush()
         with pytest.raises(syncline.ConflictError) as raised:
-            bob.resume(bob.parked()[0])
+            bob.resume(bob.rejected()[0])
         assert raised.value.reason == "moved_meanwhile"
         assert (his["todo"][0]["title"], ids(his["done"])) == ("hers", [])
 

@@ -91,12 +91,12 @@ def test_an_upgraded_program_sends_what_the_old_one_stored(owner, unsent, guest,
                 bob.flush()
             with turned_away():
                 bob.subscribe(url)
-            assert bob.parked() == []
+            assert bob.rejected() == []
     assert read(owner, url) == {"title": "Plan"}
     with guest(data=unsent, app_version=2) as bob:
         bob.subscribe(url)
         bob.flush()
-        [rejected] = bob.parked()
+        [rejected] = bob.rejected()
         assert rejected.why.reason == "schema"
         assert [(change.path, change.new) for change in rejected.changes] == [
             (("name",), "Offline")
@@ -108,7 +108,7 @@ def test_without_a_data_file_unsent_edits_are_reported(owner, board, guest, url)
     bob, reports = guest(poll=True), Inbox()
     copy = bob.subscribe(url)
     owner.set_schema(url, FIRST, min_app_version=2)
-    with bob.on_refused(reports):
+    with bob.on_rejected(reports):
         copy["done"] = True
         bob.flush()
         bob.poll()
@@ -210,7 +210,7 @@ def test_each_edit_of_a_kept_and_denied_member_is_reported(owner, guest, url, tm
     expected = {**read(owner, url), "done": True}
     with guest(data=data) as bob:
         bob.flush()
-        [rejected] = bob.parked()
+        [rejected] = bob.rejected()
     assert (rejected.why.reason, [change.path for change in rejected.changes]) == ("denied", [path])
     assert read(owner, url) == expected
 
@@ -250,7 +250,7 @@ def migrate_rows(owner, guest, url, data, access, edit):
                 # An index may count a row that another report holds, so the key names the record.
                 [(one.type, one.record or one.path, one.old, one.new) for one in each.changes],
             )
-            for each in bob.parked()
+            for each in bob.rejected()
         ]
     return (read(owner, url)["rows"], reports), causes.count("refused")
 

@@ -50,7 +50,7 @@ def session(connect, hers, tmp_path):
     def run(folder="bob", **options):
         (tmp_path / folder).mkdir(exist_ok=True)
         with connect("bob", data=tmp_path / folder / "data", poll=True, **options) as bob:
-            bob.on_refused(lambda *_: None)
+            bob.on_rejected(lambda *_: None)
             yield bob, bob.subscribe(hers.url)
 
     return run
@@ -80,11 +80,11 @@ def resume_all(bob, his):
     bob.flush()
     his["open"] = True
     bob.flush()
-    reports = bob.parked()
+    reports = bob.rejected()
     for report in reports:
         bob.resume(report)
     bob.flush()
-    assert not bob.parked()
+    assert not bob.rejected()
     rows = sorted(his["rows"].to_py(), key=lambda row: row["id"])
     return [report.why.reason for report in reports], rows[1:]
 
@@ -216,7 +216,7 @@ def test_resuming_a_move_of_an_edited_row_never_doubles_it(session, ann, hers, i
             his["rows"][0]["n"] = -1
             his["rows"].append(his["rows"].pop(0))
         bob.flush()
-        [report] = bob.parked()
+        [report] = bob.rejected()
         hers["open"] = True
         if is_changed:
             hers["rows"][0]["note"] = "x"

@@ -123,12 +123,12 @@ def test_a_higher_version_ignores_the_stored_schema_until_the_hub_answers(
             write_offline(1, "unknown", 0)
         assert write_offline(2, "layer", value) == first
     with connect("ann", data=data, app_version=2) as new:
-        new.on_refused(lambda *_: None)
+        new.on_rejected(lambda *_: None)
         new.flush()
         new.catch_up(url)
         drawing = new.subscribe(url)
         assert drawing.get("layer") == (2 if is_migrated else None)
-        assert bool(new.parked()) != is_migrated
+        assert bool(new.rejected()) != is_migrated
         with pytest.raises(syncline.SchemaError):
             drawing["unknown"] = 0
     with pytest.raises(syncline.SchemaError):

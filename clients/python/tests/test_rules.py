@@ -24,7 +24,7 @@ def shared(request, connect, url):
     hosts = request.param == "host"
     owner = connect("ann", hub=None, listen="127.0.0.1:0") if hosts else connect("ann")
     bob = connect("bob", hub=owner.address) if hosts else connect("bob")
-    bob.on_refused(lambda *_: None)
+    bob.on_rejected(lambda *_: None)
 
     def create(initial, *own):
         rules = [

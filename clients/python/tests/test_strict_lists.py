@@ -223,5 +223,5 @@ def test_a_rejected_move_can_be_resumed(connect, ann, url, tmp_path):
         ann.set_access(url, "open")
         bob.catch_up(url)
         assert board == INITIAL
-        bob.resume(bob.parked()[0])
+        bob.resume(bob.rejected()[0])
         assert board == moved

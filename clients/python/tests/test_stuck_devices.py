@@ -67,7 +67,7 @@ def backend(tmp_path):
 
 
 def test_a_copy_outlives_the_backends_denial(backend, url):
-    with syncline.Syncer(hub=backend.hub.url, token=token_of("ann"), edition=1) as ann:
+    with syncline.Syncer(hub=backend.hub.url, token=token_of("ann")) as ann:
         report = ann.create(url, {"status": "draft"})
         backend.role = "none"
         wait_until(lambda: not report.may_write)
@@ -91,19 +91,13 @@ def test_without_an_edition_that_denial_ends_it(backend, url):
         assert (report.ended.code, report.ended.reason) == (403, "denied")
 
 
-@pytest.mark.parametrize("edition", [0, 1])
-def test_removing_an_object_that_was_opened_offline(connect, url, tmp_path, caplog, edition):
+def test_removing_an_object_that_was_opened_offline(connect, url, tmp_path):
     with absent_hub() as nowhere:
-        ann = connect("ann", hub=nowhere, data=tmp_path / "ann.db", edition=edition)
+        ann = connect("ann", hub=nowhere, data=tmp_path / "ann.db")
         ann.open(url, {"text": ""})
-        if edition == 1:
-            with pytest.raises(TimeoutError):
-                ann.remove(url, timeout=0.1)
-            assert ann.objects() == [url]
-        else:
-            with caplog.at_level(logging.WARNING):
-                ann.remove(url)
-                wait_until(lambda: "the hub may still have the object" in caplog.text)
+        with pytest.raises(TimeoutError):
+            ann.remove(url, timeout=0.1)
+        assert ann.objects() == [url]
         ann.close()
 
 

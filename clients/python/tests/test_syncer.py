@@ -145,20 +145,20 @@ def edit_offline(connect, url, data, **members):
         offline.subscribe(url).update(members)
 
 
-def test_a_rejected_edit_is_parked_and_can_be_resumed_or_dropped(connect, ann, url, tmp_path):
+def test_a_rejected_edit_is_kept_and_can_be_resumed_or_discarded(connect, ann, url, tmp_path):
     board = ann.create(url, access="open")
-    for name, decide in (("a", "drop"), ("b", "resume")):
+    for name, decide in (("a", "discard"), ("b", "resume")):
         edit_offline(connect, url, tmp_path / name, **{name: 1})
         ann.set_access(url, "owner")
         with connect("bob", data=tmp_path / name, poll=True) as bob:
             refusals = []
-            bob.on_refused(lambda _, error, refusals=refusals: refusals.append(error.code))
+            bob.on_rejected(lambda _, error, refusals=refusals: refusals.append(error.code))
             bob.flush()
-            [parked] = bob.parked()
-            assert (refusals, parked.why.code, parked.changes[0].path) == ([403], 403, (name,))
+            [edit] = bob.rejected()
+            assert (refusals, edit.why.code, edit.changes[0].path) == ([403], 403, (name,))
             ann.set_access(url, "open")
             bob.catch_up(url)
-            getattr(bob, decide)(parked)
+            getattr(bob, decide)(edit)
             bob.flush()
     ann.catch_up(url)
     assert board == {"b": 1}
@@ -431,7 +431,7 @@ def test_sign_out_keeps_the_edits_of_an_object_that_was_closed_offline(connect, 
     with raises(syncline.ConflictError, "rejected_edits"):
         ann.sign_out()
     ann.subscribe(url)
-    ann.resume(*ann.parked())
+    ann.resume(*ann.rejected())
     ann.sign_out(timeout=PATIENCE)
     assert (ann.closed, os.listdir(tmp_path)) == (True, [])
     assert connect("ann").subscribe(url)["n"] == 1

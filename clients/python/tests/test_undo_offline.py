@@ -32,7 +32,7 @@ def apart(connect, ann, url, tmp_path):
             bob.flush()
             for syncer in bob, ann:
                 syncer.catch_up(url)
-            assert (his, bob.parked()) == (hers, [])
+            assert (his, bob.rejected()) == (hers, [])
         return alone, hers.to_py()
 
     return run

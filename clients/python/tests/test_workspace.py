@@ -16,7 +16,7 @@ def test_the_status_follows_an_edit_from_unsent_to_rejected(connect, ann, url, t
     data = tmp_path / "bob.db"
     with connect("bob", data=data) as online:
         online.subscribe(url)
-    with absent_hub() as address, connect("bob", hub=address, data=data, edition=1) as offline:
+    with absent_hub() as address, connect("bob", hub=address, data=data) as offline:
         offline.on_sync_status(shown := Inbox())
         assert shown.next() == SyncStatus(unsent=0, rejected=0)
         offline.subscribe(url)["title"] = "Flood"
@@ -50,7 +50,7 @@ def device(request, connect, hub, tmp_path):
 
     @contextlib.contextmanager
     def run(online, **options):
-        settings = {"data": tmp_path / "bob.db", "data_key": request.param, "edition": 1, **options}
+        settings = {"data": tmp_path / "bob.db", "data_key": request.param, **options}
         with (
             absent_hub() as nowhere,
             connect("bob", hub=hub.url if online else nowhere, **settings) as syncer,
@@ -245,15 +245,15 @@ def test_a_damaged_queue_is_reported_until_it_is_discarded(device, ann, url, tmp
 def test_a_new_key_covers_lists_and_files(connect, ann, url, tmp_path):
     hers = make_cards(ann, url, ["secret-title"])["secret-title"]
     data, key = tmp_path / "bob.db", bytes(range(32))
-    with connect("bob", data=data, edition=1) as bob:
+    with connect("bob", data=data) as bob:
         keep_all(bob, url, 1)
-    with absent_hub() as address, connect("bob", hub=address, data=data, edition=1) as bob:
+    with absent_hub() as address, connect("bob", hub=address, data=data) as bob:
         photo = bob.subscribe(hers.url).attach(b"secret-photo")
     syncline.rekey_data(data, None, key)
     assert not any(b"secret-" in path.read_bytes() for path in tmp_path.glob("bob.db*"))
     with (
         absent_hub() as address,
-        connect("bob", hub=address, data=data, data_key=key, edition=1) as bob,
+        connect("bob", hub=address, data=data, data_key=key) as bob,
     ):
         assert titles(bob.watch_list(f"{url}/*", only=["/title"], keep=True)) == ["secret-title"]
     connect("bob", data=data, data_key=key).flush()

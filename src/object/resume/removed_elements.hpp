@@ -16,11 +16,11 @@ namespace syncline::object {
 /// Notes what tells each removed element from an equal one. `splices` are all
 /// those of one edit of `list`, in order, and `list` is as it was before the edit.
 void note_removed(std::span<Write> splices, crdt::Array list);
-/// For `strict_resume`: fails with `ambiguous_key` if `change` would remove an element without a
+/// Fails with `ambiguous_key` if `change` would remove an element without a
 /// key that is neither the noted one nor this document's own, or if it replaces one that is gone.
 /// A splice replaces if it inserts as many elements as it removes.
 Result<void> check_removed_strictly(const Write& change, const content::Tree& tree);
-/// For `strict_resume`: fails with `ambiguous_key` unless this document has inserted the element at
+/// Fails with `ambiguous_key` unless this document has inserted the element at
 /// `index`, which only its value or its place has identified.
 Result<void> check_own(crdt::SharedType& list, std::size_t index);
 

@@ -15,14 +15,10 @@ using ListName = std::pair<std::string, Path>;
 
 std::size_t count_of(const Value& list) { return list.is_array() ? list.items().size() : 0; }
 
-bool is_scalar(const Value& value) { return !value.is_object() && !value.is_array(); }
-
 /// Whether `which` joins `inserted` with the `removed` elements in its place.
 bool joins(Join which, const Value::Array& removed, const Value::Array& inserted) {
   if (which == Join::kAll) return true;
-  return removed.size() == inserted.size() && std::ranges::none_of(removed, &Value::is_undefined) &&
-         (which == Join::kRequired ||
-          (std::ranges::all_of(removed, is_scalar) && std::ranges::all_of(inserted, is_scalar)));
+  return removed.size() == inserted.size() && std::ranges::none_of(removed, &Value::is_undefined);
 }
 
 /// Returns the deleted units between the live neighbours of the adjacent elements `run`.

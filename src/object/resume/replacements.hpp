@@ -19,8 +19,6 @@ void note_replacements(Writes& edit, const RemovedElements& removed, const crdt:
                        FunctionRef<bool(crdt::ID, const Write&)> of_same_part);
 
 enum class Join {
-  /// Only scalars that replace as many scalars.
-  kScalars,
   /// Any elements that replace as many. Such a splice fails if one of those has changed.
   kRequired,
   /// All. An old element that was outdated at the report counts as missing.

@@ -13,7 +13,7 @@ using Skips = FunctionRef<bool(const Write&, const Error&)>;
 
 Result<void> transact(LiveObject& live, const Writes& edit, const ResumeRules& rules,
                       Skips skips) try {
-  live.transact_or_roll_back([&] {
+  live.transact([&] {
     live.allow_reordering();
     live.tentative().lists_all_moves = false;
     RecordFinder records(edit, live.resume_memory(), rules);
@@ -49,22 +49,19 @@ std::vector<Writes> parts_of(Writes edit) {
 
 }  // namespace
 
-Resumed resume_report(LiveObject& live, const Changes& report, const ResumeRules& rules) try {
+Resumed resume_report(LiveObject& live, const Changes& report, ResumeRules rules) try {
+  rules.is_strict = true;
   std::vector<Writes> parts = parts_of(to_writes(report));
   Resumed result;
-  Writes whole;
   auto changes = report.begin();
   for (Writes& part : parts) {
     const auto first = std::exchange(changes, changes + std::ssize(part));
-    join_replacements(part, rules.is_strict ? Join::kAll : Join::kScalars);
-    if (!rules.divides) {
-      std::ranges::move(part, std::back_inserter(whole));
-    } else if (const Result<void> made = resume_edit(live, part, rules); !made.ok()) {
+    join_replacements(part, Join::kAll);
+    if (const Result<void> made = resume_edit(live, part, rules); !made.ok()) {
       result.left.insert(result.left.end(), first, changes);
       if (!result.error) result.error = made.error();
     }
   }
-  if (!rules.divides) resume_edit(live, whole, rules).or_throw();
   return result;
 } catch (const Error& error) {
   return {report, error};

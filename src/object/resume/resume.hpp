@@ -15,7 +15,7 @@ struct Resumed {
 };
 
 /// Makes the changes of a report. Each of its parts is made whole or not at all.
-Resumed resume_report(LiveObject& live, const Changes& report, const ResumeRules& rules);
+Resumed resume_report(LiveObject& live, const Changes& report, ResumeRules rules);
 
 /// Makes all of `edit` as one transaction, or none of it. It joins no replacements. Errors: as
 /// apply_write().

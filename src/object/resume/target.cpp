@@ -135,7 +135,7 @@ Result<RecordFinder::Place> RecordFinder::place_of(const Write& change, content:
   Result<Path> path = follow(change.path, marks, tree, Missing::kFail);
   if (is_missing(path)) path = follow(change.path, marks, tree, Missing::kRestore);
   if (!path.ok()) return path.error();
-  if (rules_.keeps_sequences) SYNCLINE_TRY(check_sequences(change, *path, tree));
+  if (rules_.is_strict) SYNCLINE_TRY(check_sequences(change, *path, tree));
   const auto is_gone = [&](const RecordMark& mark) { return has_ended(mark, tree); };
   return Place{*std::move(path), std::ranges::any_of(marks, is_gone)};
 }

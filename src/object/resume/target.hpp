@@ -17,12 +17,10 @@ struct ResumeRules {
   bool is_partial = false;
   /// The edit was made on another object, whose strings may differ.
   bool is_other_object = false;
-  /// Another client's element without a key is never identified by its value or place.
+  /// Another client's element without a key is never identified by its value or place, and a
+  /// change never goes into a list or text that has taken the name of its own. It holds for a
+  /// report, and not for what a conflict hook has just decided.
   bool is_strict = false;
-  /// A change never goes into a list or text that has taken the name of its own.
-  bool keeps_sequences = false;
-  /// Each part of a report is an edit of its own.
-  bool divides = false;
 };
 
 /// Serves one edit, inside a transaction that is rolled back on an error.

@@ -81,7 +81,8 @@ void Attachments::close(const Error& why) {
 
 Result<void> Attachments::check_attach(const Transfer& upload, bool keep) const {
   if (keep && !ports_.context.options().has_data_file) return keep_needs_data();
-  if (ports_.sha256 == nullptr) return unsupported_by_hub("attached files");
+  if (ports_.sha256 == nullptr)
+    return Error(Code::kMalformed, "unsupported", "this syncer cannot attach files");
   SYNCLINE_TRY(bus::media_type(upload.type));
   Replica* const replica = ports_.replica(upload.url);
   return replica != nullptr ? replica->may_write() : unsubscribed_error(upload.url);

@@ -20,7 +20,7 @@ struct LocalPorts {
   JournalPorts storage;
   /// Null if files cannot be attached.
   bus::Sha256 sha256 = nullptr;
-  bool is_local_first = false;
+  bool has_own_host = false;
   /// Calls back when the first attempt to connect has ended, or is late. It may do so at once.
   std::function<void(std::function<void()>)> after_attempt;
   /// Makes the stored copy of an object current, and leaves it closed unless it is open.

@@ -55,7 +55,7 @@ void LocalWork::remove(const std::string& url, std::function<void(Finished)> at_
         leaving->reset();
         done(result);
       });
-  const bool stores = ports_.is_local_first && ports_.context.options().has_data_file;
+  const bool stores = ports_.context.options().has_data_file;
   const auto store_or = [this, url, finish](const std::function<void()>& otherwise) {
     store_deletion(url, [finish, otherwise](const Result<bool>& stored) {
       if (!stored.ok()) return finish(stored.error());

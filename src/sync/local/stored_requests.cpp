@@ -81,15 +81,16 @@ Handle StoredRequests::mark_leaving(const std::string& url) {
   }));
 }
 
-std::vector<Parked> StoredRequests::rejected() const {
-  std::vector<Parked> all;
+std::vector<RejectedEdit> StoredRequests::rejected() const {
+  std::vector<RejectedEdit> all;
   for (const auto& [id, request] : store_.all())
     if (request.state == State::kRejected)
       all.push_back({.url = request.url,
                      .id = id,
                      .why = *request.rejection,
                      .time_ms = request.rejected_ms,
-                     .kind = request.is_deletion() ? Parked::Kind::kDeletion : Parked::Kind::kFile,
+                     .kind = request.is_deletion() ? RejectedEdit::Kind::kDeletion
+                                                   : RejectedEdit::Kind::kFile,
                      .file = request.file});
   return all;
 }

@@ -39,7 +39,7 @@ class StoredRequests {
   }
   /// Counts as such a remove() until the handle ends. The object's files wait meanwhile.
   Handle mark_leaving(const std::string& url);
-  std::vector<Parked> rejected() const;
+  std::vector<RejectedEdit> rejected() const;
 
   /// Queues a request once it is durable. If that fails, nothing is kept of it.
   void add(StoredRequest request, Finished done);

@@ -24,18 +24,18 @@ Journal::Journal(JournalPorts ports, std::string url, const Kept& kept,
       url_(std::move(url)),
       facts_(kept.facts),
       seq_(kept.seq),
-      last_parked_(kept.last_parked),
+      last_rejected_(kept.last_rejected),
       known_(true),
       last_queued_(kept.queue.empty() ? 0 : kept.queue.back().number),
       position_(kept.position),
       snapshot_bytes_(stored.snapshot.size()),
       document_bytes_(kept.document_bytes) {
   for (const storage::Record& record : stored.tail) tail_bytes_ += record.bytes.size() + kRowBytes;
-  for (const auto& [id, edit] : kept.parked) parked_.insert(id);
+  for (const auto& [id, edit] : kept.rejected) rejected_.insert(id);
 }
 
 bool Journal::is_at_rest() const {
-  if (failing_ || appended_ < unsaved_.size() || !parked_.empty()) return false;
+  if (failing_ || appended_ < unsaved_.size() || !rejected_.empty()) return false;
   return !has_copy() || (last_queued_ == 0 && facts_.is_settled_at(position_));
 }
 
@@ -123,8 +123,8 @@ void Journal::track(const JournalEntry& entry) {
   const auto* const settled = std::get_if<Settled>(&entry);
   if (std::holds_alternative<Reset>(entry) || (settled != nullptr && settled->upto >= last_queued_))
     last_queued_ = 0;
-  if (const auto* edit = std::get_if<ParkedEdit>(&entry)) parked_.insert(edit->id);
-  if (const auto* released = std::get_if<Released>(&entry)) parked_.erase(released->id);
+  if (const auto* edit = std::get_if<RejectedEntry>(&entry)) rejected_.insert(edit->id);
+  if (const auto* released = std::get_if<Released>(&entry)) rejected_.erase(released->id);
 }
 
 /// A reset makes all earlier bytes obsolete. Its state counts as the snapshot that it replaces, so

@@ -83,8 +83,8 @@ class Journal : public std::enable_shared_from_this<Journal> {
     std::shared_ptr<Journal> journal_;
   };
 
-  /// A number for an edit that is parked next.
-  std::uint64_t next_parked() { return ++last_parked_; }
+  /// A number for an edit that is listed as rejected next.
+  std::uint64_t next_rejected() { return ++last_rejected_; }
 
   /// Whether everything written so far would survive power loss.
   bool is_saved() const { return durable_ == written_; }
@@ -116,11 +116,11 @@ class Journal : public std::enable_shared_from_this<Journal> {
   const std::string url_;
   Facts facts_;
   std::uint64_t seq_ = 0;
-  std::uint64_t last_parked_ = 0;
+  std::uint64_t last_rejected_ = 0;
   bool known_ = false;
   /// What the entries amount to: the newest queued update or 0, the rejected edits, the position.
   std::uint64_t last_queued_ = 0;
-  std::set<std::uint64_t> parked_;
+  std::set<std::uint64_t> rejected_;
   std::uint64_t position_ = 0;
 
   /// Not durable yet, the first `appended_` of them on their way.

@@ -21,8 +21,9 @@ namespace {
 using encoding::Reader;
 using encoding::Writer;
 
-/// Up to the fourth, queued updates had no tentative marks. Up to the third, all that is parked was
-/// written here; up to the second, a snapshot had the base as an update; the first had no schemas.
+/// Up to the fourth, queued updates had no tentative marks. Up to the third, all that is listed as
+/// rejected was written here; up to the second, a snapshot had the base as an update; the first had
+/// no schemas.
 constexpr std::uint64_t kFormat = 5;
 /// Adds `only` to the facts. Only partial subscriptions have it.
 constexpr std::uint64_t kSelectionFormat = 6;
@@ -46,7 +47,7 @@ enum EntryKind : std::uint64_t {
   kCame = 4,
   kSettled = 5,
   kReset = 6,
-  kParked = 7,
+  kRejected = 7,
   kReleased = 8,
   kLost = 9,
   kMadeTentative = 10,
@@ -186,24 +187,24 @@ Changes read_changes(Reader& reader) {
   return changes;
 }
 
-void write_parked(Writer& writer, const ParkedEdit& parked) {
-  writer.var_uint(parked.id);
-  writer.var_uint(static_cast<std::uint64_t>(parked.why.code()));
-  writer.var_string(parked.why.reason());
-  writer.var_string(parked.why.message());
-  writer.var_uint(parked.time_ms < 0 ? 0 : static_cast<std::uint64_t>(parked.time_ms));
-  write_changes(writer, parked.changes);
+void write_rejected(Writer& writer, const RejectedEntry& edit) {
+  writer.var_uint(edit.id);
+  writer.var_uint(static_cast<std::uint64_t>(edit.why.code()));
+  writer.var_string(edit.why.reason());
+  writer.var_string(edit.why.message());
+  writer.var_uint(edit.time_ms < 0 ? 0 : static_cast<std::uint64_t>(edit.time_ms));
+  write_changes(writer, edit.changes);
 }
 
-ParkedEdit read_parked(Reader& reader) {
-  ParkedEdit parked;
-  parked.id = reader.var_uint();
+RejectedEntry read_rejected(Reader& reader) {
+  RejectedEntry edit;
+  edit.id = reader.var_uint();
   const Code code = code_from(static_cast<int>(reader.var_uint()));
   std::string reason(reader.var_string());
-  parked.why = Error(code, std::move(reason), std::string(reader.var_string()));
-  parked.time_ms = static_cast<std::int64_t>(reader.var_uint());
-  parked.changes = read_changes(reader);
-  return parked;
+  edit.why = Error(code, std::move(reason), std::string(reader.var_string()));
+  edit.time_ms = static_cast<std::int64_t>(reader.var_uint());
+  edit.changes = read_changes(reader);
+  return edit;
 }
 
 void write_made(Writer& writer, const Made& made) {
@@ -292,11 +293,11 @@ Result<JournalEntry> decode_entry(const storage::Record& record) {
       entry = std::move(reset);
       break;
     }
-    case kParked:
-      entry = read_parked(reader);
+    case kRejected:
+      entry = read_rejected(reader);
       break;
     case kLost: {
-      ParkedEdit lost = read_parked(reader);
+      RejectedEntry lost = read_rejected(reader);
       lost.lost = read_bytes(reader);
       entry = std::move(lost);
       break;
@@ -328,7 +329,7 @@ Result<void> check_updates(const Kept& kept) {
   std::vector<SharedBytes> updates = kept.base;
   updates.push_back(kept.first);
   for (const Made& made : kept.queue) updates.push_back(made.update);
-  for (const auto& [id, edit] : kept.parked) updates.push_back(edit.lost);
+  for (const auto& [id, edit] : kept.rejected) updates.push_back(edit.lost);
   for (const SharedBytes& update : updates) {
     if (!update) continue;
     const auto read =
@@ -432,9 +433,9 @@ Bytes encode_entry(const JournalEntry& entry) {
           writer.var_uint(kReset);
           writer.var_uint(one.position);
           writer.var_bytes(*one.state);
-        } else if constexpr (std::is_same_v<E, ParkedEdit>) {
-          writer.var_uint(one.lost ? kLost : kParked);
-          write_parked(writer, one);
+        } else if constexpr (std::is_same_v<E, RejectedEntry>) {
+          writer.var_uint(one.lost ? kLost : kRejected);
+          write_rejected(writer, one);
           if (one.lost) writer.var_bytes(*one.lost);
         } else {
           static_assert(std::is_same_v<E, Released>);
@@ -452,7 +453,7 @@ bool Facts::is_settled_at(std::uint64_t position) const {
 }
 
 bool Kept::is_settled() const {
-  return queue.empty() && !parked.contains(0) && facts.is_settled_at(position);
+  return queue.empty() && !rejected.contains(0) && facts.is_settled_at(position);
 }
 
 Result<void> Kept::replay(const storage::Record& record) {
@@ -497,12 +498,12 @@ void Kept::replay(JournalEntry entry) {
     first = nullptr;
     queue.clear();
     position = reset->position;
-  } else if (auto* edit = std::get_if<ParkedEdit>(&entry)) {
-    last_parked = std::max(last_parked, edit->id);
+  } else if (auto* edit = std::get_if<RejectedEntry>(&entry)) {
+    last_rejected = std::max(last_rejected, edit->id);
     const std::uint64_t id = edit->id;
-    parked.insert_or_assign(id, std::move(*edit));
+    rejected.insert_or_assign(id, std::move(*edit));
   } else if (const auto* released = std::get_if<Released>(&entry)) {
-    parked.erase(released->id);
+    rejected.erase(released->id);
   }
 }
 
@@ -526,8 +527,8 @@ bool has_lost_its_place(const Made& made, const crdt::Doc& doc) {
 }
 
 /// What the room has, as one stored document. What is deleted is forgotten, but not while something
-/// that was written into it is queued: if the room refuses that, it is parked under the path it
-/// had.
+/// that was written into it is queued: if the room refuses that, it is listed as rejected under the
+/// path it had.
 Bytes fold_base(const Kept& kept) {
   const std::unique_ptr<crdt::Doc> collected = base_document(kept, 0);
   const auto is_placeless = [&](const Made& made) { return has_lost_its_place(made, *collected); };
@@ -587,10 +588,10 @@ Bytes Kept::encode_snapshot() const {
     write_made(writer, one);
     write_marks(writer, one.tentative, kind);
   }
-  writer.var_uint(last_parked);
-  writer.var_uint(parked.size());
-  for (const auto& [id, edit] : parked) {
-    write_parked(writer, edit);
+  writer.var_uint(last_rejected);
+  writer.var_uint(rejected.size());
+  for (const auto& [id, edit] : rejected) {
+    write_rejected(writer, edit);
     writer.u8(edit.lost ? 1 : 0);
     if (edit.lost) writer.var_bytes(*edit.lost);
   }
@@ -619,13 +620,13 @@ Result<Kept> read_kept(const storage::Stored& stored, bool skips_settled) {
       kept.queue.push_back(read_made(reader));
       kept.queue.back().tentative = read_marks(reader, kind_in(format));
     }
-    kept.last_parked = reader.var_uint();
-    const std::uint64_t parked = reader.var_uint();
-    for (std::uint64_t i = 0; i < parked && !reader.failed(); ++i) {
-      ParkedEdit edit = read_parked(reader);
+    kept.last_rejected = reader.var_uint();
+    const std::uint64_t entries = reader.var_uint();
+    for (std::uint64_t i = 0; i < entries && !reader.failed(); ++i) {
+      RejectedEntry edit = read_rejected(reader);
       if (format >= 4 && read_flag(reader)) edit.lost = read_bytes(reader);
       const std::uint64_t id = edit.id;
-      kept.parked.emplace(id, std::move(edit));
+      kept.rejected.emplace(id, std::move(edit));
     }
     SYNCLINE_TRY(finished(reader, "snapshot"));
   }
@@ -634,7 +635,7 @@ Result<Kept> read_kept(const storage::Stored& stored, bool skips_settled) {
   if ((kept.facts.followed && kept.seq == 0 && stored.snapshot.empty()) ||
       (kept.facts.creation && !kept.first))
     return Error(Code::kMalformed, "the data file is missing the object's initial state");
-  if (skips_settled && kept.is_settled() && kept.parked.empty()) return kept;
+  if (skips_settled && kept.is_settled() && kept.rejected.empty()) return kept;
   SYNCLINE_TRY(check_updates(kept));
   if (kept.folded) {
     SYNCLINE_TRY_ASSIGN(state, crdt::StoredState::read(*kept.folded));

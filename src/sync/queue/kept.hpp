@@ -55,7 +55,7 @@ struct Facts {
   std::shared_ptr<const Value> schema;
   /// The host did not know it when it was last asked.
   bool missing = false;
-  /// False: the copy was given up; only parked edits are left.
+  /// False: the copy was given up; only rejected edits are left.
   bool followed = true;
   /// The selected paths of a partial subscription; null: all.
   Value only = {};
@@ -89,7 +89,7 @@ struct Made {
 
 /// Changes that are neither in the object nor forgotten: the room refused them, took the object
 /// away, or has lost them.
-struct ParkedEdit {
+struct RejectedEntry {
   /// 0: the object itself waits for a decision; no changes.
   std::uint64_t id = 0;
   Error why{Code::kInternal, ""};
@@ -127,12 +127,12 @@ struct Reset {
   std::uint64_t position = 0;
   SharedBytes state;
 };
-/// The parked edit was dropped, or made anew.
+/// The rejected edit was dropped, or made anew.
 struct Released {
   std::uint64_t id = 0;
 };
 using JournalEntry =
-    std::variant<Began, Confirmed, Made, Came, Settled, Reset, ParkedEdit, Released>;
+    std::variant<Began, Confirmed, Made, Came, Settled, Reset, RejectedEntry, Released>;
 
 Bytes encode_entry(const JournalEntry& entry);
 
@@ -150,8 +150,8 @@ struct Kept {
   /// Number of the newest local update.
   std::uint64_t made = 0;
   std::deque<Made> queue;
-  std::map<std::uint64_t, ParkedEdit> parked;
-  std::uint64_t last_parked = 0;
+  std::map<std::uint64_t, RejectedEntry> rejected;
+  std::uint64_t last_rejected = 0;
   /// Of the newest journal entry.
   std::uint64_t seq = 0;
 
@@ -168,7 +168,7 @@ struct Kept {
 };
 
 /// Errors as Facts::decode, for all that is stored. With `skips_settled`, the document of a settled
-/// copy without parked edits is not checked, and must not be used.
+/// copy without rejected edits is not checked, and must not be used.
 Result<Kept> read_kept(const storage::Stored& stored, bool skips_settled = false);
 
 /// The same updates, decoded; the stored document is the first of them.

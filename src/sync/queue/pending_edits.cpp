@@ -118,9 +118,9 @@ void PendingEdits::store_settled(std::uint64_t position) {
   if (journal_) store({Settled{settled(), position}});
 }
 
-bool PendingEdits::store_rejected(ParkedEdit& edit) {
+bool PendingEdits::store_rejected(RejectedEntry& edit) {
   if (!journal_ || edit.changes.empty()) return false;
-  edit.id = journal_->next_parked();
+  edit.id = journal_->next_rejected();
   // Without metadata, since another replica may follow the object by now.
   journal_->write({edit});
   return true;
@@ -147,14 +147,14 @@ void PendingEdits::hold_until_stored() {
   }));
 }
 
-void PendingEdits::add_unplaced(ParkedEdit edit) {
+void PendingEdits::add_unplaced(RejectedEntry edit) {
   if (empty() || edit.changes.empty()) return;
   store_rejected(edit);
   unplaced_.emplace_back(std::move(edit), made_);
 }
 
-std::vector<ParkedEdit> PendingEdits::take_unplaced(const Error& why) {
-  std::vector<ParkedEdit> taken;
+std::vector<RejectedEntry> PendingEdits::take_unplaced(const Error& why) {
+  std::vector<RejectedEntry> taken;
   for (auto& [edit, upto] : std::exchange(unplaced_, {})) {
     if (journal_) journal_->write({Released{edit.id}});
     edit.why = why;

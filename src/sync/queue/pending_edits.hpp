@@ -92,7 +92,7 @@ class PendingEdits {
   void store_remote(const std::vector<bus::Part>& parts, std::uint64_t position);
   void store_settled(std::uint64_t position);
   /// Gives `edit` an ID and stores it. Returns false without a journal or without changes.
-  bool store_rejected(ParkedEdit& edit);
+  bool store_rejected(RejectedEntry& edit);
   /// Moves an object that no hub has yet to another journal. REQUIRES: is_durable().
   void move_to(std::shared_ptr<Journal> journal, SharedBytes first);
   /// Makes is_held() true until everything so far is on disk.
@@ -101,9 +101,9 @@ class PendingEdits {
 
   /// Stores a description of the queued edits whose place has left a partial copy. The hub usually
   /// accepts them, but if it does not, the copy can no longer describe them.
-  void add_unplaced(ParkedEdit edit);
+  void add_unplaced(RejectedEntry edit);
   /// Removes and returns those descriptions. `why` says why the queue has lost edits.
-  std::vector<ParkedEdit> take_unplaced(const Error& why);
+  std::vector<RejectedEntry> take_unplaced(const Error& why);
 
  private:
   std::vector<JournalEntry> entries_on(const Base& base) const;
@@ -116,7 +116,7 @@ class PendingEdits {
   std::uint64_t made_ = 0;
   std::uint64_t stand_ins_ = 0;
   /// Each with the number of the last change that it may describe.
-  std::vector<std::pair<ParkedEdit, std::uint64_t>> unplaced_;
+  std::vector<std::pair<RejectedEntry, std::uint64_t>> unplaced_;
   bool storing_ = false;
   /// Only the newest wait for the disk counts.
   CallbackScope waits_;

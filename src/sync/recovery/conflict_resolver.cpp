@@ -116,7 +116,7 @@ bool ConflictResolver::write_wanted(object::LiveObject& live) {
   const Wanted wanted = take_wanted();
   if (wanted.empty()) return false;
   try {
-    live.transact([&] {
+    live.group_writes([&] {
       live.allow_reordering();
       for (const auto& [place, value] : wanted)
         live.write([&](content::Tree& tree) {

@@ -42,8 +42,7 @@ bool EditChecks::would_be_rejected(const crdt::Update& update) const {
   };
   const auto is_unsent = [&] {
     return !update.structs.empty() ||
-           (docs_.options.divides_reports && docs_.options.has_same_ids &&
-            !crdt::all_parts(docs_.doc, update.deletes, is_gone));
+           (docs_.options.has_same_ids && !crdt::all_parts(docs_.doc, update.deletes, is_gone));
   };
   return (docs_.options.is_read_only && is_unsent()) || absent_.writes_inside(update) ||
          absent_.moves_on(update);

@@ -61,8 +61,7 @@ std::vector<RejectedEdits> describe_groups(const std::vector<RejectionGroup>& gr
                                            const UndoneEdits& redone,
                                            const RebaseOptions& options) {
   const auto describe = [&](const std::vector<std::size_t>& entries, RejectedDetail detail) {
-    const bool divides =
-        options.divides_reports && entries.size() > 1 && detail != RejectedDetail::kDocument;
+    const bool divides = entries.size() > 1 && detail != RejectedDetail::kDocument;
     return describe_rejected(options.confirmed, {queue, entries},
                              {hub, options.reported, detail, &redone, divides});
   };

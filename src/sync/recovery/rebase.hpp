@@ -39,10 +39,6 @@ struct RebaseOptions {
   std::function<void(Queue&, const crdt::Doc& hub)> foresee = {};
   /// Whether a conflict hook needs the trees of the rejected edits.
   bool has_hook = false;
-  /// Whether a merged creation yields to what its rival has deleted.
-  bool has_strict_defaults = false;
-  /// Whether a report of several edits is divided into parts.
-  bool divides_reports = false;
   /// Tells whether a changed view certainly shows a unit of the old document.
   std::function<bool(const crdt::Doc&, const crdt::UnitView&)> is_shown = {};
   /// The reason for a move whose source is gone or has changed, and for an edit of a plain value

@@ -126,9 +126,7 @@ Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
     return update.ok() && meets_unsent_tombstone(*update, copy.doc, hub);
   };
   // The hub would reject undone edits one by one, although they cancel out.
-  const bool may_reject =
-      answer.may_write == "none" ||
-      (copy.divides_reports && (answer.may_write != "all" || !answer.schema.is_null()));
+  const bool may_reject = answer.may_write != "all" || !answer.schema.is_null();
   cause_.has_undone_edit =
       !replaced && copy.position && !edits.empty() &&
       ((has_undone_edit(edits.outbox().entries(), hub) &&
@@ -164,8 +162,6 @@ RebaseOptions Recovery::rebase_options(const Copy& copy, const bus::Subscribed& 
             return copy.rights.check(touch, {touch.type->doc().client(), 0}, copy.doc, copy.url);
           },
       .has_hook = copy.has_hook,
-      .has_strict_defaults = copy.has_strict_defaults,
-      .divides_reports = copy.divides_reports,
       .is_shown = copy.rights.shown_in(access::view_of_copy(hub.state_vector()), copy.only)};
   options.outdated = rejection_of(cause_.why_outdated(copy.url));
   options.rejection = rejection_of(cause_.why_rejected(copy.url), cause_.rule);
@@ -208,7 +204,7 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
   Outcome out{.why = options.rejection->error};
   if (cause_.has_new_view && options.has_same_ids && !queue.empty() &&
       access::view_of_copy(hub->state_vector()) != access::kWholeView)
-    out.unplaced = ParkedEdit{
+    out.unplaced = RejectedEntry{
         .why = Error(Code::kConflict, bus::kViewChanged,
                      "these edits of " + copy.url +
                          " may not have reached the hub, and their place has left the copy"),
@@ -233,7 +229,7 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
     out.losses.push_back({.why = moved, .changes = std::move(group)});
   // A hub whose log goes on has lost nothing.
   if (!answer.complete) add_hub_losses(out, copy, confirmed, queue, options.has_same_ids);
-  std::erase_if(out.losses, [](const ParkedEdit& loss) { return loss.changes.empty(); });
+  std::erase_if(out.losses, [](const RejectedEntry& loss) { return loss.changes.empty(); });
   const crdt::ClientId client = copy.doc.client();
   if (!cause_.is_compacted && !cause_.is_rejected_as(kIdTaken) &&
       out.rebased.doc->state_vector().get(client) == copy.doc.state_vector().get(client))
@@ -258,7 +254,7 @@ void Recovery::add_hub_losses(Outcome& out, const Copy& copy, const Kept& confir
             !hub.state_vector().covers(base_document(confirmed, 0)->state_vector()));
   };
   if (has_same_ids) {
-    ParkedEdit& beyond = out.losses.emplace_back(
+    RejectedEntry& beyond = out.losses.emplace_back(
         find_beyond(confirmed, queue, copy.doc, hub, not_taken_back_.value_or(crdt::IdSet())));
     beyond.why = !beyond.lost ? out.why
                               : Error(out.why.code(), "lost",

@@ -31,8 +31,6 @@ class Recovery {
     /// The selected paths of this subscription.
     const Value& only;
     bool has_hook = false;
-    bool has_strict_defaults = false;
-    bool divides_reports = false;
   };
   /// What to do with the answer to a subscription.
   enum class Step { kMerge, kRebase, kAskAgain, kAskLater, kAskWhole };
@@ -46,9 +44,9 @@ class Recovery {
     Error why;
     Verdict verdict = Verdict::kReport;
     /// Further content that the new document lacks.
-    std::vector<ParkedEdit> losses;
+    std::vector<RejectedEntry> losses;
     /// The queued edits whose place has left a partial copy.
-    std::optional<ParkedEdit> unplaced;
+    std::optional<RejectedEntry> unplaced;
   };
 
   void note_compaction() { cause_.is_compacted = true; }

@@ -402,8 +402,8 @@ Changes find_unplaced(const Kept& confirmed, const Queue& queue, crdt::Doc& hub)
   return changes;
 }
 
-ParkedEdit find_beyond(const Kept& confirmed, const Queue& queue, crdt::Doc& local, crdt::Doc& hub,
-                       const crdt::IdSet& refused) {
+RejectedEntry find_beyond(const Kept& confirmed, const Queue& queue, crdt::Doc& local,
+                          crdt::Doc& hub, const crdt::IdSet& refused) {
   Untaken beyond{.units = refused, .deletes = {}};
   const crdt::StateVector clocks = hub.state_vector();
   beyond.add(decoded(base_document(confirmed, 0)->encode_state_as_update_v1(clocks)), {}, hub);
@@ -413,7 +413,7 @@ ParkedEdit find_beyond(const Kept& confirmed, const Queue& queue, crdt::Doc& loc
   if (access::view_of_copy(clocks) != access::view_of_copy(local.state_vector()))
     beyond.deletes = {};
   if (beyond.units.empty() && beyond.deletes.empty()) return {};
-  ParkedEdit found{.changes = object::to_changes(writes_of(beyond, hub, local))};
+  RejectedEntry found{.changes = object::to_changes(writes_of(beyond, hub, local))};
   if (!refused.empty()) return found;
   crdt::Update lost = decoded(without(local, queued)->encode_state_as_update_v1(clocks));
   lost.deletes = std::move(beyond.deletes);
@@ -421,9 +421,9 @@ ParkedEdit find_beyond(const Kept& confirmed, const Queue& queue, crdt::Doc& loc
   return found;
 }
 
-Changes still_lost(const ParkedEdit& parked, crdt::Doc& now) {
-  crdt::Update lost = decoded(*parked.lost);
-  if (!now.unmet(lost).empty()) return parked.changes;  // What it stands on was lost since.
+Changes still_lost(const RejectedEntry& entry, crdt::Doc& now) {
+  crdt::Update lost = decoded(*entry.lost);
+  if (!now.unmet(lost).empty()) return entry.changes;  // What it stands on was lost since.
   Untaken missing;
   missing.add(lost, {}, now);
   const auto whole = without(now, {});

@@ -59,11 +59,11 @@ Changes find_unplaced(const Kept& confirmed, const Queue& queue, crdt::Doc& hub)
 
 /// Returns the `changes` and `lost` of the `confirmed` content of `local` that `hub` has lost.
 /// `refused`: the part of it whose IDs the hub has recorded without their content.
-ParkedEdit find_beyond(const Kept& confirmed, const Queue& queue, crdt::Doc& local, crdt::Doc& hub,
-                       const crdt::IdSet& refused);
+RejectedEntry find_beyond(const Kept& confirmed, const Queue& queue, crdt::Doc& local,
+                          crdt::Doc& hub, const crdt::IdSet& refused);
 
-/// Returns the part of a ParkedEdit::lost that no other client has restored in `now`.
-Changes still_lost(const ParkedEdit& parked, crdt::Doc& now);
+/// Returns the part of a RejectedEntry::lost that no other client has restored in `now`.
+Changes still_lost(const RejectedEntry& entry, crdt::Doc& now);
 
 /// Returns ": /a, /b" for a message, or nothing if there are no changes.
 std::string list_paths(const Changes& changes);

@@ -34,10 +34,7 @@ RivalMerges::RivalMerges(const DocumentPair& docs, const UndoneEdits& undone, co
 }
 
 void RivalMerges::note_removals(const std::vector<Outbox::Entry*>& edits) {
-  if (docs_.options.has_strict_defaults || !undone_.surviving.empty())
-    removed_defaults_ = common(removed_by(edits), marks_.units);
-  if (!docs_.options.has_strict_defaults)
-    removed_defaults_ = common(removed_defaults_, undone_.surviving);
+  removed_defaults_ = common(removed_by(edits), marks_.units);
 }
 
 std::vector<crdt::Alias> RivalMerges::yield(crdt::ID ours, crdt::SharedType& rival,
@@ -46,8 +43,7 @@ std::vector<crdt::Alias> RivalMerges::yield(crdt::ID ours, crdt::SharedType& riv
   // After an earlier creation of this writer, the rival's deleted content may be its own.
   const crdt::IdSet none;
   // A report needs the dropped content in the old document, which an undo has deleted it from.
-  const bool may_drop = docs_.options.has_strict_defaults && rivals_.insert(rival.id()).second &&
-                        &source == &docs_.before;
+  const bool may_drop = rivals_.insert(rival.id()).second && &source == &docs_.before;
   content::Yielded yielded =
       content::yield_to(rival, source, ours, marks_, may_drop ? initial_ : none, was_deleted);
   for (const crdt::Alias& alias : yielded.aliases)

@@ -96,17 +96,9 @@ std::vector<LiveLists::ListId> LiveLists::lists_of(const bus::Address& session) 
   return ids;
 }
 
-Result<void> LiveLists::check_support(const bus::WatchList& request) const {
+Result<void> LiveLists::validate(const bus::Address& session, bus::WatchList& request) const {
   if (ports_.replicator != nullptr)
     return Error(Code::kMalformed, "unsupported", "a peer has no live lists: they need a hub");
-  if (!unsupported_.live_lists && (!unsupported_.queries || request.options.is_null())) return {};
-  return Error(Code::kUnavailable, bus::kUpgrading,
-               std::string("a hub of this cluster does not support ") +
-                   (request.options.is_null() ? "live lists" : "queries") + ": finish the upgrade");
-}
-
-Result<void> LiveLists::validate(const bus::Address& session, bus::WatchList& request) const {
-  SYNCLINE_TRY(check_support(request));
   SYNCLINE_TRY_ASSIGN(glob, list_glob(request.glob));
   SYNCLINE_TRY_ASSIGN(after, list_start(request.after));
   request.glob = std::move(glob);
@@ -174,16 +166,9 @@ void LiveLists::end(const ListId& id, const Error& why, bool was_closed) {
   ended.mapped().page->end(why, was_closed);
 }
 
-void LiveLists::cluster_changed(Unsupported unsupported) {
-  unsupported_ = unsupported;
+void LiveLists::cluster_changed() {
   cache_.drop_all();
-  std::vector<std::pair<ListId, Error>> ending;
-  for (const auto& [id, list] : lists_) {
-    list.page->touch({});
-    if (const Result<void> supported = check_support(list.page->request()); !supported.ok())
-      ending.emplace_back(id, supported.error());
-  }
-  for (const auto& [id, why] : ending) end(id, why, false);
+  for (const auto& [id, list] : lists_) list.page->touch({});
   topics_.register_all();
 }
 

@@ -22,20 +22,14 @@ class Directory;
 /// executor of its ports.
 class LiveLists final : private bus::Gate {
  public:
-  /// What some hub of the cluster is too old for.
-  struct Unsupported {
-    bool live_lists = false;
-    bool queries = false;
-  };
-
   /// `directory` must outlive it.
   LiveLists(room::Ports ports, Directory& directory);
   ~LiveLists() override;
   LiveLists(const LiveLists&) = delete;
   LiveLists& operator=(const LiveLists&) = delete;
 
-  /// The hubs of the cluster have changed, and notices may be lost. What is `unsupported` fails.
-  void cluster_changed(Unsupported unsupported);
+  /// The hubs of the cluster have changed, and notices may be lost.
+  void cluster_changed();
   /// The estimated memory of the queries' cache.
   std::uint64_t cached_bytes() const { return cache_.bytes(); }
 
@@ -50,7 +44,6 @@ class LiveLists final : private bus::Gate {
   Result<void> pass(const bus::Message& /*message*/) const override { return {}; }
   void receive(bus::Message message);
   Result<void> watch(bus::Message message);
-  Result<void> check_support(const bus::WatchList& request) const;
   /// Makes the glob canonical, and turns the names of Yjs rooms into URLs.
   Result<void> validate(const bus::Address& session, bus::WatchList& request) const;
   Result<Watched> open_query(const bus::Message& message, ListRounds::Hooks hooks);
@@ -68,7 +61,6 @@ class LiveLists final : private bus::Gate {
   std::map<ListId, Watched> lists_;
   std::map<bus::RequestId, ListRounds::OnReply> asked_;
   bus::RequestId last_request_ = 0;
-  Unsupported unsupported_;
   Handle attached_;
 };
 

@@ -31,23 +31,13 @@ bool TableLists::receive(const bus::Message& message, bool is_closing) {
     send_internal(ports_.bus, is_remote ? message.from : bus::Address(bus::kRooms),
                   std::move(listed));
   } else if (const auto* request = internal_in<WatchTopic>(message)) {
-    watch(message.from, *request);
+    topics_.add(message.from, request->topic, request->glob, request->only);
   } else if (const auto* unwatch = internal_in<UnwatchTopic>(message)) {
     topics_.remove(message.from, unwatch->topic);
   } else {
     return false;
   }
   return true;
-}
-
-void TableLists::watch(const bus::Address& watcher, const WatchTopic& request) {
-  const room::ListTopics::Topic topic =
-      topics_.add(watcher, request.topic, request.glob, request.only);
-  if (!bus::is_remote(watcher)) return;
-  // A hub of an earlier version ignores VolatileListed::depends_on_time.
-  for (const stored::Head* const head : volatile_heads(request.glob))
-    if (head->rules.depends_on_time())
-      ports_.bus.send(topics_.notice(*topic, head->url, room::timed_head(*head)));
 }
 
 std::vector<const stored::Head*> TableLists::volatile_heads(const std::string& glob) const {

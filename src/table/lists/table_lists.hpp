@@ -28,7 +28,6 @@ class TableLists {
   bool receive(const bus::Message& message, bool is_closing);
 
  private:
-  void watch(const bus::Address& watcher, const WatchTopic& request);
   std::vector<const stored::Head*> volatile_heads(const std::string& glob) const;
   VolatileListed list_volatile(const ListVolatile& request) const;
 

@@ -11,7 +11,6 @@ Handle WatchedTopics::watch(const std::string& glob, std::vector<std::string> on
   if (is_new) topics_.emplace(++last_number_, Topic{known->first});
   Topic& topic = topics_.at(number);
   topic.lists.insert(list);
-  if (topic.depends_on_time && list != nullptr) list->watch_clock();
   if (is_new) register_topic(number);
   return Handle(scope_.bind([this, number, list] { unwatch(number, list); }));
 }
@@ -31,15 +30,13 @@ const std::string* WatchedTopics::pass_on(const TopicChanged& notice) {
   if (found == topics_.end()) return nullptr;
   Topic& topic = found->second;
   std::optional<stored::Head> timed;
-  if (notice.depends_on_time) {
+  if (notice.depends_on_time)
     if (Result<stored::Head> head = stored::Head::decode(notice.head); head.ok())
       timed = *std::move(head);
-    topic.depends_on_time |= !timed;
-  }
   for (ListRounds* const list : topic.lists) {
     if (list == nullptr) continue;
     list->touch(notice.url);
-    if (timed ? reads_by_time(*timed, list->caller()) : notice.depends_on_time) list->watch_clock();
+    if (timed && reads_by_time(*timed, list->caller())) list->watch_clock();
   }
   return &topic.key.first;
 }

@@ -37,8 +37,6 @@ class WatchedTopics {
     Key key;
     /// Null stands for a cache.
     std::multiset<ListRounds*> lists = {};
-    /// A hub of an earlier version has reported rules about the time, but not whom they concern.
-    bool depends_on_time = false;
   };
 
   void register_topic(std::uint64_t number);

@@ -50,7 +50,7 @@ std::set<std::string> declared_functions() {
 }
 
 TEST_F(CApi, EveryFunctionRejectsNullWrongHandlesAndInvalidJson) {
-  void* const other_type = on(ann, nullptr, "refused").listener;
+  void* const other_type = on(ann, nullptr, "rejected").listener;
   Recorder& token = recorder();
   stop_bob();
   ok(syncline_new, options(kBob).c_str(), &token.callback, &bob);
@@ -163,7 +163,7 @@ TEST_F(CApi, AFailedCallDropsItsCallbackWithoutCallingIt) {
   gives(400, syncline_open, ann, kUrl, "{", nullptr, &unused.callback, nullptr);
   gives(400, syncline_observe, board, "no slash", &unused.callback, &unused.listener);
   gives(400, syncline_on, ann, nullptr, "\xff", &unused.callback, &unused.listener);
-  gives(400, syncline_on, ann, board, "refused", &unused.callback, &unused.listener);
+  gives(400, syncline_on, ann, board, "rejected", &unused.callback, &unused.listener);
   EXPECT_EQ(unused.drops, 7);
   EXPECT_EQ(unused.calls, 0);
 }

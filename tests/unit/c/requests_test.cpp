@@ -104,7 +104,7 @@ TEST_F(CApi, AnUploadCanBeCancelled) {
 }
 
 TEST_F(CApi, AnAttachedFileIsUploadedAndKept) {
-  start_bob({{"data", file}, {"local_first", true}});
+  start_bob({{"data", file}});
   gives(400, syncline_attach, copy, nullptr, 1U, nullptr, nullptr);
   const Json photo = ok(syncline_attach, copy, "abc", 3U, R"({"type": "image/png"})", nullptr);
   EXPECT_EQ(photo["size"], 3);

@@ -89,52 +89,57 @@ TEST_F(CApi, ARejectedEditIsParkedResumedAndDropped) {
   syncline_release(board);
   ok(syncline_open, ann, url, R"({"first": {"text": "a"}})", rules, nullptr, &board);
   start_bob({{"data", file}}, url);
-  const Recorder& refused = on(bob, nullptr, "refused");
+  const Recorder& refused = on(bob, nullptr, "rejected");
   const Recorder& rejected = on(bob, nullptr, "rejected");
-  const auto parked_id = [&] {
+  const auto rejected_id = [&] {
     ok(syncline_flush, bob, nullptr);
-    const Json parked = ok(syncline_parked, bob).at(0);
+    const Json parked = ok(syncline_rejected, bob).at(0);
     EXPECT_EQ(parked.at("why").at("code"), 403);
     EXPECT_EQ(parked.at("changes").at(0).at("new"), "b");
     return parked.at("id").get<std::uint64_t>();
   };
   ok(syncline_set, copy, "/first/text", R"("b")");
   EXPECT_EQ(next(refused)["error"]["code"], 403);
-  ok(syncline_resume, bob, url, parked_id(), nullptr);
-  ok(syncline_drop, bob, url, parked_id(), nullptr);
+  ok(syncline_resume, bob, url, rejected_id(), nullptr);
+  ok(syncline_discard, bob, url, rejected_id(), nullptr);
   EXPECT_EQ(refused.calls, 2);
-  EXPECT_EQ(ok(syncline_parked, bob), Json::array());
+  EXPECT_EQ(ok(syncline_rejected, bob), Json::array());
 
   ok(syncline_set, copy, "/first/text", R"("b")");
-  const std::uint64_t id = parked_id();
+  const std::uint64_t id = rejected_id();
   EXPECT_EQ(ok(syncline_rejected, bob).at(0).at("id"), id);
   ok(syncline_discard, bob, url, id, nullptr);
   EXPECT_EQ(rejected.calls, 3);
   EXPECT_EQ(ok(syncline_rejected, bob), Json::array());
 }
 
-TEST_F(CApi, AnUnknownEditionNamesTheHighest) {
-  for (const Json& edition : {Json(2), Json(-1), Json(1.5), Json("1"), Json(true)}) {
+TEST_F(CApi, TheOnlyEditionIs1) {
+  for (const Json& edition : {Json(0), Json(2), Json(-1), Json(1.5), Json("1"), Json(true)}) {
     syncline_syncer* none = nullptr;
     const std::string given = options(kBob, {{"edition", edition}});
     EXPECT_EQ(gives(400, syncline_new, given.c_str(), nullptr, &none).at("message"),
-              "unknown edition " + edition.dump() + ": the highest known edition is 1");
+              "unknown edition " + edition.dump() + ": the only one is 1; remove the option");
+  }
+  for (const char* const name : {"strict_defaults", "strict_resume", "local_first"}) {
+    syncline_syncer* none = nullptr;
+    gives(400, syncline_new, options(kBob, {{name, false}}).c_str(), nullptr, &none);
+    start_bob({{"edition", 1}, {name, true}});
   }
 }
 
-TEST_F(CApi, AnExplicitOptionWinsOverTheEdition) {
+TEST_F(CApi, ReorderingFailsUnlessTheProgramAllowsIt) {
   const char* const reversed = R"([{"id": "b"}, {"id": "a"}])";
-  start_bob({{"edition", 1}});
+  start_bob({});
   ok(syncline_set, copy, "/cards", R"([{"id": "a"}, {"id": "b"}])");
   EXPECT_EQ(gives(400, syncline_set, copy, "/cards", reversed).at("reason"), "strict_lists");
   ok(syncline_flush, bob, nullptr);
-  start_bob({{"edition", 1}, {"strict_lists", false}});
+  start_bob({{"strict_lists", false}});
   ok(syncline_set, copy, "/cards", reversed);
   EXPECT_EQ(ok(syncline_get, copy, "/cards/0/id"), "b");
 }
 
-TEST_F(CApi, AFailedCallDoesNotFailATransactionOfEdition1) {
-  start_bob({{"edition", 1}});
+TEST_F(CApi, AFailedCallDoesNotFailATransaction) {
+  start_bob({});
   const auto body = [](void* context) {
     auto* const object = static_cast<syncline_object*>(context);
     ok(syncline_set, object, "/n", "1");
@@ -144,17 +149,17 @@ TEST_F(CApi, AFailedCallDoesNotFailATransactionOfEdition1) {
   EXPECT_EQ(ok(syncline_get, copy, "/n"), 1);
 }
 
-TEST_F(CApi, UnderEdition1UnsubscribeKeepsTheCopyAndForgetDeletesIt) {
+TEST_F(CApi, UnsubscribeKeepsTheCopyAndForgetDeletesIt) {
   const auto objects = [&] {
     return ok(syncline_request, bob, nullptr, "objects", nullptr, nullptr, nullptr);
   };
-  start_bob({{"edition", 1}, {"data", file}});
+  start_bob({{"data", file}});
   ok(syncline_unsubscribe, bob, kUrl, nullptr);
   ok(syncline_request, bob, copy, "unsubscribe", nullptr, nullptr, nullptr);
   EXPECT_EQ(objects(), Json::array({kUrl}));
   ok(syncline_forget, bob, kUrl, nullptr);
   EXPECT_EQ(objects(), Json::array());
-  start_bob({{"edition", 1}, {"data", file}});
+  start_bob({{"data", file}});
   ok(syncline_request, bob, copy, "unsubscribe", R"({"keep": false})", nullptr, nullptr);
   EXPECT_EQ(objects(), Json::array());
 }

@@ -290,7 +290,7 @@ TEST_F(PinnedViews, ACopyCanBeAssignedAgainAfterARollback) {
   ship(bob, ann);
   copy.radius = 5;
   test::code_of([&] {
-    ann.object.transact_or_roll_back([&] {
+    ann.object.transact([&] {
       leg = copy;
       throw Error(Code::kSchema, "not yet");
     });

@@ -96,7 +96,7 @@ TEST_F(Moving, ARollbackTakesPinsBack) {
     EXPECT_EQ(card.current_path(), board_["done"][0].path());
     throw std::runtime_error("no");
   };
-  EXPECT_THROW(board_.transact_or_roll_back(move_and_fail), std::runtime_error);
+  EXPECT_THROW(board_.transact(move_and_fail), std::runtime_error);
   EXPECT_EQ(card.current_path(), board_["todo"][0].path());
 }
 

@@ -209,7 +209,7 @@ TEST(PinsAtRandom, EachPinKeepsItsCardOrReportsItsRemoval) {
       };
       if (random() % 8 == 0) {
         code_of([&] {
-          list.object().transact_or_roll_back([&] {
+          list.object().transact([&] {
             edit();
             throw Error(Code::kSchema, "no");
           });

@@ -45,19 +45,17 @@ TEST(ResumeContext, ADamagedOneFailsAndKeepsTheReport) {
   EXPECT_EQ(resumed.left.size(), 1U);
 }
 
-TEST(ResumeContext, AReplacementWithoutNotesIsOneStepIfResumeIsStrict) {
+TEST(ResumeContext, AReplacementWithoutNotesIsOneStep) {
   const Changes report{stored_splice(1, R"([{"id":"paint"}])", "[]"),
                        stored_splice(1, "[]", R"([{"id":"oil"}])")};
-  const auto resumed = [&](const char* steps, bool is_strict) {
+  const auto resumed = [&](const char* steps) {
     Replica alice("alice", 1);
     alice.object["steps"] = Value::parse(steps);
-    const bool fails =
-        object::resume_report(*alice.live, report, {.is_strict = is_strict}).error.has_value();
+    const bool fails = object::resume_report(*alice.live, report, {}).error.has_value();
     return (fails ? "failed: " : "") + alice.object["steps"].get().to_json();
   };
-  EXPECT_EQ(resumed(R"([1,2,{"id":"paint"}])", true), R"([1,2,{"id":"oil"}])");
-  EXPECT_EQ(resumed(R"([1,2,{"id":"paint"}])", false), R"([1,{"id":"oil"},2])");
-  EXPECT_EQ(resumed(R"([1,{"id":"wax"}])", true), R"(failed: [1,{"id":"wax"}])");
+  EXPECT_EQ(resumed(R"([1,2,{"id":"paint"}])"), R"([1,2,{"id":"oil"}])");
+  EXPECT_EQ(resumed(R"([1,{"id":"wax"}])"), R"(failed: [1,{"id":"wax"}])");
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// DataObject::transact_or_roll_back.
+// DataObject::transact.
 #include <gtest/gtest.h>
 
 #include <random>
@@ -18,7 +18,7 @@ void fail_after(const DataObject& object, const Writes& writes) {
     writes();
     throw std::runtime_error("invalid");
   };
-  EXPECT_THROW(object.transact_or_roll_back(body), std::runtime_error);
+  EXPECT_THROW(object.transact(body), std::runtime_error);
 }
 
 struct RollingBack : testing::Test {
@@ -72,7 +72,7 @@ TEST_F(RollingBack, ValuesThatWereOverwrittenInPlaceComeBack) {
 
 TEST_F(RollingBack, WithoutAnExceptionItIsOneChange) {
   test::Transcript heard(board);
-  board.transact_or_roll_back([&] {
+  board.transact([&] {
     board["n"] = 2;
     board["m"] = 3;
   });
@@ -105,10 +105,8 @@ TEST_F(RollingBack, ANestedFailureFailsTheOuterCall) {
     board["n"] = 2;
     fail_after(board, [&] { board["m"] = 3; });
   };
-  EXPECT_THROW(board.transact_or_roll_back(outer), std::runtime_error);
+  EXPECT_THROW(board.transact(outer), std::runtime_error);
   EXPECT_EQ(board["n"], 1);
-  EXPECT_EQ(test::code_of([&] { board.transact([&] { board.transact_or_roll_back([] {}); }); }),
-            Code::kConflict);
 }
 
 /// A copy that rolls transactions back must equal one that never made them.

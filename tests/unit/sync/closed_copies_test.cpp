@@ -98,7 +98,7 @@ TEST_F(ClosedCopiesTest, ClosingEndsTheObjectAndItsEditsStillGoOut) {
   go_online();
   EXPECT_EQ(hers_["title"], "Plan B");
   EXPECT_FALSE(is_loaded());
-  EXPECT_TRUE(bob_->syncer->parked().empty());
+  EXPECT_TRUE(bob_->syncer->rejected().empty());
   go_offline();
   EXPECT_EQ(subscribe(*bob_)["title"], "Plan B");
 }
@@ -137,7 +137,7 @@ TEST_F(ClosedCopiesTest, ARejectedEditOfAClosedCopyIsReportedAndResumed) {
   EXPECT_EQ(bob_->refused, std::vector<std::string>{"denied"});
   set_access("open");
   start_bob();
-  resume(bob_->syncer->parked().at(0).id);
+  resume(bob_->syncer->rejected().at(0).id);
   EXPECT_EQ(hers_["title"], "Plan B");
   EXPECT_FALSE(is_loaded());
 }
@@ -185,7 +185,7 @@ TEST_F(ClosedCopiesTest, KeepingNeedsADataFile) {
 class OvertakenWithHookTest : public ClosedCopiesTest {
  protected:
   /// Returns Bob's reports after Alice has run `edit`.
-  std::vector<Parked> meet(const Resolution& answer, const std::function<void()>& edit) {
+  std::vector<RejectedEdit> meet(const Resolution& answer, const std::function<void()>& edit) {
     hers_["log"]["a"] = Value::object({{"y", 0}});
     start_bob([answer](const Conflict&) { return answer; });
     const DataObject his = subscribe(*bob_);
@@ -194,12 +194,12 @@ class OvertakenWithHookTest : public ClosedCopiesTest {
     edit();
     go_online();
     EXPECT_EQ(his.get(), hers_.get());
-    return bob_->syncer->parked();
+    return bob_->syncer->rejected();
   }
 };
 
 TEST_F(OvertakenWithHookTest, AWriteInARestoredRecordIsReportedWithoutAConflict) {
-  const std::vector<Parked> parked = meet(Resolution::drop(), [&] {
+  const std::vector<RejectedEdit> parked = meet(Resolution::drop(), [&] {
     hers_["log"]["a"].remove();
     hers_["log"]["a"] = Value::object({{"y", 0}});
   });
@@ -209,7 +209,8 @@ TEST_F(OvertakenWithHookTest, AWriteInARestoredRecordIsReportedWithoutAConflict)
 }
 
 TEST_F(OvertakenWithHookTest, MergeReportsAWriteInARemovedRecord) {
-  const std::vector<Parked> parked = meet(Resolution::merge(), [&] { hers_["log"]["a"].remove(); });
+  const std::vector<RejectedEdit> parked =
+      meet(Resolution::merge(), [&] { hers_["log"]["a"].remove(); });
   ASSERT_EQ(parked.size(), 1U);
   EXPECT_EQ(parked[0].why.reason(), "moved_meanwhile");
 }
@@ -241,12 +242,12 @@ TEST_F(OtherInitialValueTest, ResumingMergesTheEditsAndParksThoseWithoutAPlace) 
   go_online();
   go_offline();
   go_online();
-  ASSERT_EQ(bob_->syncer->parked().size(), 1U) << "only the program can decide";
-  EXPECT_NE(bob_->syncer->parked()[0].why.message().find("resume"), std::string::npos);
+  ASSERT_EQ(bob_->syncer->rejected().size(), 1U) << "only the program can decide";
+  EXPECT_NE(bob_->syncer->rejected()[0].why.message().find("resume"), std::string::npos);
   resume(0);
   EXPECT_EQ(hers_.get(), Value::parse(R"({"title": "Plan", "log": {"monday": 1}})"));
   EXPECT_EQ(his.get(), hers_.get());
-  const std::vector<Parked> parked = bob_->syncer->parked();
+  const std::vector<RejectedEdit> parked = bob_->syncer->rejected();
   ASSERT_EQ(parked.size(), 1U);
   EXPECT_EQ(parked[0].changes.size(), 2U);
 }
@@ -262,7 +263,7 @@ TEST_F(OtherInitialValueTest, ANewTextNeverReplacesAnotherUsersText) {
   his["more"]["notes"].text().insert(0, "his too");
   go_online();
   resume(0);
-  const Parked parked = bob_->syncer->parked().at(0);
+  const RejectedEdit parked = bob_->syncer->rejected().at(0);
   EXPECT_EQ(parked.changes.size(), 2U);
   EXPECT_EQ(
       done([&](auto then) { bob_->syncer->resume(kBoard, parked.id, then); }).error().reason(),
@@ -282,8 +283,8 @@ TEST_F(OtherInitialValueTest, ASetElementNeverShiftsTheHubsList) {
   resume(0);
   EXPECT_EQ(hers_["same"].get(), Value::array({0, 7, 5}));
   EXPECT_EQ(hers_["other"].get(), Value::array({0, 20, 0}));
-  ASSERT_EQ(bob_->syncer->parked().size(), 1U);
-  resume(bob_->syncer->parked()[0].id);
+  ASSERT_EQ(bob_->syncer->rejected().size(), 1U);
+  resume(bob_->syncer->rejected()[0].id);
   EXPECT_EQ(hers_["other"].get(), Value::array({0, 7, 0}));
 }
 
@@ -294,7 +295,7 @@ TEST_F(OtherInitialValueTest, ASetElementOfAListOfAnotherLengthIsParked) {
   go_online();
   resume(0);
   EXPECT_EQ(hers_["sizes"].get(), Value::array({9, 0, 0, 0}));
-  EXPECT_EQ(bob_->syncer->parked().size(), 1U);
+  EXPECT_EQ(bob_->syncer->rejected().size(), 1U);
 }
 
 TEST_F(OtherInitialValueTest, AResumedElementReplacesItsValueAtAnotherIndex) {
@@ -303,7 +304,7 @@ TEST_F(OtherInitialValueTest, AResumedElementReplacesItsValueAtAnotherIndex) {
   open({{"sizes", Value::array({10, 20, 30})}})["sizes"][1] = 7;
   go_online();
   resume(0);
-  resume(bob_->syncer->parked().at(0).id);
+  resume(bob_->syncer->rejected().at(0).id);
   EXPECT_EQ(hers_["sizes"].get(), Value::array({9, 10, 7, 30}));
 }
 
@@ -313,8 +314,8 @@ TEST_F(OtherInitialValueTest, AReadersEditsAreParkedWhole) {
   go_online();
   resume(0);
   EXPECT_EQ(hers_["log"].size(), 0U);
-  EXPECT_EQ(bob_->syncer->parked().at(0).why.code(), Code::kDenied);
-  EXPECT_EQ(bob_->syncer->parked().at(0).changes.size(), 1U);
+  EXPECT_EQ(bob_->syncer->rejected().at(0).why.code(), Code::kDenied);
+  EXPECT_EQ(bob_->syncer->rejected().at(0).changes.size(), 1U);
 }
 
 TEST_F(OtherInitialValueTest, ACreatedObjectIsNeverMerged) {
@@ -323,7 +324,7 @@ TEST_F(OtherInitialValueTest, ACreatedObjectIsNeverMerged) {
   go_online();
   resume(0);
   settle();
-  EXPECT_EQ(bob_->syncer->parked().at(0).why.reason(), "exists");
+  EXPECT_EQ(bob_->syncer->rejected().at(0).why.reason(), "exists");
   EXPECT_EQ(subscribe(*bob_)["title"], "Mine");
 }
 

@@ -162,7 +162,7 @@ TEST_F(CopyIndexTest, AStartFindsWhatAReadOfTheWholeFileFinds) {
     cable_.unplug();
     start(on_demand);
     auto found = std::tuple(bob_->syncer->urls(), bob_->syncer->take_losses().unsent,
-                            bob_->syncer->parked().size());
+                            bob_->syncer->rejected().size());
     stop(End::kKill);
     return found;
   };
@@ -181,8 +181,8 @@ TEST_F(CopyIndexTest, AStartFindsWhatAReadOfTheWholeFileFinds) {
     if (action == 6) bob_->syncer->forget(url, ignore);
     if (action == 7) bob_->syncer->unsubscribe(url, ignore);
     if (action == 8)
-      for (const Parked& edit : bob_->syncer->parked())
-        bob_->syncer->drop(edit.url, edit.id, ignore);
+      for (const RejectedEdit& edit : bob_->syncer->rejected())
+        bob_->syncer->discard(edit.url, edit.id, ignore);
     if (action == 9) cable_.unplug();
     if (action == 10) cable_.plug();
     if (action == 11) file_.fail_appends(Error(Code::kInternal, "storage", "the disk is full"));

@@ -53,7 +53,7 @@ class ForeseenViolationsTest : public HypertiesTest {
     EXPECT_EQ(his.get(), hers_->get());
     outcome.content = hers_->get();
     static const std::regex row_index("^/rows/\\d+");
-    for (const Parked& parked : bob_->syncer->parked()) {
+    for (const RejectedEdit& parked : bob_->syncer->rejected()) {
       std::multiset<std::string>& report = outcome.reports.emplace_back();
       report.insert(parked.why.message());
       for (const Change& change : parked.changes) {
@@ -101,7 +101,7 @@ TEST_F(ForeseenViolationsTest, RejectedShapesAndRowsBetweenValidOnesTakeOneRebui
   EXPECT_EQ(outcome.content["ordered"].members().size(), 50U);
 
   set_schema({});
-  for (const Parked& parked : bob_->syncer->parked())
+  for (const RejectedEdit& parked : bob_->syncer->rejected())
     EXPECT_TRUE(done([&](auto then) { bob_->syncer->resume(kBoard, parked.id, then); }).ok());
   settle();
   EXPECT_EQ(hers_->at("/shapes/3").get(), Value::parse(R"({"id": 3, "colour": 1, "y": 1})"));
@@ -116,7 +116,7 @@ TEST_F(ForeseenViolationsTest, ARejectedElementLeavesRoomForAValidOne) {
   EXPECT_EQ(outcome.content["sizes"], Value::array({1, 2, 1, 3, 5, 7, 9, 11, 13, 15, 17, 19}));
   EXPECT_EQ(outcome.reports.size(), 12U);
   // An index leaves out the elements of earlier reports.
-  EXPECT_EQ(bob_->syncer->parked().at(3).changes.at(0).index, 5U);
+  EXPECT_EQ(bob_->syncer->rejected().at(3).changes.at(0).index, 5U);
   EXPECT_EQ(outcome.rebuilds, 1);
 }
 

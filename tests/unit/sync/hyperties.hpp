@@ -60,11 +60,12 @@ class HypertiesTest : public ::testing::Test {
     Hyperty* const raw = made.get();
     made->identity = identity;
     options.link = {.url = "loopback:", .identity = identity, .token = {}};
+    options.strict_lists = false;  // Many tests are about moves.
     SyncerHooks& hooks = options.hooks;
     hooks.on_invitation = [raw](const auto& invitation) { raw->invitations.push_back(invitation); };
     hooks.on_offer = [raw](const auto& offer) { raw->offers.push_back(offer); };
     hooks.on_declined = [raw](const auto& declined) { raw->declined.push_back(declined); };
-    hooks.on_refused = [raw](const std::string&, const Error& error) {
+    hooks.on_rejected = [raw](const std::string&, const Error& error) {
       raw->refused.push_back(std::string(error.reason()));
     };
     hooks.on_violation = [raw](const std::string& url, const Error& error) {

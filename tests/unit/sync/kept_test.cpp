@@ -128,14 +128,14 @@ TEST_F(KeptTest, AResetLeavesTheParkedEdits) {
   change.removed = Value::array({1});
   change.inserted = Value::array({"two", Value::object({{"x", nullptr}})});
   write(Made{.number = 1, .relayed = false, .update = set(mine_, "a", 1)});
-  write(ParkedEdit{.id = 1,
-                   .why = Error(Code::kConflict, "gap", "what it depends on is missing"),
-                   .time_ms = 5,
-                   .changes = {change}});
-  write(ParkedEdit{.id = 2, .why = Error(Code::kDenied, "no"), .time_ms = 6, .changes = {}});
+  write(RejectedEntry{.id = 1,
+                      .why = Error(Code::kConflict, "gap", "what it depends on is missing"),
+                      .time_ms = 5,
+                      .changes = {change}});
+  write(RejectedEntry{.id = 2, .why = Error(Code::kDenied, "no"), .time_ms = 6, .changes = {}});
   write(Released{2});
   const SharedBytes lost = set(mine_, "lost", 1);
-  write(ParkedEdit{.id = 3, .why = Error(Code::kDenied, "no"), .changes = {}, .lost = lost});
+  write(RejectedEntry{.id = 3, .why = Error(Code::kDenied, "no"), .changes = {}, .lost = lost});
   write(Reset{.position = 9, .state = set(theirs_, "b", 2)});
   for (int round = 0; round < 2; ++round) {
     const Kept kept = read();
@@ -143,16 +143,16 @@ TEST_F(KeptTest, AResetLeavesTheParkedEdits) {
     EXPECT_EQ(kept.made, 1u);
     EXPECT_EQ(kept.position, 9u);
     EXPECT_EQ(json(*local_document(kept, 0)), Value::object({{"b", 2}}));
-    ASSERT_EQ(kept.parked.size(), 2u);
-    ASSERT_TRUE(kept.parked.at(3).lost);
-    EXPECT_EQ(*kept.parked.at(3).lost, *lost);
-    const ParkedEdit& parked = kept.parked.at(1);
-    EXPECT_EQ(parked.why.reason(), "gap");
-    EXPECT_EQ(parked.time_ms, 5);
-    ASSERT_EQ(parked.changes.size(), 1u);
-    EXPECT_EQ(to_value(parked.changes[0]), to_value(change));
-    EXPECT_FALSE(parked.lost);
-    EXPECT_EQ(kept.last_parked, 3u);
+    ASSERT_EQ(kept.rejected.size(), 2u);
+    ASSERT_TRUE(kept.rejected.at(3).lost);
+    EXPECT_EQ(*kept.rejected.at(3).lost, *lost);
+    const RejectedEntry& rejected = kept.rejected.at(1);
+    EXPECT_EQ(rejected.why.reason(), "gap");
+    EXPECT_EQ(rejected.time_ms, 5);
+    ASSERT_EQ(rejected.changes.size(), 1u);
+    EXPECT_EQ(to_value(rejected.changes[0]), to_value(change));
+    EXPECT_FALSE(rejected.lost);
+    EXPECT_EQ(kept.last_rejected, 3u);
     fold();
   }
 }
@@ -179,11 +179,11 @@ TEST_F(KeptTest, WhatAnEarlierVersionParkedIsReadToo) {
   third.var_bytes(Bytes());
   for (const std::uint64_t number : {0U, 4U, 0U, 0U, 1U, 1U}) third.var_uint(number);
   stored_.snapshot = third.take();
-  const Bytes entry = encode_entry(ParkedEdit{.id = 1, .why = Error(Code::kDenied, "no")});
+  const Bytes entry = encode_entry(RejectedEntry{.id = 1, .why = Error(Code::kDenied, "no")});
   stored_.snapshot.insert(stored_.snapshot.end(), entry.begin() + 1, entry.end());
   for (int round = 0; round < 2; ++round) {
-    ASSERT_EQ(read().parked.size(), 1u);
-    EXPECT_FALSE(read().parked.at(1).lost);
+    ASSERT_EQ(read().rejected.size(), 1u);
+    EXPECT_FALSE(read().rejected.at(1).lost);
     fold();
   }
 }
@@ -200,7 +200,7 @@ TEST_F(KeptTest, AnUpdateThatCannotBeDecodedIsAnError) {
   const SharedBytes invalid = share(Bytes{9, 9, 9});
   const std::vector<JournalEntry> entries{
       Began{invalid}, Made{.number = 1, .update = invalid}, Came{.position = 1, .update = invalid},
-      Reset{.position = 1, .state = invalid}, ParkedEdit{.id = 1, .lost = invalid}};
+      Reset{.position = 1, .state = invalid}, RejectedEntry{.id = 1, .lost = invalid}};
   for (const JournalEntry& entry : entries) {
     stored_ = {.head = facts_.encode()};
     seq_ = 0;

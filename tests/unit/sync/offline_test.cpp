@@ -14,7 +14,8 @@ class OfflineTest : public HypertiesTest {
  protected:
   static std::vector<std::string> reasons(const Hyperty& who) {
     std::vector<std::string> reasons;
-    for (const Parked& parked : who.syncer->parked()) reasons.emplace_back(parked.why.reason());
+    for (const RejectedEdit& parked : who.syncer->rejected())
+      reasons.emplace_back(parked.why.reason());
     return reasons;
   }
 
@@ -68,10 +69,10 @@ class OldBackupTest : public OfflineTest {
     executor_.advance(std::chrono::seconds(1));
   }
   void resume() {
-    const Parked parked = bob_->syncer->parked().at(0);
+    const RejectedEdit parked = bob_->syncer->rejected().at(0);
     EXPECT_TRUE(done([&](auto d) { bob_->syncer->resume(kBoard, parked.id, d); }).ok());
     executor_.advance(std::chrono::seconds(1));
-    EXPECT_TRUE(bob_->syncer->parked().empty());
+    EXPECT_TRUE(bob_->syncer->rejected().empty());
   }
 
   const Value whole_ = Value::object({{"list", Value::array({"alice's"})}});
@@ -84,7 +85,7 @@ class OldBackupTest : public OfflineTest {
 };
 
 TEST_F(OldBackupTest, WhatOthersWroteIsParkedAsNobodysAndNotMadeAnewOnceItIsBack) {
-  const std::vector<Parked> parked = bob_->syncer->parked();
+  const std::vector<RejectedEdit> parked = bob_->syncer->rejected();
   ASSERT_EQ(parked.size(), 1u);
   EXPECT_EQ(parked[0].why.reason(), "lost");
   ASSERT_EQ(parked[0].changes.size(), 1u);
@@ -215,7 +216,7 @@ TEST_F(OfflineTest, WhatAHubLostAndSomebodyMadeAnewIsParked) {
   alice = hyperty(kAlice, {.storage = &alices_});
   executor_.advance(std::chrono::minutes(1));
   EXPECT_EQ(subscribe(*alice).get(), Value::object({{"title", "new"}}));
-  const std::vector<Parked> parked = alice->syncer->parked();
+  const std::vector<RejectedEdit> parked = alice->syncer->rejected();
   ASSERT_EQ(parked.size(), 1U);
   EXPECT_EQ(parked[0].why.reason(), "lost");
   ASSERT_EQ(parked[0].changes.size(), 1U);
@@ -294,7 +295,7 @@ TEST_P(RefusedMergeTest, WhatWasMadeHereWaitsForADecisionAgain) {
   merging.reset();
   const auto renaming = alice(Resolution::rename("comm://example.org/other"));
   executor_.advance(std::chrono::seconds(1));
-  EXPECT_TRUE(renaming->syncer->parked().empty());
+  EXPECT_TRUE(renaming->syncer->rejected().empty());
   const Result<Value> there =
       ask<Value>([&](auto d) { renaming->syncer->read("comm://example.org/other", {}, d); });
   EXPECT_EQ(there.ok() ? *there : Value(), mine);

@@ -107,7 +107,6 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
   Cable cable_{executor_, connector_};
   std::unique_ptr<storage::MemoryStorage> file_;
   ConflictHook hook_;
-  bool strict_defaults_ = false;
   std::unique_ptr<Hyperty> alice_ = hyperty(kAlice);
   std::unique_ptr<Hyperty> bob_;
   std::optional<DataObject> hers_;
@@ -119,7 +118,6 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
     bob_.reset();
     Syncer::Options options{.storage = GetParam() == Mode::kInMemory ? nullptr : file_.get()};
     options.on_conflict = hook_;
-    options.strict_defaults = strict_defaults_;
     bob_ = hyperty(kBob, std::move(options), &cable_);
     his_.emplace(subscribe(*bob_));
     settle();
@@ -129,27 +127,23 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
 TEST_P(RecoveryTest, AnUndoneDeletionInsideALateDefaultDoublesNothing) {
   const Value notes =
       Value::parse(R"({"cards":[{"id":1},{"id":2,"tags":["x"]}],"tags":["a","b"]})");
-  for (const bool is_strict : {false, true}) {
-    strict_defaults_ = is_strict;
-    begin(Value::object());
-    go_offline();
-    (*his_)["notes"] = notes;
-    {
-      UndoHistory history(*his_);
-      for (const char* list : {"/notes/cards", "/notes/tags"}) {
-        his_->at(list).erase(1);
-        ASSERT_TRUE(history.undo());
-      }
+  begin(Value::object());
+  go_offline();
+  (*his_)["notes"] = notes;
+  {
+    UndoHistory history(*his_);
+    for (const char* list : {"/notes/cards", "/notes/tags"}) {
+      his_->at(list).erase(1);
+      ASSERT_TRUE(history.undo());
     }
-    (*hers_)["notes"] = notes;
-    go_online();
-    EXPECT_EQ(hers_->at("/notes").get(), notes) << is_strict;
-    EXPECT_EQ(bob_->refused, std::vector<std::string>());
   }
+  (*hers_)["notes"] = notes;
+  go_online();
+  EXPECT_EQ(hers_->at("/notes").get(), notes);
+  EXPECT_EQ(bob_->refused, std::vector<std::string>());
 }
 
-TEST_P(RecoveryTest, AStrictDefaultThatWasUndoneAndRedoneKeepsItsContent) {
-  strict_defaults_ = true;
+TEST_P(RecoveryTest, ALateDefaultThatWasUndoneAndRedoneKeepsItsContent) {
   begin(Value::object());
   go_offline();
   {
@@ -172,7 +166,6 @@ TEST_P(RecoveryTest, FollowsTheSharedTable) {
     if (example.find("end_to_end") != nullptr) continue;
     SCOPED_TRACE(example["name"].string());
     const Value* const schema = example.find("schema");
-    strict_defaults_ = example.find("strict_defaults") != nullptr;
     begin(example["initial"], schema != nullptr ? *schema : Value());
     go_offline();
     for (const Value& edit : example["queued"].items()) make(*his_, edit);
@@ -216,7 +209,6 @@ TEST_P(RecoveryTest, AStalledCreationDoesNotLoseToARemovedOne) {
 }
 
 TEST_P(RecoveryTest, AnotherListThatWasTakenForALateDefaultCanBeResumed) {
-  strict_defaults_ = true;
   if (GetParam() == Mode::kInMemory) return;
   begin(Value::object());
   go_offline();
@@ -225,8 +217,8 @@ TEST_P(RecoveryTest, AnotherListThatWasTakenForALateDefaultCanBeResumed) {
   (*hers_)["tags"].erase(1);
   go_online();
 
-  ASSERT_EQ(bob_->syncer->parked().size(), 1U);
-  const std::uint64_t id = bob_->syncer->parked().front().id;
+  ASSERT_EQ(bob_->syncer->rejected().size(), 1U);
+  const std::uint64_t id = bob_->syncer->rejected().front().id;
   done([&](auto then) { bob_->syncer->resume(kBoard, id, then); }).or_throw();
   settle();
   EXPECT_EQ(hers_->get().to_json(), R"({"tags":["same","his"]})");
@@ -264,7 +256,7 @@ TEST_P(RecoveryTest, AnUnsentEditIsResumedApartFromAnUnacknowledgedOne) {
     go_online();
 
     EXPECT_EQ(bob_->refused, (std::vector<std::string>{"maybe_overtaken", "moved_meanwhile"}));
-    for (const auto& edit : bob_->syncer->parked())
+    for (const auto& edit : bob_->syncer->rejected())
       if (is_overtaken || edit.why.reason() == "moved_meanwhile")
         done([&](auto then) { bob_->syncer->resume(kBoard, edit.id, then); }).or_throw();
     settle();
@@ -348,7 +340,7 @@ TEST_P(RecoveryTest, AMoveIsNotResumedIfItsRecordHasChanged) {
   hers_->at("/todo/0/title") = "Saw";
   settle();
 
-  const std::uint64_t id = bob_->syncer->parked().front().id;
+  const std::uint64_t id = bob_->syncer->rejected().front().id;
   const Result<void> resumed = done([&](auto then) { bob_->syncer->resume(kBoard, id, then); });
   settle();
 
@@ -383,8 +375,8 @@ TEST_P(RecoveryTest, AnOvertakenMoveIsNotResumed) {
       settle();
       const Value before = hers_->get();
 
-      ASSERT_EQ(bob_->syncer->parked().size(), 1U);
-      const std::uint64_t id = bob_->syncer->parked().front().id;
+      ASSERT_EQ(bob_->syncer->rejected().size(), 1U);
+      const std::uint64_t id = bob_->syncer->rejected().front().id;
       const auto resumed = done([&](auto then) { bob_->syncer->resume(kBoard, id, then); });
       executor_.advance(std::chrono::seconds(1));
 
@@ -444,7 +436,7 @@ TEST_P(RecoveryTest, ResumingRestoresAllOfAnEdit) {
   const Value wanted = his_->get();
   deny("write", "/pot");
   go_online();
-  const std::vector<Parked> parked = bob_->syncer->parked();
+  const std::vector<RejectedEdit> parked = bob_->syncer->rejected();
   ASSERT_EQ(parked.size(), GetParam() == Mode::kInMemory ? 0U : 1U);
   if (parked.empty()) return;
   const auto resume = [&] {
@@ -480,7 +472,7 @@ TEST_P(RecoveryTest, ALaterAdditionToACounterLeavesOutTheRejectedAmount) {
   if (GetParam() == Mode::kInMemory) return;
 
   deny("write", "/other");
-  for (const Parked& parked : bob_->syncer->parked())
+  for (const RejectedEdit& parked : bob_->syncer->rejected())
     done([&](auto then) { bob_->syncer->resume(kBoard, parked.id, then); }).or_throw();
   executor_.advance(std::chrono::seconds(1));
   EXPECT_EQ(wallet.value(), 47);

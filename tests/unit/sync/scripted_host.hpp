@@ -52,7 +52,10 @@ class ScriptedHost final : public transport::Connector, public Inbox {
   void welcome() {
     const auto hello = take<bus::Hello>();
     ASSERT_TRUE(hello) << "no hello";
-    say(bus::Welcome{.request = hello->request, .identity = hello->identity, .session = "s"});
+    say(bus::Welcome{.request = hello->request,
+                     .identity = hello->identity,
+                     .session = "s",
+                     .features = {std::string(bus::kMoves)}});
   }
 
   /// Answers each ping that was heard.

@@ -16,10 +16,10 @@ using std::chrono::seconds;
 class StuckDevicesTest : public HypertiesTest {
  protected:
   void SetUp() override { start_bob(); }
-  void start_bob(bool removes_at_hub = true) {
+  void start_bob() {
     bob_.reset();
     settle();
-    bob_ = hyperty(kBob, {.storage = &file_, .removes_at_hub = removes_at_hub}, &cable_);
+    bob_ = hyperty(kBob, {.storage = &file_}, &cable_);
   }
   void go_offline() {
     cable_.unplug();
@@ -150,16 +150,6 @@ TEST_F(StuckDevicesTest, RemovingAnOpenedObjectFailsOrReachesTheHub) {
   go_online();
   EXPECT_EQ(results_, (Results{"timeout", "removed"}));
   EXPECT_FALSE(is_at_hub());
-}
-
-TEST_F(StuckDevicesTest, WithoutTheOptionItDiscardsOnlyTheDraft) {
-  create(*hyperty(kBob), {{"title", "Note"}});
-  start_bob(false);
-  open_offline();
-  remove();
-  EXPECT_EQ(results_, Results{"removed"});
-  go_online();
-  EXPECT_TRUE(is_at_hub());
 }
 
 TEST_F(StuckDevicesTest, ReconnectKeepsAConnectionThatAnswers) {

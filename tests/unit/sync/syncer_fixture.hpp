@@ -22,7 +22,7 @@ class SyncerTest : public ::testing::Test {
  protected:
   SyncerTest() {
     options_.link = {.url = "ws://test/sync", .identity = kAlice, .token = {}};
-    options_.hooks.on_refused = [this](const std::string&, const Error& error) {
+    options_.hooks.on_rejected = [this](const std::string&, const Error& error) {
       refused_.push_back(std::string(error.reason()));
     };
     options_.hooks.on_invitation = [this](const bus::Invitation& invitation) {

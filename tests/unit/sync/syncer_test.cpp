@@ -11,8 +11,18 @@ TEST_F(SyncerTest, SaysWhoItIsBeforeAnythingElse) {
   EXPECT_EQ(hello->identity, kAlice);
   EXPECT_EQ(hello->version, bus::kProtocolVersion);
   EXPECT_FALSE(syncer_->connected());
-  host_.say(bus::Welcome{.request = hello->request});
+  EXPECT_EQ(hello->features.back(), bus::release_feature());
+  host_.say(bus::Welcome{.request = hello->request, .features = {std::string(bus::kMoves)}});
   EXPECT_TRUE(syncer_->connected());
+}
+
+TEST_F(SyncerTest, RefusesAHubThatChecksNoMoves) {
+  std::string reason;
+  syncer_->create(kBoard, Value::object(), {},
+                  [&](const Result<Syncer::Object>& made) { reason = made.error().reason(); });
+  host_.say(bus::Welcome{.request = host_.take<bus::Hello>()->request});
+  EXPECT_FALSE(syncer_->connected());
+  EXPECT_EQ(reason, "version");
 }
 
 TEST_F(SyncerTest, CreatesAnObjectWithItsFirstStateAndSendsLaterChanges) {

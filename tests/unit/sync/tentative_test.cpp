@@ -35,7 +35,7 @@ class TentativeTest : public HypertiesTest, public ::testing::WithParamInterface
     EXPECT_EQ(his_->get(), hers.get());
     EXPECT_EQ(bob_->refused, std::vector<std::string>());
     EXPECT_EQ(alice->refused, std::vector<std::string>());
-    EXPECT_TRUE(bob_->syncer->parked().empty());
+    EXPECT_TRUE(bob_->syncer->rejected().empty());
     return hers.get();
   }
 

@@ -271,22 +271,19 @@ TEST_F(LostGrantTest, EditsWaitForTheGrantAndBlockASignOut) {
   start_with_file();
   EXPECT_FALSE(may_sign_out());
   set_grant(true);
-  EXPECT_TRUE(syncer_->unacknowledged().empty() && syncer_->parked().empty());
+  EXPECT_TRUE(syncer_->unacknowledged().empty() && syncer_->rejected().empty());
   EXPECT_TRUE(open().may_write());
   start({});
   EXPECT_EQ(open()["x"], 1);
 }
 
-TEST_F(LostGrantTest, WithoutADataFileOnlyTheOptionKeepsTheCopy) {
-  for (const bool outlives : {false, true}) {
-    has_grant_ = true;
-    start({.link = {.takes_lost_grants = outlives}});
-    const DataObject board = open();
-    set_grant(false);
-    EXPECT_EQ(board.ended() ? board.ended()->reason() : "", outlives ? "" : "not_found");
-    set_grant(true);
-    EXPECT_EQ(board.may_write(), outlives);
-  }
+TEST_F(LostGrantTest, ACopyWithoutADataFileStaysOpenToo) {
+  start({});
+  const DataObject board = open();
+  set_grant(false);
+  EXPECT_FALSE(board.ended());
+  set_grant(true);
+  EXPECT_TRUE(board.may_write());
 }
 
 TEST_F(TokensTest, NobodyIsToldOfAnObjectThatDoesNotExistForThem) {

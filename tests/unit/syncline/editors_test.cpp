@@ -88,8 +88,8 @@ TEST_F(Editors, RejectedEditsAreStoredAndResumeInTheirPlace) {
   alice_.set_access(kBoard, "open").get();
   Syncer back = bob();
   back.catch_up(kBoard).get();
-  ASSERT_FALSE(back.parked().empty());
-  for (const Parked& edit : back.parked()) back.resume(edit).get();
+  ASSERT_FALSE(back.rejected().empty());
+  for (const RejectedEdit& edit : back.rejected()) back.resume(edit).get();
   back.flush().get();
   expect_both();
 }
@@ -103,8 +103,8 @@ TEST_F(Editors, AnEditOfADeletedParagraphStaysParked) {
   alice_.flush().get();
   alice_.set_access(kBoard, "open").get();
   back.catch_up(kBoard).get();
-  EXPECT_EQ(reason([&] { back.resume(back.parked().at(0)).get(); }), "not_found");
-  EXPECT_EQ(back.parked().size(), 1u);
+  EXPECT_EQ(reason([&] { back.resume(back.rejected().at(0)).get(); }), "not_found");
+  EXPECT_EQ(back.rejected().size(), 1u);
 }
 
 TEST_F(Editors, RulesApplyToEveryRoot) {

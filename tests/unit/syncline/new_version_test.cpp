@@ -79,14 +79,14 @@ TEST_F(NewVersion, TheUpgradedProgramSendsWhatTheOldOneCouldNot) {
     Syncer bob(device(1));
     EXPECT_EQ(reason([&] { bob.flush().get(); }), "upgrade_required");
     EXPECT_EQ(reason([&] { bob.open(kBoard, initial_).get(); }), "upgrade_required");
-    EXPECT_TRUE(bob.parked().empty());
+    EXPECT_TRUE(bob.rejected().empty());
   }
   Syncer bob(device(2));
   bob.flush().get();
   alice_.catch_up(kBoard).get();
   EXPECT_EQ(board_["done"], true);
   EXPECT_FALSE(board_["title"].exists());
-  EXPECT_EQ(bob.parked().size(), 1U);
+  EXPECT_EQ(bob.rejected().size(), 1U);
 }
 
 TEST_F(NewVersion, ACreatorBelowItsOwnMinimumCreatesAndKeepsNothing) {

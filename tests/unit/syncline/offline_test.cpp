@@ -82,7 +82,7 @@ TEST_F(OfflineFile, ResumesTypingInTheStringOfAnObjectThatWasCreatedAgain) {
   Syncer alice(options("ws://" + hub.address()));
   alice.flush().get();
   const DataObject board = alice.subscribe(kBoard).get();
-  alice.resume(alice.parked().at(0)).get();
+  alice.resume(alice.rejected().at(0)).get();
   EXPECT_EQ(board["text"], "hello!");
 }
 

@@ -67,7 +67,7 @@ TEST(SyncerAsPeer, HasTypedCallsForRolesTicketsAndStatus) {
   EXPECT_EQ(status.connections.at(0).identity, alice.identity());
   EXPECT_EQ(member.rejected_edits(url).get(), Value::array());
   member.resume_rejected(url).get();
-  member.drop_rejected(url).get();
+  member.discard_rejected(url).get();
   EXPECT_FALSE(member.export_copy(url).get().empty());
 }
 

@@ -176,7 +176,7 @@ TEST(RejectedEdits, AreResumedInTheirRecordsAlsoAfterACompaction) {
   alice.compact(kBoard).get();
   alice.set_access(kBoard, "open").get();
   bob.catch_up(kBoard).get();
-  bob.resume(bob.parked().at(0)).get();
+  bob.resume(bob.rejected().at(0)).get();
   bob.flush().get();
   alice.catch_up(kBoard).get();
   EXPECT_EQ(cards.get(),
@@ -209,7 +209,7 @@ TEST(UndoSteps, SurviveARollback) {
   board["cards"].erase(0);
   history.undo();
   reason([&] {
-    board.transact_or_roll_back([&] {
+    board.transact([&] {
       board["cards"].remove();
       throw Error(Code::kSchema, "no");
     });

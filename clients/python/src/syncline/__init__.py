@@ -1,7 +1,7 @@
 """Syncline: live data objects, identical in every program that shares them.
 
 hub = "ws://127.0.0.1:4455"
-with syncline.Syncer(hub=hub, identity="hyperty://example.org/ann", edition=1) as syncer:
+with syncline.Syncer(hub=hub, identity="hyperty://example.org/ann") as syncer:
     board = syncer.open("board", initial={"title": "Plan", "steps": []}, access="open")
     board["steps"].append({"what": "buy timber"})
     syncer.flush()
@@ -61,7 +61,6 @@ from ._records import (
     Member,
     Members,
     Offer,
-    Parked,
     Presence,
     RecordPath,
     RejectedEdit,
@@ -108,7 +107,6 @@ __all__ = [
     "NotFoundError",
     "Offer",
     "OrderedList",
-    "Parked",
     "PeerCommands",
     "PeerConnection",
     "PeerDownload",

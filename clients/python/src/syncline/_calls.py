@@ -28,7 +28,7 @@ from ._records import (
     Version,
     history_of,
     members_of,
-    parked_of,
+    rejected_edit_of,
     time_of,
     version_of,
 )
@@ -135,9 +135,8 @@ class Calls(Connection):
     ) -> Request[None]:
         """Ends the program's object once the hub has its edits.
 
-        Under edition 1, the copy stays in the data file. Its unsent edits still go out, and
-        `subscribe` gives a new object, also offline. `keep=True` does that under any edition, and
-        ends the object at once. `keep=False`, the default without an edition, deletes the copy,
+        The copy stays in the data file. Its unsent edits still go out, and `subscribe` gives a new
+        object, also offline. `keep=True` ends the object at once. `keep=False` deletes the copy,
         and its unsent edits become rejected edits.
         """
         return Request("unsubscribe", timeout, {"url": url, "keep": keep})
@@ -296,12 +295,12 @@ class Calls(Connection):
 
     @request
     def save(self, *, timeout: float | None = None) -> Request[None]:
-        """Waits until every write so far is in the data file."""
+        """Waits until every write so far is in the data file. Without one, it raises."""
         return Request("save", timeout)
 
     def on_rejected(self, callback: Callable[[str, Error], object]) -> Subscription:
         """Calls `callback(url, error)` when the hub has rejected a write, which is then undone."""
-        return self._listen("refused", callback, _failure_of)
+        return self._listen("rejected", callback, _failure_of)
 
     def on_throttled(self, callback: Callable[[Error], object]) -> Subscription:
         """Calls `callback(error)`, at most every 10 s, while a quota or a full tenant delays work."""
@@ -313,12 +312,12 @@ class Calls(Connection):
 
     def rejected(self) -> list[RejectedEdit]:
         """Returns the local edits that wait for a decision (docs/guides/rejected-edits.md)."""
-        return [parked_of(one) for one in self._session.parked()]
+        return [rejected_edit_of(one) for one in self._session.rejected()]
 
     @request
-    def resume(self, parked: RejectedEdit, *, timeout: float | None = None) -> Request[None]:
+    def resume(self, edit: RejectedEdit, /, *, timeout: float | None = None) -> Request[None]:
         """Reapplies a rejected edit to the current state, or merges an `open` that met "exists"."""
-        return Request("resume", timeout, {"url": parked.url, "id": parked.id})
+        return Request("resume", timeout, {"url": edit.url, "id": edit.id})
 
     @request
     def rejected_file(self, edit: RejectedEdit, *, timeout: float | None = None) -> Request[bytes]:
@@ -326,14 +325,9 @@ class Calls(Connection):
         return Request("rejected_file", timeout, {"url": edit.url, "id": edit.id})
 
     @request
-    def discard(self, parked: RejectedEdit, *, timeout: float | None = None) -> Request[None]:
+    def discard(self, edit: RejectedEdit, /, *, timeout: float | None = None) -> Request[None]:
         """Discards a rejected edit."""
-        return Request("discard", timeout, {"url": parked.url, "id": parked.id})
-
-    # The older names.
-    on_refused = on_rejected
-    parked = rejected
-    drop = discard
+        return Request("discard", timeout, {"url": edit.url, "id": edit.id})
 
     # Access (docs/guides/access.md)
 

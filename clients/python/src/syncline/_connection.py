@@ -109,14 +109,9 @@ class Connection(ABC):
             poll: For Syncer only. Remote changes and their callbacks arrive only inside `poll()`
                 and requests, on the calling thread.
             typed_forms: If False, a dict with the key "$type" is data, and never names a kind.
-            strict_lists: If True, reordering a plain list raises MalformedError and changes
-                nothing. Use an OrderedList or a Tree.
-            strict_defaults: If True, a default that arrives second omits and reports its content
-                where the first one's has been deleted.
-            local_first: If True, lists open from `data` and show this user's own work, and `remove`
-                works offline (docs/guides/offline.md). Edition 1 turns it on.
-            strict_resume: If True, `resume` raises ConflictError "ambiguous_key" where it would
-                change another user's list element that only its value or index identifies.
+            strict_lists: Reordering a plain list raises MalformedError and changes nothing. Use an
+                OrderedList or a Tree. False allows it, at the risk of the edits that others make
+                meanwhile.
             app_version: The version of this program. An object with a higher minimum ends, or
                 fails to open, with DeniedError "upgrade_required".
             proxy: An HTTP proxy, `http://user:password@host:port`, or "env" for the environment's.
@@ -128,9 +123,8 @@ class Connection(ABC):
                 can lose the unsent edits of that time.
             load_on_demand: If True, the copies in `data` stay closed until `subscribe` or `open`
                 asks for them, except those with unsent edits.
-            edition: The edition that this program is written for (docs/reference/editions.md). New
-                programs pass 1. It turns on each strict option that is None, and changes
-                `unsubscribe`.
+
+        `strict_defaults`, `strict_resume` and `local_first` take only True, and `edition` only 1.
 
         `token` and `on_conflict` cannot make requests. `on_conflict` runs with the syncer's lock
         held, and so does a plain `token` function in an AsyncSyncer or with `poll`.

@@ -179,10 +179,11 @@ class _Commands:
 
         This peer becomes an owner if it is no member, or if no other owner remains. `delete`
         deletes the object for all members. `force` goes on although a relay is out of reach.
-        `strict`, the default of edition 1, fails if the founder has removed this peer's key.
+        It fails if the founder has removed this peer's key, unless `owners` names it. `strict` has
+        no effect.
         """
         changes = {"remove": remove, "owners": owners, "delete": delete, "force": force}
-        return Request("recover", timeout, {"url": url, "code": code, "strict": strict, **changes})
+        return Request("recover", timeout, {"url": url, "code": code, **changes})
 
     @request
     def shared_url(self, url: str, *, timeout: float | None = None) -> Request[str]:
@@ -247,9 +248,8 @@ class _Commands:
 
     @request
     def discard_rejected(self, url: str, *, timeout: float | None = None) -> Request[None]:
+        """Discards the rejected edits."""
         return Request("discard_rejected", timeout, {"url": url})
-
-    drop_rejected = discard_rejected  # The older name.
 
     @request
     def export_copy(self, url: str, *, timeout: float | None = None) -> Request[bytes]:

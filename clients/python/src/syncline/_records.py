@@ -138,7 +138,7 @@ class Declined:
 
 
 @dataclass(frozen=True, slots=True)
-class Parked:
+class RejectedEdit:
     """Local edits that wait for `resume` or `discard`. With `id` 0, the object stopped syncing.
 
     The upload of an attached file and a stored deletion have no `changes`. `file` is the reference
@@ -154,18 +154,14 @@ class Parked:
     file: dict[str, Any] | None = None
 
 
-# An edit that the hub did not accept. `Parked` is the older name.
-RejectedEdit = Parked
-
-
-def parked_of(given: dict[str, Any]) -> Parked:
+def rejected_edit_of(given: dict[str, Any]) -> RejectedEdit:
     time = time_of(given["time_ms"]) if given["time_ms"] else None
     why = make_error(**given["why"])
     for change in given["changes"]:
         if record := change.get("record"):
             change["record"] = RecordPath(record["key"], tuple(record["path"]))
     changes = changes_of(given["changes"])
-    return Parked(given["url"], given["id"], why, time, changes, given["kind"], given["file"])
+    return RejectedEdit(given["url"], given["id"], why, time, changes, given["kind"], given["file"])
 
 
 @dataclass(frozen=True, slots=True)

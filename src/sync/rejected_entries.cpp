@@ -1,45 +1,45 @@
-#include "sync/parked_edits.hpp"
+#include "sync/rejected_entries.hpp"
 
 #include <utility>
 
 namespace syncline::sync {
 
-void ParkedEdits::restore(const std::string& url, const Kept& kept) {
+void RejectedEntries::restore(const std::string& url, const Kept& kept) {
   // The ID 0 stands for an undecided conflict, which the replica holds.
-  for (const auto& [id, edit] : kept.parked)
+  for (const auto& [id, edit] : kept.rejected)
     if (id != 0) add(url, edit);
 }
 
-void ParkedEdits::add(const std::string& url, ParkedEdit edit) {
+void RejectedEntries::add(const std::string& url, RejectedEntry edit) {
   const std::uint64_t id = edit.id;
   by_url_[url].insert_or_assign(id, std::move(edit));
 }
 
-const ParkedEdit* ParkedEdits::find(const std::string& url, std::uint64_t id) const {
+const RejectedEntry* RejectedEntries::find(const std::string& url, std::uint64_t id) const {
   const auto edits = by_url_.find(url);
   return edits != by_url_.end() && edits->second.contains(id) ? &edits->second.at(id) : nullptr;
 }
 
-bool ParkedEdits::remove(const std::string& url, std::uint64_t id) {
+bool RejectedEntries::remove(const std::string& url, std::uint64_t id) {
   const auto edits = by_url_.find(url);
   return edits != by_url_.end() && edits->second.erase(id) > 0;
 }
 
-std::vector<JournalEntry> ParkedEdits::remove_all(const std::string& url) {
+std::vector<JournalEntry> RejectedEntries::remove_all(const std::string& url) {
   std::vector<JournalEntry> entries;
   if (const auto edits = by_url_.extract(url))
     for (const auto& [id, edit] : edits.mapped()) entries.emplace_back(Released{id});
   return entries;
 }
 
-std::size_t ParkedEdits::size() const {
+std::size_t RejectedEntries::size() const {
   std::size_t count = 0;
   for (const auto& [url, edits] : by_url_) count += edits.size();
   return count;
 }
 
-std::vector<Parked> ParkedEdits::list(const std::string& author) const {
-  std::vector<Parked> all;
+std::vector<RejectedEdit> RejectedEntries::list(const std::string& author) const {
+  std::vector<RejectedEdit> all;
   for (const auto& [url, edits] : by_url_)
     for (const auto& [id, edit] : edits) {
       all.push_back({.url = url,

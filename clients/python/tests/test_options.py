@@ -1,4 +1,4 @@
-"""The option edition, forget, and the names that go with them."""
+"""The options that take one value, strict_lists, unsubscribe and forget."""
 
 import asyncio
 
@@ -10,25 +10,30 @@ import syncline
 CARDS = {"cards": [{"id": "a"}, {"id": "b"}]}
 
 
-@pytest.mark.parametrize("edition", [2, -1, 1.5, "1", True, False, 2**60, [1]])
-def test_an_unknown_edition_names_the_highest(connect, edition):
-    with pytest.raises(syncline.MalformedError, match="the highest known edition is 1") as failure:
+@pytest.mark.parametrize("edition", [0, 2, -1, 1.5, "1", True, False, 2**60, [1]])
+def test_the_only_edition_is_1(connect, edition):
+    with pytest.raises(syncline.MalformedError, match="the only one is 1") as failure:
         connect("ann", edition=edition)
     assert (failure.value.code, failure.value.reason) == (400, "unknown_edition")
+
+
+@pytest.mark.parametrize("name", ["strict_defaults", "strict_resume", "local_first"])
+def test_a_safe_behaviour_cannot_be_turned_off(connect, name):
+    connect("ann", **{name: True})
+    with pytest.raises(syncline.MalformedError, match=name):
+        connect("ann", **{name: False})
 
 
 @pytest.mark.parametrize(
     ("options", "is_strict"),
     [
-        ({}, False),
-        ({"edition": 0}, False),
+        ({}, True),
         ({"edition": 1}, True),
-        ({"edition": 1, "strict_lists": None}, True),
-        ({"edition": 1, "strict_lists": False}, False),
-        ({"edition": 1, "strict_resume": False}, True),
+        ({"strict_lists": None}, True),
+        ({"strict_lists": False}, False),
     ],
 )
-def test_an_explicit_option_wins(connect, url, options, is_strict):
+def test_lists_are_strict_by_default(connect, url, options, is_strict):
     cards = connect("ann", **options).create(url, CARDS)["cards"]
     if is_strict:
         with pytest.raises(syncline.MalformedError, match="strict_lists"):
@@ -38,24 +43,24 @@ def test_an_explicit_option_wins(connect, url, options, is_strict):
     assert (cards == CARDS["cards"]) == is_strict
 
 
-def test_an_async_peer_has_an_edition():
+def test_an_async_peer_has_strict_lists():
     async def reverse():
-        async with syncline.AsyncSyncer(peer=syncline.PeerOptions(), edition=1) as peer:
+        async with syncline.AsyncSyncer(peer=syncline.PeerOptions()) as peer:
             (await peer.create("peer://self/board", CARDS))["cards"].reverse()
 
     with pytest.raises(syncline.MalformedError, match="strict_lists"):
         asyncio.run(reverse())
 
 
-@pytest.mark.parametrize(
-    ("edition", "keep", "is_kept"),
-    [(1, None, True), (1, False, False), (None, None, False), (None, True, True)],
-)
-def test_unsubscribe_keeps_or_reports_an_unsent_edit(
-    ann, connect, url, tmp_path, edition, keep, is_kept
-):
+def test_save_needs_a_data_file(ann):
+    with pytest.raises(syncline.MalformedError, match="data"):
+        ann.save()
+
+
+@pytest.mark.parametrize(("keep", "is_kept"), [(None, True), (False, False), (True, True)])
+def test_unsubscribe_keeps_or_reports_an_unsent_edit(ann, connect, url, tmp_path, keep, is_kept):
     board = ann.create(url, {"title": "Plan"}, access="open")
-    options = {"data": tmp_path / "bob.db", "edition": edition}
+    options = {"data": tmp_path / "bob.db"}
     with connect("bob", **options) as bob:
         bob.subscribe(url)
     with absent_hub() as address, connect("bob", hub=address, **options) as bob:
@@ -69,11 +74,11 @@ def test_unsubscribe_keeps_or_reports_an_unsent_edit(
     assert board["title"] == ("Plan B" if is_kept else "Plan")
 
 
-@pytest.mark.parametrize("remedy", ["discard", "drop", "forget"])
+@pytest.mark.parametrize("remedy", ["discard", "forget"])
 def test_a_former_members_stored_edit_is_rejected(ann, connect, url, tmp_path, remedy):
     ann.create(url, {"title": "Plan"}, access="members")
     ann.set_member(url, identity("bob"), "editor")
-    options = {"data": tmp_path / "bob.db", "edition": 1, "load_on_demand": True}
+    options = {"data": tmp_path / "bob.db", "load_on_demand": True}
     with connect("bob", **options) as bob:
         bob.subscribe(url)
     with absent_hub() as address, connect("bob", hub=address, **options) as bob:
@@ -85,8 +90,8 @@ def test_a_former_members_stored_edit_is_rejected(ann, connect, url, tmp_path, r
         bob.on_rejected(lambda at, error: heard.append((at, error.code)))
         bob.flush()
         [edit] = bob.rejected()
-        assert isinstance(edit, syncline.RejectedEdit) and isinstance(edit, syncline.Parked)
+        assert isinstance(edit, syncline.RejectedEdit)
         assert (edit.changes[0].new, heard) == ("Fence", [(url, 403)])
         getattr(bob, remedy)(url if remedy == "forget" else edit)
     with connect("bob", **options) as bob:
-        assert bob.rejected() == bob.parked() == []
+        assert bob.rejected() == []

@@ -1,4 +1,4 @@
-// The option edition, forget(), and the names that go with them.
+// A syncer with a data file and default options: transactions, unsubscribe() and forget().
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -13,30 +13,29 @@
 namespace syncline {
 namespace {
 
-struct EditionTally {
+struct StoredTally {
   std::vector<int> counts{1};
 };
-BOOST_DESCRIBE_STRUCT(EditionTally, (), (counts))
+BOOST_DESCRIBE_STRUCT(StoredTally, (), (counts))
 
 /// Alice owns the board, and Bob is an editor with a data file.
-class Edition : public ::testing::Test {
+class StoredCopies : public ::testing::Test {
  protected:
   enum class Link { kOnline, kOffline };
   using Urls = std::vector<std::string>;
 
   void SetUp() override { alice_.set_member(kBoard, kBob, "editor").get(); }
 
-  SyncerOptions bob(int edition, Link link = Link::kOnline) const {
+  SyncerOptions bob(Link link = Link::kOnline) const {
     return {.identity = kBob,
             .hub = link == Link::kOnline ? "ws://" + hub_.address() : "ws://127.0.0.1:1",
             .data = directory_.file("bob.db"),
-            .load_on_demand = true,
-            .edition = edition};
+            .load_on_demand = true};
   }
-  void store_copy() { Syncer(bob(1)).subscribe(kBoard).get(); }
+  void store_copy() { Syncer(bob()).subscribe(kBoard).get(); }
   /// Leaves an unsent edit in Bob's file, with the copy closed.
   void edit_offline(const char* title) {
-    Syncer offline(bob(1, Link::kOffline));
+    Syncer offline(bob(Link::kOffline));
     offline.subscribe(kBoard).get()["title"] = title;
     offline.unsubscribe(kBoard).get();
   }
@@ -46,7 +45,7 @@ class Edition : public ::testing::Test {
     edit_offline("rejected");
     alice_.set_member(kBoard, kBob, "viewer").get();
     {
-      Syncer online(bob(1));
+      Syncer online(bob());
       online.flush().get();
       ASSERT_EQ(online.rejected().size(), 1U);
     }
@@ -54,7 +53,7 @@ class Edition : public ::testing::Test {
     edit_offline("unsent");
   }
   void expect_nothing_stored() {
-    Syncer again(bob(1));
+    Syncer again(bob());
     EXPECT_EQ(again.objects().get(), Urls());
     EXPECT_TRUE(again.rejected().empty());
     again.flush().get();
@@ -79,43 +78,41 @@ class Edition : public ::testing::Test {
   const DataObject board_ = alice_.create(kBoard, initial_, {.access = "members"}).get();
 };
 
-TEST_F(Edition, AnUnknownOneIsRejectedBeforeAFileIsMade) {
-  for (const int edition : {2, 99, -1}) {
-    try {
-      const Syncer syncer(bob(edition));
-      ADD_FAILURE() << edition;
-    } catch (const Error& error) {
-      EXPECT_EQ(error.code(), Code::kMalformed);
-      EXPECT_EQ(error.message(),
-                "unknown edition " + std::to_string(edition) + ": the highest known edition is 1");
-    }
+TEST_F(StoredCopies, AFixedOptionWithAnotherValueIsRejectedBeforeAFileIsMade) {
+  for (const int edition : {0, 2, -1}) {
+    SyncerOptions options = bob();
+    options.edition = edition;
+    EXPECT_EQ(reason([&] { Syncer{options}; }), "unknown_edition");
   }
-  EXPECT_FALSE(std::filesystem::exists(bob(1).data));
+  for (const auto option : {&SyncerOptions::strict_defaults, &SyncerOptions::strict_resume,
+                            &SyncerOptions::local_first}) {
+    SyncerOptions options = bob();
+    options.*option = false;
+    EXPECT_EQ(reason([&] { Syncer{options}; }), "malformed");
+  }
+  EXPECT_FALSE(std::filesystem::exists(bob().data));
 }
 
-TEST_F(Edition, TheFieldsOnlyTurnMoreOn) {
-  const auto reorder = [&](int edition, bool is_strict) {
-    SyncerOptions options = bob(edition);
-    options.strict_lists = is_strict;
+TEST_F(StoredCopies, ReorderingThrowsUnlessTheProgramAllowsIt) {
+  const auto reorder = [&](const SyncerOptions& options) {
     Syncer syncer(options);
     const DataObject copy = syncer.subscribe(kBoard).get();
     return reason([&] { copy["cards"] = Value::parse(R"([{"id": "b"}, {"id": "a"}])"); });
   };
-  EXPECT_EQ(reorder(1, false), "strict_lists");
-  EXPECT_EQ(reorder(0, true), "strict_lists");
-  EXPECT_EQ(reorder(0, false), "none");
+  SyncerOptions options = bob();
+  EXPECT_EQ(reorder(options), "strict_lists");
+  options.strict_lists = false;
+  EXPECT_EQ(reorder(options), "none");
 }
 
-TEST_F(Edition, WithoutOneAnExceptionSendsTheEarlierWrites) {
-  Syncer syncer(bob(0));
-  const DataObject copy = syncer.subscribe(kBoard).get();
-  throw_after(copy, [&] { copy["title"] = "half"; });
-  syncer.flush().get();
-  EXPECT_EQ(on_hub()["title"], "half");
+TEST_F(StoredCopies, SaveNeedsADataFile) {
+  EXPECT_EQ(reason([&] { alice_.save().get(); }), "malformed");
+  EXPECT_EQ(reason([&] { Syncer({.identity = kBob}).save().get(); }), "malformed");
+  EXPECT_EQ(reason([&] { Syncer(bob()).save().get(); }), "none");
 }
 
-TEST_F(Edition, AnExceptionLeavesObserversPinsTextsAndUndoAsTheyWere) {
-  Syncer syncer(bob(1));
+TEST_F(StoredCopies, AnExceptionLeavesObserversPinsTextsAndUndoAsTheyWere) {
+  Syncer syncer(bob());
   const DataObject copy = syncer.subscribe(kBoard).get();
   const UndoHistory history(copy);
   const LiveText title = copy["title"].text();
@@ -147,11 +144,11 @@ TEST_F(Edition, AnExceptionLeavesObserversPinsTextsAndUndoAsTheyWere) {
                                        "cards": [{"id": "a"}, {"id": "b", "done": true}]})"));
 }
 
-TEST_F(Edition, ACaughtExceptionOfAnInnerTransactionFailsTheOuterOne) {
-  Syncer syncer(bob(1));
+TEST_F(StoredCopies, ACaughtExceptionOfAnInnerTransactionFailsTheOuterOne) {
+  Syncer syncer(bob());
   const DataObject copy = syncer.subscribe(kBoard).get();
   const auto outer = [&] {
-    copy.transact_or_roll_back([&] { copy["first"] = 1; });
+    copy.transact([&] { copy["first"] = 1; });
     throw_after(copy, [&] { copy["inner"] = 2; });
     copy["last"] = 3;
   };
@@ -161,22 +158,22 @@ TEST_F(Edition, ACaughtExceptionOfAnInnerTransactionFailsTheOuterOne) {
   EXPECT_EQ(on_hub(), initial_);
 }
 
-TEST_F(Edition, ACaughtErrorOfOneCallDoesNotFailTheTransaction) {
-  Syncer syncer(bob(1));
+TEST_F(StoredCopies, ACaughtErrorOfOneCallDoesNotFailTheTransaction) {
+  Syncer syncer(bob());
   const DataObject copy = syncer.subscribe(kBoard).get();
-  const auto tally = view<EditionTally>(copy);
+  const auto tally = view<StoredTally>(copy);
   copy.transact([&] {
     EXPECT_THROW(Tree(copy["tree"]).move("absent", std::nullopt, 0), Error);
-    EXPECT_THROW(tally[&EditionTally::counts][5] = 1, Error);
+    EXPECT_THROW(tally[&StoredTally::counts][5] = 1, Error);
     copy["title"] = "Plan B";
   });
   syncer.flush().get();
   EXPECT_EQ(on_hub()["title"], "Plan B");
 }
 
-TEST_F(Edition, UnsubscribeWaitsForTheHubAndKeepsTheCopy) {
+TEST_F(StoredCopies, UnsubscribeWaitsForTheHubAndKeepsTheCopy) {
   {
-    Syncer syncer(bob(1));
+    Syncer syncer(bob());
     const DataObject copy = syncer.subscribe(kBoard).get();
     copy["title"] = "Plan B";
     syncer.unsubscribe(kBoard).get();
@@ -185,64 +182,58 @@ TEST_F(Edition, UnsubscribeWaitsForTheHubAndKeepsTheCopy) {
     syncer.unsubscribe(kBoard).get();
     EXPECT_EQ(syncer.objects().get(), Urls{kBoard});
   }
-  EXPECT_EQ(Syncer(bob(0, Link::kOffline)).subscribe(kBoard).get()["title"], "Plan B");
+  EXPECT_EQ(Syncer(bob(Link::kOffline)).subscribe(kBoard).get()["title"], "Plan B");
 }
 
-TEST_F(Edition, TheEditsOfAnOfflineUnsubscribeGoOutLater) {
+TEST_F(StoredCopies, TheEditsOfAnOfflineUnsubscribeGoOutLater) {
   store_copy();
   edit_offline("Plan B");
-  Syncer syncer(bob(1));
+  Syncer syncer(bob());
   syncer.flush().get();
   EXPECT_TRUE(syncer.rejected().empty());
   EXPECT_EQ(on_hub()["title"], "Plan B");
 }
 
-TEST_F(Edition, AnUnsubscribeThatDeletesTheCopyReportsItsEdits) {
-  for (const int edition : {0, 1}) {
-    store_copy();
-    Syncer syncer(bob(edition, Link::kOffline));
-    syncer.subscribe(kBoard).get()["title"] = "Plan B";
-    (edition == 0 ? syncer.unsubscribe(kBoard) : syncer.unsubscribe(kBoard, {.keep = false})).get();
-    EXPECT_EQ(syncer.objects().get(), Urls());
-    const std::vector<RejectedEdit> edits = syncer.rejected();
-    ASSERT_EQ(edits.size(), 1U);
-    EXPECT_EQ(edits[0].changes.at(0).new_value, "Plan B");
-    syncer.discard(edits[0]).get();
-  }
+TEST_F(StoredCopies, AnUnsubscribeThatDeletesTheCopyReportsItsEdits) {
+  store_copy();
+  Syncer syncer(bob(Link::kOffline));
+  syncer.subscribe(kBoard).get()["title"] = "Plan B";
+  syncer.unsubscribe(kBoard, {.keep = false}).get();
+  EXPECT_EQ(syncer.objects().get(), Urls());
+  const std::vector<RejectedEdit> edits = syncer.rejected();
+  ASSERT_EQ(edits.size(), 1U);
+  EXPECT_EQ(edits[0].changes.at(0).new_value, "Plan B");
 }
 
-TEST_F(Edition, UnsubscribeNeedsNoDataFile) {
-  Syncer syncer({.identity = kBob, .hub = bob(1).hub, .edition = 1});
+TEST_F(StoredCopies, UnsubscribeNeedsNoDataFile) {
+  Syncer syncer({.identity = kBob, .hub = bob().hub});
   syncer.subscribe(kBoard).get()["title"] = "Plan B";
   syncer.unsubscribe(kBoard).get();
   EXPECT_EQ(syncer.objects().get(), Urls());
   EXPECT_EQ(on_hub()["title"], "Plan B");
 }
 
-TEST_F(Edition, AStoredEditOfAFormerMemberIsRejectedAndFailsNoFlush) {
-  for (const int edition : {0, 1}) {
-    alice_.set_member(kBoard, kBob, "editor").get();
-    store_copy();
-    edit_offline("Fence");
-    alice_.remove_member(kBoard, kBob).get();
-    Syncer syncer(bob(edition));
-    syncer.flush().get();
-    const std::vector<RejectedEdit> edits = syncer.rejected();
-    ASSERT_EQ(edits.size(), 1U);
-    EXPECT_EQ(edits[0].why.code(), Code::kDenied);
-    EXPECT_EQ(edits[0].changes.at(0).new_value, "Fence");
-    syncer.flush().get();
-    EXPECT_EQ(reason([&] { syncer.sign_out(); }), "rejected_edits");
-    syncer.forget(kBoard).get();
-    syncer.sign_out();
-  }
+TEST_F(StoredCopies, AStoredEditOfAFormerMemberIsRejectedAndFailsNoFlush) {
+  store_copy();
+  edit_offline("Fence");
+  alice_.remove_member(kBoard, kBob).get();
+  Syncer syncer(bob());
+  syncer.flush().get();
+  const std::vector<RejectedEdit> edits = syncer.rejected();
+  ASSERT_EQ(edits.size(), 1U);
+  EXPECT_EQ(edits[0].why.code(), Code::kDenied);
+  EXPECT_EQ(edits[0].changes.at(0).new_value, "Fence");
+  syncer.flush().get();
+  EXPECT_EQ(reason([&] { syncer.sign_out(); }), "rejected_edits");
+  syncer.forget(kBoard).get();
+  syncer.sign_out();
 }
 
-TEST_F(Edition, ForgetDeletesAnOpenCopyWithItsEditsAndReportsNothing) {
+TEST_F(StoredCopies, ForgetDeletesAnOpenCopyWithItsEditsAndReportsNothing) {
   store_all_kinds();
   {
     std::atomic<int> reports = 0;
-    Syncer syncer(bob(0, Link::kOffline));
+    Syncer syncer(bob(Link::kOffline));
     const Handle counting =
         syncer.on_rejected([&](const std::string&, const Error&) { ++reports; });
     const DataObject copy = syncer.subscribe(kBoard).get();
@@ -254,34 +245,34 @@ TEST_F(Edition, ForgetDeletesAnOpenCopyWithItsEditsAndReportsNothing) {
   expect_nothing_stored();
 }
 
-TEST_F(Edition, ForgetDeletesAClosedCopy) {
+TEST_F(StoredCopies, ForgetDeletesAClosedCopy) {
   for (const Link link : {Link::kOnline, Link::kOffline}) {
     store_copy();
-    Syncer(bob(1, link)).forget(kBoard).get();
+    Syncer(bob(link)).forget(kBoard).get();
     expect_nothing_stored();
   }
   store_all_kinds();
-  Syncer(bob(1, Link::kOffline)).forget(kBoard).get();
+  Syncer(bob(Link::kOffline)).forget(kBoard).get();
   expect_nothing_stored();
 }
 
-TEST_F(Edition, ForgetDeletesACopyThatAwaitsAnUpgrade) {
+TEST_F(StoredCopies, ForgetDeletesACopyThatAwaitsAnUpgrade) {
   store_copy();
   edit_offline("unsent");
   alice_.set_schema(kBoard, nullptr, {.min_app_version = 2}).get();
   {
-    Syncer syncer(bob(1));
+    Syncer syncer(bob());
     EXPECT_EQ(reason([&] { syncer.flush().get(); }), "upgrade_required");
     syncer.forget(kBoard).get();
     syncer.flush().get();
   }
-  Syncer again(bob(1));
+  Syncer again(bob());
   EXPECT_EQ(again.objects().get(), Urls());
   EXPECT_TRUE(again.rejected().empty());
 }
 
-TEST_F(Edition, AForgottenObjectCanBeOpenedAgainAtOnce) {
-  Syncer syncer(bob(1));
+TEST_F(StoredCopies, AForgottenObjectCanBeOpenedAgainAtOnce) {
+  Syncer syncer(bob());
   syncer.forget(kBoard).get();
   const DataObject old = syncer.subscribe(kBoard).get();
   std::optional<Pending<Unit>> forgetting;
@@ -293,10 +284,10 @@ TEST_F(Edition, AForgottenObjectCanBeOpenedAgainAtOnce) {
   EXPECT_EQ(on_hub()["title"], "Plan B");
 }
 
-TEST_F(Edition, AnObjectThatWasCreatedOfflineAndForgottenNeverArrives) {
+TEST_F(StoredCopies, AnObjectThatWasCreatedOfflineAndForgottenNeverArrives) {
   const char* const draft = "comm://example.org/draft";
   {
-    Syncer syncer(bob(1, Link::kOffline));
+    Syncer syncer(bob(Link::kOffline));
     syncer.create(draft, {{"n", 1}}).get()["n"] = 2;
     syncer.forget(draft).get();
   }
@@ -304,35 +295,35 @@ TEST_F(Edition, AnObjectThatWasCreatedOfflineAndForgottenNeverArrives) {
   EXPECT_EQ(reason([&] { alice_.subscribe(draft).get(); }), "not_found");
 }
 
-TEST_F(Edition, ForgetSparesTheOnlyCopyOfAHost) {
-  Syncer host({.identity = kBob, .edition = 1});
+TEST_F(StoredCopies, ForgetSparesTheOnlyCopyOfAHost) {
+  Syncer host({.identity = kBob});
   const DataObject hosted = host.create(kBoard, initial_).get();
   EXPECT_EQ(reason([&] { host.forget(kBoard).get(); }), "malformed");
   EXPECT_FALSE(hosted.ended());
   EXPECT_EQ(reason([&] { alice_.forget("no URL").get(); }), "malformed");
 }
 
-TEST_F(Edition, TheSyncStatusCoversClosedCopies) {
+TEST_F(StoredCopies, TheSyncStatusCoversClosedCopies) {
   store_all_kinds();
   {
-    Syncer offline(bob(1, Link::kOffline));
+    Syncer offline(bob(Link::kOffline));
     EXPECT_EQ(offline.sync_status(), (SyncStatus{.unsent = 1, .rejected = 1}));
     offline.create("comm://example.org/new").get();
     EXPECT_EQ(offline.sync_status().unsent, 2U);
   }
-  Syncer online(bob(1));
+  Syncer online(bob());
   online.flush().get();
   EXPECT_EQ(online.sync_status(), (SyncStatus{.rejected = 1}));
   online.forget(kBoard).get();
   EXPECT_EQ(online.sync_status(), SyncStatus());
 }
 
-TEST_F(Edition, ARejectionNeverPassesThroughSaved) {
+TEST_F(StoredCopies, ARejectionNeverPassesThroughSaved) {
   store_copy();
   edit_offline("rejected");
   alice_.set_member(kBoard, kBob, "viewer").get();
   std::vector<SyncStatus> shown;
-  SyncerOptions options = bob(1);
+  SyncerOptions options = bob();
   options.poll = true;
   Syncer online(options);
   const Handle showing =
